@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::collections::SortedMap;
 
-use super::model::{Answered, Asked, CasRegister, Model, TextAnswered, TextAsked, TextStore};
+use super::model::{CasRegister, Invocation, Model, Response, TextAnswered, TextAsked, TextStore};
 use super::{Judgement, Operation, judge};
 
 /// The most bytes of a history.
@@ -102,7 +102,7 @@ impl<M: Model> Recorder<M> {
         numbered.filter(|(number, _)| !self.void.contains(number)).map(|(_, operation)| operation).collect()
     }
 
-    fn call(&mut self, line: usize, process: u64, asked: M::Asked) -> Result<(), FormError> {
+    fn call(&mut self, line: usize, process: u64, asked: M::Invocation) -> Result<(), FormError> {
         if self.open.insert(process, self.operations.len()).is_some() {
             return Err(FormError::CalledTwice(line, process));
         }
@@ -114,8 +114,8 @@ impl<M: Model> Recorder<M> {
         &mut self,
         line: usize,
         process: u64,
-        is_asked: impl Fn(&M::Asked) -> bool,
-        end: End<M::Answered>,
+        is_asked: impl Fn(&M::Invocation) -> bool,
+        end: End<M::Response>,
     ) -> Result<(), FormError> {
         let number = self.open.remove(&process).filter(|number| is_asked(&self.operations[*number].asked));
         let operation = number.and_then(|number| self.operations.get_mut(number));
@@ -143,30 +143,30 @@ impl Recorder<CasRegister> {
         let is_timed_out = rest == [":timed-out"];
         let asked = match (*name, rest) {
             _ if is_timed_out => None,
-            (":read", [_]) => Some(Asked::Read),
-            (":write", [value]) => Some(Asked::Write(value.parse().map_err(|_| bad.clone())?)),
+            (":read", [_]) => Some(Invocation::Read),
+            (":write", [value]) => Some(Invocation::Write(value.parse().map_err(|_| bad.clone())?)),
             (":cas", [from, to]) => {
                 let number = |word: &str| word.parse().map_err(|_| bad.clone());
-                Some(Asked::Cas(number(from.trim_start_matches('['))?, number(to.trim_end_matches(']'))?))
+                Some(Invocation::Cas(number(from.trim_start_matches('['))?, number(to.trim_end_matches(']'))?))
             }
             _ => return Err(bad),
         };
-        let is_same = |other: &Asked| match asked {
+        let is_same = |other: &Invocation| match asked {
             Some(asked) => *other == asked,
             None => matches!(
                 (*name, other),
-                (":read", Asked::Read) | (":write", Asked::Write(_)) | (":cas", Asked::Cas(..))
+                (":read", Invocation::Read) | (":write", Invocation::Write(_)) | (":cas", Invocation::Cas(..))
             ),
         };
         let end = match (*kind, asked) {
             (":invoke", Some(asked)) => return self.call(line, process, asked),
-            (":ok", Some(Asked::Read)) => End::Answered(Answered::Value(match rest {
+            (":ok", Some(Invocation::Read)) => End::Answered(Response::Value(match rest {
                 ["nil"] => None,
                 [value] => Some(value.parse().map_err(|_| bad)?),
                 _ => return Err(bad),
             })),
-            (":ok", Some(_)) => End::Answered(Answered::Done),
-            (":fail", Some(Asked::Cas(..))) => End::Answered(Answered::Differs),
+            (":ok", Some(_)) => End::Answered(Response::Done),
+            (":fail", Some(Invocation::Cas(..))) => End::Answered(Response::Differs),
             (":fail", _) if *name == ":read" || asked.is_some() => End::Void,
             (":fail" | ":info", _) => End::Open,
             _ => return Err(bad),

@@ -18,7 +18,7 @@ mod model;
 use crate::collections::SortedMap;
 
 pub use form::{FormError, HISTORY_BYTES_MAX, judge_text};
-pub use model::{Answered, Asked, CasRegister, Model, TextAnswered, TextAsked, TextStore};
+pub use model::{CasRegister, Invocation, Model, Response, TextAnswered, TextAsked, TextStore};
 
 /// The most candidates that are looked at for one return.
 pub const WAYS_MAX: usize = 200_000;
@@ -27,9 +27,9 @@ pub const WAYS_MAX: usize = 200_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation<M: Model> {
     /// What was asked.
-    pub asked: M::Asked,
+    pub asked: M::Invocation,
     /// The answer, and its place in the history; `None` if nobody knows what came of the operation.
-    pub returned: Option<(M::Answered, usize)>,
+    pub returned: Option<(M::Response, usize)>,
     /// The place of the call in the history.
     pub called: usize,
 }
@@ -58,10 +58,10 @@ struct Candidate<S> {
 /// Judges a history. Places may be any numbers that grow with time, each once.
 ///
 /// ```
-/// use consensus_lab::history::{Answered, Asked, CasRegister, Operation, Judgement, judge};
+/// use consensus_lab::history::{Response, Invocation, CasRegister, Operation, Judgement, judge};
 ///
-/// let write = Operation::<CasRegister> { asked: Asked::Write(1), returned: Some((Answered::Done, 2)), called: 1 };
-/// let read = |value| Operation { asked: Asked::Read, returned: Some((Answered::Value(value), 4)), called: 3 };
+/// let write = Operation::<CasRegister> { asked: Invocation::Write(1), returned: Some((Response::Done, 2)), called: 1 };
+/// let read = |value| Operation { asked: Invocation::Read, returned: Some((Response::Value(value), 4)), called: 3 };
 /// assert_eq!(judge(&[write.clone(), read(Some(1))]), Judgement::Linearizable);
 /// assert_eq!(judge(&[write, read(None)]), Judgement::Broken(4));
 /// ```
@@ -92,7 +92,7 @@ struct Judge<'o, M: Model> {
     /// Those that are called, have not returned and will.
     open: Vec<usize>,
     /// The kinds of operations without a known outcome, and how many of each were called.
-    kinds: Vec<(M::Asked, u32)>,
+    kinds: Vec<(M::Invocation, u32)>,
     candidates: Vec<Candidate<M::Stored>>,
 }
 

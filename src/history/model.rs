@@ -8,16 +8,17 @@ pub trait Model {
     /// What is stored; the default is what a history begins with.
     type Stored: Clone + Debug + Default + Ord;
     /// What a client asks.
-    type Asked: Clone + Debug + PartialEq;
+    type Invocation: Clone + Debug + PartialEq;
     /// What it gets for an answer.
-    type Answered: Clone + Debug + PartialEq;
+    type Response: Clone + Debug + PartialEq;
 
     /// What is stored after an operation; `None` if it cannot have had this answer. Without an answer, after it took
     /// effect.
-    fn step(stored: &Self::Stored, asked: &Self::Asked, answered: Option<&Self::Answered>) -> Option<Self::Stored>;
+    fn step(stored: &Self::Stored, asked: &Self::Invocation, answered: Option<&Self::Response>)
+    -> Option<Self::Stored>;
 
     /// Whether an operation with this answer changes nothing, whatever is stored.
-    fn is_silent(asked: &Self::Asked, answered: &Self::Answered) -> bool;
+    fn is_silent(asked: &Self::Invocation, answered: &Self::Response) -> bool;
 }
 
 /// A register of numbers that is read, written, and written if it holds what is expected.
@@ -26,7 +27,7 @@ pub struct CasRegister;
 
 /// What is asked of a register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum Invocation {
     /// What the register holds.
     Read,
     /// The register is to hold this.
@@ -37,7 +38,7 @@ pub enum Asked {
 
 /// What a register answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answered {
+pub enum Response {
     /// What it holds; `None` before the first write.
     Value(Option<i64>),
     /// It is written.
@@ -48,24 +49,24 @@ pub enum Answered {
 
 impl Model for CasRegister {
     type Stored = Option<i64>;
-    type Asked = Asked;
-    type Answered = Answered;
+    type Invocation = Invocation;
+    type Response = Response;
 
-    fn step(stored: &Option<i64>, asked: &Asked, answered: Option<&Answered>) -> Option<Option<i64>> {
+    fn step(stored: &Option<i64>, asked: &Invocation, answered: Option<&Response>) -> Option<Option<i64>> {
         let is_expected = |from: i64| *stored == Some(from);
         match (*asked, answered) {
-            (Asked::Read, Some(Answered::Value(value))) => (value == stored).then_some(*stored),
-            (Asked::Read, None) => Some(*stored),
-            (Asked::Write(value), Some(Answered::Done) | None) => Some(Some(value)),
-            (Asked::Cas(from, to), Some(Answered::Done)) => is_expected(from).then_some(Some(to)),
-            (Asked::Cas(from, _), Some(Answered::Differs)) => (!is_expected(from)).then_some(*stored),
-            (Asked::Cas(from, to), None) => Some(if is_expected(from) { Some(to) } else { *stored }),
+            (Invocation::Read, Some(Response::Value(value))) => (value == stored).then_some(*stored),
+            (Invocation::Read, None) => Some(*stored),
+            (Invocation::Write(value), Some(Response::Done) | None) => Some(Some(value)),
+            (Invocation::Cas(from, to), Some(Response::Done)) => is_expected(from).then_some(Some(to)),
+            (Invocation::Cas(from, _), Some(Response::Differs)) => (!is_expected(from)).then_some(*stored),
+            (Invocation::Cas(from, to), None) => Some(if is_expected(from) { Some(to) } else { *stored }),
             _ => None,
         }
     }
 
-    fn is_silent(_: &Asked, answered: &Answered) -> bool {
-        matches!(answered, Answered::Value(_) | Answered::Differs)
+    fn is_silent(_: &Invocation, answered: &Response) -> bool {
+        matches!(answered, Response::Value(_) | Response::Differs)
     }
 }
 
@@ -95,8 +96,8 @@ pub enum TextAnswered {
 
 impl Model for TextStore {
     type Stored = Arc<str>;
-    type Asked = TextAsked;
-    type Answered = TextAnswered;
+    type Invocation = TextAsked;
+    type Response = TextAnswered;
 
     fn step(stored: &Arc<str>, asked: &TextAsked, answered: Option<&TextAnswered>) -> Option<Arc<str>> {
         match (asked, answered) {

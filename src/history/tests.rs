@@ -35,9 +35,9 @@ fn brute_force(operations: &[Op]) -> bool {
 /// nobody learns the outcome, and a few of those have no effect.
 fn good_history() -> impl Strategy<Value = Vec<Op>> {
     let asked = prop_oneof![
-        2 => Just(Asked::Read),
-        2 => (0..3_i64).prop_map(Asked::Write),
-        1 => (0..3_i64, 0..3_i64).prop_map(|(from, to)| Asked::Cas(from, to)),
+        2 => Just(Invocation::Read),
+        2 => (0..3_i64).prop_map(Invocation::Write),
+        1 => (0..3_i64, 0..3_i64).prop_map(|(from, to)| Invocation::Cas(from, to)),
     ];
     let operation = (asked, 0..20_usize, 0..8_usize, 0..8_usize, 0..8_u8);
     prop::collection::vec(operation, 1..8).prop_map(|drawn| {
@@ -45,7 +45,7 @@ fn good_history() -> impl Strategy<Value = Vec<Op>> {
         let mut order: Vec<usize> = (0..drawn.len()).collect();
         let effect = |number: usize| drawn[number].1 + drawn[number].2;
         order.sort_by_key(|number| (effect(*number), *number));
-        let mut answers: Vec<Option<Answered>> = vec![None; drawn.len()];
+        let mut answers: Vec<Option<Response>> = vec![None; drawn.len()];
         let mut stored = None;
         for number in order {
             let (asked, _, _, _, fate) = drawn[number];
@@ -54,17 +54,17 @@ fn good_history() -> impl Strategy<Value = Vec<Op>> {
                 continue;
             }
             let answer = match asked {
-                Asked::Read => Answered::Value(stored),
-                Asked::Write(_) => Answered::Done,
-                Asked::Cas(from, _) if stored == Some(from) => Answered::Done,
-                Asked::Cas(..) => Answered::Differs,
+                Invocation::Read => Response::Value(stored),
+                Invocation::Write(_) => Response::Done,
+                Invocation::Cas(from, _) if stored == Some(from) => Response::Done,
+                Invocation::Cas(..) => Response::Differs,
             };
             stored = CasRegister::step(&stored, &asked, Some(&answer)).expect("the answer is right");
             answers[number] = (fate > 1).then_some(answer);
         }
         let end = |number: usize| effect(number) + drawn[number].3;
         let place = |time: usize, number: usize, is_return: bool| (time * 2 + usize::from(is_return)) * 20 + 2 * number;
-        let operation = |(number, answer): (usize, Option<Answered>)| Operation {
+        let operation = |(number, answer): (usize, Option<Response>)| Operation {
             asked: drawn[number].0,
             returned: answer.map(|answer| (answer, place(end(number), number, true))),
             called: place(drawn[number].1, number, false),
@@ -79,14 +79,16 @@ fn mutated(mut history: Vec<Op>, (at, what, value): (usize, u8, i64)) -> Vec<Op>
     let last = history.iter().filter_map(|other| other.returned.as_ref().map(|(_, place)| *place)).max().unwrap_or(0);
     let operation = &mut history[number];
     match (what, operation.asked, operation.returned.take()) {
-        (0, Asked::Read, Some((_, place))) => operation.returned = Some((Answered::Value(Some(value)), place)),
-        (0, Asked::Read, None) => operation.returned = Some((Answered::Value(None), last + 1)),
-        (1, Asked::Write(_), returned) => (operation.asked, operation.returned) = (Asked::Write(value), returned),
-        (1, Asked::Cas(from, _), returned) => {
-            (operation.asked, operation.returned) = (Asked::Cas(from, value), returned)
+        (0, Invocation::Read, Some((_, place))) => operation.returned = Some((Response::Value(Some(value)), place)),
+        (0, Invocation::Read, None) => operation.returned = Some((Response::Value(None), last + 1)),
+        (1, Invocation::Write(_), returned) => {
+            (operation.asked, operation.returned) = (Invocation::Write(value), returned)
         }
-        (0 | 2, Asked::Cas(..), Some((answered, place))) => {
-            let other = if answered == Answered::Done { Answered::Differs } else { Answered::Done };
+        (1, Invocation::Cas(from, _), returned) => {
+            (operation.asked, operation.returned) = (Invocation::Cas(from, value), returned)
+        }
+        (0 | 2, Invocation::Cas(..), Some((answered, place))) => {
+            let other = if answered == Response::Done { Response::Differs } else { Response::Done };
             operation.returned = Some((other, place));
         }
         (3, _, Some((answered, _))) => operation.returned = Some((answered, operation.called + 1)),
