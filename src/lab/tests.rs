@@ -452,12 +452,12 @@ fn every_fault_that_stands_is_told_with_the_line_that_takes_it_back() {
 }
 
 /// A network whose host has crashed, with computed columns: what each node answers, and what it answered before.
-struct Asked {
+struct Computed {
     lab: Box<dyn Lab>,
     own: usize,
 }
 
-impl Asked {
+impl Computed {
     fn new() -> Self {
         let script = "protocol watercraft\nnodes b c d\nat 2s crash b\nrun 12s\n";
         let mut lab = open(script, Some("1"), false).expect("the script is right");
@@ -475,7 +475,7 @@ impl Asked {
 
 #[test]
 fn a_computed_column_has_each_nodes_answer_and_what_it_was() {
-    let mut asked = Asked::new();
+    let mut asked = Computed::new();
     asked.lab.compute(&["host is c", "host d is b", "size<3", "not knows has d"]).expect("all are conditions");
     let before = asked.lab.frame_at(1_900, Unit::All);
     // What has crashed shows nothing, and whoever is not named is not asked.
@@ -486,7 +486,7 @@ fn a_computed_column_has_each_nodes_answer_and_what_it_was() {
 
 #[test]
 fn what_no_node_can_answer_alone_is_refused_and_changes_nothing() {
-    let mut asked = Asked::new();
+    let mut asked = Computed::new();
     asked.lab.compute(&["host is c"]).expect("it is a condition");
     for words in ["", "host some is c", "at 2s host d is c", "property one_host", "role nobody is host"] {
         let refused = asked.lab.compute(&["host is c", words]).expect_err(words);

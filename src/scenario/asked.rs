@@ -1,4 +1,4 @@
-//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, an [`Asked`] beside
+//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, an [`CheckLines`] beside
 //! the scenario at whose end the search begins goes out.
 //!
 //! ```text
@@ -25,7 +25,7 @@ use crate::world::World;
 
 /// What a script asks of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Asked {
+pub struct CheckLines {
     /// The ids of the properties; none for all that must always hold.
     pub properties: Vec<String>,
     /// How many steps of each kind a schedule may have, by the word for it.
@@ -89,7 +89,7 @@ pub enum Shortest {
 ///
 /// # Errors
 /// The first thing that is wrong, with its line and column.
-pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<Asked>), Diagnostic> {
+pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<CheckLines>), Diagnostic> {
     let lines: Vec<(u32, &str)> = (1..).zip(text.lines()).collect();
     let cut =
         |(number, text): &(u32, &'_ str)| Line::cut(Some(*number), text).map(|line| line.words[0].text.to_owned());
@@ -108,7 +108,7 @@ pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<Asked>
     }
     let scenario = read(&rest)?;
     let vocabulary = protocol::visit(scenario.module.key, Fetch).ok_or_else(|| Diagnostic::absent(scenario.module))?;
-    let mut asked = Asked::default();
+    let mut asked = CheckLines::default();
     let mut checks = 0;
     for line in &mine {
         let mut words = line.reader();
@@ -143,7 +143,7 @@ fn read_scope(
     words: &mut Reader<'_, '_>,
     vocabulary: &Vocabulary,
     steps: &[&str],
-    asked: &mut Asked,
+    asked: &mut CheckLines,
 ) -> Result<(), Diagnostic> {
     let line = words.line;
     while let Some(word) = words.peek() {
@@ -204,7 +204,7 @@ mod tests {
         let steps = vec![("timers".to_owned(), 3), ("crashes".to_owned(), 1)];
         let requests = vec!["write x=1".to_owned()];
         let expected = Some(Shortest::Lines(8));
-        assert_eq!(asked, Some(Asked { steps, requests, expected, ..Asked::default() }));
+        assert_eq!(asked, Some(CheckLines { steps, requests, expected, ..CheckLines::default() }));
         assert_eq!(read_asked(&format!("protocol {protocol}\nnodes b\n"), &STEPS).map(|(_, asked)| asked), Ok(None));
     }
 

@@ -90,7 +90,7 @@ mod write_script;
 
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 #[cfg(feature = "check")]
-pub use asked::{Asked, Condition, Shortest, read_asked};
+pub use asked::{CheckLines, Condition, Shortest, read_asked};
 pub use completion::Completion;
 pub use diagnostic::Diagnostic;
 pub use each::{EachNode, spaced};

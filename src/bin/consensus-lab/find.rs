@@ -10,7 +10,7 @@ use consensus_lab::check::{Budget, Conclusion, Met};
 use consensus_lab::lab::checker::{Inquiry, Searcher, search};
 use consensus_lab::lab::hunt::{self, Ending, Hunt, Known};
 use consensus_lab::node::read_duration_ms;
-use consensus_lab::scenario::{Asked, Diagnostic, Shortest, read_asked};
+use consensus_lab::scenario::{CheckLines, Diagnostic, Shortest, read_asked};
 use serde::Serialize;
 
 use super::report::{JSON_VERSION, to_json, total_json};
@@ -222,7 +222,7 @@ fn check_one(text: &str) -> Result<Result<(bool, String), Diagnostic>, CallError
         let nothing = "The script asks nothing of a search: write a line like: check property ID timers 3";
         let asked = asked.ok_or_else(|| Diagnostic::plain(nothing))?;
         let scope = hunt::scope(&asked.steps)?;
-        let Asked { properties, requests, reach, expected, .. } = asked;
+        let CheckLines { properties, requests, reach, expected, .. } = asked;
         let inquiry = Inquiry { scope, properties, requests, reach, ..Inquiry::default() };
         Ok((search(&scenario, scenario.seed.unwrap_or(SEED), &inquiry)?, scope, expected))
     });

@@ -13,7 +13,7 @@ use std::path::Path;
 use consensus_lab::scenario::Diagnostic;
 
 use super::figure::FigureError;
-use super::{Asked, draw};
+use super::{FigureOptions, draw};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -45,7 +45,7 @@ impl Fence<'_> {
 ///
 /// # Errors
 /// All blocks that have no figure: the line of each, from 1, and why.
-pub fn weave(text: &str, asked: &Asked, folder: &Path) -> Result<String, Vec<(usize, FigureError)>> {
+pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String, Vec<(usize, FigureError)>> {
     let mut out = String::with_capacity(text.len());
     let mut refusals = Vec::new();
     let mut lines = (1..).zip(text.split_inclusive('\n'));
@@ -90,7 +90,7 @@ pub fn weave(text: &str, asked: &Asked, folder: &Path) -> Result<String, Vec<(us
 fn figure_of<'w>(
     options: impl Iterator<Item = &'w str>,
     script: &str,
-    mut asked: Asked,
+    mut asked: FigureOptions,
     folder: &Path,
 ) -> Result<String, FigureError> {
     let mistake = |words: String| FigureError::Mistake(Diagnostic::plain(words));
@@ -118,7 +118,7 @@ mod tests {
     const SCRIPT: &str = "protocol watercraft\n\nnodes    b c\nrun      3s\nexpect   host everyone is b\n";
 
     fn woven(text: &str) -> Result<String, Vec<(usize, FigureError)>> {
-        weave(text, &Asked::default(), Path::new(""))
+        weave(text, &FigureOptions::default(), Path::new(""))
     }
 
     #[test]

@@ -8,10 +8,10 @@ use consensus_lab::view::{Cell, Frame, Row};
 use super::figure::Figure;
 use super::markup::escaped;
 use super::svg;
-use super::{Asked, View};
+use super::{FigureOptions, View};
 
 /// The whole, with a line's end.
-pub fn html(figure: &Figure, asked: &Asked) -> String {
+pub fn html(figure: &Figure, asked: &FigureOptions) -> String {
     let mut out = String::new();
     let first = figure.moments.first().map_or(0, |seen| seen.frame.frame);
     let (seed, title) = (escaped(&figure.setup.seed), escaped(&figure.setup.title));

@@ -6,7 +6,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::figure::FigureError;
-use super::{Asked, CallError, Done, blocks, complain};
+use super::{CallError, Done, FigureOptions, blocks, complain};
 
 /// A book longer than this is not read.
 const BYTES_MAX: u64 = 256 << 20;
@@ -59,7 +59,7 @@ fn draw_chapters(value: &mut Value, folder: &Path, refused: &mut Vec<(String, Ve
             let path = fields.get("path").and_then(Value::as_str).unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
                 let file = folder.join(&path);
-                match blocks::weave(content, &Asked::default(), file.parent().unwrap_or(folder)) {
+                match blocks::weave(content, &FigureOptions::default(), file.parent().unwrap_or(folder)) {
                     Ok(woven) => *content = woven,
                     Err(refusals) => refused.push((path, refusals)),
                 }

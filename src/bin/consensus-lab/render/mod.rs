@@ -53,7 +53,7 @@ impl View {
 
 /// What is wanted of a run.
 #[derive(Clone, Debug)]
-struct Asked {
+struct FigureOptions {
     moments: Vec<Moment>,
     form: Form,
     view: View,
@@ -64,14 +64,14 @@ struct Asked {
     source: Option<PathBuf>,
 }
 
-impl Default for Asked {
+impl Default for FigureOptions {
     fn default() -> Self {
         let (form, view) = (Form::Html, View::Table);
         Self { moments: vec![Moment::Opening], form, view, controls: String::new(), seed: SEED, source: None }
     }
 }
 
-impl Asked {
+impl FigureOptions {
     /// Sets one option by its name, on the command line or behind the fence of a block.
     fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let no = |expected: &str| Err(format!("“{value}” is nothing for “{name}”: expected {expected}."));
@@ -110,7 +110,7 @@ impl Asked {
 const OPTIONS: &str = "expected at, frames, as, view, controls, seed or src";
 
 /// The figure of a script, as text.
-fn draw(script: &str, asked: &Asked) -> Result<String, FigureError> {
+fn draw(script: &str, asked: &FigureOptions) -> Result<String, FigureError> {
     let figure = Figure::of(script, &asked.moments, asked.seed)?;
     match asked.form {
         Form::Html => Ok(html::html(&figure, asked)),
@@ -123,7 +123,7 @@ fn draw(script: &str, asked: &Asked) -> Result<String, FigureError> {
 /// A call of `render`.
 pub struct Render {
     path: PathBuf,
-    asked: Asked,
+    asked: FigureOptions,
     /// The file is a text with scripts in it.
     has_blocks: bool,
     /// What is written must be what stands there.
@@ -133,7 +133,7 @@ pub struct Render {
 /// Reads the arguments behind `render`.
 pub fn read(parser: &mut lexopt::Parser) -> Result<Render, CallError> {
     use lexopt::prelude::*;
-    let (mut asked, mut path, mut has_blocks, mut check) = (Asked::default(), None, false, None);
+    let (mut asked, mut path, mut has_blocks, mut check) = (FigureOptions::default(), None, false, None);
     while let Some(arg) = parser.next()? {
         match arg {
             Long("blocks") => has_blocks = true,

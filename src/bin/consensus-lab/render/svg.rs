@@ -8,7 +8,7 @@ use consensus_lab::view::{EnvelopeCard, Frame, Row};
 
 use super::figure::{Figure, FigureError, Seen};
 use super::markup::escaped;
-use super::{Asked, View};
+use super::{FigureOptions, View};
 
 /// With more nodes than this the picture would hide more than it shows.
 const NODES_MAX: usize = 24;
@@ -40,7 +40,7 @@ struct Place {
 ///
 /// # Errors
 /// Several moments: a drawing shows one.
-pub fn file(figure: &Figure, asked: &Asked) -> Result<String, FigureError> {
+pub fn file(figure: &Figure, asked: &FigureOptions) -> Result<String, FigureError> {
     let [seen] = figure.moments.as_slice() else {
         return Err(FigureError::Untrue("A drawing shows one moment: write --at instead of --frames.".to_owned()));
     };
