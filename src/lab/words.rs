@@ -3,7 +3,7 @@
 //!
 //! What comes in: a step and the world after it. What goes out: a sentence, and the reasons for it.
 
-use crate::network::{Cause, Content, Envelope, Trap, Treatment, Who, write_percent};
+use crate::network::{Cause, Envelope, Payload, Trap, Treatment, Who, write_percent};
 use crate::node::{Answer, Event, NodeId, ParamBook, Protocol, Roster, RuleBook};
 use crate::scenario::envelope_kind;
 use crate::timeline::{Key, Kind};
@@ -57,11 +57,11 @@ pub fn mark_words<P: Exhibit>(key: &Key, line: Option<&str>, roster: &Roster) ->
 /// What a message says beyond its kind.
 pub fn envelope_words<P: Exhibit>(envelope: &Envelope<P::Message>, roster: &Roster) -> String {
     match &envelope.content {
-        Content::Message(message) => P::describe(message, roster),
-        Content::Dial => format!("{} asks for a connection", roster.name(envelope.from)),
-        Content::Accept => "the connection is open".to_owned(),
-        Content::Refuse => "there is no connection".to_owned(),
-        Content::Close => format!("{} has closed its end", roster.name(envelope.from)),
+        Payload::Message(message) => P::describe(message, roster),
+        Payload::Dial => format!("{} asks for a connection", roster.name(envelope.from)),
+        Payload::Accept => "the connection is open".to_owned(),
+        Payload::Refuse => "there is no connection".to_owned(),
+        Payload::Close => format!("{} has closed its end", roster.name(envelope.from)),
     }
 }
 
@@ -290,7 +290,7 @@ fn arrived<P: Exhibit>(envelope: &Envelope<P::Message>, event: &Event<P>, roster
         Event::Connected { over, .. } => {
             format!("{to} has a connection with {from}; {} dialled.", roster.name(over.dialler))
         }
-        Event::Disconnected { .. } if matches!(envelope.content, Content::Refuse) => {
+        Event::Disconnected { .. } if matches!(envelope.content, Payload::Refuse) => {
             format!("{to} gets no connection with {from}.")
         }
         Event::Disconnected { .. } => format!("{to} learns that {from} has closed their connection."),

@@ -20,7 +20,7 @@ pub struct Envelope<M> {
     /// The connection that carries it; `None` for a datagram.
     pub over: Option<Connection>,
     /// What it carries.
-    pub content: Content<M>,
+    pub content: Payload<M>,
     /// When it was sent, in milliseconds of the run's time.
     pub sent_ms: u64,
     /// The frame whose step sent it.
@@ -40,7 +40,7 @@ impl<M> Envelope<M> {
 
 /// What a message carries: a message of the protocol, or what the network itself does to make and end connections.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Content<M> {
+pub enum Payload<M> {
     /// A message of the protocol.
     Message(M),
     /// Asks for the connection.
@@ -53,15 +53,15 @@ pub enum Content<M> {
     Close,
 }
 
-impl<M> Content<M> {
+impl<M> Payload<M> {
     /// What the network itself sends, as scripts call it; for a message the empty word.
     pub fn word(&self) -> &'static str {
         match self {
-            Content::Message(_) => "",
-            Content::Dial => "dial",
-            Content::Accept => "accept",
-            Content::Refuse => "refuse",
-            Content::Close => "close",
+            Payload::Message(_) => "",
+            Payload::Dial => "dial",
+            Payload::Accept => "accept",
+            Payload::Refuse => "refuse",
+            Payload::Close => "close",
         }
     }
 }

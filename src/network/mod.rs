@@ -16,7 +16,7 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Connection, NodeId, ParamError, fingerprint_of};
 
 pub use dice::Dice;
-pub use envelope::{Cause, Content, Envelope, EnvelopeId};
+pub use envelope::{Cause, Envelope, EnvelopeId, Payload};
 pub use options::{DELAY_MS_MAX, Options, read_percent, write_percent};
 pub use own::OwnOptions;
 pub use trap::{Kind, TRAPS_MAX, Trap, Treatment, Who};
@@ -263,7 +263,7 @@ impl<M: Clone + Hash> Network<M> {
         } else {
             None
         };
-        let content = Content::Message(message);
+        let content = Payload::Message(message);
         if let Some(cause) = obstacle {
             let due_ms = moment.now_ms;
             let envelope = self.envelope_of(moment, (from, to), over, content, due_ms);
@@ -286,7 +286,7 @@ impl<M: Clone + Hash> Network<M> {
         moment: Moment,
         link: (NodeId, NodeId),
         over: Option<Connection>,
-        content: Content<M>,
+        content: Payload<M>,
     ) -> Envelope<M> {
         self.envelope_of(moment, link, over, content, moment.now_ms)
     }
@@ -370,7 +370,7 @@ impl<M: Clone + Hash> Network<M> {
         let over = Connection { dialler: from, attempt: *dials };
         *dials = dials.wrapping_add(1);
         Arc::make_mut(&mut self.connections).insert((to, over), Ends { dialler: End::Pending, acceptor: End::Pending });
-        let put = self.post(moment, (from, to), Some(over), Content::Dial, dice);
+        let put = self.post(moment, (from, to), Some(over), Payload::Dial, dice);
         if matches!(put, Put::Full) {
             self.refuse(moment, (to, from), over, Cause::Full);
         }
@@ -393,7 +393,7 @@ impl<M: Clone + Hash> Network<M> {
     fn tell_closed(&mut self, moment: Moment, (from, to): (NodeId, NodeId), over: Connection, dice: &mut Dice) {
         if self.is_up(from, to) {
             self.set_end(from, to, over, End::Closed);
-            if matches!(self.post(moment, (from, to), Some(over), Content::Close, dice), Put::Full) {
+            if matches!(self.post(moment, (from, to), Some(over), Payload::Close, dice), Put::Full) {
                 self.set_end(from, to, over, End::Unheard);
             }
         } else {
@@ -434,7 +434,7 @@ impl<M: Clone + Hash> Network<M> {
         let end = over.map(|over| self.end(to, from, over));
         match (&envelope.content, over) {
             _ if !is_receiver_up => Arrival::Lost(Cause::ReceiverDown),
-            (Content::Refuse, Some(over)) => match end {
+            (Payload::Refuse, Some(over)) => match end {
                 Some(Some(End::Pending)) => Arrival::Disconnected { peer: from, over },
                 // It accepted, and never hears from the dialler, to whom the connection was not made.
                 Some(Some(End::Open)) if self.end(from, to, over) != Some(End::Open) => {
@@ -443,19 +443,19 @@ impl<M: Clone + Hash> Network<M> {
                 _ => Arrival::Lost(Cause::Closed),
             },
             _ if !is_reachable => Arrival::Lost(Cause::Cut),
-            (Content::Dial, Some(_)) if !self.is_up(to, from) => Arrival::Lost(Cause::Cut),
-            (Content::Dial | Content::Accept, Some(over)) => match end {
+            (Payload::Dial, Some(_)) if !self.is_up(to, from) => Arrival::Lost(Cause::Cut),
+            (Payload::Dial | Payload::Accept, Some(over)) => match end {
                 Some(Some(End::Pending)) => Arrival::Connected { peer: from, over },
                 _ => Arrival::Lost(Cause::Closed),
             },
-            (Content::Close, Some(over)) => match end {
+            (Payload::Close, Some(over)) => match end {
                 Some(Some(End::Open)) => Arrival::Disconnected { peer: from, over },
                 // A dialler that still waits for its connection has its answer.
                 Some(Some(End::Pending)) if over.dialler == to => Arrival::Disconnected { peer: from, over },
                 Some(Some(End::Pending)) => Arrival::Lost(Cause::NotOpen),
                 _ => Arrival::Lost(Cause::Closed),
             },
-            (Content::Message(message), over) => match end {
+            (Payload::Message(message), over) => match end {
                 None | Some(Some(End::Open)) => Arrival::Message { from, over, message: message.clone() },
                 Some(Some(End::Pending)) => Arrival::Lost(Cause::NotOpen),
                 Some(_) => Arrival::Lost(Cause::Closed),
@@ -468,17 +468,17 @@ impl<M: Clone + Hash> Network<M> {
     pub fn settle(&mut self, moment: Moment, envelope: &Envelope<M>, arrival: &Arrival<M>, dice: &mut Dice) {
         let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
         match (&envelope.content, arrival) {
-            (Content::Dial, Arrival::Connected { .. }) => {
+            (Payload::Dial, Arrival::Connected { .. }) => {
                 self.set_end(to, from, over, End::Open);
-                self.post(moment, (to, from), Some(over), Content::Accept, dice);
+                self.post(moment, (to, from), Some(over), Payload::Accept, dice);
             }
-            (Content::Accept, Arrival::Connected { .. }) => self.set_end(to, from, over, End::Open),
-            (Content::Refuse | Content::Close, Arrival::Disconnected { .. }) => {
+            (Payload::Accept, Arrival::Connected { .. }) => self.set_end(to, from, over, End::Open),
+            (Payload::Refuse | Payload::Close, Arrival::Disconnected { .. }) => {
                 self.set_end(to, from, over, End::Closed);
                 self.forget_half(from, to, over);
             }
             // Whoever speaks over a connection that has ended at the other end is told, as by TCP.
-            (Content::Message(_) | Content::Accept, Arrival::Lost(Cause::Closed))
+            (Payload::Message(_) | Payload::Accept, Arrival::Lost(Cause::Closed))
                 if self.end(to, from, over) == Some(End::Unheard) =>
             {
                 self.tell_closed(moment, (to, from), over, dice);
@@ -492,23 +492,23 @@ impl<M: Clone + Hash> Network<M> {
     fn settle_lost(&mut self, moment: Moment, envelope: &Envelope<M>, cause: Cause) {
         let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
         match (&envelope.content, cause) {
-            (Content::Refuse, _) => self.forget_half(from, to, over),
-            (Content::Close, Cause::NotOpen) => self.set_end(to, from, over, End::Closed),
+            (Payload::Refuse, _) => self.forget_half(from, to, over),
+            (Payload::Close, Cause::NotOpen) => self.set_end(to, from, over, End::Closed),
             // Where the other end is closed as well, the connection is gone, and nothing follows.
-            (Content::Close, Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::ReceiverDown) => {
+            (Payload::Close, Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::ReceiverDown) => {
                 self.set_end(from, to, over, End::Unheard);
                 // A dialler that has no answer yet gets none any more.
                 if over.dialler == to && self.end(to, from, over) == Some(End::Pending) {
                     self.refuse(moment, (from, to), over, cause);
                 }
             }
-            (Content::Dial, Cause::Closed) if self.end(to, from, over) == Some(End::Unheard) => {
+            (Payload::Dial, Cause::Closed) if self.end(to, from, over) == Some(End::Unheard) => {
                 self.refuse(moment, (to, from), over, cause);
             }
             // It is a second one, or nobody waits any more.
-            (Content::Dial, Cause::Closed) => {}
-            (Content::Dial, cause) => self.refuse(moment, (to, from), over, cause),
-            (Content::Accept, Cause::Cut | Cause::ByHand | Cause::Trapped) => {
+            (Payload::Dial, Cause::Closed) => {}
+            (Payload::Dial, cause) => self.refuse(moment, (to, from), over, cause),
+            (Payload::Accept, Cause::Cut | Cause::ByHand | Cause::Trapped) => {
                 self.refuse(moment, (from, to), over, Cause::Cut);
                 self.refuse(moment, (to, from), over, Cause::Cut);
             }
@@ -523,7 +523,7 @@ impl<M: Clone + Hash> Network<M> {
             _ => self.options_on((from, to)).latency_ms,
         };
         let due_ms = moment.now_ms.saturating_add(wait_ms);
-        let envelope = self.envelope_of(moment, (from, to), Some(over), Content::Refuse, due_ms);
+        let envelope = self.envelope_of(moment, (from, to), Some(over), Payload::Refuse, due_ms);
         self.put(moment, envelope);
     }
 
@@ -551,21 +551,21 @@ impl<M: Clone + Hash> Network<M> {
         moment: Moment,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
-        content: Content<M>,
+        content: Payload<M>,
         dice: &mut Dice,
     ) -> Put {
         let options = self.options_on((from, to));
         let least_ms = match content {
-            Content::Dial => options.connect_ms,
+            Payload::Dial => options.connect_ms,
             _ => options.latency_ms,
         };
         let delay_ms = least_ms + dice.between(0, options.jitter_ms);
         let due_ms = moment.now_ms.saturating_add(delay_ms);
-        let may_be_overtaken = matches!(content, Content::Message(_)) && dice.happens(options.reordering);
+        let may_be_overtaken = matches!(content, Payload::Message(_)) && dice.happens(options.reordering);
         let due_ms = if may_be_overtaken {
             let extra_ms = 2 * options.latency_ms + options.jitter_ms;
             due_ms.saturating_add(dice.between(0, extra_ms))
-        } else if matches!(content, Content::Dial) {
+        } else if matches!(content, Payload::Dial) {
             due_ms
         } else {
             self.in_order((from, to), due_ms, moment.now_ms)
@@ -577,7 +577,7 @@ impl<M: Clone + Hash> Network<M> {
     /// Puts a message under way, as the traps on its way have it.
     fn put(&mut self, moment: Moment, mut envelope: Envelope<M>) -> Put {
         // Nobody can take from a node that it has waited long enough.
-        let is_lost = |what: Treatment| what == Treatment::Drop && !matches!(envelope.content, Content::Refuse);
+        let is_lost = |what: Treatment| what == Treatment::Drop && !matches!(envelope.content, Payload::Refuse);
         let caught: Vec<Treatment> =
             self.traps.iter_mut().filter_map(|trap| trap.catches(&envelope).then_some(trap.what)).collect();
         if !caught.is_empty() {
@@ -619,7 +619,7 @@ impl<M: Clone + Hash> Network<M> {
         moment: Moment,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
-        content: Content<M>,
+        content: Payload<M>,
         due_ms: u64,
     ) -> Envelope<M> {
         let id = EnvelopeId(self.number());
@@ -630,8 +630,8 @@ impl<M: Clone + Hash> Network<M> {
     /// Puts a message under way, if there is room.
     fn enqueue(&mut self, envelope: Envelope<M>) -> Option<EnvelopeId> {
         let room = match envelope.content {
-            Content::Message(_) | Content::Dial => self.envelopes_max,
-            Content::Accept | Content::Refuse | Content::Close => self.envelopes_max.saturating_mul(2),
+            Payload::Message(_) | Payload::Dial => self.envelopes_max,
+            Payload::Accept | Payload::Refuse | Payload::Close => self.envelopes_max.saturating_mul(2),
         };
         if self.envelopes.len() >= room {
             self.lost.push((envelope, Cause::Full));

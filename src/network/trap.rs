@@ -2,7 +2,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use super::envelope::{Content, Envelope};
+use super::envelope::{Envelope, Payload};
 use crate::node::NodeId;
 
 /// The most traps that a network has at a time.
@@ -90,7 +90,7 @@ impl<M> Trap<M> {
     pub(super) fn catches(&mut self, envelope: &Envelope<M>) -> bool {
         let is_here = self.from.is_none_or(|from| from == envelope.from) && self.to.is_none_or(|to| to == envelope.to);
         let kind = match &envelope.content {
-            Content::Message(message) => (self.kind.of)(message),
+            Payload::Message(message) => (self.kind.of)(message),
             other => other.word(),
         };
         if !is_here || kind != self.kind.word {

@@ -5,7 +5,7 @@ use super::lexer::{Line, Word};
 use super::parsed_action::{EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
-use crate::network::{Content, Envelope, EnvelopeId, Kind, Trap, Treatment, Who, write_percent};
+use crate::network::{Envelope, EnvelopeId, Kind, Payload, Trap, Treatment, Who, write_percent};
 use crate::node::{NodeId, Roster, RuleBook, write_duration_ms};
 use crate::view::Exhibit;
 use crate::world::{Action, CrashCause, Status, World};
@@ -235,7 +235,7 @@ fn envelope_words<P: Exhibit>(world: &World<P>, envelope: &Envelope<P::Message>,
 /// The kind of a message as scripts call it.
 pub fn envelope_kind<P: Exhibit>(envelope: &Envelope<P::Message>) -> &'static str {
     match &envelope.content {
-        Content::Message(message) => P::kind(message),
+        Payload::Message(message) => P::kind(message),
         other => other.word(),
     }
 }

@@ -16,7 +16,7 @@ use std::sync::{Arc, OnceLock};
 
 use crate::collections::{SortedMap, SortedSet};
 use crate::network::{
-    Arrival, Cause, Content, DELAY_MS_MAX, Dice, ENVELOPES_MAX, Envelope, EnvelopeId, Moment, Network, Options, Posted,
+    Arrival, Cause, DELAY_MS_MAX, Dice, ENVELOPES_MAX, Envelope, EnvelopeId, Moment, Network, Options, Payload, Posted,
     TRAPS_MAX, Treatment,
 };
 use crate::node::{
@@ -359,7 +359,7 @@ impl<P: Protocol> World<P> {
                     Action::Deliver { .. } if self.network.waits(envelope) => {
                         Err(ActionError::Paused(name_of(envelope.to)))
                     }
-                    Action::Drop { .. } if matches!(envelope.content, Content::Refuse) => {
+                    Action::Drop { .. } if matches!(envelope.content, Payload::Refuse) => {
                         Err(ActionError::OwnWait(name_of(envelope.to)))
                     }
                     _ => Ok(()),
@@ -953,7 +953,7 @@ impl<P: Protocol> World<P> {
                 let posted = if self.machine(to).is_some() {
                     self.network.send(moment, (node, to), over, message, &mut self.dice)
                 } else {
-                    let envelope = self.network.undeliverable(moment, (node, to), over, Content::Message(message));
+                    let envelope = self.network.undeliverable(moment, (node, to), over, Payload::Message(message));
                     Posted::Lost(envelope, Cause::NoSuchNode)
                 };
                 match posted {

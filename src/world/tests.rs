@@ -324,7 +324,7 @@ impl Step<Toy> {
 
 #[test]
 fn what_finds_no_room_on_the_network_is_lost_and_said_to_be() {
-    let full = |step: &Step<Toy>| -> Vec<Content<u32>> {
+    let full = |step: &Step<Toy>| -> Vec<Payload<u32>> {
         assert!(step.lost.iter().all(|(_, cause)| *cause == Cause::Full), "{:?}", step.lost);
         step.lost.iter().map(|(envelope, _)| envelope.content.clone()).collect()
     };
@@ -341,13 +341,13 @@ fn what_finds_no_room_on_the_network_is_lost_and_said_to_be() {
     // A message with its twin is lost; where there is room for one, the twin alone.
     let mut fuller = world.clone();
     let step = act(&mut fuller, Action::Fire { node, timer: () });
-    assert!(matches!(full(&step)[..], [Content::Message(_)]) && step.posted.is_empty());
+    assert!(matches!(full(&step)[..], [Payload::Message(_)]) && step.posted.is_empty());
     fuller.network.envelopes_max = 3;
     let step = act(&mut fuller, Action::Fire { node, timer: () });
     assert_eq!((full(&step).len(), step.posted.len(), fuller.network.envelopes_len()), (1, 1, 3));
     // A dial is lost, and the dialler hears that there is no connection.
     let dial = act(&mut world, Action::Request { node: A, request: B });
-    assert_eq!((full(&dial), dial.posted.len()), (vec![Content::Dial], 0));
+    assert_eq!((full(&dial), dial.posted.len()), (vec![Payload::Dial], 0));
     let lost = state(&world, A).lost;
     let until_ms = world.now_ms() + 30;
     run(&mut world, until_ms);
@@ -355,5 +355,5 @@ fn what_finds_no_room_on_the_network_is_lost_and_said_to_be() {
     // Answers go beyond the bound by as much again, and no further.
     world.network.envelopes_max = 0;
     let crash = act(&mut world, Action::Crash { node: A, cause: CrashCause::Ordered });
-    assert_eq!(full(&crash), [Content::Close]);
+    assert_eq!(full(&crash), [Payload::Close]);
 }

@@ -1,7 +1,7 @@
 //! Expectations against a plain reading of the same words: every frame is looked at in full.
 
 use consensus_lab::lab::frame::properties;
-use consensus_lab::network::Content as EnvelopeContent;
+use consensus_lab::network::Payload;
 use consensus_lab::node::{Answer, Event, Finding, NodeId};
 use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::protocol::raft::Raft;
@@ -214,7 +214,7 @@ impl Written {
         let frame = timeline.position().frame as u64;
         let lost = timeline.step().into_iter().flat_map(|step| &step.lost).map(|(envelope, _)| envelope);
         let envelopes = world.network().envelopes().chain(lost).filter(|envelope| envelope.sent_frame == frame);
-        let messages = envelopes.filter(|envelope| matches!(envelope.content, EnvelopeContent::Message(_)));
+        let messages = envelopes.filter(|envelope| matches!(envelope.content, Payload::Message(_)));
         let name = |node| world.roster().name(node).to_owned();
         let sent =
             messages.map(|envelope| (envelope_kind::<WaterCraft>(envelope), name(envelope.from), name(envelope.to)));

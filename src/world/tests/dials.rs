@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn a_dial_whose_message_is_lost_connects_all_the_same_if_a_second_one_arrives() {
-    for (at_ms, content) in [(0, Content::Dial), (60, Content::Accept)] {
+    for (at_ms, content) in [(0, Payload::Dial), (60, Payload::Accept)] {
         let mut world = pair(Options::default());
         run(&mut world, at_ms);
         let found = world.network().envelopes().find(|envelope| envelope.content == content);
