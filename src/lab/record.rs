@@ -5,12 +5,12 @@
 
 use std::task::Poll;
 
-use super::record_search::Query;
+use super::record_search::TraceQuery;
 use super::words::beginning;
 use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, Unit, VERSION, WorkerCommand};
 use crate::node::fingerprint_of;
 use crate::scenario::Diagnostic;
-use crate::trace::{self, Column, Law, Shown, Trace, TraceError};
+use crate::trace::{self, Law, Shown, Trace, TraceColumn, TraceError};
 use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ColumnCard, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus,
     Listing, Mark, MomentCell, Outcome, PropertyStanding, Reason, Row, Setup, Told,
@@ -63,7 +63,7 @@ struct Record {
 enum Task {
     /// Frames are looked for; those before `next` are done.
     Search {
-        query: Query,
+        query: TraceQuery,
         next: usize,
         hits: Vec<Hit>,
     },
@@ -76,7 +76,7 @@ impl Record {
         // some hundred short ones.
         let word = |text: &str| -> &'static str { Box::leak(text.to_owned().into_boxed_str()) };
         let mut columns: Vec<ColumnCard> = Vec::new();
-        for Column { title, help } in &trace.columns {
+        for TraceColumn { title, help } in &trace.columns {
             let mut id = title.to_lowercase().replace(' ', "_");
             // Titles may differ in what an id leaves out.
             while columns.iter().any(|column| column.id == id) {
@@ -200,9 +200,9 @@ impl Record {
         said.to_lowercase()
     }
 
-    fn query(&self, words: &str) -> Result<Query, Diagnostic> {
+    fn query(&self, words: &str) -> Result<TraceQuery, Diagnostic> {
         let columns: Vec<&str> = self.columns.iter().map(|column| column.id).collect();
-        Query::read(&self.trace, &columns, words)
+        TraceQuery::read(&self.trace, &columns, words)
     }
 
     fn outcome(&self) -> Outcome {
@@ -355,7 +355,7 @@ impl Lab for Record {
         let envelopes = &self.trace.envelopes;
         let sent = envelopes.partition_point(|envelope| envelope.sent <= self.shown);
         let first = sent.saturating_sub(count.min(ROWS_MAX));
-        let card = |(id, envelope): (usize, &trace::Envelope)| {
+        let card = |(id, envelope): (usize, &trace::TraceEnvelope)| {
             let arrived = envelope.arrived.filter(|frame| *frame <= self.shown);
             EnvelopeCard {
                 id: id as f64,

@@ -7,7 +7,7 @@ use crate::scenario::Diagnostic;
 use crate::trace::{Shown, Trace};
 
 /// What is looked for.
-pub struct Query {
+pub struct TraceQuery {
     any: Vec<Vec<Term>>,
 }
 
@@ -30,7 +30,7 @@ enum Relation {
     Less,
 }
 
-impl Query {
+impl TraceQuery {
     /// Reads what is looked for. `columns`: their ids.
     ///
     /// # Errors

@@ -6,10 +6,10 @@
 
 use std::collections::VecDeque;
 
-use super::event::{COMMIT, Event, LENGTH, MEMBERS, Message, ROLE, Role, TERM, VOTE};
+use super::event::{COMMIT, EtcdEvent, LENGTH, MEMBERS, Message, ROLE, Role, TERM, VOTE};
 use super::json::{Json, Reader, Value};
 use super::laws::Laws;
-use super::table::{Column, Envelope, Moment, Shown, Trace};
+use super::table::{Shown, Trace, TraceColumn, TraceEnvelope, TraceState};
 use super::{ROWS_MAX, TraceError};
 use crate::collections::SortedMap;
 
@@ -33,10 +33,10 @@ pub fn is_log(text: &str) -> bool {
 
 /// Reads a log.
 pub fn read(text: &str) -> Result<Trace, TraceError> {
-    let columns = COLUMNS.map(|(title, help)| Column { title: title.to_owned(), help: help.to_owned() });
+    let columns = COLUMNS.map(|(title, help)| TraceColumn { title: title.to_owned(), help: help.to_owned() });
     let about = "What the nodes of etcd’s raft have logged, line by line.".to_owned();
     let mut table = Trace::new("Trace of etcd’s raft".to_owned(), about, columns.into(), Vec::new());
-    let begin = Moment { sentence: "Nothing has happened yet.".to_owned(), ..Moment::default() };
+    let begin = TraceState { sentence: "Nothing has happened yet.".to_owned(), ..TraceState::default() };
     table.moments.push(begin);
     let mut reader = Reader::new(text);
     let mut log = Log::default();
@@ -46,7 +46,7 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
         let Some(event) = log.event(text, &json, &mut table)? else { continue };
         let mistake = |message| TraceError::at(text, json.at, message);
         let was = log.last.insert(event.node, event.clone());
-        let moment = Moment {
+        let moment = TraceState {
             sentence: sentence(&event, was.as_ref(), &table.rows),
             reasons: vec![format!("Line {}: {}.", event.line, event.name)],
             row: Some(event.node),
@@ -76,7 +76,7 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
 #[derive(Default)]
 struct Log {
     /// The last event of each node.
-    last: SortedMap<u16, Event>,
+    last: SortedMap<u16, EtcdEvent>,
     /// The rows of the nodes, by their ids.
     nodes: SortedMap<String, u16>,
     /// The messages that have not arrived, by all that their sender and their receiver say of them.
@@ -87,7 +87,7 @@ struct Log {
 
 impl Log {
     /// A line as an event; `None` for one that tells of something else.
-    fn event(&mut self, text: &str, json: &Json<'_>, table: &mut Trace) -> Result<Option<Event>, TraceError> {
+    fn event(&mut self, text: &str, json: &Json<'_>, table: &mut Trace) -> Result<Option<EtcdEvent>, TraceError> {
         let (counted, breaks) = self.counted;
         let breaks = breaks + text[counted..json.at].matches('\n').count() as u32;
         self.counted = (json.at, breaks);
@@ -96,7 +96,7 @@ impl Log {
         }
         let Some(event) = json.field("event") else { return Ok(None) };
         let mut row_of = |id: &str, at: usize| self.row_of(id, table).map_err(|why| TraceError::at(text, at, why));
-        Event::read(text, event, breaks + 1, &mut row_of).map(Some)
+        EtcdEvent::read(text, event, breaks + 1, &mut row_of).map(Some)
     }
 
     /// The row of a node; a new one where it was never told of.
@@ -113,14 +113,14 @@ impl Log {
     }
 
     /// Notes a message that is sent, and what becomes of one that arrives: the oldest that is the same.
-    fn post(&mut self, event: &Event, table: &mut Trace) {
+    fn post(&mut self, event: &EtcdEvent, table: &mut Trace) {
         let Some(message) = &event.message else { return };
         let now = table.moments.len() - 1;
         let Message { kind, term, from, to, entries, log_term, index, commit, is_refusal } = message;
         let key = format!("{kind} {term} {from} {to} {entries} {log_term} {index} {commit} {is_refusal}");
         if event.name.starts_with("Send") {
             let words = message.words();
-            let envelope = Envelope { kind: kind.clone(), words, from: *from, to: *to, sent: now, arrived: None };
+            let envelope = TraceEnvelope { kind: kind.clone(), words, from: *from, to: *to, sent: now, arrived: None };
             self.under_way.get_or_insert_with(key, VecDeque::new).push_back(table.envelopes.len());
             table.envelopes.push(envelope);
         } else if event.name.starts_with("Receive") {
@@ -133,7 +133,7 @@ impl Log {
 }
 
 /// What the cells of the node show after an event.
-fn cells(event: &Event) -> [(u16, Shown); COLUMNS.len()] {
+fn cells(event: &EtcdEvent) -> [(u16, Shown); COLUMNS.len()] {
     let (role, tone) = match event.role {
         Role::Follower => ("○ follower", "follower"),
         Role::PreCandidate => ("◔ pre-candidate", "candidate"),
@@ -159,9 +159,9 @@ fn cells(event: &Event) -> [(u16, Shown); COLUMNS.len()] {
 }
 
 /// What happened, in a sentence with the node as its subject.
-fn sentence(event: &Event, was: Option<&Event>, rows: &[String]) -> String {
+fn sentence(event: &EtcdEvent, was: Option<&EtcdEvent>, rows: &[String]) -> String {
     let name = |row: u16| rows.get(usize::from(row)).map_or("?", |name| &**name);
-    let Event { term, commit, length, .. } = event;
+    let EtcdEvent { term, commit, length, .. } = event;
     let what = match (&*event.name, &event.message) {
         ("InitState", _) => format!("starts in term {term}"),
         ("BecomeFollower", _) => format!("is a follower in term {term}"),
@@ -184,8 +184,8 @@ fn sentence(event: &Event, was: Option<&Event>, rows: &[String]) -> String {
     format!("Node {} {what}.", name(event.node))
 }
 
-fn mark(event: &Event, was: Option<&Event>) -> &'static str {
-    let changed = |differs: fn(&Event, &Event) -> bool| was.is_some_and(|was| differs(was, event));
+fn mark(event: &EtcdEvent, was: Option<&EtcdEvent>) -> &'static str {
+    let changed = |differs: fn(&EtcdEvent, &EtcdEvent) -> bool| was.is_some_and(|was| differs(was, event));
     if event.role == Role::Leader && was.is_none_or(|was| was.role != Role::Leader) {
         "leader"
     } else if changed(|was, now| was.members != now.members) {

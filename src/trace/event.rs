@@ -13,7 +13,7 @@ pub const MEMBERS: u16 = 5;
 
 /// One line of the log.
 #[derive(Clone, Debug, Default)]
-pub struct Event {
+pub struct EtcdEvent {
     /// Its line in the text, from 1.
     pub line: u32,
     pub name: String,
@@ -58,7 +58,7 @@ pub struct Message {
 /// Gives a node that is named at a byte of the text its row.
 type RowOf<'a> = &'a mut dyn FnMut(&str, usize) -> Result<u16, TraceError>;
 
-impl Event {
+impl EtcdEvent {
     /// Reads what stands behind `event` in a line.
     pub fn read(text: &str, json: &Json<'_>, line: u32, row_of: RowOf<'_>) -> Result<Self, TraceError> {
         let fields = Fields { text, json };
@@ -68,7 +68,7 @@ impl Event {
             let voters = members.get(place).and_then(Json::list).unwrap_or_default();
             voters.iter().filter_map(Json::text).map(ToOwned::to_owned).collect::<Vec<String>>()
         };
-        Ok(Event {
+        Ok(EtcdEvent {
             line,
             name: fields.text("name")?.to_owned(),
             node: row_of(&fields.id("nid")?, json.at)?,

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use super::expression::Expression;
 use super::json::{Reader, Value};
 use super::layout::{Layout, Place, Shape, plan};
-use super::table::{Moment, Trace};
+use super::table::{Trace, TraceState};
 use super::{COLUMNS_MAX, STATES_MAX, TraceError};
 
 /// The variables in which tools say what has led to a state.
@@ -165,7 +165,7 @@ fn state<'t>(reader: &mut Reader<'t>, number: usize, each: EachState<'_, 't>) ->
 
 /// Puts a state into the table.
 fn fill(table: &mut Trace, layout: &Layout, state: &State<'_>, action: Option<&&str>) -> Result<(), String> {
-    table.add_moment(Moment::default())?;
+    table.add_moment(TraceState::default())?;
     // What only the first state has are parameters: they stay.
     for slot in layout.slots.iter().filter(|slot| state.iter().any(|(name, _)| *name == slot.variable)) {
         let value = slot.of(state);
@@ -231,7 +231,7 @@ fn tell(table: &mut Trace, state: &State<'_>, action: Option<&&str>) {
     let row = changed.first().map(|(row, _)| *row).filter(|first| changed.iter().all(|(row, _)| row == first));
     let row = row.filter(|_| number > 0).and_then(|row| u16::try_from(row).ok());
     if let Some(moment) = table.moments.last_mut() {
-        *moment = Moment { sentence, reasons: picks, row, mark: "" };
+        *moment = TraceState { sentence, reasons: picks, row, mark: "" };
     }
 }
 

@@ -4,7 +4,7 @@
 //! The log has the roles, terms, votes and indices of the nodes, and of the entries the terms that messages name. So
 //! what is judged here can be proved broken by it; that a law holds is true of what was logged alone.
 
-use super::event::{COMMIT, Event, LENGTH, ROLE, Role, TERM, VOTE};
+use super::event::{COMMIT, EtcdEvent, LENGTH, ROLE, Role, TERM, VOTE};
 use super::table::{Breach, Law};
 use crate::collections::SortedMap;
 
@@ -30,7 +30,7 @@ type Proof = (String, Vec<(u16, u16)>);
 pub struct Laws {
     breaches: [Option<Breach>; LAWS.len()],
     /// The last event of each node.
-    last: SortedMap<u16, Event>,
+    last: SortedMap<u16, EtcdEvent>,
     /// The leader of each term, and the line that first says so.
     leaders: SortedMap<u64, (u16, u32)>,
     /// The largest committed index, and the node that knew of it.
@@ -41,9 +41,9 @@ pub struct Laws {
 
 impl Laws {
     /// Judges one more event, which has made this state.
-    pub fn see(&mut self, event: &Event, moment: usize, rows: &[String]) {
+    pub fn see(&mut self, event: &EtcdEvent, moment: usize, rows: &[String]) {
         let name = |node: u16| rows.get(usize::from(node)).map_or("?", |name| &**name);
-        let Event { line, node, term, vote, commit, length, .. } = event;
+        let EtcdEvent { line, node, term, vote, commit, length, .. } = event;
         let me = name(*node);
         let was = self.last.insert(*node, event.clone());
         let is_new_leader = event.role == Role::Leader && was.as_ref().is_none_or(|was| was.role != Role::Leader);
@@ -91,7 +91,7 @@ impl Laws {
     }
 
     /// The entry before those that a message brings: where it is committed, all must name the same term for it.
-    fn see_entry(&mut self, event: &Event, me: &str) -> Option<Proof> {
+    fn see_entry(&mut self, event: &EtcdEvent, me: &str) -> Option<Proof> {
         let message = event.message.as_ref().filter(|message| message.kind == "MsgApp" && message.index > 0)?;
         // A leader that has thrown the entry away names no term.
         if message.log_term == 0 || message.index > event.commit || event.role != Role::Leader {

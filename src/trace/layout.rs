@@ -7,7 +7,7 @@
 use std::borrow::Cow;
 
 use super::expression::Expression;
-use super::{COLUMNS_MAX, Column, ROWS_MAX};
+use super::{COLUMNS_MAX, ROWS_MAX, TraceColumn};
 
 /// More fields than this stay in one cell.
 const FIELDS_MAX: usize = 40;
@@ -121,7 +121,7 @@ pub struct Slot {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Layout {
     pub slots: Vec<Slot>,
-    pub columns: Vec<Column>,
+    pub columns: Vec<TraceColumn>,
     pub rows: Vec<String>,
     /// The row of the rest, if there is one.
     pub rest: Option<usize>,
@@ -210,7 +210,7 @@ impl Layout {
             name.push('′');
         }
         let help = if title == of { format!("The variable {of}.") } else { format!("{title} of {of}.") };
-        self.columns.push(Column { title: name, help });
+        self.columns.push(TraceColumn { title: name, help });
         self.columns.len() - 1
     }
 

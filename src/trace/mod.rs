@@ -19,7 +19,7 @@ mod table;
 
 use thiserror::Error;
 
-pub use table::{Breach, Column, Envelope, Law, Moment, Shown, Trace};
+pub use table::{Breach, Law, Shown, Trace, TraceColumn, TraceEnvelope, TraceState};
 
 /// The longest text that is read, in bytes.
 pub const BYTES_MAX: usize = 64 << 20;

@@ -13,13 +13,13 @@ pub struct Trace {
     /// What else there is to say, in sentences.
     pub notices: Vec<String>,
     /// The columns of the table.
-    pub columns: Vec<Column>,
+    pub columns: Vec<TraceColumn>,
     /// The names of the rows.
     pub rows: Vec<String>,
     /// The states.
-    pub moments: Vec<Moment>,
+    pub moments: Vec<TraceState>,
     /// Messages, in the order in which they were sent.
-    pub envelopes: Vec<Envelope>,
+    pub envelopes: Vec<TraceEnvelope>,
     /// What was judged.
     pub laws: Vec<Law>,
     /// What each cell showed from when on, row by row.
@@ -32,7 +32,7 @@ pub struct Trace {
 
 /// A column of the table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Column {
+pub struct TraceColumn {
     /// Its heading; no other column has it.
     pub title: String,
     /// What it shows, in a sentence.
@@ -59,7 +59,7 @@ impl Shown {
 
 /// A state, and what led to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Moment {
+pub struct TraceState {
     /// What happened, in a sentence.
     pub sentence: String,
     /// More about it, in sentences.
@@ -72,7 +72,7 @@ pub struct Moment {
 
 /// A message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Envelope {
+pub struct TraceEnvelope {
     /// Its kind.
     pub kind: String,
     /// What it says.
@@ -113,7 +113,7 @@ pub struct Breach {
 
 impl Trace {
     /// A table without states.
-    pub(super) fn new(title: String, about: String, columns: Vec<Column>, rows: Vec<String>) -> Self {
+    pub(super) fn new(title: String, about: String, columns: Vec<TraceColumn>, rows: Vec<String>) -> Self {
         let cells = vec![Vec::new(); columns.len() * rows.len()];
         Self { title, about, columns, rows, cells, ..Self::default() }
     }
@@ -129,7 +129,7 @@ impl Trace {
     ///
     /// # Errors
     /// A sentence, where there is no room for it.
-    pub(super) fn add_moment(&mut self, moment: Moment) -> Result<(), String> {
+    pub(super) fn add_moment(&mut self, moment: TraceState) -> Result<(), String> {
         if self.moments.len() >= STATES_MAX {
             return Err(format!("The trace has more than {STATES_MAX} states."));
         }

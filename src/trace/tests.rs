@@ -7,7 +7,7 @@ const ETCD: &str = include_str!("../../tests/traces/etcd-raft.ndjson");
 /// The cells of a row at a state, with their headings.
 fn row(trace: &Trace, moment: usize, name: &str) -> String {
     let row = trace.rows.iter().position(|row| row == name).expect("the row is there");
-    let cell = |(column, card): (usize, &Column)| {
+    let cell = |(column, card): (usize, &TraceColumn)| {
         let shown = trace.cell(moment, row, column).filter(|shown| !shown.text.is_empty())?;
         Some(format!("{}={}", card.title, shown.text))
     };
