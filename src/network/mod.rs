@@ -73,7 +73,7 @@ struct Ends {
 
 /// What the moment of posting is like.
 #[derive(Clone, Copy, Debug)]
-pub struct Moment {
+pub struct Posting {
     /// Milliseconds of the run's time.
     pub now_ms: u64,
     /// The frame that is being made.
@@ -247,7 +247,7 @@ impl<M: Clone + Hash> Network<M> {
     /// Posts a message. The message, and a second one if chance doubles it; or the message that was lost at once.
     pub fn send(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
         message: M,
@@ -283,7 +283,7 @@ impl<M: Clone + Hash> Network<M> {
     /// A message that cannot even leave: for the record.
     pub fn undeliverable(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         link: (NodeId, NodeId),
         over: Option<Connection>,
         content: Payload<M>,
@@ -365,7 +365,7 @@ impl<M: Clone + Hash> Network<M> {
 
     /// Dials: the message that asks for the connection. Where it finds no room, the dialler soon hears that there is
     /// none.
-    pub fn dial(&mut self, moment: Moment, from: NodeId, to: NodeId, dice: &mut Dice) -> Option<EnvelopeId> {
+    pub fn dial(&mut self, moment: Posting, from: NodeId, to: NodeId, dice: &mut Dice) -> Option<EnvelopeId> {
         let dials = Arc::make_mut(&mut self.dials).get_or_insert_with((from, to), Default::default);
         let over = Connection { dialler: from, attempt: *dials };
         *dials = dials.wrapping_add(1);
@@ -378,7 +378,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Closes one end of a connection; the other end hears of it if it is open. Nothing happens if it is closed.
-    pub fn close(&mut self, moment: Moment, from: NodeId, peer: NodeId, over: Connection, dice: &mut Dice) {
+    pub fn close(&mut self, moment: Posting, from: NodeId, peer: NodeId, over: Connection, dice: &mut Dice) {
         if !matches!(self.end(from, peer, over), Some(End::Open | End::Pending)) {
             return;
         }
@@ -390,7 +390,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Closes one end and sends word of it to the other, if it can.
-    fn tell_closed(&mut self, moment: Moment, (from, to): (NodeId, NodeId), over: Connection, dice: &mut Dice) {
+    fn tell_closed(&mut self, moment: Posting, (from, to): (NodeId, NodeId), over: Connection, dice: &mut Dice) {
         if self.is_up(from, to) {
             self.set_end(from, to, over, End::Closed);
             if matches!(self.post(moment, (from, to), Some(over), Payload::Close, dice), Put::Full) {
@@ -402,7 +402,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// A machine has stopped: all its ends close, and the other ends hear of it.
-    pub fn close_all(&mut self, moment: Moment, node: NodeId, dice: &mut Dice) {
+    pub fn close_all(&mut self, moment: Posting, node: NodeId, dice: &mut Dice) {
         let lines: Vec<Line> = self
             .connections
             .keys()
@@ -465,7 +465,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// What follows for the connections when a message, taken out before, has arrived or was lost.
-    pub fn settle(&mut self, moment: Moment, envelope: &Envelope<M>, arrival: &Arrival<M>, dice: &mut Dice) {
+    pub fn settle(&mut self, moment: Posting, envelope: &Envelope<M>, arrival: &Arrival<M>, dice: &mut Dice) {
         let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
         match (&envelope.content, arrival) {
             (Payload::Dial, Arrival::Connected { .. }) => {
@@ -489,7 +489,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// The same of a message that was lost.
-    fn settle_lost(&mut self, moment: Moment, envelope: &Envelope<M>, cause: Cause) {
+    fn settle_lost(&mut self, moment: Posting, envelope: &Envelope<M>, cause: Cause) {
         let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
         match (&envelope.content, cause) {
             (Payload::Refuse, _) => self.forget_half(from, to, over),
@@ -517,7 +517,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// The wait of one end is over without a connection: soon if the other side says no, late if nothing comes back.
-    fn refuse(&mut self, moment: Moment, (from, to): (NodeId, NodeId), over: Connection, cause: Cause) {
+    fn refuse(&mut self, moment: Posting, (from, to): (NodeId, NodeId), over: Connection, cause: Cause) {
         let wait_ms = match cause {
             Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::Chance => self.options_on((to, from)).dial_timeout_ms,
             _ => self.options_on((from, to)).latency_ms,
@@ -548,7 +548,7 @@ impl<M: Clone + Hash> Network<M> {
 
     fn post(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
         content: Payload<M>,
@@ -575,7 +575,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Puts a message under way, as the traps on its way have it.
-    fn put(&mut self, moment: Moment, mut envelope: Envelope<M>) -> Put {
+    fn put(&mut self, moment: Posting, mut envelope: Envelope<M>) -> Put {
         // Nobody can take from a node that it has waited long enough.
         let is_lost = |what: Treatment| what == Treatment::Drop && !matches!(envelope.content, Payload::Refuse);
         let caught: Vec<Treatment> =
@@ -616,7 +616,7 @@ impl<M: Clone + Hash> Network<M> {
 
     fn envelope_of(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
         content: Payload<M>,

@@ -4,7 +4,7 @@ use super::*;
 
 /// A message from one node to another, sent then.
 fn send(network: &mut Network<u32>, now_ms: u64, (from, to): (u16, u16)) -> EnvelopeId {
-    let posted = network.send(Moment { now_ms, frame: 0 }, (NodeId(from), NodeId(to)), None, 1, &mut Dice::new(1));
+    let posted = network.send(Posting { now_ms, frame: 0 }, (NodeId(from), NodeId(to)), None, 1, &mut Dice::new(1));
     match posted {
         Posted::UnderWay(id, None) => id,
         other => panic!("{other:?}"),
@@ -51,13 +51,13 @@ fn arrive(network: &mut Network<u32>, is_receiver_up: bool) -> Arrival<u32> {
     let id = network.envelopes().next().expect("something is under way").id;
     let envelope = network.take(id).expect("it is under way");
     let arrival = network.arrival(&envelope, is_receiver_up);
-    network.settle(Moment { now_ms: 0, frame: 0 }, &envelope, &arrival, &mut Dice::new(1));
+    network.settle(Posting { now_ms: 0, frame: 0 }, &envelope, &arrival, &mut Dice::new(1));
     arrival
 }
 
 #[test]
 fn who_accepts_a_dial_that_was_given_up_hears_of_it() {
-    let (moment, mut dice) = (Moment { now_ms: 0, frame: 0 }, Dice::new(1));
+    let (moment, mut dice) = (Posting { now_ms: 0, frame: 0 }, Dice::new(1));
     let [dialler, acceptor] = [0, 1].map(NodeId);
     let over = Connection { dialler, attempt: 0 };
     let mut network: Network<u32> = Network::new(Options::default());
@@ -92,7 +92,7 @@ fn a_dialler_waits_as_long_as_its_own_way_says() {
         network.set_own(link, &[("dial-timeout".to_owned(), value.to_owned())]).expect("there is such an option");
     }
     network.cut(dialler, other);
-    network.dial(Moment { now_ms: 0, frame: 0 }, dialler, other, &mut Dice::new(1)).expect("there is room");
+    network.dial(Posting { now_ms: 0, frame: 0 }, dialler, other, &mut Dice::new(1)).expect("there is room");
     assert_eq!(arrive(&mut network, true), Arrival::Lost(Cause::Cut));
     assert_eq!(network.envelopes().next().map(|envelope| envelope.due_ms), Some(5_000));
 }

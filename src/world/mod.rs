@@ -16,8 +16,8 @@ use std::sync::{Arc, OnceLock};
 
 use crate::collections::{SortedMap, SortedSet};
 use crate::network::{
-    Arrival, Cause, DELAY_MS_MAX, Dice, ENVELOPES_MAX, Envelope, EnvelopeId, Moment, Network, Options, Payload, Posted,
-    TRAPS_MAX, Treatment,
+    Arrival, Cause, DELAY_MS_MAX, Dice, ENVELOPES_MAX, Envelope, EnvelopeId, Network, Options, Payload, Posted,
+    Posting, TRAPS_MAX, Treatment,
 };
 use crate::node::{
     Answer, Context, Delay, Effect, Effects, Event, KeyFields, NodeId, ParamBook, ParamError, Protocol, Roster,
@@ -600,8 +600,8 @@ impl<P: Protocol> World<P> {
         self.machine(node).is_some_and(|machine| machine.status == Status::Running)
     }
 
-    fn moment(&self) -> Moment {
-        Moment { now_ms: self.now_ms, frame: self.frame }
+    fn moment(&self) -> Posting {
+        Posting { now_ms: self.now_ms, frame: self.frame }
     }
 
     fn machine_mut(&mut self, node: NodeId) -> &mut Machine<P> {
