@@ -6,7 +6,7 @@
 use crate::network::{Cause, Envelope, Payload, Trap, Treatment, Who, write_percent};
 use crate::node::{Answer, Event, NodeId, ParamBook, Protocol, Roster, RuleBook};
 use crate::scenario::envelope_kind;
-use crate::timeline::{Key, Kind};
+use crate::timeline::{Key, KeyKind};
 use crate::view::{Exhibit, Reason};
 use crate::world::{Action, CLOCK_RIGHT, CrashCause, Status, Step, World};
 
@@ -24,17 +24,17 @@ pub fn status_word(status: Status) -> &'static str {
 }
 
 /// The word for the kind of a mark.
-pub fn mark_word(kind: Kind) -> &'static str {
+pub fn mark_word(kind: KeyKind) -> &'static str {
     match kind {
-        Kind::Failure(_) => "failure",
-        Kind::Recovered(_) => "recovered",
-        Kind::Fault => "fault",
-        Kind::Repair => "repair",
-        Kind::Action => "action",
-        Kind::Leader => "leader",
-        Kind::Commit => "commit",
-        Kind::Membership => "membership",
-        Kind::News => "news",
+        KeyKind::Failure(_) => "failure",
+        KeyKind::Recovered(_) => "recovered",
+        KeyKind::Fault => "fault",
+        KeyKind::Repair => "repair",
+        KeyKind::Action => "action",
+        KeyKind::Leader => "leader",
+        KeyKind::Commit => "commit",
+        KeyKind::Membership => "membership",
+        KeyKind::News => "news",
     }
 }
 
@@ -43,12 +43,12 @@ pub fn mark_words<P: Exhibit>(key: &Key, line: Option<&str>, roster: &Roster) ->
     let who = key.node.map(|node| roster.name(node));
     let title = |property: usize| P::properties().get(property).map_or("?", |property| property.title);
     match (key.kind, line, who) {
-        (Kind::Failure(property), ..) => format!("broken: {}", title(property)),
-        (Kind::Recovered(property), ..) => format!("holds again: {}", title(property)),
+        (KeyKind::Failure(property), ..) => format!("broken: {}", title(property)),
+        (KeyKind::Recovered(property), ..) => format!("holds again: {}", title(property)),
         (_, Some(line), _) => line.to_owned(),
-        (Kind::Leader, _, Some(who)) => format!("{who} changes its role or leader"),
-        (Kind::Commit, _, Some(who)) => format!("{who} commits"),
-        (Kind::Membership, _, Some(who)) => format!("{who} changes its members"),
+        (KeyKind::Leader, _, Some(who)) => format!("{who} changes its role or leader"),
+        (KeyKind::Commit, _, Some(who)) => format!("{who} commits"),
+        (KeyKind::Membership, _, Some(who)) => format!("{who} changes its members"),
         (kind, _, Some(who)) => format!("{} at {who}", mark_word(kind)),
         (kind, _, None) => mark_word(kind).to_owned(),
     }

@@ -19,7 +19,7 @@ pub use dice::Dice;
 pub use envelope::{Cause, Envelope, EnvelopeId, Payload};
 pub use options::{DELAY_MS_MAX, Options, read_percent, write_percent};
 pub use own::OwnOptions;
-pub use trap::{Kind, TRAPS_MAX, Trap, Treatment, Who};
+pub use trap::{MessageKind, TRAPS_MAX, Trap, Treatment, Who};
 
 /// The most messages that are under way at a time; one more is lost, and so is a second one that chance or a person
 /// makes.
@@ -198,12 +198,12 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Whether there are traps for messages of this kind on this link alone.
-    pub fn has_traps(&self, kind: &Kind<M>, link: (Who, Who)) -> bool {
+    pub fn has_traps(&self, kind: &MessageKind<M>, link: (Who, Who)) -> bool {
         self.traps.iter().any(|trap| trap.is_within(kind, link))
     }
 
     /// Takes the traps away that are for messages of this kind on this link alone.
-    pub fn take_traps(&mut self, kind: &Kind<M>, link: (Who, Who)) {
+    pub fn take_traps(&mut self, kind: &MessageKind<M>, link: (Who, Who)) {
         self.traps.retain(|trap| !trap.is_within(kind, link));
     }
 

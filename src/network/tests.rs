@@ -38,7 +38,7 @@ fn links_that_have_fallen_silent_are_forgotten() {
 #[test]
 fn a_network_has_only_so_many_traps_each_for_a_kind_with_a_word() {
     let mut network = Network::new(Options::default());
-    let kind = Kind { word: "count", of: |_: &u32| "count" };
+    let kind = MessageKind { word: "count", of: |_: &u32| "count" };
     for nth in 1..=100 {
         network.set_trap(Trap { what: Treatment::Drop, kind, from: None, to: None, nth: Some(nth) });
     }

@@ -9,36 +9,36 @@ use crate::node::NodeId;
 pub const TRAPS_MAX: usize = 64;
 
 /// A kind of message as scripts call it, with the way to tell it.
-pub struct Kind<M> {
+pub struct MessageKind<M> {
     /// The word for it in scripts.
     pub word: &'static str,
     /// The kind of a message.
     pub of: fn(&M) -> &'static str,
 }
 
-impl<M> Clone for Kind<M> {
+impl<M> Clone for MessageKind<M> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<M> Copy for Kind<M> {}
+impl<M> Copy for MessageKind<M> {}
 
-impl<M> std::fmt::Debug for Kind<M> {
+impl<M> std::fmt::Debug for MessageKind<M> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(self.word)
     }
 }
 
-impl<M> PartialEq for Kind<M> {
+impl<M> PartialEq for MessageKind<M> {
     fn eq(&self, other: &Self) -> bool {
         self.word == other.word
     }
 }
 
-impl<M> Eq for Kind<M> {}
+impl<M> Eq for MessageKind<M> {}
 
-impl<M> Hash for Kind<M> {
+impl<M> Hash for MessageKind<M> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.word.hash(hasher);
     }
@@ -66,7 +66,7 @@ pub struct Trap<M> {
     /// What befalls them.
     pub what: Treatment,
     /// The kind of the messages.
-    pub kind: Kind<M>,
+    pub kind: MessageKind<M>,
     /// Their senders.
     pub from: Who,
     /// Their receivers.
@@ -77,7 +77,7 @@ pub struct Trap<M> {
 
 impl<M> Trap<M> {
     /// Whether it is about such messages at most as are on this link, or on any.
-    pub(super) fn is_within(&self, kind: &Kind<M>, (from, to): (Who, Who)) -> bool {
+    pub(super) fn is_within(&self, kind: &MessageKind<M>, (from, to): (Who, Who)) -> bool {
         self.kind == *kind && (from.is_none() || from == self.from) && (to.is_none() || to == self.to)
     }
 

@@ -5,7 +5,7 @@ use super::lexer::{Line, Word};
 use super::parsed_action::{EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
-use crate::network::{Envelope, EnvelopeId, Kind, Payload, Trap, Treatment, Who, write_percent};
+use crate::network::{Envelope, EnvelopeId, MessageKind, Payload, Trap, Treatment, Who, write_percent};
 use crate::node::{NodeId, Roster, RuleBook, write_duration_ms};
 use crate::view::Exhibit;
 use crate::world::{Action, CrashCause, Status, World};
@@ -97,12 +97,12 @@ fn resolve<P: Exhibit>(world: &World<P>, line: &Line<'_>, parsed: ParsedAction<'
 }
 
 /// The kind of message that a word of a line names.
-fn kind_called<P: Exhibit>(line: &Line<'_>, word: Word<'_>) -> Result<Kind<P::Message>, Diagnostic> {
+fn kind_called<P: Exhibit>(line: &Line<'_>, word: Word<'_>) -> Result<MessageKind<P::Message>, Diagnostic> {
     let all = P::kinds().iter().chain(&NETWORK_KINDS);
     let word_of = all.copied().find(|kind| *kind == word.text);
     let word_of =
         word_of.ok_or_else(|| line.diagnose(Some(word), format!("There is no message {}.", quoted(word.text))));
-    Ok(Kind { word: word_of?, of: P::kind })
+    Ok(MessageKind { word: word_of?, of: P::kind })
 }
 
 /// The line that says this action in the world before it, so that [`read_line`] gives it again.

@@ -4,7 +4,7 @@ use crate::node::NodeId;
 
 /// What makes a frame a key frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum KeyKind {
     /// A property is broken from here on; by its place in the protocol's list.
     Failure(usize),
     /// A broken property holds again.
@@ -33,7 +33,7 @@ pub struct Key {
     /// When, in milliseconds of the run's time.
     pub at_ms: u64,
     /// What makes it a key frame.
-    pub kind: Kind,
+    pub kind: KeyKind,
     /// The node that changed, if one did.
     pub node: Option<NodeId>,
 }

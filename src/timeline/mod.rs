@@ -25,7 +25,7 @@ use observed::{ObservedWorld, subject_of};
 pub use branch::{Branch, Entry, Line};
 pub use compare::{Chain, Comparison, Parting};
 pub use cursor::Cursor;
-pub use key::{Key, Kind};
+pub use key::{Key, KeyKind};
 pub use observed::{Standing, observe};
 pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineError};
 pub use strike::{Read, Strike};

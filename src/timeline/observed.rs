@@ -4,7 +4,7 @@
 use std::cell::OnceCell;
 use std::mem::discriminant;
 
-use super::key::Kind;
+use super::key::KeyKind;
 use crate::node::{
     Answer, ClusterView, Demand, Event, Finding, Groups, KeyFields, NodeId, Observation, Property, Protocol,
 };
@@ -167,16 +167,16 @@ impl<P: Protocol> ObservedWorld<P> {
     }
 
     /// What makes this frame a key frame, if anything does.
-    pub fn kind_of(&self, step: &Step<P>, was_broken: &[bool], is_by_hand: bool) -> Option<Kind> {
+    pub fn kind_of(&self, step: &Step<P>, was_broken: &[bool], is_by_hand: bool) -> Option<KeyKind> {
         let changed = |is_broken: bool| {
             let standings = self.standings.iter().zip(was_broken).enumerate();
             standings.into_iter().find(|(_, (now, was))| now.is_broken == is_broken && **was != is_broken)
         };
         if let Some((property, _)) = changed(true) {
-            return Some(Kind::Failure(property));
+            return Some(KeyKind::Failure(property));
         }
         let outside = match &step.action {
-            _ if step.is_cut_short => Some(Kind::Fault),
+            _ if step.is_cut_short => Some(KeyKind::Fault),
             Action::Crash { .. }
             | Action::CrashAfter { .. }
             | Action::Corrupt { .. }
@@ -190,13 +190,13 @@ impl<P: Protocol> ObservedWorld<P> {
             | Action::Drop { .. }
             | Action::Duplicate { .. }
             | Action::Delay { .. }
-            | Action::Hold { .. } => Some(Kind::Fault),
+            | Action::Hold { .. } => Some(KeyKind::Fault),
             Action::Disk { node, latency_ms } => {
                 let is_slow = latency_ms.is_some_and(|ms| ms > if node.is_some() { self.world.disk_ms() } else { 0 });
-                Some(if is_slow { Kind::Fault } else { Kind::Repair })
+                Some(if is_slow { KeyKind::Fault } else { KeyKind::Repair })
             }
-            Action::Clock { speed, .. } => Some(if *speed == CLOCK_RIGHT { Kind::Repair } else { Kind::Fault }),
-            Action::Link { settings, .. } => Some(if settings.is_empty() { Kind::Repair } else { Kind::Fault }),
+            Action::Clock { speed, .. } => Some(if *speed == CLOCK_RIGHT { KeyKind::Repair } else { KeyKind::Fault }),
+            Action::Link { settings, .. } => Some(if settings.is_empty() { KeyKind::Repair } else { KeyKind::Fault }),
             Action::Restart { .. }
             | Action::Start { .. }
             | Action::Untrap { .. }
@@ -205,27 +205,29 @@ impl<P: Protocol> ObservedWorld<P> {
             | Action::Resume { .. }
             | Action::Heal { .. }
             | Action::Merge
-            | Action::Release { .. } => Some(Kind::Repair),
-            Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => is_by_hand.then_some(Kind::Action),
+            | Action::Release { .. } => Some(KeyKind::Repair),
+            Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => {
+                is_by_hand.then_some(KeyKind::Action)
+            }
             Action::Befall => None,
-            _ => Some(Kind::Action),
+            _ => Some(KeyKind::Action),
         };
         if outside.is_some() {
             return outside;
         }
         if let Some((property, _)) = changed(false) {
-            return Some(Kind::Recovered(property));
+            return Some(KeyKind::Recovered(property));
         }
         let (before, after) = (step.key_fields.0.unwrap_or_default(), step.key_fields.1.unwrap_or_default());
         let lead = |key_fields: &KeyFields| (key_fields.role, key_fields.term, key_fields.leader);
         if lead(&before) != lead(&after) {
-            Some(Kind::Leader)
+            Some(KeyKind::Leader)
         } else if before.committed != after.committed {
-            Some(Kind::Commit)
+            Some(KeyKind::Commit)
         } else if before.members != after.members {
-            Some(Kind::Membership)
+            Some(KeyKind::Membership)
         } else if before.news != after.news {
-            Some(Kind::News)
+            Some(KeyKind::News)
         } else {
             None
         }

@@ -183,7 +183,7 @@ fn a_property_breaks_when_its_patience_ends_and_that_is_a_key_frame() {
     crash(&mut timeline, A);
     let crashed_ms = timeline.world().now_ms();
     run_until(&mut timeline, 4_000);
-    let broken = timeline.branch().keys().iter().find(|key| key.kind == Kind::Failure(0)).expect("it breaks");
+    let broken = timeline.branch().keys().iter().find(|key| key.kind == KeyKind::Failure(0)).expect("it breaks");
     assert!(broken.at_ms > crashed_ms + 1_000);
     let frame = broken.frame;
     timeline.seek(frame - 1);

@@ -5,7 +5,7 @@ use thiserror::Error;
 
 use super::disk::LOST_WRITES_MAX;
 use super::fault_weights::Chaos;
-use crate::network::{EnvelopeId, Kind, TRAPS_MAX, Trap, Who};
+use crate::network::{EnvelopeId, MessageKind, TRAPS_MAX, Trap, Who};
 use crate::node::{NodeId, ParamError, Protocol, RosterError};
 
 /// The most messages to which an order counts.
@@ -162,7 +162,7 @@ pub enum Action<P: Protocol> {
     },
     /// Messages of this kind on this link, or on any, are left alone again.
     Untrap {
-        kind: Kind<P::Message>,
+        kind: MessageKind<P::Message>,
         link: (Who, Who),
     },
     /// Faults at random from a seed begin. After the time all is mended.

@@ -9,7 +9,7 @@ use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{
     Among, Amount, Claim, Expectation, Judge, Relation, When, Who, envelope_kind, play, read,
 };
-use consensus_lab::timeline::{Kind, Timeline};
+use consensus_lab::timeline::{KeyKind, Timeline};
 use consensus_lab::view::{Exhibit, Showing};
 use consensus_lab::world::{Machine, Status};
 use expect_test::{Expect, expect};
@@ -454,7 +454,7 @@ fn a_property_has_the_patience_of_the_slowest_node() {
     let played = play::<WaterCraft>(&read(script).expect("it reads"), 1).expect("it plays");
     let broken = |property: usize| {
         let keys = played.timeline.branch().keys().iter();
-        keys.filter(|key| key.kind == Kind::Failure(property)).map(|key| key.at_ms).collect::<Vec<_>>()
+        keys.filter(|key| key.kind == KeyKind::Failure(property)).map(|key| key.at_ms).collect::<Vec<_>>()
     };
     assert_eq!((broken(0), broken(1)), (vec![], vec![]));
 }

@@ -1,6 +1,6 @@
 //! Whatever the writer writes the reader reads: times, shares, settings and actions of every protocol, with any values.
 
-use consensus_lab::network::{Kind, Options, Trap, Treatment, read_percent, write_percent};
+use consensus_lab::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
 use consensus_lab::node::{NodeId, ParamBook, RuleBook, read_duration_ms, write_duration_ms};
 use consensus_lab::protocol::{self, Visitor};
 use consensus_lab::scenario::{Scenario, TIME_MS_MAX, play, read, read_line, write_action};
@@ -151,7 +151,7 @@ pub fn actions<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) ->
         actions.extend([Action::Fire { node, timer }, Action::Hold { node, timer }, Action::Release { node, timer }]);
     }
     let kinds: Vec<&'static str> = P::kinds().iter().copied().chain(["dial", "accept", "refuse", "close"]).collect();
-    let kind = Kind { word: kinds[picks[3].index(kinds.len())], of: P::kind };
+    let kind = MessageKind { word: kinds[picks[3].index(kinds.len())], of: P::kind };
     let link = [(None, None), (Some(node), None), (None, Some(other)), (Some(node), Some(other))][picks[2].index(4)];
     for (what, nth) in [
         (Treatment::Drop, None),

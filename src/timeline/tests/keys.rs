@@ -7,7 +7,7 @@ use crate::world::Chaos;
 const B: NodeId = NodeId(1);
 
 /// What makes the frame a key frame at which the history stands.
-fn kind(timeline: &Timeline<Toy>) -> Option<Kind> {
+fn kind(timeline: &Timeline<Toy>) -> Option<KeyKind> {
     let last = timeline.branch().keys().last()?;
     (last.frame == timeline.position().frame).then_some(last.kind)
 }
@@ -21,11 +21,11 @@ fn act(timeline: &mut Timeline<Toy>, action: Action<Toy>) {
 fn a_disk_that_is_slower_than_others_is_a_fault_and_one_as_quick_as_they_are_is_mended() {
     let mut timeline = played(500);
     for (node, latency_ms, expected) in [
-        (None, Some(0), Kind::Repair),
-        (None, Some(5), Kind::Fault),
-        (Some(B), Some(5), Kind::Repair),
-        (Some(B), Some(6), Kind::Fault),
-        (Some(B), None, Kind::Repair),
+        (None, Some(0), KeyKind::Repair),
+        (None, Some(5), KeyKind::Fault),
+        (Some(B), Some(5), KeyKind::Repair),
+        (Some(B), Some(6), KeyKind::Fault),
+        (Some(B), None, KeyKind::Repair),
     ] {
         act(&mut timeline, Action::Disk { node, latency_ms });
         assert_eq!(kind(&timeline), Some(expected), "{node:?} {latency_ms:?}");
@@ -40,7 +40,7 @@ fn the_frame_in_the_middle_of_which_a_node_crashes_is_a_fault() {
         let next = earliest(timeline.world()).expect("the nodes go on");
         timeline.push(next.due_ms, next.action, None).expect("there is room");
     }
-    assert_eq!(kind(&timeline), Some(Kind::Fault));
+    assert_eq!(kind(&timeline), Some(KeyKind::Fault));
 }
 
 #[test]

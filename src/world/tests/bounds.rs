@@ -1,7 +1,7 @@
 //! What is allowed at most, and what a world says of itself.
 
 use super::*;
-use crate::network::{DELAY_MS_MAX, Kind, TRAPS_MAX, Trap, Treatment};
+use crate::network::{DELAY_MS_MAX, MessageKind, TRAPS_MAX, Trap, Treatment};
 
 fn crash_losing(writes: u32) -> Action<Toy> {
     Action::Crash { node: B, cause: CrashCause::LosingWrites(writes) }
@@ -21,7 +21,7 @@ fn what_is_at_a_bound_is_allowed_and_what_is_beyond_it_is_not() {
     let corrupt = |nth| Action::Corrupt { node: B, nth };
     let crash_losing_steps = |steps| Action::Crash { node: B, cause: CrashCause::LosingFlushes(steps) };
     let late = |by_ms| {
-        let kind = Kind { word: "count", of: |_| "count" };
+        let kind = MessageKind { word: "count", of: |_| "count" };
         Action::Trap { trap: Trap { what: Treatment::Delay { by_ms }, kind, from: None, to: None, nth: None } }
     };
     let pairs = [
@@ -44,7 +44,7 @@ fn what_is_at_a_bound_is_allowed_and_what_is_beyond_it_is_not() {
 
 #[test]
 fn each_trap_is_set_once_and_there_are_only_so_many() {
-    let trap = |what, word, from, nth| Trap { what, kind: Kind { word, of: |_| "count" }, from, to: None, nth };
+    let trap = |what, word, from, nth| Trap { what, kind: MessageKind { word, of: |_| "count" }, from, to: None, nth };
     let mut world = pair(Options::default());
     let drop_all = trap(Treatment::Drop, "count", Some(A), None);
     let others = [

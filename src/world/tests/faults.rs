@@ -1,9 +1,9 @@
 //! Faults of disks, clocks, links and messages, and faults at random.
 
 use super::*;
-use crate::network::{Kind, Trap};
+use crate::network::{MessageKind, Trap};
 
-const MESSAGE: Kind<u32> = Kind { word: "count", of: |_| "count" };
+const MESSAGE: MessageKind<u32> = MessageKind { word: "count", of: |_| "count" };
 
 fn trap(what: Treatment, nth: Option<u32>) -> Action<Toy> {
     Action::Trap { trap: Trap { what, kind: MESSAGE, from: Some(A), to: None, nth } }
@@ -312,8 +312,8 @@ fn envelopes_of_a_kind_are_lost_doubled_or_late_from_now_on_or_the_nth_alone() {
 
 #[test]
 fn a_dial_that_is_dropped_by_an_order_fails_after_the_time_out() {
-    let dial = Kind { word: "dial", of: |_: &u32| "count" };
-    let accept = Kind { word: "accept", ..dial };
+    let dial = MessageKind { word: "dial", of: |_: &u32| "count" };
+    let accept = MessageKind { word: "accept", ..dial };
     for kind in [dial, accept] {
         let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
         world.apply(0, spawn("a", None)).expect("the name is free");
@@ -331,7 +331,7 @@ fn a_dial_that_is_dropped_by_an_order_fails_after_the_time_out() {
 fn nobody_can_take_from_a_node_that_its_dial_was_in_vain() {
     let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
     world.apply(0, spawn("a", None)).expect("the name is free");
-    let refuse = Kind { word: "refuse", of: |_: &u32| "count" };
+    let refuse = MessageKind { word: "refuse", of: |_: &u32| "count" };
     let trap = Trap { what: Treatment::Drop, kind: refuse, from: None, to: None, nth: None };
     act(&mut world, Action::Trap { trap });
     world.apply(0, spawn("b", Some(A))).expect("the name is free");
