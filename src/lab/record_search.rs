@@ -13,7 +13,7 @@ pub struct TraceQuery {
 
 enum Term {
     Words(Vec<String>),
-    Condition { column: usize, who: Who, relation: Relation, value: String },
+    Condition { column: usize, who: Who, relation: Operator, value: String },
 }
 
 #[derive(Clone, Copy)]
@@ -24,7 +24,7 @@ enum Who {
 }
 
 #[derive(Clone, Copy)]
-enum Relation {
+enum Operator {
     Is,
     More,
     Less,
@@ -77,15 +77,15 @@ impl Term {
     }
 }
 
-impl Relation {
+impl Operator {
     fn fits(self, shown: &Shown, value: &str) -> bool {
         let is_same = |text: &str| text.eq_ignore_ascii_case(value);
         let numbers = || Some((shown.text.parse::<f64>().ok()?, value.parse::<f64>().ok()?));
         match self {
             // Before some words stands their sign: ♛ leader.
-            Relation::Is => is_same(&shown.text) || shown.text.split_once(' ').is_some_and(|(_, word)| is_same(word)),
-            Relation::More => numbers().is_some_and(|(number, than)| number > than),
-            Relation::Less => numbers().is_some_and(|(number, than)| number < than),
+            Operator::Is => is_same(&shown.text) || shown.text.split_once(' ').is_some_and(|(_, word)| is_same(word)),
+            Operator::More => numbers().is_some_and(|(number, than)| number > than),
+            Operator::Less => numbers().is_some_and(|(number, than)| number < than),
         }
     }
 }
@@ -103,9 +103,9 @@ fn condition(trace: &Trace, columns: &[&str], words: &[&str]) -> Option<Term> {
         rest => (Who::Some, rest),
     };
     let (relation, value) = match rest {
-        ["is", value @ ..] => (Relation::Is, value),
-        [">", value @ ..] => (Relation::More, value),
-        ["<", value @ ..] => (Relation::Less, value),
+        ["is", value @ ..] => (Operator::Is, value),
+        [">", value @ ..] => (Operator::More, value),
+        ["<", value @ ..] => (Operator::Less, value),
         _ => return None,
     };
     (!value.is_empty()).then(|| Term::Condition { column, who, relation, value: value.join(" ") })

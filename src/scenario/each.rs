@@ -3,7 +3,7 @@
 
 use super::diagnostic::Diagnostic;
 use super::evaluation::compares;
-use super::expectation::{Among, Claim, RELATIONS, Relation, When, Who};
+use super::expectation::{Among, Claim, Operator, RELATIONS, When, Who};
 use super::lexer::{Line, Word};
 use super::parsed_action::Known;
 use super::vocabulary::Vocabulary;
@@ -19,7 +19,7 @@ pub struct EachNode {
     column: usize,
     /// The nodes that are named; none: all are asked.
     names: Vec<String>,
-    relation: Relation,
+    relation: Operator,
     values: Vec<String>,
     is_negated: bool,
 }

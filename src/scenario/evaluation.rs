@@ -1,7 +1,7 @@
 //! What nodes show in a column, kept from frame to frame so that a frame costs one look.
 
 use super::diagnostic::shown_text;
-use super::expectation::{ARROW, Among, Relation, Who};
+use super::expectation::{ARROW, Among, Operator, Who};
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::NodeId;
 use crate::timeline::Cursor;
@@ -127,7 +127,7 @@ fn is_either(content: &Content, values: &[String]) -> bool {
     sides.len() > 1 && claimed.len() == values.len() && claimed == shown && !sides.contains(&claimed)
 }
 
-pub(super) fn compares(relation: Relation, content: &Content, values: &[String]) -> bool {
+pub(super) fn compares(relation: Operator, content: &Content, values: &[String]) -> bool {
     // A cell whose one value has blanks in it, the text of a message say, is meant as a whole.
     let wanted = values.join(" ");
     // What one reads can always be written: “a b c → a b d”, “a b (c)”.
@@ -138,19 +138,19 @@ pub(super) fn compares(relation: Relation, content: &Content, values: &[String])
         _ => None,
     };
     match relation {
-        Relation::Is => {
+        Operator::Is => {
             content.values == values || content.values.join(" ") == wanted || is_read() || is_either(content, values)
         }
-        Relation::Has => values.iter().all(has) || content.values.contains(&wanted),
-        Relation::Lacks => !values.iter().any(has) && !content.values.contains(&wanted),
-        Relation::Starts => {
+        Operator::Has => values.iter().all(has) || content.values.contains(&wanted),
+        Operator::Lacks => !values.iter().any(has) && !content.values.contains(&wanted),
+        Operator::Starts => {
             let whole = content.values.join(" ");
             whole
                 .strip_prefix(&*wanted)
                 .is_some_and(|rest| rest.is_empty() || wanted.is_empty() || rest.starts_with(' '))
         }
-        Relation::Above => numbers().is_some_and(|(shown, claimed)| shown > claimed),
-        Relation::Below => numbers().is_some_and(|(shown, claimed)| shown < claimed),
+        Operator::Above => numbers().is_some_and(|(shown, claimed)| shown > claimed),
+        Operator::Below => numbers().is_some_and(|(shown, claimed)| shown < claimed),
     }
 }
 
@@ -162,7 +162,7 @@ mod tests {
     fn a_change_under_way_is_claimed_as_it_stands_or_as_all_who_take_part() {
         let words = |text: &str| text.split(' ').map(str::to_owned).collect::<Vec<_>>();
         let is = |shown: &str, claimed: &str| {
-            compares(Relation::Is, &Content::text(shown.to_owned(), words(shown)), &words(claimed))
+            compares(Operator::Is, &Content::text(shown.to_owned(), words(shown)), &words(claimed))
         };
         for claimed in ["a b c → a b d", "a b c d", "d c b a"] {
             assert!(is("a b c → a b d", claimed), "{claimed}");
@@ -180,7 +180,7 @@ mod tests {
     fn what_starts_a_cell_are_whole_words() {
         let words = |text: &str| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
         let starts = |shown: &str, claimed: &str| {
-            compares(Relation::Starts, &Content::text(shown.to_owned(), words(shown)), &words(claimed))
+            compares(Operator::Starts, &Content::text(shown.to_owned(), words(shown)), &words(claimed))
         };
         assert!(["", "10", "10 2"].into_iter().all(|claimed| starts("10 2", claimed)));
         assert!(!["1", "10 20", "2", "0"].into_iter().any(|claimed| starts("10 2", claimed)));

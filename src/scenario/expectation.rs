@@ -15,13 +15,13 @@ pub(super) const TO_BREAK: &str = "broken";
 pub(super) const BEFORE_COLUMNS: [&str; 8] = [TO_BREAK, "at", "by", "from", "not", "count", "property", "answer"];
 
 /// The words between whom something is claimed of and what.
-pub(super) const RELATIONS: [(&str, Relation); 6] = [
-    ("is", Relation::Is),
-    ("has", Relation::Has),
-    ("lacks", Relation::Lacks),
-    ("starts", Relation::Starts),
-    (">", Relation::Above),
-    ("<", Relation::Below),
+pub(super) const RELATIONS: [(&str, Operator); 6] = [
+    ("is", Operator::Is),
+    ("has", Operator::Has),
+    ("lacks", Operator::Lacks),
+    ("starts", Operator::Starts),
+    (">", Operator::Above),
+    ("<", Operator::Below),
 ];
 
 /// One `expect` line.
@@ -59,7 +59,7 @@ pub enum When {
 #[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Claim {
     /// What nodes show in a column, by its place in the protocol's list.
-    Cell { column: usize, who: Who, relation: Relation, values: Vec<String> },
+    Cell { column: usize, who: Who, relation: Operator, values: Vec<String> },
     /// A property of the protocol holds, by its place in the protocol's list.
     Property(usize),
     /// So many messages of a kind were sent on a link. `None` for an end is any node.
@@ -67,7 +67,7 @@ pub enum Claim {
     /// So many notes of a kind were left by a node, or by all. A note is why a step did what it did.
     Notes { kind: &'static str, node: Option<String>, amount: Amount },
     /// What a client was answered to a request, in a script's words, when it last asked this node.
-    Answer { request: String, node: String, relation: Relation, values: Vec<String> },
+    Answer { request: String, node: String, relation: Operator, values: Vec<String> },
 }
 
 /// Of whom something is claimed.
@@ -97,7 +97,7 @@ pub(super) const ARROW: &str = "→";
 
 /// How the values of a cell compare with those of a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Relation {
+pub enum Operator {
     /// They are the same in the same order.
     Is,
     /// All that are claimed are among them.
@@ -325,7 +325,7 @@ fn amount(words: &mut Reader<'_, '_>) -> Result<Amount, Diagnostic> {
 }
 
 /// Reads how values compare, and the values: `is c d`, `lacks e`, `is nothing`. An arrow may be typed.
-fn compared(words: &mut Reader<'_, '_>) -> Result<(Relation, Vec<String>), Diagnostic> {
+fn compared(words: &mut Reader<'_, '_>) -> Result<(Operator, Vec<String>), Diagnostic> {
     let known = || RELATIONS.iter().map(|(word, _)| *word);
     let word = words.word("is, has, lacks or starts")?;
     let relation = RELATIONS.iter().find(|(known, _)| *known == word.text).map(|(_, relation)| *relation);
@@ -333,7 +333,7 @@ fn compared(words: &mut Reader<'_, '_>) -> Result<(Relation, Vec<String>), Diagn
         let message = format!("Expected is, has, lacks or starts and not {}.", quoted(word.text));
         words.line.wrong(word, message, known())
     })?;
-    if matches!(relation, Relation::Above | Relation::Below) {
+    if matches!(relation, Operator::Above | Operator::Below) {
         return Ok((relation, vec![number(words)?.to_string()]));
     }
     let value = |word: Word<'_>| if word.text == "->" { ARROW } else { word.text }.to_owned();

@@ -2,7 +2,7 @@
 
 use super::diagnostic::shown_text;
 use super::evaluation::compares;
-use super::expectation::Relation;
+use super::expectation::Operator;
 use crate::node::{Answer, Event, Protocol};
 use crate::timeline::Cursor;
 use crate::view::{Content, Exhibit};
@@ -37,7 +37,7 @@ impl Heard {
     }
 
     /// Whether the answer is the claimed one, and what it was in words; `None` if nobody asked.
-    pub fn verdict(&self, request: &str, node: &str, relation: Relation, values: &[String]) -> (Option<bool>, String) {
+    pub fn verdict(&self, request: &str, node: &str, relation: Operator, values: &[String]) -> (Option<bool>, String) {
         let answer = match self {
             Heard::NeverAsked => return (None, format!("{node} was never asked “{request}”.")),
             Heard::Waits => {
@@ -51,7 +51,7 @@ impl Heard {
         };
         let words = format!("{node} answered {}.", shown_text(&text));
         let is_true = match (relation, values) {
-            (Relation::Is, [only]) if only == REFUSED => is_refused,
+            (Operator::Is, [only]) if only == REFUSED => is_refused,
             _ => compares(
                 relation,
                 &Content::text(text.clone(), text.split_whitespace().map(str::to_owned).collect()),

@@ -95,7 +95,7 @@ pub use completion::Completion;
 pub use diagnostic::Diagnostic;
 pub use each::{EachNode, spaced};
 pub use evaluation::{showing, showing_as};
-pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Relation, When, Who};
+pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Operator, When, Who};
 pub use grammar::{read, read_over};
 pub use hindrance::hindrances;
 pub use judge::Judge;

@@ -7,7 +7,7 @@ use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{
-    Among, Amount, Claim, Expectation, Judge, Relation, When, Who, envelope_kind, play, read,
+    Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play, read,
 };
 use consensus_lab::timeline::{KeyKind, Timeline};
 use consensus_lab::view::{Exhibit, Showing};
@@ -168,31 +168,31 @@ impl Frames {
 }
 
 /// Whether an answer, or none, is the one that a claim speaks of.
-fn is_answer(answer: Option<&Answer>, relation: Relation, values: &[String]) -> bool {
+fn is_answer(answer: Option<&Answer>, relation: Operator, values: &[String]) -> bool {
     let text = match answer {
         None => String::new(),
         Some(Answer::Done(result)) => result.clone(),
-        Some(Answer::Refused(_)) if relation == Relation::Is && values == ["refused"] => return true,
+        Some(Answer::Refused(_)) if relation == Operator::Is && values == ["refused"] => return true,
         Some(Answer::Refused(why)) => format!("refused: {why}"),
     };
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).collect();
     match relation {
-        Relation::Is => words == values,
-        Relation::Has => values.iter().all(|value| words.contains(&value.as_str())),
-        Relation::Lacks => !values.iter().any(|value| words.contains(&value.as_str())),
-        Relation::Starts => words.iter().zip(values).all(|(word, value)| word == value) && words.len() >= values.len(),
-        Relation::Above | Relation::Below => compares_as_number(&words, relation, values),
+        Operator::Is => words == values,
+        Operator::Has => values.iter().all(|value| words.contains(&value.as_str())),
+        Operator::Lacks => !values.iter().any(|value| words.contains(&value.as_str())),
+        Operator::Starts => words.iter().zip(values).all(|(word, value)| word == value) && words.len() >= values.len(),
+        Operator::Above | Operator::Below => compares_as_number(&words, relation, values),
     }
 }
 
 /// Whether one number is shown that is greater, or less, than the one that is claimed.
-fn compares_as_number(shown: &[impl AsRef<str>], relation: Relation, values: &[String]) -> bool {
+fn compares_as_number(shown: &[impl AsRef<str>], relation: Operator, values: &[String]) -> bool {
     let [shown] = shown else { return false };
     let claimed: i64 = values[0].parse().expect("a number is claimed");
     shown
         .as_ref()
         .parse::<i64>()
-        .is_ok_and(|shown| (shown > claimed) == (relation == Relation::Above) && shown != claimed)
+        .is_ok_and(|shown| (shown > claimed) == (relation == Operator::Above) && shown != claimed)
 }
 
 impl Written {
@@ -245,11 +245,11 @@ impl Written {
             Claim::Count { .. } | Claim::Notes { .. } | Claim::Answer { .. } => return false,
         };
         let shows = |shown: &Vec<String>| match relation {
-            Relation::Is => shown == values,
-            Relation::Has => values.iter().all(|value| shown.contains(value)),
-            Relation::Lacks => !values.iter().any(|value| shown.contains(value)),
-            Relation::Starts => shown.starts_with(values),
-            Relation::Above | Relation::Below => compares_as_number(shown, relation, values),
+            Operator::Is => shown == values,
+            Operator::Has => values.iter().all(|value| shown.contains(value)),
+            Operator::Lacks => !values.iter().any(|value| shown.contains(value)),
+            Operator::Starts => shown.starts_with(values),
+            Operator::Above | Operator::Below => compares_as_number(shown, relation, values),
         };
         let is_for_the_awake =
             matches!(who, Who::Everyone(Among::Awake) | Who::Nobody(Among::Awake) | Who::Some(Among::Awake));
