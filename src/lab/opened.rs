@@ -17,7 +17,7 @@ use crate::schedule::upcoming;
 use crate::timeline::{Position, Timeline};
 use crate::view::{
     BranchCard, Card, Card3, Choice, ColumnCard, EnvelopeCard, Exhibit, Frame, Grid, KeyMoment, LabStatus, Listing,
-    Mark, Outcome, Preset, Reason, Rule, Setup, Sheet, SheetCard, SheetColumn, Told, Verdict,
+    Mark, Outcome, Preset, Reason, Rule, Setup, Sheet, SheetCard, SheetColumn, Told, VerdictCard,
 };
 use crate::world::Action;
 
@@ -89,7 +89,7 @@ impl<P: Exhibit> Lab for Opened<P> {
             end_ms: scenario.run_ms.map(|run_ms| run_ms as f64),
             verdict: scenario.verdict.as_ref().map(|verdict| {
                 let Fix { by, without } = verdict.fix().cloned().unwrap_or_default();
-                Verdict { declared: verdict.declared_word(), fixed_by: by, fixed_without: without }
+                VerdictCard { declared: verdict.declared_word(), fixed_by: by, fixed_without: without }
             }),
             rules: P::Rules::cards()
                 .iter()

@@ -14,7 +14,7 @@ use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
     Frame, Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome,
     Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetCard, StandingFault, Timer, Told,
-    Verdict,
+    VerdictCard,
 };
 
 /// Where the page has them.
@@ -43,7 +43,7 @@ fn written() -> String {
         Preset,
         Param,
         RequestForm,
-        Verdict,
+        VerdictCard,
         LabStatus,
         BranchCard,
         Outcome,

@@ -29,7 +29,7 @@ pub struct Setup {
     /// Where the scenario's `run` ends; none: it has no end.
     pub end_ms: Option<f64>,
     /// How the scenario is declared to end.
-    pub verdict: Option<Verdict>,
+    pub verdict: Option<VerdictCard>,
     /// The rules, in the order of their cards.
     pub rules: Vec<Rule>,
     /// Named choices of rules: `rules ladder ID` in a script.
@@ -160,7 +160,7 @@ pub struct Param {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-pub struct Verdict {
+pub struct VerdictCard {
     /// `"holds"` or `"broken"`.
     #[cfg_attr(test, ts(type = "'holds' | 'broken'"))]
     pub declared: &'static str,

@@ -44,7 +44,7 @@ export type Setup = {
   /**
    * How the scenario is declared to end.
    */
-  verdict: Verdict | null;
+  verdict: VerdictCard | null;
   /**
    * The rules, in the order of their cards.
    */
@@ -276,7 +276,7 @@ export type RequestForm = {
 /**
  * How a scenario is declared to end.
  */
-export type Verdict = {
+export type VerdictCard = {
   /**
    * `"holds"` or `"broken"`.
    */
