@@ -19,7 +19,7 @@ pub type Read<'a, P> = dyn Fn(&World<P>, &str) -> Result<Vec<Action<P>>, String>
 pub struct Strike<P: Protocol> {
     /// A history that has just this branch. It is never sought in: frames up to the fork are not there.
     run: Timeline<P>,
-    later: VecDeque<PlannedAction>,
+    later: VecDeque<RepeatedAction>,
     end_ms: u64,
     /// How many events came at the same millisecond as the next planned action.
     same_ms: usize,
@@ -27,7 +27,7 @@ pub struct Strike<P: Protocol> {
 
 /// An action by hand, to be taken again in another run.
 #[derive(Clone, Debug)]
-struct PlannedAction {
+struct RepeatedAction {
     at_ms: u64,
     /// How many events at the same millisecond came before it.
     same_ms_before: usize,
@@ -75,7 +75,7 @@ impl<P: Protocol> Timeline<P> {
         Ok(())
     }
 
-    fn planned_after(&self, frame: usize) -> VecDeque<PlannedAction> {
+    fn planned_after(&self, frame: usize) -> VecDeque<RepeatedAction> {
         let mut plan = VecDeque::new();
         let mut same_ms: (u64, usize) = (0, 0);
         for entry in (frame + 1..=self.branch().last()).filter_map(|later| self.entry(later)) {
@@ -84,7 +84,11 @@ impl<P: Protocol> Timeline<P> {
             }
             match &entry.line {
                 Some(line) => {
-                    plan.push_back(PlannedAction { at_ms: entry.at_ms, same_ms_before: same_ms.1, line: line.clone() });
+                    plan.push_back(RepeatedAction {
+                        at_ms: entry.at_ms,
+                        same_ms_before: same_ms.1,
+                        line: line.clone(),
+                    });
                 }
                 None => same_ms.1 += 1,
             }
@@ -117,7 +121,7 @@ impl<P: Protocol> Strike<P> {
         Poll::Pending
     }
 
-    fn take_again(&mut self, planned: PlannedAction, read: &Read<'_, P>) {
+    fn take_again(&mut self, planned: RepeatedAction, read: &Read<'_, P>) {
         let taken = read(self.run.world(), &planned.line.words).and_then(|actions| {
             actions.into_iter().try_for_each(|action| {
                 self.run.push(planned.at_ms, action, Some(planned.line.clone())).map_err(|error| error.to_string())
