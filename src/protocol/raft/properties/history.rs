@@ -40,7 +40,7 @@ type Value = Option<Arc<str>>;
 
 /// What the history comes to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Judgement {
+pub enum Linearizability {
     #[default]
     Holds,
     /// There was too much of this key to be looked at.
@@ -130,12 +130,12 @@ pub struct History {
     /// The request that the next state comes of, and the one that the present state came of, if it was new.
     asked: Option<New>,
     just_asked: Option<New>,
-    judgement: Judgement,
+    judgement: Linearizability,
 }
 
 impl History {
     /// What it comes to so far.
-    pub fn judgement(&self) -> &Judgement {
+    pub fn judgement(&self) -> &Linearizability {
         &self.judgement
     }
 
@@ -143,7 +143,7 @@ impl History {
     pub fn ask(&mut self, node: NodeId, request: &Request) {
         self.asked = None;
         let Some((key, operation, session)) = parts(request) else { return };
-        if self.judgement != Judgement::Holds {
+        if self.judgement != Linearizability::Holds {
             return;
         }
         if let Some(session) = session
@@ -156,7 +156,7 @@ impl History {
         if is_full(self.registers.len(), !self.registers.contains_key(&*key), KEYS_MAX)
             || is_full(self.clients.len(), is_new_client, KEYS_MAX)
         {
-            self.judgement = Judgement::Unchecked(key);
+            self.judgement = Linearizability::Unchecked(key);
             return;
         }
         let before = session.and_then(|session| {
@@ -168,7 +168,7 @@ impl History {
         let open = Open { number: self.count, operation, session: session.cloned(), asked: vec![node] };
         let register = self.registers.get_or_insert_with(Arc::clone(&key), Register::new);
         if !register.begin(open) {
-            self.judgement = Judgement::Unchecked(key);
+            self.judgement = Linearizability::Unchecked(key);
         }
     }
 
@@ -181,7 +181,7 @@ impl History {
     pub fn answer(&mut self, node: NodeId, request: &Request, answer: &Answer) {
         let Some((key, operation, session)) = parts(request) else { return };
         let just_asked = self.just_asked.as_ref().map(|new| new.number);
-        let Some(register) = self.registers.get_mut(&*key).filter(|_| self.judgement == Judgement::Holds) else {
+        let Some(register) = self.registers.get_mut(&*key).filter(|_| self.judgement == Linearizability::Holds) else {
             return;
         };
         let is_meant = |open: &&Open| {
@@ -217,9 +217,9 @@ impl History {
                     register.explain(&meant, &operation, |after| is_result(&key, &operation, after, result));
                 if !is_explained {
                     self.judgement = if register.is_whole {
-                        Judgement::Broken { node, request: request.clone(), result: result.clone() }
+                        Linearizability::Broken { node, request: request.clone(), result: result.clone() }
                     } else {
-                        Judgement::Unchecked(key)
+                        Linearizability::Unchecked(key)
                     };
                 }
                 if let Some(session) = session {

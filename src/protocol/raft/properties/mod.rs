@@ -16,7 +16,7 @@ use super::note::Note;
 use super::numbers::{Index, Term};
 use super::params::Params;
 use super::state::{Role, State};
-use history::{History, Judgement};
+use history::{History, Linearizability};
 use log_digests::{LogDigests, Mark};
 
 pub use history::{held_after, key_of};
@@ -370,9 +370,9 @@ fn progress(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
 
 fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
     match cluster.seen.history.judgement() {
-        Judgement::Holds => Finding::Holds,
-        Judgement::Unchecked(key) => Finding::Unchecked { why: Note::TooManyOrders { key: key.clone() } },
-        Judgement::Broken { node, request, result } => Finding::Broken {
+        Linearizability::Holds => Finding::Holds,
+        Linearizability::Unchecked(key) => Finding::Unchecked { why: Note::TooManyOrders { key: key.clone() } },
+        Linearizability::Broken { node, request, result } => Finding::Broken {
             why: Note::Unexplained { node: *node, request: request.clone(), result: result.clone() },
             cells: cluster.state(*node).map(|_| (*node, "store")).into_iter().collect(),
         },

@@ -48,9 +48,9 @@ fn request_of(line: &str) -> Request {
 
 fn is_explained(lines: &[&str]) -> bool {
     match played(lines).judgement {
-        Judgement::Holds => true,
-        Judgement::Broken { .. } => false,
-        Judgement::Unchecked(key) => panic!("{key} was not checked"),
+        Linearizability::Holds => true,
+        Linearizability::Broken { .. } => false,
+        Linearizability::Unchecked(key) => panic!("{key} was not checked"),
     }
 }
 
@@ -149,17 +149,17 @@ fn more_than_can_be_looked_at_is_explained_or_said_not_to_be_checked() {
     let answers: Vec<String> = (0..60).map(|value| format!("a: write x={value} -> x={value}")).collect();
     lines.extend(answers.iter().map(|line| &**line));
     lines.extend(["b: read x", "b: read x -> 59"]);
-    assert_eq!(played(&lines).judgement, Judgement::Holds, "the order of the answers explains them");
+    assert_eq!(played(&lines).judgement, Linearizability::Holds, "the order of the answers explains them");
     lines.extend(["b: read x", "b: read x -> nothing"]);
-    assert_eq!(played(&lines).judgement, Judgement::Unchecked("x".into()));
+    assert_eq!(played(&lines).judgement, Linearizability::Unchecked("x".into()));
 }
 
 /// What comes of a history with one more answer.
 fn fate(lines: &[&str], answer: &str) -> &'static str {
     match played(&[lines, &[answer]].concat()).judgement {
-        Judgement::Holds => "holds",
-        Judgement::Unchecked(_) => "unchecked",
-        Judgement::Broken { .. } => "broken",
+        Linearizability::Holds => "holds",
+        Linearizability::Unchecked(_) => "unchecked",
+        Linearizability::Broken { .. } => "broken",
     }
 }
 
