@@ -21,7 +21,7 @@ pub struct NullSink;
 
 /// What came out of the sink.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Heard {
+pub struct ReceivedText {
     /// The youngest texts, oldest first.
     pub texts: VecDeque<(NodeId, String)>,
     pub count: u64,
@@ -43,7 +43,7 @@ pub enum TextNote {
 }
 
 impl Protocol for NullSink {
-    type State = Heard;
+    type State = ReceivedText;
     type Durable = ();
     type Message = Text;
     type Timer = ();
@@ -54,11 +54,11 @@ impl Protocol for NullSink {
     type Note = TextNote;
     type Observer = ();
 
-    fn start(_: &Context<Self>, (): &(), _: &mut Effects<Self>) -> Heard {
-        Heard::default()
+    fn start(_: &Context<Self>, (): &(), _: &mut Effects<Self>) -> ReceivedText {
+        ReceivedText::default()
     }
 
-    fn on_event(_: &Context<Self>, heard: &mut Heard, event: Event<Self>, out: &mut Effects<Self>) {
+    fn on_event(_: &Context<Self>, heard: &mut ReceivedText, event: Event<Self>, out: &mut Effects<Self>) {
         match event {
             Event::Message { from, message: Text(text), .. } => {
                 if text.chars().count() > TEXT_CHARS_MAX {
@@ -84,7 +84,7 @@ impl Protocol for NullSink {
         }
     }
 
-    fn key_fields(heard: &Heard) -> KeyFields {
+    fn key_fields(heard: &ReceivedText) -> KeyFields {
         KeyFields { news: heard.count, ..KeyFields::default() }
     }
 }

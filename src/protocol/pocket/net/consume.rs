@@ -5,8 +5,8 @@ use super::super::request::Order;
 use super::super::socket::{Env, Packet, Socket, SocketId};
 use super::note::NetNote;
 use super::{
-    Act, Acts, Arrived, Heard, KEPT_MAX, Net, NetTimer, OWED_BYTES_MAX, OWED_MAX, QueuedWrite, Reply, SINK_BYTES_MAX,
-    SINK_MAX, WriteReason,
+    Act, Acts, Arrived, KEPT_MAX, Net, NetTimer, OWED_BYTES_MAX, OWED_MAX, QueuedWrite, ReceivedPacket, Reply,
+    SINK_BYTES_MAX, SINK_MAX, WriteReason,
 };
 use crate::node::{Delay, NodeId};
 use crate::protocol::pocket::wire::domain_message::{DomainMessage, Payload};
@@ -123,7 +123,7 @@ impl Net {
             self.respond(env, id, packet.nonce, &QueuedWrite::raw(PONG, None), acts);
             return;
         }
-        keep(&mut self.heard, Heard { from, nonce: packet.nonce, bytes, text }, KEPT_MAX);
+        keep(&mut self.heard, ReceivedPacket { from, nonce: packet.nonce, bytes, text }, KEPT_MAX);
         let (nonce, Some(after_ms)) = (packet.nonce, env.params.limits.answer_ms) else { return };
         if nonce == 0 {
             return;

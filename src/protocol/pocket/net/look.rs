@@ -2,7 +2,8 @@
 
 use super::super::socket::{REQUESTS_MAX, ReadRoutine, Socket};
 use super::{
-    Heard, KEPT_MAX, Net, NetStatus, OWED_BYTES_MAX, OWED_MAX, Pooled, Record, SINK_MAX, SOCKETS_MAX, WRITES_MAX,
+    KEPT_MAX, Net, NetStatus, OWED_BYTES_MAX, OWED_MAX, Pooled, ReceivedPacket, Record, SINK_MAX, SOCKETS_MAX,
+    WRITES_MAX,
 };
 use crate::node::{NODES_MAX, NodeId, fingerprint_of};
 
@@ -54,7 +55,7 @@ impl Net {
     }
 
     /// Raw packets and texts that came, oldest first.
-    pub fn heard(&self) -> impl Iterator<Item = &Heard> {
+    pub fn heard(&self) -> impl Iterator<Item = &ReceivedPacket> {
         self.heard.iter()
     }
 

@@ -34,7 +34,8 @@ use types::Arrived;
 pub use consume::{SHOWN_CHARS_MAX, answer_to};
 pub use record::{Outcome, Record};
 pub use types::{
-    Act, Acts, Heard, NetEvent, NetStatus, NetTimer, Owner, Pooled, QueuedWrite, Reply, WAITING_MAX, WriteReason,
+    Act, Acts, NetEvent, NetStatus, NetTimer, Owner, Pooled, QueuedWrite, ReceivedPacket, Reply, WAITING_MAX,
+    WriteReason,
 };
 
 /// The most packets in the sink. A reader whose packet finds no room waits.
@@ -73,7 +74,7 @@ pub struct Net {
     given_up: SortedMap<NodeId, u32>,
     faults: SortedSet<(NodeId, Fault)>,
     pub(super) told: Broadcasts,
-    heard: VecDeque<Heard>,
+    heard: VecDeque<ReceivedPacket>,
     closed: VecDeque<Socket>,
     record: Record,
     /// Payloads of the consensus that came to nothing.

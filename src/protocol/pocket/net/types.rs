@@ -228,7 +228,7 @@ pub(super) struct Arrived {
 
 /// A raw packet or text that came, to be looked at.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Heard {
+pub struct ReceivedPacket {
     pub from: NodeId,
     pub nonce: u32,
     pub bytes: u32,
@@ -236,7 +236,7 @@ pub struct Heard {
     pub text: String,
 }
 
-impl Heard {
+impl ReceivedPacket {
     /// Whether the text is all of it.
     pub fn is_whole(&self) -> bool {
         self.text.len() == self.bytes as usize

@@ -2,7 +2,7 @@
 
 use super::super::broadcast::Broadcast;
 use super::super::explain::{broadcast, error_name, read_name, reply_name, write_name};
-use super::super::net::{Heard, NetStatus};
+use super::super::net::{NetStatus, ReceivedPacket};
 use super::super::socket::{Counters, Kind, ReadRoutine, Socket, WriteRoutine};
 use super::{Node, bad_unless_zero};
 use crate::collections::sort_by_key;
@@ -119,7 +119,7 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
         column("errors", "Errors", "The first error of each socket that failed, open or closed.", &errors),
         column("heard", "Heard", "Raw packets that came, the youngest last.", &|node| {
             let heard = node.state.net.heard();
-            let text = |heard: &Heard| match heard.is_whole() {
+            let text = |heard: &ReceivedPacket| match heard.is_whole() {
                 true => heard.text.clone(),
                 false => format!("{} bytes", heard.bytes),
             };
