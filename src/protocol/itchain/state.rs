@@ -204,12 +204,12 @@ pub struct Consensus {
     /// Whether the next proposals differ from receiver to receiver, as a fault.
     pub equivocates: bool,
     /// What it knows of those that are cut off.
-    pub standing: Standing,
+    pub standing: FollowerStandings,
 }
 
 /// What a leader knows of where its followers stand.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Standing {
+pub struct FollowerStandings {
     /// The term in which the node leads; `None` for a follower.
     pub leads_in: Option<Term>,
     /// The last height on which it saw a quorum itself.
