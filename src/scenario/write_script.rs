@@ -76,7 +76,7 @@ pub fn write_script<P: Exhibit>(scenario: &Scenario, seed: u64, timeline: &Timel
 }
 
 /// What was done on a branch.
-struct Told {
+struct Transcript {
     /// The nodes that the `nodes` line starts at their places.
     starting: SortedSet<String>,
     plan: Vec<(At, String)>,
@@ -101,7 +101,7 @@ struct Carried {
     line: Line,
 }
 
-fn told<P: Exhibit>(scenario: &Scenario, timeline: &Timeline<P>, plan: &ScriptCursor) -> Told {
+fn told<P: Exhibit>(scenario: &Scenario, timeline: &Timeline<P>, plan: &ScriptCursor) -> Transcript {
     let Position { branch, frame: last } = timeline.position();
     let mut carried: Vec<Carried> = Vec::new();
     let (mut before_ms, mut event_ms) = (0, None);
@@ -155,7 +155,7 @@ fn told<P: Exhibit>(scenario: &Scenario, timeline: &Timeline<P>, plan: &ScriptCu
     plan.extend(framed);
     let has_lines_of_its_own = carried.iter().any(|one| one.line.planned.is_none() && !one.is_framed);
     let expectations = scenario.expectations.iter().filter(|expected| names.allow_expectation(&expected.text));
-    Told {
+    Transcript {
         starting,
         plan,
         expectations: expectations.cloned().collect(),
