@@ -13,13 +13,13 @@ use super::replay::{Find, replay};
 use super::scope::{Budget, Scope};
 use super::state::{Change, State, print_after, take_apart, write_after};
 use super::visited::Visited;
-use super::{CheckError, Ending, Progress};
+use super::{CheckError, SearchEnd, SearchProgress};
 use crate::node::{ClusterView, Demand, Finding, NodeId, Property, Protocol};
 use crate::timeline::Cursor;
 use crate::world::Status;
 
 /// A search that goes on slice by slice.
-pub struct Search<P: Protocol> {
+pub struct EventSearch<P: Protocol> {
     start: Cursor<P>,
     question: Question<P>,
     laws: Vec<&'static Property<P>>,
@@ -37,7 +37,7 @@ pub struct Search<P: Protocol> {
     next: Vec<Id>,
     /// Room for the moves of one state.
     offers: Vec<Offer>,
-    progress: Progress,
+    progress: SearchProgress,
     find: Option<Find<P>>,
 }
 
@@ -49,7 +49,7 @@ struct Offer {
     used: Scope,
 }
 
-impl<P: Protocol> Search<P> {
+impl<P: Protocol> EventSearch<P> {
     /// Begins at a frame. What chance does on its network must be switched off before.
     ///
     /// # Errors
@@ -71,7 +71,7 @@ impl<P: Protocol> Search<P> {
             expanded: 0,
             next: Vec::new(),
             offers: Vec::new(),
-            progress: Progress::default(),
+            progress: SearchProgress::default(),
             find: None,
         };
         search.begin_again(steps_max, lines_max);
@@ -87,9 +87,9 @@ impl<P: Protocol> Search<P> {
         self.parents = vec![(0, 0)];
         self.visited = Visited::default();
         self.visited.insert(State::first(&self.rows, self.nodes).map_or(0, |(state, _)| state.print()));
-        self.progress = Progress { states: 1, ..Progress::default() };
+        self.progress = SearchProgress { states: 1, ..SearchProgress::default() };
         if lines_max == 0 {
-            self.progress.ending = Some(Ending::LinesMax);
+            self.progress.ending = Some(SearchEnd::LinesMax);
         }
     }
 
@@ -99,7 +99,7 @@ impl<P: Protocol> Search<P> {
     }
 
     /// Goes on for at most so many states, and says how far it is. Once it has ended nothing changes any more.
-    pub fn advance(&mut self, states_max: usize) -> &Progress {
+    pub fn advance(&mut self, states_max: usize) -> &SearchProgress {
         let mut left = states_max;
         while left > 0 && self.progress.ending.is_none() {
             let rows = std::mem::take(&mut self.rows);
@@ -111,7 +111,7 @@ impl<P: Protocol> Search<P> {
                 if let Some(last) = broken {
                     self.end_broken(last);
                 } else if self.bytes() > self.question.bytes_max {
-                    self.progress.ending = Some(Ending::OutOfMemory);
+                    self.progress.ending = Some(SearchEnd::OutOfMemory);
                 }
                 if self.progress.ending.is_some() {
                     break;
@@ -130,7 +130,7 @@ impl<P: Protocol> Search<P> {
     }
 
     /// How far it is.
-    pub fn progress(&self) -> &Progress {
+    pub fn progress(&self) -> &SearchProgress {
         &self.progress
     }
 
@@ -274,9 +274,9 @@ impl<P: Protocol> Search<P> {
         self.progress.states_by_line.push(self.visited.len() as u64);
         (self.rows, self.at) = (std::mem::take(&mut self.next), 0);
         if self.rows.is_empty() {
-            self.progress.ending = Some(Ending::Exhausted);
+            self.progress.ending = Some(SearchEnd::Exhausted);
         } else if self.progress.lines >= self.question.lines_max {
-            self.progress.ending = Some(Ending::LinesMax);
+            self.progress.ending = Some(SearchEnd::LinesMax);
         }
     }
 
@@ -293,9 +293,9 @@ impl<P: Protocol> Search<P> {
         self.progress.ending = Some(match found {
             Ok(find) => {
                 self.find = Some(find);
-                Ending::Broken
+                SearchEnd::Broken
             }
-            Err(line) => Ending::Differs(line),
+            Err(line) => SearchEnd::Differs(line),
         });
     }
 

@@ -4,10 +4,10 @@
 //! schedules with few of them are searched in no time. The length that was found there is a bound for the whole scope,
 //! which then only has to be searched up to one line less.
 
-use super::event_search::Search;
+use super::event_search::EventSearch;
 use super::question::Question;
 use super::replay::Find;
-use super::{CheckError, Ending, Progress};
+use super::{CheckError, SearchEnd, SearchProgress};
 use crate::node::Protocol;
 use crate::timeline::Cursor;
 
@@ -38,7 +38,7 @@ pub enum Conclusion {
 /// A search with more and more steps, slice by slice.
 pub struct Growing<P: Protocol> {
     question: Question<P>,
-    search: Search<P>,
+    search: EventSearch<P>,
     /// Nothing breaks with so many steps.
     proved_steps: Option<u32>,
     find: Option<Find<P>>,
@@ -51,10 +51,10 @@ impl<P: Protocol> Growing<P> {
     /// Begins at a frame, with deliveries alone.
     ///
     /// # Errors
-    /// As [`Search::new`].
+    /// As [`EventSearch::new`].
     pub fn new(start: &Cursor<P>, question: Question<P>) -> Result<Self, CheckError> {
         let first = Question { steps_max: 0, ..question.clone() };
-        let search = Search::new(start, first)?;
+        let search = EventSearch::new(start, first)?;
         Ok(Self { question, search, proved_steps: None, find: None, spent: (0, 0), conclusion: None })
     }
 
@@ -66,10 +66,10 @@ impl<P: Protocol> Growing<P> {
             let (ending, is_last) = (progress.ending, self.is_last());
             match ending {
                 None if is_last || !is_enough => {}
-                Some(Ending::Broken) => self.found(is_last),
-                Some(Ending::Differs(_)) => self.conclusion = Some(Conclusion::Differs),
+                Some(SearchEnd::Broken) => self.found(is_last),
+                Some(SearchEnd::Differs(_)) => self.conclusion = Some(Conclusion::Differs),
                 _ if is_last => self.conclusion = Some(self.judge()),
-                Some(Ending::Exhausted) => {
+                Some(SearchEnd::Exhausted) => {
                     self.proved_steps = Some(self.search.question().steps_max);
                     self.grow(self.search.question().steps_max + 1);
                 }
@@ -81,7 +81,7 @@ impl<P: Protocol> Growing<P> {
     }
 
     /// How far the present search is, with the states and moves of all.
-    pub fn progress(&self) -> Progress {
+    pub fn progress(&self) -> SearchProgress {
         let mut progress = self.search.progress().clone();
         progress.states += self.spent.0;
         progress.generated += self.spent.1;
@@ -96,7 +96,7 @@ impl<P: Protocol> Growing<P> {
     /// What would be said if it ended here.
     pub fn judge(&self) -> Conclusion {
         let progress = self.search.progress();
-        let is_complete = self.is_last() && progress.ending == Some(Ending::Exhausted);
+        let is_complete = self.is_last() && progress.ending == Some(SearchEnd::Exhausted);
         let proved = if self.is_last() { progress.lines } else { 0 };
         let is_dull = !progress.met.leaders && progress.met.committed_max == 0;
         match (&self.find, self.proved_steps) {

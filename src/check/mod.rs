@@ -1,7 +1,7 @@
 //! The checker: a frame, a scope and properties come in; the shortest schedule that breaks one of them goes out, or
 //! that there is none.
 //!
-//! [`Search`] tries all that can happen (`event_search`), line by line, over states made of parts that are kept once
+//! [`EventSearch`] tries all that can happen (`event_search`), line by line, over states made of parts that are kept once
 //! (`intern`, `state`, `visited`). What it finds is tried out in the run itself (`replay`) before anybody sees it.
 //!
 //! **What “shortest” says.** No schedule with fewer lines breaks the property from that frame within the [`Scope`]: so
@@ -25,7 +25,7 @@ use thiserror::Error;
 use crate::node::{KeyFields, NodeId};
 use crate::world::Status;
 
-pub use event_search::Search;
+pub use event_search::EventSearch;
 pub use growing::{Conclusion, Growing};
 pub use intervention_search::{Failure, Intervention, Interventions, Plan, Tried};
 pub use question::{BYTES_MAX, Goal, Question};
@@ -35,7 +35,7 @@ pub use shrink::fewest;
 
 /// How far a search is.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
+pub struct SearchProgress {
     /// All schedules with up to so many lines were looked at.
     pub lines: u32,
     /// How many states were met up to each of these lengths.
@@ -49,7 +49,7 @@ pub struct Progress {
     /// What the states had in them.
     pub met: Met,
     /// How it has ended, if it has.
-    pub ending: Option<Ending>,
+    pub ending: Option<SearchEnd>,
 }
 
 /// What the states of a search had in them. Where nobody ever led, it is no news that no leader did wrong.
@@ -81,7 +81,7 @@ impl Met {
 
 /// How a search ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum SearchEnd {
     /// A property breaks, and no shorter schedule breaks one.
     Broken,
     /// There is nothing more that could happen within the scope, and nothing breaks.

@@ -10,8 +10,8 @@ use serde::Serialize;
 
 use super::words::explain;
 use crate::check::{
-    BYTES_MAX, CheckError, Conclusion, Failure, Find, Goal, Growing, Interventions, Plan, Progress, Question, Scope,
-    Tried, fewest,
+    BYTES_MAX, CheckError, Conclusion, Failure, Find, Goal, Growing, Interventions, Plan, Question, Scope,
+    SearchProgress, Tried, fewest,
 };
 use crate::node::{Demand, Finding, Protocol, RuleBook, write_duration_ms};
 use crate::protocol::{self, Visitor};
@@ -67,7 +67,7 @@ pub struct Counterexample {
     /// The property that breaks; `None` where no failure was searched for.
     pub property: Option<&'static str>,
     /// What happens that would not happen by itself, a line a step.
-    pub lines: Vec<Line>,
+    pub lines: Vec<ScheduleLine>,
     /// A scenario that plays it.
     pub script: String,
 }
@@ -75,7 +75,7 @@ pub struct Counterexample {
 /// A line of a schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "HuntLine"))]
-pub struct Line {
+pub struct ScheduleLine {
     /// As a script has it.
     pub words: String,
     /// What it does, in a sentence.
@@ -90,7 +90,7 @@ pub trait Searcher {
     fn advance(&mut self, states_max: usize) -> Option<Conclusion>;
 
     /// How far it is.
-    fn progress(&self) -> Progress;
+    fn progress(&self) -> SearchProgress;
 
     /// What would be said if it ended here.
     fn judge(&self) -> Conclusion;
@@ -347,7 +347,7 @@ impl<P: Exhibit> Site<P> {
 
     /// What each line does, and what would become of the run without it: the first later line that then does something
     /// else, or `rest` if none does.
-    fn tell(&self, lines: &[Timed], rest: &str) -> Vec<Line> {
+    fn tell(&self, lines: &[Timed], rest: &str) -> Vec<ScheduleLine> {
         let told = self.told(lines, None);
         let line = |(place, (_, words)): (usize, &Timed)| {
             let without = self.told(lines, Some(place));
@@ -357,7 +357,7 @@ impl<P: Exhibit> Site<P> {
                 _ => None,
             });
             let told = told[place].clone().unwrap_or_default();
-            Line { words: words.clone(), told, without: other.unwrap_or_else(|| rest.to_owned()) }
+            ScheduleLine { words: words.clone(), told, without: other.unwrap_or_else(|| rest.to_owned()) }
         };
         lines.iter().enumerate().map(line).collect()
     }
@@ -404,7 +404,7 @@ impl<P: Exhibit> Searcher for Search<P> {
         conclusion
     }
 
-    fn progress(&self) -> Progress {
+    fn progress(&self) -> SearchProgress {
         self.growing.progress()
     }
 

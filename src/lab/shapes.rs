@@ -6,7 +6,7 @@ use std::{env, fs};
 
 use ts_rs::{Config, TS};
 
-use super::checker::{Counterexample, Line};
+use super::checker::{Counterexample, ScheduleLine};
 use super::hunt::{Asked, Ending, Known, Moment};
 use super::{Completion, Diagnostic, Difference};
 use crate::check::Met;
@@ -80,7 +80,7 @@ fn written() -> String {
         Ending,
         Met,
         Counterexample,
-        Line,
+        ScheduleLine,
     ];
     head + &shapes
 }

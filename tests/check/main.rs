@@ -5,7 +5,7 @@ mod harms;
 mod mc_raft;
 mod slow;
 
-use consensus_lab::check::{Budget, Ending, Question, Scope, Search};
+use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
 use consensus_lab::lab::checker::{Inquiry, disturb};
 use consensus_lab::node::{NodeId, Protocol};
 use consensus_lab::scenario::{Fix, measure, play, read};
@@ -32,10 +32,10 @@ fn scope(steps: &[(Budget, u8)]) -> Scope {
 
 /// What the fast search finds, in the words of the slow one.
 fn fast<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Found {
-    let mut search = Search::new(start, question).expect("it can be searched");
+    let mut search = EventSearch::new(start, question).expect("it can be searched");
     while search.advance(10_000).ending.is_none() {}
     let progress = search.progress();
-    assert!(!matches!(progress.ending, Some(Ending::Differs(_) | Ending::OutOfMemory)), "{progress:?}");
+    assert!(!matches!(progress.ending, Some(SearchEnd::Differs(_) | SearchEnd::OutOfMemory)), "{progress:?}");
     Found {
         states_by_line: progress.states_by_line.clone(),
         generated: progress.generated,
@@ -185,7 +185,7 @@ mod raft {
 
     /// How long the shortest schedule is that breaks a law without a rule, and which one.
     fn shortest(rules: &str, steps: &[(Budget, u8)]) -> Option<(usize, &'static str)> {
-        let mut search = Search::new(&start(rules), question(steps)).expect("it can be searched");
+        let mut search = EventSearch::new(&start(rules), question(steps)).expect("it can be searched");
         while search.advance(10_000).ending.is_none() {}
         let find = search.find()?;
         Some((find.lines.len(), find.property?))
