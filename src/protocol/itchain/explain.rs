@@ -10,7 +10,7 @@ use crate::view::Pace;
 use super::ledger::block::BlockError;
 use super::ledger::contracts::ContractError;
 use super::ledger::transaction::{Call, TransactionId};
-use super::message::{BadTable, LIST_MAX, Stage, Timer};
+use super::message::{LIST_MAX, Stage, TableError, Timer};
 use super::note::Note;
 use super::params::Params;
 use super::rules::Rules;
@@ -352,15 +352,15 @@ fn transactions(count: u32) -> String {
     if count == 1 { "1 transaction".to_owned() } else { format!("{count} transactions") }
 }
 
-fn bad_table(why: BadTable, roster: &Roster) -> String {
+fn bad_table(why: TableError, roster: &Roster) -> String {
     match why {
-        BadTable::Empty => "the list is empty (ErrEmptyPeerTable)".to_owned(),
-        BadTable::TooLong => format!("it has more than {LIST_MAX} entries"),
-        BadTable::EmptyId => "an id is empty (ErrEmptyPeerId)".to_owned(),
-        BadTable::EmptyAddress => "an address is empty (ErrEmptyAddress)".to_owned(),
-        BadTable::UnknownNode => "a peer cannot be reached under its address".to_owned(),
-        BadTable::ListedTwice(node) => format!("{} is listed twice (ErrPeerExists)", roster.name(node)),
-        BadTable::UnknownLeader => "its leader is not listed (ErrUnknownLeader)".to_owned(),
-        BadTable::NoTerm => "its leader's term makes no sense".to_owned(),
+        TableError::Empty => "the list is empty (ErrEmptyPeerTable)".to_owned(),
+        TableError::TooLong => format!("it has more than {LIST_MAX} entries"),
+        TableError::EmptyId => "an id is empty (ErrEmptyPeerId)".to_owned(),
+        TableError::EmptyAddress => "an address is empty (ErrEmptyAddress)".to_owned(),
+        TableError::UnknownNode => "a peer cannot be reached under its address".to_owned(),
+        TableError::ListedTwice(node) => format!("{} is listed twice (ErrPeerExists)", roster.name(node)),
+        TableError::UnknownLeader => "its leader is not listed (ErrUnknownLeader)".to_owned(),
+        TableError::NoTerm => "its leader's term makes no sense".to_owned(),
     }
 }

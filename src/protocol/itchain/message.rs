@@ -64,7 +64,7 @@ pub struct PlTable {
 
 /// What is wrong with a table or a list of peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum BadTable {
+pub enum TableError {
     Empty,
     TooLong,
     EmptyId,

@@ -9,7 +9,7 @@ use super::bus::topic::{Component, TopicName};
 use super::ledger::block::{BlockError, Height};
 use super::ledger::seal::Seal;
 use super::ledger::transaction::{TransactionError, TransactionId};
-use super::message::{BadTable, Leader, Stage, StateId, Term};
+use super::message::{Leader, Stage, StateId, TableError, Term};
 
 /// What a step of a node, or a look at a property, leaves as its reason. `explain` makes sentences of these.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
@@ -48,7 +48,7 @@ pub enum Note {
     DeletesPeer(NodeId),
     BadTable {
         from: NodeId,
-        why: BadTable,
+        why: TableError,
     },
     AdoptsLeader {
         from: NodeId,

@@ -7,7 +7,7 @@ use crate::protocol::itchain::ItChain;
 use crate::protocol::itchain::bus::Bus;
 use crate::protocol::itchain::bus::topic::Topic;
 use crate::protocol::itchain::ledger::disk::Write;
-use crate::protocol::itchain::message::{BadTable, LIST_MAX, Leader, Listed, Message, PlTable, TERM_MAX, Timer};
+use crate::protocol::itchain::message::{LIST_MAX, Leader, Listed, Message, PlTable, TERM_MAX, TableError, Timer};
 use crate::protocol::itchain::note::Note;
 use crate::protocol::itchain::state::{Phase, State};
 
@@ -177,34 +177,34 @@ fn receive_leader(ctx: &Context<ItChain>, state: &mut State, from: NodeId, leade
     }
 }
 
-fn check(ctx: &Context<ItChain>, list: &[Listed]) -> Result<(), BadTable> {
+fn check(ctx: &Context<ItChain>, list: &[Listed]) -> Result<(), TableError> {
     if list.is_empty() {
-        return Err(BadTable::Empty);
+        return Err(TableError::Empty);
     }
     if list.len() > LIST_MAX {
-        return Err(BadTable::TooLong);
+        return Err(TableError::TooLong);
     }
     let mut seen = SortedSet::new();
     for listed in list {
-        let id = listed.id.ok_or(BadTable::EmptyId)?;
-        let address = listed.address.ok_or(BadTable::EmptyAddress)?;
+        let id = listed.id.ok_or(TableError::EmptyId)?;
+        let address = listed.address.ok_or(TableError::EmptyAddress)?;
         if !exists(ctx, id) || address != id {
-            return Err(BadTable::UnknownNode);
+            return Err(TableError::UnknownNode);
         }
         if !seen.insert(id) {
-            return Err(BadTable::ListedTwice(id));
+            return Err(TableError::ListedTwice(id));
         }
     }
     Ok(())
 }
 
-fn check_leader(table: &PlTable) -> Result<(), BadTable> {
+fn check_leader(table: &PlTable) -> Result<(), TableError> {
     let Some(leader) = table.leader else { return Ok(()) };
     if leader.term > TERM_MAX {
-        return Err(BadTable::NoTerm);
+        return Err(TableError::NoTerm);
     }
     let is_listed = table.peers.iter().any(|listed| listed.id == Some(leader.node));
-    if is_listed { Ok(()) } else { Err(BadTable::UnknownLeader) }
+    if is_listed { Ok(()) } else { Err(TableError::UnknownLeader) }
 }
 
 fn dial_unknown(ctx: &Context<ItChain>, state: &State, list: &[Listed], bus: &mut Bus<'_>) {
@@ -281,10 +281,10 @@ mod tests {
     fn a_list_that_makes_no_sense_is_refused_whatever_it_comes_in() {
         let bad = |id: Option<u16>, address: Option<u16>| Listed { id: id.map(NodeId), address: address.map(NodeId) };
         let cases = [
-            (bad(None, Some(1)), BadTable::EmptyId),
-            (bad(Some(1), None), BadTable::EmptyAddress),
-            (bad(Some(1), Some(2)), BadTable::UnknownNode),
-            (bad(Some(77), Some(77)), BadTable::UnknownNode),
+            (bad(None, Some(1)), TableError::EmptyId),
+            (bad(Some(1), None), TableError::EmptyAddress),
+            (bad(Some(1), Some(2)), TableError::UnknownNode),
+            (bad(Some(77), Some(77)), TableError::UnknownNode),
         ];
         for (listed, why) in cases {
             let mut bench = Bench::leader(3, &[]);
@@ -295,13 +295,13 @@ mod tests {
         }
         let mut bench = Bench::leader(3, &[]);
         let long = Message::PeerList(vec![Listed::of(NodeId(1)); LIST_MAX + 1].into());
-        assert_eq!(bench.ignores(1, long), Note::BadTable { from: NodeId(1), why: BadTable::TooLong });
+        assert_eq!(bench.ignores(1, long), Note::BadTable { from: NodeId(1), why: TableError::TooLong });
         assert_eq!(
             bench.ignores(1, Message::PeerList([].into())),
-            Note::BadTable { from: NodeId(1), why: BadTable::Empty }
+            Note::BadTable { from: NodeId(1), why: TableError::Empty }
         );
         let senseless = table(Some((TERM_MAX + 1, 1)), &[0, 1]);
-        assert_eq!(bench.ignores(1, senseless), Note::BadTable { from: NodeId(1), why: BadTable::NoTerm });
+        assert_eq!(bench.ignores(1, senseless), Note::BadTable { from: NodeId(1), why: TableError::NoTerm });
     }
 
     #[test]

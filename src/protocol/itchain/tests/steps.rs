@@ -4,8 +4,8 @@ use super::fixture::{Bench, notes, sent, topics};
 use crate::protocol::itchain::bus::topic::TopicName;
 use crate::protocol::itchain::ledger::block::BlockError;
 use crate::protocol::itchain::ledger::disk::Promise;
-use crate::protocol::itchain::message::BadTable;
 use crate::protocol::itchain::message::Forgery;
+use crate::protocol::itchain::message::TableError;
 use crate::protocol::itchain::*;
 
 #[test]
@@ -37,10 +37,10 @@ fn forged(bench: &Bench, what: Forgery) -> Message {
 #[test]
 fn each_bad_table_is_refused_by_name() {
     for (what, expected) in [
-        (Forgery::EmptyTable, BadTable::Empty),
-        (Forgery::EmptyId, BadTable::EmptyId),
-        (Forgery::Twice, BadTable::ListedTwice(NodeId(0))),
-        (Forgery::UnknownLeader, BadTable::UnknownLeader),
+        (Forgery::EmptyTable, TableError::Empty),
+        (Forgery::EmptyId, TableError::EmptyId),
+        (Forgery::Twice, TableError::ListedTwice(NodeId(0))),
+        (Forgery::UnknownLeader, TableError::UnknownLeader),
     ] {
         let mut bench = Bench::leader(4, &[]);
         let message = forged(&bench, what);

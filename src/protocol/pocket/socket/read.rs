@@ -3,7 +3,7 @@
 use crate::node::Connection;
 use crate::protocol::pocket::error::{SocketError, StreamError};
 use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::chunk_reader::{Packet, Rejected};
+use crate::protocol::pocket::wire::chunk_reader::{ChunkError, Packet};
 use crate::protocol::pocket::wire::handshake::{HELLO_WIRE_BYTES, check_length, hello, id_of, verify};
 use crate::protocol::pocket::wire::{Chunk, Header, Wire};
 
@@ -30,7 +30,7 @@ impl Socket {
         while packet.is_none() && self.state() == SocketState::Open && !self.reading.is_stuck() {
             match self.reading.next_chunk(env.params.body_max()) {
                 Some(Ok(chunk)) => packet = self.accept(chunk, env, out),
-                Some(Err(Rejected { error, header })) => {
+                Some(Err(ChunkError { error, header })) => {
                     self.reading.parts.spoil(header);
                     self.reject(error, env, out);
                 }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::pocket::wire::Chunk;
-use crate::protocol::pocket::wire::chunk_reader::{ChunkReader, PAYLOAD_BYTES_MAX, Parts, Place, Rejected};
+use crate::protocol::pocket::wire::chunk_reader::{ChunkError, ChunkReader, PAYLOAD_BYTES_MAX, Parts, Place};
 
 use super::types::ReadRoutine;
 
@@ -95,7 +95,7 @@ impl Reading {
     }
 
     /// The next chunk, or what was wrong with it; `None` when all that came is read.
-    pub(super) fn next_chunk(&mut self, body_max: u32) -> Option<Result<Chunk, Rejected>> {
+    pub(super) fn next_chunk(&mut self, body_max: u32) -> Option<Result<Chunk, ChunkError>> {
         while !self.unread.is_empty() {
             let (taken, found) = self.chunks.feed(self.unread.as_slices().0, body_max);
             self.unread.drain(..taken);

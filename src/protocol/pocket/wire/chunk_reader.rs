@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{BadHeader, Chunk, Encoding, HEADER_BYTES, Header};
+use super::{Chunk, Encoding, HEADER_BYTES, Header, HeaderError};
 use crate::protocol::pocket::error::SocketError;
 
 /// The most bytes of a payload, put together of all its parts.
@@ -16,7 +16,7 @@ const HEADER_LEN: usize = HEADER_BYTES as usize;
 
 /// A chunk that is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Rejected {
+pub struct ChunkError {
     pub error: SocketError,
     /// Its header, unless that is what is wrong.
     pub header: Option<Header>,
@@ -70,7 +70,7 @@ impl Default for ChunkReader {
 impl ChunkReader {
     /// Reads on, up to the end of a chunk at most. How many bytes were read, and the chunk if one was finished or
     /// rejected: the next call goes on behind it. A body may have `body_max` bytes.
-    pub fn feed(&mut self, bytes: &[u8], body_max: u32) -> (usize, Option<Result<Chunk, Rejected>>) {
+    pub fn feed(&mut self, bytes: &[u8], body_max: u32) -> (usize, Option<Result<Chunk, ChunkError>>) {
         let mut at = 0;
         while at < bytes.len() {
             let rest = &bytes[at..];
@@ -109,7 +109,7 @@ impl ChunkReader {
     }
 
     /// Goes on behind a header.
-    fn begin(&mut self, bytes: [u8; HEADER_LEN], body_max: u32) -> Option<Result<Chunk, Rejected>> {
+    fn begin(&mut self, bytes: [u8; HEADER_LEN], body_max: u32) -> Option<Result<Chunk, ChunkError>> {
         let (length, rejected) = match Header::decode(bytes) {
             Ok(header) if header.length == 0 => return Some(Ok(Chunk { header, body: Vec::new() })),
             Ok(header) if header.length <= body_max => {
@@ -118,10 +118,10 @@ impl ChunkReader {
             }
             Ok(header) => {
                 let error = SocketError::PayloadTooBig { got: header.length, accepted: body_max };
-                (header.length, Rejected { error, header: Some(header) })
+                (header.length, ChunkError { error, header: Some(header) })
             }
-            Err(BadHeader { flags, length }) => {
-                (length, Rejected { error: SocketError::InvalidFlags(flags), header: None })
+            Err(HeaderError { flags, length }) => {
+                (length, ChunkError { error: SocketError::InvalidFlags(flags), header: None })
             }
         };
         self.0 = Step::Skip { left: length };

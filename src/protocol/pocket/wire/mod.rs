@@ -87,7 +87,7 @@ pub struct Header {
 
 /// A header that says something impossible. Its length is what it claims, so that a reader can skip the body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct BadHeader {
+pub struct HeaderError {
     pub flags: u8,
     pub length: u32,
 }
@@ -130,12 +130,12 @@ impl Header {
     /// # Errors
     /// The reserved encoding or bit, a nonce where the flags deny one or none where they promise one, an answer to
     /// nothing. What is decoded encodes to the same bytes.
-    pub fn decode(bytes: [u8; HEADER_BYTES as usize]) -> Result<Self, BadHeader> {
+    pub fn decode(bytes: [u8; HEADER_BYTES as usize]) -> Result<Self, HeaderError> {
         let [flags, n0, n1, n2, n3, l0, l1, l2, l3] = bytes;
         let nonce = u32::from_be_bytes([n0, n1, n2, n3]);
         let length = u32::from_be_bytes([l0, l1, l2, l3]);
         let has = |bit: u8| flags & bit != 0;
-        let bad = BadHeader { flags, length };
+        let bad = HeaderError { flags, length };
         let encoding = Encoding::of_bits(flags & 0b11).ok_or(bad)?;
         if has(Self::RESERVED) || has(Self::NONCE) != (nonce != 0) || (has(Self::RESPONSE) && nonce == 0) {
             return Err(bad);
