@@ -164,6 +164,7 @@ pub struct Search<P: Protocol> {
 /// A frame that was found.
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
+#[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Hit {
     /// The frame.
     pub frame: usize,

@@ -8,7 +8,7 @@ use ts_rs::{Config, TS};
 
 use super::checker::{Counterexample, ScheduleLine};
 use super::hunt::{Asked, Ending, Known, Moment};
-use super::{Completion, Diagnostic, Difference};
+use super::{Completion, Diagnostic, Difference, Hit};
 use crate::check::Met;
 use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
@@ -74,6 +74,7 @@ fn written() -> String {
         Diagnostic,
         Completion,
         Difference,
+        Hit,
         Asked,
         Moment,
         Known,

@@ -94,7 +94,7 @@
  * @property {() => void} dispose - ends all workers and timers
  */
 
-/** A frame that was looked for. @typedef {{frame: number, timeMs: number}} Hit */
+/** @typedef {import('./shapes.js').Hit} Hit */
 
 /**
  * A chapter of a tour. `at`: the moment with which it begins; `rules`: in the place of the scenario's; `tries`: what
