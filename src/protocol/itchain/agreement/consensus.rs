@@ -170,9 +170,7 @@ pub fn will_equivocate(state: &mut State, bus: &mut Bus<'_>) {
 /// Replaces what the node has bound itself to.
 pub fn set_promise(ctx: &Context<ItChain>, state: &mut State, promise: Promise, bus: &mut Bus<'_>) {
     state.consensus.promise = Arc::new(promise);
-    if ctx.rules.keeps_promises() {
-        bus.out().save(Write::Promise(state.consensus.promise.clone()));
-    }
+    bus.save(&ctx.rules, Write::Promise(state.consensus.promise.clone()));
 }
 
 /// How many votes of a kind count for a block.

@@ -7,8 +7,10 @@ pub mod topic;
 use crate::node::{Effects, NodeId};
 
 use super::ItChain;
+use super::ledger::disk::Write;
 use super::message::Message;
 use super::note::Note;
+use super::rules::Rules;
 use topic::{Component, Topic, TopicName};
 
 /// The most topics that one step publishes. Beyond it they are lost, and a note says so.
@@ -48,6 +50,18 @@ impl<'a> Bus<'a> {
     /// Has the gateway send the same to many.
     pub fn deliver_all(&mut self, to: &[NodeId], message: &Message) {
         to.iter().for_each(|node| self.deliver(*node, message.clone()));
+    }
+
+    /// Writes to the disk what the rules want to survive a crash.
+    pub fn save(&mut self, rules: &Rules, write: Write) {
+        let is_kept = match write {
+            Write::Pool(_) | Write::NoPool(_) => rules.keeps_pool(),
+            Write::Promise(_) | Write::Ballot(_) => rules.keeps_promises(),
+            _ => true,
+        };
+        if is_kept {
+            self.out.save(write);
+        }
     }
 
     /// Leaves a note.

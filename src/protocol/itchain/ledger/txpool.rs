@@ -57,9 +57,7 @@ pub fn store(ctx: &Context<ItChain>, state: &mut State, transaction: &Transactio
         return;
     }
     state.txpool.pool.insert(id, Pooled { transaction: transaction.clone(), sent_to: None, waits: 0 });
-    if ctx.rules.keeps_pool() {
-        bus.out().save(Write::Pool(transaction.clone()));
-    }
+    bus.save(&ctx.rules, Write::Pool(transaction.clone()));
     bus.note(Note::Pools(id));
     batch_later(ctx, state, bus);
 }
@@ -174,9 +172,7 @@ fn strike(ctx: &Context<ItChain>, state: &mut State, transactions: &[Transaction
 }
 
 fn forget(ctx: &Context<ItChain>, id: TransactionId, bus: &mut Bus<'_>) {
-    if ctx.rules.keeps_pool() {
-        bus.out().save(Write::NoPool(id));
-    }
+    bus.save(&ctx.rules, Write::NoPool(id));
 }
 
 fn batch_later(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {

@@ -12,6 +12,14 @@ use crate::protocol::itchain::state::{Phase, State};
 
 use super::known::{others, table_of};
 
+/// Follows a leader that no election has announced, and tells all peers but the one that it is known from.
+pub fn follow_and_tell(ctx: &Context<ItChain>, state: &mut State, leader: Leader, from: NodeId, bus: &mut Bus<'_>) {
+    follow(ctx, state, leader, bus);
+    if ctx.rules.spreads_leader() {
+        bus.deliver_all(&others(ctx, state, from), &Message::Table(table_of(state)));
+    }
+}
+
 /// The leader is gone.
 pub fn leader_deleted(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     if !ctx.rules.elects_on_loss() {
@@ -21,10 +29,7 @@ pub fn leader_deleted(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'
         let node = smallest.unwrap_or(ctx.me);
         bus.note(Note::PicksSmallest(node));
         let term = ctx.rules.stamp(next_term(state));
-        follow(ctx, state, Leader { term, node }, bus);
-        if ctx.rules.spreads_leader() {
-            bus.deliver_all(&others(ctx, state, ctx.me), &Message::Table(table_of(state)));
-        }
+        follow_and_tell(ctx, state, Leader { term, node }, ctx.me, bus);
     } else {
         begin(ctx, state, bus);
     }
@@ -209,9 +214,7 @@ fn rotate_later(ctx: &Context<ItChain>, bus: &mut Bus<'_>) {
 
 /// Writes down for whom the node voted.
 fn save_ballot(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
-    if ctx.rules.keeps_promises() {
-        bus.out().save(Write::Ballot(state.peers.ballot));
-    }
+    bus.save(&ctx.rules, Write::Ballot(state.peers.ballot));
 }
 
 /// The term after all that the node has heard of.

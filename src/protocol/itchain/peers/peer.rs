@@ -147,10 +147,7 @@ fn receive_table(ctx: &Context<ItChain>, state: &mut State, from: NodeId, table:
         Some(leader) if is_lost(state, from, leader) => bus.note(Note::HasLost { from, leader: leader.node }),
         Some(leader) if ctx.rules.adopts(&ctx.roster, own, theirs) => {
             bus.note(Note::AdoptsLeader { from, leader: leader.node });
-            election::follow(ctx, state, leader, bus);
-            if ctx.rules.spreads_leader() {
-                bus.deliver_all(&others(ctx, state, from), &Message::Table(table_of(state)));
-            }
+            election::follow_and_tell(ctx, state, leader, from, bus);
         }
         _ => {
             bus.note(Note::KeepsLeader { from, leader: state.leader() });

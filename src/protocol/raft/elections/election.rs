@@ -32,10 +32,8 @@ pub fn no_leader(ctx: &Ctx, state: &mut State, out: &mut Out) {
         out.note(Note::MayNotStand);
     } else if !ctx.rules.asks_for_votes() {
         become_leader(ctx, state, out);
-    } else if ctx.rules.asks_first() {
-        become_pre_candidate(ctx, state, out);
     } else {
-        become_candidate(ctx, state, false, out);
+        stand(ctx, state, out);
     }
     out.note(Note::HearsNoLeader);
 }
@@ -45,12 +43,17 @@ pub fn election_ends(ctx: &Ctx, state: &mut State, out: &mut Out) {
     if !matches!(state.role, Role::Candidate | Role::PreCandidate) {
         return;
     }
-    if ctx.rules.asks_first() {
-        become_pre_candidate(ctx, state, out)
-    } else {
-        become_candidate(ctx, state, false, out)
-    }
+    stand(ctx, state, out);
     out.note(Note::StandsAgain);
+}
+
+/// A node runs for leader, or first asks whether it could win.
+fn stand(ctx: &Ctx, state: &mut State, out: &mut Out) {
+    if ctx.rules.asks_first() {
+        become_pre_candidate(ctx, state, out);
+    } else {
+        become_candidate(ctx, state, false, out);
+    }
 }
 
 /// Asks whether it would be elected. Neither its term nor its vote changes.
@@ -136,7 +139,7 @@ pub fn become_leader(ctx: &Ctx, state: &mut State, out: &mut Out) {
     }
     if ctx.rules.watches_quorum() {
         // A majority has just elected it.
-        state.is_sticky = ctx.rules.remembers_leader();
+        state.is_sticky = ctx.rules.is_leader_sticky(true);
         out.set_timer(Timer::Quorum, Delay::exactly(ctx.params.no_leader_ms));
     }
     advance_commit_index(ctx, state, out);
@@ -156,7 +159,7 @@ pub fn check_quorum(ctx: &Ctx, state: &mut State, out: &mut Out) {
         become_follower(ctx, state, None, out);
         return;
     }
-    state.is_sticky = hears_majority && ctx.rules.remembers_leader();
+    state.is_sticky = ctx.rules.is_leader_sticky(hears_majority);
     state.progress.values_mut().for_each(|progress| progress.is_active = false);
     out.set_timer(Timer::Quorum, Delay::exactly(ctx.params.no_leader_ms));
 }

@@ -36,7 +36,7 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
     }
     if !hear_leader(ctx, state, from, message.term, out) {
         out.note(Note::IgnoresLeader { leader: from, term: message.term, own: state.current_term });
-        if message.term < state.current_term && ctx.rules.answers_stale() {
+        if ctx.rules.answers_old_leader(state.current_term, message.term) {
             acknowledge(ctx, from, refusal(state), out);
         }
         return;

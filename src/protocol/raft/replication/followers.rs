@@ -163,7 +163,7 @@ fn agrees(ctx: &Ctx, state: &mut State, from: NodeId, index: Index, note: Note, 
 /// A follower has answered: reads that waited for that are answered, and what it lacks is sent.
 fn send_on(ctx: &Ctx, state: &mut State, node: NodeId, out: &mut Out) {
     reads::answer_confirmed(ctx, state, out);
-    if ctx.rules.sends_at_once() && ctx.rules.keeps_prefix() && state.role == Role::Leader {
+    if ctx.rules.sends_on_answer() && state.role == Role::Leader {
         push_to(ctx, state, node, out);
     }
 }

@@ -23,7 +23,7 @@ type Out = Effects<Raft>;
 pub fn handle_install_snapshot(ctx: &Ctx, state: &mut State, from: NodeId, message: &InstallSnapshot, out: &mut Out) {
     if !hear_leader(ctx, state, from, message.term, out) {
         out.note(Note::IgnoresLeader { leader: from, term: message.term, own: state.current_term });
-        if message.term < state.current_term && ctx.rules.answers_stale() {
+        if ctx.rules.answers_old_leader(state.current_term, message.term) {
             answer(ctx, state, from, message, (0, false), out);
         }
         return;

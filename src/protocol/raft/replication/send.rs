@@ -149,7 +149,7 @@ fn send_append_entries(
     let first_index = state.log.first_index();
     let first = ctx.rules.first_sent(first_index, progress.next_index).max(first_index);
     let prev_log_index = first - 1;
-    let max = if ctx.rules.keeps_prefix() { max } else { usize::MAX };
+    let max = ctx.rules.sent_max(max);
     let prev_log_term = state.log.term_at(prev_log_index)?;
     let entries = excerpt.read(&state.log, first, max);
     let last = prev_log_index + entries.len() as u64;

@@ -61,7 +61,7 @@ fn compact(ctx: &Ctx, state: &mut State, kept: u64, out: &mut Out) -> Option<Ind
 
 /// Whether a follower lacks entries that are cut off.
 pub fn is_needed(ctx: &Ctx, state: &State, progress: &Progress) -> bool {
-    ctx.rules.keeps_prefix() && progress.next_index <= state.log.base().index
+    ctx.rules.needs_snapshot(state.log.base().index, progress.next_index)
 }
 
 /// Begins to send a follower the snapshot, unless it is being sent already. Whether anything was sent.

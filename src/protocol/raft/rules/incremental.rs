@@ -14,6 +14,21 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
+    /// The most entries of one message, where a batch has so many: the whole log knows no bound.
+    pub fn sent_max(&self, batch: usize) -> usize {
+        if self.incremental { batch } else { usize::MAX }
+    }
+
+    /// Whether a follower whose next entry is `next` needs the snapshot, which ends at `base`.
+    pub fn needs_snapshot(&self, base: Index, next: Index) -> bool {
+        self.incremental && next <= base
+    }
+
+    /// Whether a leader sends what a follower still lacks as soon as it has answered.
+    pub fn sends_on_answer(&self) -> bool {
+        self.incremental && self.push
+    }
+
     /// The first entry that a leader sends a follower whose next entry is `next`; its log begins with `first`.
     pub fn first_sent(&self, first: Index, next: Index) -> Index {
         if self.incremental { next } else { first }

@@ -13,6 +13,11 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
+    /// Whether a leader itself ignores elections.
+    pub fn is_leader_sticky(&self, hears_majority: bool) -> bool {
+        self.leader_stickiness && hears_majority
+    }
+
     /// Whether a request for a vote is not heeded: this node heard a leader lately, or leads and heard a majority
     /// lately, and the leader did not send the candidate.
     pub fn is_disruptive(&self, is_sticky: bool, is_transfer: bool) -> bool {

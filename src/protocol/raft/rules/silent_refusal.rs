@@ -3,6 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
+use crate::protocol::raft::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "silent_refusal",
@@ -13,6 +14,11 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
+    /// Whether a leader that is not followed is told of the later term.
+    pub fn answers_old_leader(&self, own: Term, theirs: Term) -> bool {
+        self.answers_stale() && theirs < own
+    }
+
     /// Whether a stale message is answered with the own term.
     pub fn answers_stale(&self) -> bool {
         !self.silent_refusal
