@@ -1,5 +1,7 @@
 //! The words that docs/glossary.md has replaced, so that none of them comes back in a name.
 
+use std::collections::BTreeMap;
+
 use super::Source;
 use super::rust::tokens;
 
@@ -57,4 +59,20 @@ fn parts(name: &str) -> Vec<String> {
         was_small = c.is_lowercase();
     }
     parts
+}
+
+/// The public types of the lab that have the name of another. Each protocol has a `State` and a `Message` of its own,
+/// and nobody imports from the command line.
+pub fn shared_names(sources: &[Source]) -> Vec<String> {
+    let is_of_lab = |source: &&Source| !["src/protocol/", "src/bin/"].iter().any(|room| source.path.starts_with(room));
+    let (mut first, mut found) = (BTreeMap::new(), Vec::new());
+    for Source { path, text } in sources.iter().filter(is_of_lab) {
+        let types = text.lines().filter_map(|line| line.strip_prefix("pub struct ").or(line.strip_prefix("pub enum ")));
+        for name in types.filter_map(|rest| rest.split(|c: char| !c.is_alphanumeric()).next()) {
+            if let Some(other) = first.insert(name, path) {
+                found.push(format!("{path}: {name} is a type of {other}, too: name each after what sets it apart"));
+            }
+        }
+    }
+    found
 }

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use circles::{circles, untied};
 use form::{circle, dead_files, long_lines, undeclared_modules};
-use glossary::old_words;
+use glossary::{old_words, shared_names};
 use map::{
     PAGE, Room, folder_of, is_for_tests, reason_against, reason_against_script, reason_against_word, room_of_module,
 };
@@ -116,6 +116,11 @@ fn every_rust_file_is_compiled() {
 fn no_name_has_a_word_that_the_glossary_replaced() {
     let sources = RUST.iter().flat_map(|folder| read(folder, "rs"));
     report(sources.flat_map(|source| old_words(&source)).collect());
+}
+
+#[test]
+fn no_two_types_of_the_lab_have_one_name() {
+    report(shared_names(&read("src", "rs")));
 }
 
 #[test]
@@ -483,6 +488,14 @@ mod the_checker {
         assert_eq!((found("use super::A;").len(), found("use crate::lab::a::A;").len()), (1, 1));
         assert_eq!(found("use super::C;").len(), 0, "what is only handed on is no arrow");
         assert_eq!(found("#[cfg(test)]\nmod tests {\n use super::super::A;\n}").len(), 0);
+    }
+
+    #[test]
+    fn sees_one_name_for_two_types() {
+        let beside = |path, text| shared_names(&[Source::new("src/a.rs", "pub enum Kind {}"), Source::new(path, text)]);
+        assert_eq!(beside("src/b.rs", "pub struct Kind<M>(M);").len(), 1);
+        assert_eq!(beside("src/b.rs", "pub struct Kinds;").len(), 0);
+        assert_eq!(beside("src/protocol/b.rs", "pub struct Kind;").len(), 0);
     }
 
     #[test]
