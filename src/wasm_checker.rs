@@ -7,13 +7,19 @@
 use wasm_bindgen::prelude::*;
 
 use crate::lab::Diagnostic;
-use crate::lab::hunt::Hunt;
+use crate::lab::checker::{Hunt, Knowers, Roads, knowers};
 use crate::lab::itf::to_itf;
 use crate::wasm_object::{diagnostic, shown, tell_of_panics};
 
-/// A hunt for the shortest schedule that breaks a property.
+/// A search that a page has asked for.
 #[wasm_bindgen(js_name = Checker)]
-pub struct Checker(Hunt);
+pub struct Checker(Work);
+
+enum Work {
+    Hunt(Hunt),
+    Roads(Box<Roads>),
+    Knowledge(Box<dyn Knowers>),
+}
 
 /// So many frames of a script's run in the Informal Trace Format.
 #[wasm_bindgen(js_name = toItf)]
@@ -23,22 +29,36 @@ pub fn to_itf_of(script: &str, frames: f64) -> Result<String, JsValue> {
 
 #[wasm_bindgen(js_class = Checker)]
 impl Checker {
-    /// Begins to search.
+    /// Begins to search. `kind`: `"hunt"`, `"roads"` or `"knowledge"`.
     #[wasm_bindgen(constructor)]
-    pub fn new(asked: JsValue) -> Result<Checker, JsValue> {
+    pub fn new(kind: &str, asked: JsValue) -> Result<Checker, JsValue> {
         tell_of_panics();
         let asked = serde_wasm_bindgen::from_value(asked);
         let asked = asked.map_err(|error| diagnostic(&Diagnostic::plain(format!("This is no question: {error}."))))?;
-        Hunt::new(&asked).map(Checker).map_err(|error| diagnostic(&error))
+        let work = match kind {
+            "hunt" => Hunt::new(&asked).map(Work::Hunt),
+            "roads" => Roads::new(&asked).map(|roads| Work::Roads(Box::new(roads))),
+            "knowledge" => knowers(&asked).map(Work::Knowledge),
+            _ => Err(Diagnostic::plain(format!("There is no search “{kind}”: expected hunt, roads or knowledge."))),
+        };
+        work.map(Checker).map_err(|error| diagnostic(&error))
     }
 
     /// Does a slice of the search: some milliseconds. `true` once it is over.
     pub fn advance(&mut self) -> bool {
-        self.0.advance()
+        match &mut self.0 {
+            Work::Hunt(hunt) => hunt.advance(),
+            Work::Roads(roads) => roads.advance(),
+            Work::Knowledge(knowers) => knowers.advance(),
+        }
     }
 
-    /// What is known so far.
+    /// What is known so far: a `HuntKnown`, a `RoadMap` or a `KnowledgeTable`.
     pub fn known(&self) -> Result<JsValue, JsValue> {
-        shown(&self.0.known())
+        match &self.0 {
+            Work::Hunt(hunt) => shown(&hunt.known()),
+            Work::Roads(roads) => shown(&roads.known()),
+            Work::Knowledge(knowers) => shown(knowers.known()),
+        }
     }
 }

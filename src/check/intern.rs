@@ -6,13 +6,18 @@
 
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
+use std::rc::Rc;
 use std::sync::Arc;
 
 use super::Met;
+use super::question::{Goal, Question};
 use super::scope::Budget;
 use crate::node::{Answer, Event, NodeId, Protocol, fingerprint_of};
 use crate::timeline::observe;
 use crate::world::{Action, CrashCause, InFlight, Machine, Status, World};
+
+/// What a machine, a world or an observer takes with all that hangs on it: about what was measured of small clusters.
+const PART_BYTES: usize = 1_500;
 
 /// The number of a part among its like.
 pub(super) type Id = u32;
@@ -76,16 +81,6 @@ pub(super) struct Cause {
     pub what: Move,
 }
 
-impl Cause {
-    /// The message that the move is about.
-    pub fn message(self) -> Option<Id> {
-        match self.what {
-            Move::Deliver(message) | Move::Duplicate(message) => Some(message),
-            _ => None,
-        }
-    }
-}
-
 /// What became of the parts that a move has touched.
 pub(super) struct Effect<P: Protocol> {
     pub cause: Cause,
@@ -97,6 +92,8 @@ pub(super) struct Effect<P: Protocol> {
     pub is_seen: bool,
     /// Whether properties are looked at again, as in the run itself.
     pub is_watched: bool,
+    /// What it means for the counters of the goal.
+    measured: Box<[u64]>,
     asked: Option<P::Request>,
     replies: Vec<(P::Request, Answer)>,
 }
@@ -119,11 +116,14 @@ pub(super) struct Parts<P: Protocol> {
     pub links: Vec<World<P>>,
     links_prints: Vec<u64>,
     pub seen: Vec<P::Observer>,
+    /// The counters of the goal that go with each of `seen`.
+    pub counters: Vec<Box<[u64]>>,
     seen_prints: Vec<u64>,
     pub effects: Vec<Effect<P>>,
     pub met: Met,
     requests: Vec<P::Request>,
     is_asked: Vec<&'static str>,
+    goal: Option<Rc<dyn Goal<P>>>,
     channels: usize,
     /// Each part's number by its fingerprint, whatever kind of part it is.
     ids: Memo<u64, Id>,
@@ -132,8 +132,8 @@ pub(super) struct Parts<P: Protocol> {
 }
 
 impl<P: Protocol> Parts<P> {
-    /// No parts yet. `is_asked`: the properties that are looked at; the observer forgets what none of them needs.
-    pub fn new(requests: Vec<P::Request>, is_asked: Vec<&'static str>) -> Self {
+    /// No parts yet. The observer forgets what none of the question's properties needs.
+    pub fn new(question: &Question<P>) -> Self {
         Self {
             units: Vec::new(),
             interned: Vec::new(),
@@ -143,13 +143,25 @@ impl<P: Protocol> Parts<P> {
             seen_prints: Vec::new(),
             effects: Vec::new(),
             met: Met::default(),
-            requests,
-            is_asked,
+            counters: Vec::new(),
+            requests: question.requests.clone(),
+            is_asked: question.properties.clone(),
+            goal: question.goal.clone(),
             channels: 0,
             ids: Memo::default(),
             effect_ids: Memo::default(),
             seen_ids: Memo::default(),
         }
+    }
+
+    /// About how much memory they take.
+    pub fn bytes(&self) -> usize {
+        let tables = self.ids.capacity() * size_of::<(u64, Id)>()
+            + self.effect_ids.capacity() * size_of::<(Cause, Id)>()
+            + self.seen_ids.capacity() * size_of::<[Id; 3]>();
+        let lists =
+            self.effects.capacity() * size_of::<Effect<P>>() + self.interned.capacity() * size_of::<Interned<P>>();
+        tables + lists + (self.units.len() + self.links.len() + self.seen.len()) * PART_BYTES
     }
 
     // ---- parts by themselves ----
@@ -198,11 +210,12 @@ impl<P: Protocol> Parts<P> {
     }
 
     /// What the observer remembers, as far as it matters to the properties that are asked for.
-    pub fn memory(&mut self, mut seen: P::Observer) -> Id {
+    pub fn memory(&mut self, mut seen: P::Observer, counters: &[u64]) -> Id {
         P::forget(&mut seen, &|property| self.is_asked.contains(&property));
-        let print = fingerprint_of(&("observer", &seen));
+        let print = fingerprint_of(&("observer", &seen, counters));
         *self.ids.entry(print).or_insert_with(|| {
             self.seen.push(seen);
+            self.counters.push(counters.into());
             self.seen_prints.push(print);
             id_of(self.seen.len())
         })
@@ -238,17 +251,21 @@ impl<P: Protocol> Parts<P> {
 
     /// What the observer remembers after an effect.
     pub fn see(&mut self, before: Id, effect: Id) -> Id {
-        if size_of::<P::Observer>() == 0 || !self.effects[effect as usize].is_seen {
+        if (size_of::<P::Observer>() == 0 && self.goal.is_none()) || !self.effects[effect as usize].is_seen {
             return before;
         }
         if let Some(id) = self.seen_ids.get(&(before, effect)) {
             return *id;
         }
         let mut seen = self.seen[before as usize].clone();
-        let Effect { machine, asked, replies, .. } = &self.effects[effect as usize];
+        let Effect { machine, asked, replies, measured, .. } = &self.effects[effect as usize];
         let unit = &self.units[*machine as usize];
         observe::<P>(&mut seen, unit.node, asked.as_ref(), unit.machine.state(), replies);
-        let id = self.memory(seen);
+        let mut counters = self.counters[before as usize].clone();
+        if let Some(goal) = &self.goal {
+            goal.count(&mut counters, measured);
+        }
+        let id = self.memory(seen, &counters);
         self.seen_ids.insert((before, effect), id);
         id
     }
@@ -294,6 +311,7 @@ impl<P: Protocol> Parts<P> {
         let action = self.action(&world, cause).expect("the move was found among those that there are");
         let step = world.apply(world.now_ms(), action).expect("a move that is offered can be made");
         let is_watched = step.is_from_outside() || step.key_fields.0 != step.key_fields.1 || !step.replies.is_empty();
+        let measured = self.goal.as_ref().map(|goal| goal.measure(&step, &world)).unwrap_or_default().into();
         let asked = match step.event {
             Some(Event::Request(request)) => Some(request),
             _ => None,
@@ -308,6 +326,7 @@ impl<P: Protocol> Parts<P> {
             links: self.link(world),
             is_seen: step.node.is_some() || cause.what == Move::Crash,
             is_watched,
+            measured,
             asked,
             replies: step.replies,
         }

@@ -7,7 +7,7 @@
 //! fault is for the caller to find out: the same interventions must do no harm where it is on.
 
 use super::CheckError;
-use super::intern::mix;
+use super::draws::Draws;
 use super::visited::Visited;
 use crate::node::{Demand, Finding, NodeId, Property, Protocol, fingerprint_of};
 use crate::timeline::Cursor;
@@ -160,7 +160,11 @@ impl<P: Protocol> Interventions<P> {
                         return failure;
                     }
                 }
-                None => self.next_run(),
+                None => {
+                    // A slice ends even where every run fails before its first event.
+                    self.tried.events += 1;
+                    self.next_run();
+                }
             }
         }
         None
@@ -318,11 +322,8 @@ impl<P: Protocol> Interventions<P> {
     /// A run with interventions at random.
     fn sample(&mut self) -> Run<P> {
         self.samples += 1;
-        let (seed, mut drawn) = (mix(self.plan.seed ^ self.samples << 20), 0_u64);
-        let mut draw = |below: u64| {
-            drawn += 1;
-            mix(seed.wrapping_add(drawn.wrapping_mul(0x9e37_79b9_7f4a_7c15))) % below.max(1)
-        };
+        let mut draws = Draws::new(self.plan.seed ^ self.samples << 20);
+        let mut draw = |bound| draws.below(bound);
         let least = self.plan.complete_max + 1;
         let count = least + draw((self.plan.sampled_max.max(least) - least + 1) as u64) as usize;
         let mut times: Vec<u64> = (0..count).map(|_| draw(self.plan.window_ms)).collect();
@@ -335,7 +336,7 @@ impl<P: Protocol> Interventions<P> {
             }
             let at_ms = start_ms + after_ms + 1;
             let options = self.options(cursor.world());
-            let action = options[draw(options.len() as u64) as usize].clone();
+            let Some(action) = options.get(draw(options.len() as u64) as usize).cloned() else { continue };
             if cursor.take(at_ms, action.clone()).is_ok() {
                 interventions.push(Intervention { at_ms, action });
             }

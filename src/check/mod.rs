@@ -1,18 +1,25 @@
 //! The checker: a frame, a scope and properties come in; the shortest schedule that breaks one of them goes out, or
 //! that there is none.
 //!
-//! [`EventSearch`] tries all that can happen (`event_search`), line by line, over states made of parts that are kept once
-//! (`intern`, `state`, `visited`). What it finds is tried out in the run itself (`replay`) before anybody sees it.
+//! [`EventSearch`] tries all that can happen (`moves`), line by line, over states made of parts that are kept once
+//! (`intern`, `state`, `visited`). [`RandomSearch`] walks the same states at random, and [`Knowledge`] asks what nodes
+//! can tell apart in them. What is found is tried out in the run itself (`replay`) before anybody sees it. Where the
+//! clock matters, [`Interventions`] and [`random_run`] disturb a run that goes by itself.
 //!
 //! **What “shortest” says.** No schedule with fewer lines breaks the property from that frame within the [`Scope`]: so
 //! many timers, crashes, restarts, requests, duplicates and cuts, any number of deliveries. States are told apart by 64
 //! bits: the chance that two of a million are taken for one is 3 in a hundred million.
 
+mod draws;
 mod event_search;
 mod growing;
 mod intern;
 mod intervention_search;
+mod knowledge;
+mod moves;
 mod question;
+pub mod random_run;
+mod random_search;
 mod replay;
 mod scope;
 mod shrink;
@@ -28,8 +35,11 @@ use crate::world::Status;
 pub use event_search::EventSearch;
 pub use growing::{Conclusion, Growing};
 pub use intervention_search::{Failure, Intervention, Interventions, Plan, Tried};
+pub use knowledge::{Doubt, Fact, Knowledge};
+pub use moves::first_lines;
 pub use question::{BYTES_MAX, Goal, Question};
-pub use replay::Find;
+pub use random_search::RandomSearch;
+pub use replay::{Find, fails};
 pub use scope::{Budget, STEPS_MAX, Scope};
 pub use shrink::fewest;
 
@@ -44,7 +54,7 @@ pub struct SearchProgress {
     pub states: u64,
     /// How many moves were made to meet them.
     pub generated: u64,
-    /// How much memory the states take.
+    /// The most memory that states and their parts have taken, in bytes.
     pub bytes: u64,
     /// What the states had in them.
     pub met: Met,

@@ -1,37 +1,31 @@
 //! What is asked of a search over events.
 
 use std::fmt;
-use std::sync::Arc;
+use std::rc::Rc;
 
 use super::scope::Scope;
 use crate::node::{Demand, Protocol};
-use crate::world::World;
+use crate::world::{Step, World};
 
 /// The most bytes that a search takes unless somebody says otherwise.
 pub const BYTES_MAX: usize = 512 << 20;
 
 /// What must be so in the run that is searched for.
-#[derive(Clone)]
-pub struct Goal<P: Protocol>(Arc<IsReached<P>>);
+///
+/// What no state shows, like how many messages were sent, it keeps in counters. They are a part of each state, so they
+/// should stop where more makes no difference.
+pub trait Goal<P: Protocol>: fmt::Debug {
+    /// The counters where the search begins.
+    fn counters(&self) -> Vec<u64>;
 
-type IsReached<P> = dyn Fn(&World<P>) -> bool;
+    /// What a step means for each counter; 0 leaves it alone. The world has the messages that the step has sent.
+    fn measure(&self, step: &Step<P>, world: &World<P>) -> Vec<u64>;
 
-impl<P: Protocol> Goal<P> {
-    /// A goal by its test.
-    pub fn new(is_reached: impl Fn(&World<P>) -> bool + 'static) -> Self {
-        Self(Arc::new(is_reached))
-    }
+    /// Takes in what was measured of a step.
+    fn count(&self, counters: &mut [u64], measured: &[u64]);
 
-    /// Whether it is so in a world. Nothing is said there of messages in flight.
-    pub fn is_reached(&self, world: &World<P>) -> bool {
-        (self.0)(world)
-    }
-}
-
-impl<P: Protocol> fmt::Debug for Goal<P> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Goal")
-    }
+    /// Whether it is so in a world, which has no messages in flight. `is_broken` knows the properties of the question.
+    fn is_reached(&self, world: &World<P>, counters: &[u64], is_broken: &dyn Fn(&str) -> bool) -> bool;
 }
 
 /// What is searched for, and how far.
@@ -39,15 +33,17 @@ impl<P: Protocol> fmt::Debug for Goal<P> {
 pub struct Question<P: Protocol> {
     /// What may happen.
     pub scope: Scope,
-    /// The ids of the properties of which none may break.
+    /// The ids of the properties of which none may break, or those that the goal asks about.
     pub properties: Vec<&'static str>,
     /// What the run must come to, where no failure is searched for.
-    pub goal: Option<Goal<P>>,
+    pub goal: Option<Rc<dyn Goal<P>>>,
     /// What clients ask: the first request of a schedule is the first of these, and so on.
     pub requests: Vec<P::Request>,
-    /// Schedules with more lines, or with more steps of all kinds together, are not looked at.
-    pub lines_max: u32,
+    /// Every schedule begins with this one of the [first lines](super::first_lines).
+    pub first: Option<usize>,
     /// The most lines of a schedule.
+    pub lines_max: u32,
+    /// The most steps of the scope that a schedule has, of all kinds together.
     pub steps_max: u32,
     /// The most bytes that states take.
     pub bytes_max: usize,
@@ -61,6 +57,7 @@ impl<P: Protocol> Default for Question<P> {
             scope: Scope::default(),
             properties: always.map(|property| property.id).collect(),
             goal: None,
+            first: None,
             requests: Vec::new(),
             lines_max: u32::MAX,
             steps_max: u32::MAX,

@@ -1,11 +1,11 @@
 //! What a search has found, tried out: a schedule of moves comes in, the run itself takes them, and each frame must be
 //! the one that the search had. Nobody sees a schedule that did not pass here.
 
-use super::intern::{Cause, Parts};
-use super::question::Goal;
+use super::intern::Cause;
+use super::moves::Space;
 use super::scope::Scope;
-use super::state::{Change, State, print_after, take_apart, write_after};
-use crate::node::{Finding, Property, Protocol};
+use super::state::take_apart;
+use crate::node::{Finding, Protocol};
 use crate::timeline::Cursor;
 use crate::world::Action;
 
@@ -28,53 +28,37 @@ pub struct Find<P: Protocol> {
 ///
 /// # Errors
 /// The first line, counted from 1, after which the run stands elsewhere than the search had it.
-pub(super) fn replay<P: Protocol>(
-    start: &Cursor<P>,
-    parts: &mut Parts<P>,
-    causes: &[Cause],
-    (laws, goal): (&[&'static Property<P>], Option<&Goal<P>>),
-) -> Result<Find<P>, usize> {
-    let mut run = start.clone();
-    let mut row = take_apart(parts, &run, Scope::default());
-    let mut lines = Vec::new();
-    let (nodes, everything) = (start.world().roster().len(), Scope::EVERYTHING);
+pub(super) fn replay<P: Protocol>(space: &mut Space<P>, causes: &[Cause]) -> Result<Find<P>, usize> {
+    let (mut run, mut row) = (space.start.clone(), space.root());
+    let goal = space.question.goal.clone();
+    let mut counters = goal.as_ref().map(|goal| goal.counters()).unwrap_or_default();
+    let (mut lines, mut offers) = (Vec::new(), Vec::new());
     for (line, cause) in (1..).zip(causes) {
-        let (state, _) = State::first(&row, nodes).ok_or(line)?;
-        let used = cause.what.budget().map_or(Some(state.used()), |budget| everything.spend(state.used(), budget));
-        let used = used.ok_or(line)?;
-        let after = after(parts, state, *cause, used).ok_or(line)?;
-        let action = parts.action(run.world(), *cause).ok_or(line)?;
+        let (state, mut after) = (space.state(&row), Vec::new());
+        space.offer(state, line == 1, &mut offers);
+        let next = space.successor(state, *offers.iter().find(|offer| offer.cause(state) == *cause).ok_or(line)?);
+        space.write(state, next, &mut after);
+        let action = space.parts.action(run.world(), *cause).ok_or(line)?;
         run.take(run.world().now_ms(), action.clone()).map_err(|_| line)?;
         lines.push(action);
-        if take_apart(parts, &run, used) != after {
+        if let Some((goal, step)) = goal.as_ref().zip(run.step()) {
+            goal.count(&mut counters, &goal.measure(step, run.world()));
+        }
+        if take_apart(&mut space.parts, &run, Scope::used_by(&lines), &counters) != after {
             return Err(line);
         }
         row = after;
     }
-    let broken = run.standings().iter().zip(P::properties()).find(|(standing, property)| {
-        matches!(standing.finding, Finding::Broken { .. }) && laws.iter().any(|law| law.id == property.id)
-    });
     let property = match goal {
-        Some(goal) if goal.is_reached(run.world()) => None,
+        Some(goal) if goal.is_reached(run.world(), &counters, &|id| fails(&run, id)) => None,
         Some(_) => return Err(causes.len()),
-        None => Some(broken.ok_or(causes.len())?.1.id),
+        None => Some(*space.question.properties.iter().find(|id| fails(&run, id)).ok_or(causes.len())?),
     };
-    let used = State::first(&row, nodes).map_or_else(Scope::default, |(state, _)| state.used());
-    Ok(Find { property, start: start.clone(), lines, used, end: run })
+    Ok(Find { property, start: space.start.clone(), used: Scope::used_by(&lines), lines, end: run })
 }
 
-/// The state after a move, as the search has it.
-fn after<P: Protocol>(parts: &mut Parts<P>, state: State<'_>, cause: Cause, used: Scope) -> Option<Vec<u32>> {
-    let slot = state.machines().iter().position(|machine| *machine == cause.machine)?;
-    let taken = match cause.message() {
-        Some(message) => Some(state.messages().iter().position(|other| *other == message)?),
-        None => None,
-    };
-    let effect = parts.effect(cause);
-    let seen = parts.see(state.seen(), effect);
-    let change = Change { effect: &parts.effects[effect as usize], slot, taken, seen, used };
-    let print = print_after(parts, state, change);
-    let mut row = Vec::new();
-    write_after(parts, state, change, print, &mut row);
-    Some(row)
+/// Whether the property with this id is untrue at a frame, however much time it has to settle.
+pub fn fails<P: Protocol>(run: &Cursor<P>, id: &str) -> bool {
+    let mut standings = run.standings().iter().zip(P::properties());
+    standings.any(|(standing, property)| property.id == id && matches!(standing.finding, Finding::Broken { .. }))
 }

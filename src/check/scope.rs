@@ -3,6 +3,8 @@
 use std::fmt;
 
 use super::CheckError;
+use crate::node::Protocol;
+use crate::world::Action;
 
 /// The most steps of one kind that a scope allows.
 pub const STEPS_MAX: u8 = 31;
@@ -43,6 +45,19 @@ impl Budget {
         }
     }
 
+    /// What an action of a schedule takes of the scope.
+    pub fn of<P: Protocol>(action: &Action<P>) -> Option<Self> {
+        match action {
+            Action::Fire { .. } => Some(Budget::Timers),
+            Action::Crash { .. } => Some(Budget::Crashes),
+            Action::Restart { .. } => Some(Budget::Restarts),
+            Action::Request { .. } => Some(Budget::Requests),
+            Action::Duplicate { .. } => Some(Budget::Duplicates),
+            Action::Cut { .. } | Action::Heal { .. } => Some(Budget::Links),
+            _ => None,
+        }
+    }
+
     /// The kind with this word.
     pub fn find(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|budget| budget.word() == word)
@@ -76,6 +91,12 @@ impl Scope {
         }
         let at = BITS * budget as u32;
         Ok(Self(self.0 & !(u32::from(STEPS_MAX) << at) | u32::from(steps) << at))
+    }
+
+    /// What these actions take.
+    pub fn used_by<P: Protocol>(actions: &[Action<P>]) -> Self {
+        let spend = |used, budget| Self::EVERYTHING.spend(used, budget).unwrap_or(used);
+        actions.iter().filter_map(Budget::of).fold(Self::default(), spend)
     }
 
     /// How many steps of a kind.

@@ -3,7 +3,7 @@
 
 /// Takes items away as long as `still` says yes of the rest, halves first and single items last. The question is asked
 /// at most so many times. Asked often enough, no single item of what is left can go (1-minimal).
-pub fn fewest<T: Clone>(mut items: Vec<T>, tries_max: usize, still: &dyn Fn(&[T]) -> bool) -> Vec<T> {
+pub fn fewest<T: Clone>(mut items: Vec<T>, tries_max: usize, mut still: impl FnMut(&[T]) -> bool) -> Vec<T> {
     let (mut tries, mut size) = (0, items.len().div_ceil(2));
     while size > 0 {
         let (mut at, before) = (0, items.len());
@@ -32,16 +32,16 @@ mod tests {
     #[test]
     fn what_is_needed_stays_in_its_order() {
         let still = |items: &[u32]| items.contains(&3) && items.contains(&17);
-        assert_eq!(fewest((0..40).collect(), 1_000, &still), [3, 17]);
-        assert_eq!(fewest(vec![3, 17], 1_000, &still), [3, 17]);
-        assert_eq!(fewest((0..9).collect(), 1_000, &|_| true), Vec::<u32>::new());
+        assert_eq!(fewest((0..40).collect(), 1_000, still), [3, 17]);
+        assert_eq!(fewest(vec![3, 17], 1_000, still), [3, 17]);
+        assert_eq!(fewest((0..9).collect(), 1_000, |_| true), Vec::<u32>::new());
     }
 
     #[test]
     fn single_items_go_that_could_not_go_before() {
         // 1 can go only once 5 has gone.
         let still = |items: &[u32]| items.contains(&9) && (items.contains(&1) || !items.contains(&5));
-        assert_eq!(fewest(vec![1, 5, 9], 1_000, &still), [9]);
+        assert_eq!(fewest(vec![1, 5, 9], 1_000, still), [9]);
     }
 
     #[test]
@@ -51,7 +51,7 @@ mod tests {
             asked.set(asked.get() + 1);
             false
         };
-        assert_eq!(fewest((0..100).collect(), 7, &still).len(), 100);
+        assert_eq!(fewest((0..100).collect(), 7, still).len(), 100);
         assert_eq!(asked.get(), 7);
     }
 }

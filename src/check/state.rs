@@ -82,6 +82,11 @@ fn print_of<P: Protocol>(
     print
 }
 
+/// The fingerprint of all that a property or a goal can look at in a state: neither messages nor the scope.
+pub(super) fn cluster_print<P: Protocol>(parts: &Parts<P>, state: State<'_>) -> u64 {
+    print_of(parts, (state.links(), state.seen(), Scope::default()), state.machines(), &[])
+}
+
 fn print_of_rest<P: Protocol>(parts: &Parts<P>, links: Id, seen: Id, used: Scope) -> u64 {
     let used = mix(u64::from(used.bits()) ^ 0x5eed_0000_0000_0000);
     parts.links_print(links).wrapping_add(parts.seen_print(seen)).wrapping_add(used)
@@ -138,13 +143,13 @@ fn change_of_channels<P: Protocol>(parts: &Parts<P>, state: State<'_>, taken: Op
 }
 
 /// The row of the state in which a run stands, once so much of the scope is used.
-pub(super) fn take_apart<P: Protocol>(parts: &mut Parts<P>, run: &Cursor<P>, used: Scope) -> Vec<Id> {
+pub(super) fn take_apart<P: Protocol>(parts: &mut Parts<P>, run: &Cursor<P>, used: Scope, counters: &[u64]) -> Vec<Id> {
     let world = run.world();
     let machines: Vec<Id> = world.roster().ids().map(|node| parts.unit(world, node)).collect();
     let messages: Vec<Id> =
         world.clone().take_envelopes().into_iter().map(|envelope| parts.interned(envelope)).collect();
     let links = parts.link(world.hollow());
-    let seen = parts.memory(run.seen().clone());
+    let seen = parts.memory(run.seen().clone(), counters);
     write(parts, (links, seen, used), &machines, messages)
 }
 

@@ -34,6 +34,11 @@ impl Visited {
         true
     }
 
+    /// Whether a fingerprint is there.
+    pub fn contains(&self, print: u64) -> bool {
+        self.places[self.place_of(print.max(1))] != 0
+    }
+
     /// How many there are.
     pub fn len(&self) -> usize {
         self.len

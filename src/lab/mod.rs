@@ -9,8 +9,6 @@ pub mod checker;
 mod clients;
 pub mod frame;
 #[cfg(feature = "check")]
-pub mod hunt;
-#[cfg(feature = "check")]
 pub mod itf;
 mod job;
 pub mod listing;

@@ -6,10 +6,11 @@ use std::{env, fs};
 
 use ts_rs::{Config, TS};
 
-use super::checker::{Counterexample, ScheduleLine};
-use super::hunt::{Asked, Ending, Known, Moment};
+use super::checker::{
+    Asked, Counterexample, Crossroads, Ending, FactRow, KnowledgeTable, Known, Moment, Road, RoadMap, ScheduleLine,
+};
 use super::{Completion, Diagnostic, Difference, Hit};
-use crate::check::Met;
+use crate::check::{Doubt, Met};
 use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
     Frame, Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome,
@@ -82,6 +83,12 @@ fn written() -> String {
         Met,
         Counterexample,
         ScheduleLine,
+        Crossroads,
+        Road,
+        RoadMap,
+        KnowledgeTable,
+        FactRow,
+        Doubt,
     ];
     head + &shapes
 }

@@ -1,5 +1,5 @@
-//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, an [`CheckLines`] beside
-//! the scenario at whose end the search begins goes out.
+//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, [`CheckLines`]
+//! beside the scenario at whose end the search begins go out.
 //!
 //! ```text
 //! check      property election_safety timers 3 crashes 1   # of all that can happen from the end of the run
@@ -11,17 +11,11 @@
 //! breaks something.
 
 use super::diagnostic::{Diagnostic, choices, quoted};
-use super::evaluation::{cell, compares, is_meant};
-use super::expectation::{Claim, Expectation, When, Who};
 use super::grammar::read;
 use super::lexer::{Line, Reader};
-use super::parsed_action::Known;
 use super::plan::Scenario;
 use super::vocabulary::{Fetch, Vocabulary};
-use crate::node::NodeId;
 use crate::protocol;
-use crate::view::Exhibit;
-use crate::world::World;
 
 /// What a script asks of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,43 +30,6 @@ pub struct CheckLines {
     pub reach: Vec<String>,
     /// What the search is expected to find.
     pub expected: Option<Shortest>,
-}
-
-/// Something that nodes show at one frame.
-#[derive(Clone, Debug)]
-pub struct Condition(Expectation);
-
-impl Condition {
-    /// Reads the words that may stand behind `expect`, without a time.
-    ///
-    /// # Errors
-    /// What is no such claim, or speaks of more than one frame.
-    pub fn read<P: Exhibit>(world: &World<P>, words: &str) -> Result<Self, Diagnostic> {
-        let nothing = || Diagnostic::plain("Something is missing: expected what nodes show, like: role a is leader");
-        let line = Line::cut(None, words).ok_or_else(nothing)?;
-        let vocabulary = Vocabulary::of::<P>();
-        let expected = Known { vocabulary: &vocabulary, roster: world.roster() }.expectation(&mut line.reader())?;
-        if expected.when != When::End || !matches!(expected.claim, Claim::Cell { .. }) {
-            return Err(line
-                .diagnose(None, "A search looks at one frame at a time: say what nodes show, like: role a is leader"));
-        }
-        Ok(Self(expected))
-    }
-
-    /// Whether it is so in a world.
-    pub fn holds<P: Exhibit>(&self, world: &World<P>) -> bool {
-        let Claim::Cell { column, who, relation, values } = &self.0.claim else { return false };
-        let shows = |node: NodeId| cell(world, node, *column).map(|content| compares(*relation, &content, values));
-        let meant = world.roster().ids().filter(|node| is_meant(who, world, *node));
-        let mut running = meant.filter_map(shows).peekable();
-        let is_true = match who {
-            Who::Everyone(_) => running.peek().is_some() && running.all(|shows| shows),
-            Who::Nobody(_) => !running.any(|shows| shows),
-            Who::Some(_) => running.any(|shows| shows),
-            Who::Nodes(names) => names.iter().all(|name| world.roster().find(name).and_then(shows) == Some(true)),
-        };
-        is_true != self.0.is_negated
-    }
 }
 
 /// What a script expects a search to find.

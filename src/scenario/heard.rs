@@ -3,9 +3,10 @@
 use super::diagnostic::shown_text;
 use super::evaluation::compares;
 use super::expectation::Operator;
-use crate::node::{Answer, Event, Protocol};
+use crate::node::{Answer, Event, Protocol, Roster};
 use crate::timeline::Cursor;
 use crate::view::{Content, Exhibit};
+use crate::world::Step;
 
 /// The word for any answer that says no: `is refused`.
 const REFUSED: &str = "refused";
@@ -22,8 +23,13 @@ pub(super) enum Heard {
 impl Heard {
     /// Sees whether this frame asks `node` for `request` anew, or answers it.
     pub fn update<P: Exhibit>(&mut self, here: &Cursor<P>, request: &str, node: &str) {
-        let Some(step) = here.step() else { return };
-        let roster = here.world().roster();
+        if let Some(step) = here.step() {
+            self.see(step, here.world().roster(), request, node);
+        }
+    }
+
+    /// The same of a step.
+    pub fn see<P: Exhibit>(&mut self, step: &Step<P>, roster: &Roster, request: &str, node: &str) {
         if step.node.is_none_or(|asked| roster.name(asked) != node) {
             return;
         }

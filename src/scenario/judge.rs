@@ -337,7 +337,7 @@ fn sent<'a, P: Exhibit>(
 }
 
 /// How many messages or notes of a claim's kind a step makes.
-fn count_in<P: Exhibit>(claim: &Claim, step: &Step<P>, world: &World<P>) -> u64 {
+pub(super) fn count_in<P: Exhibit>(claim: &Claim, step: &Step<P>, world: &World<P>) -> u64 {
     let roster = world.roster();
     let is_one = |wanted: &Option<String>, node| wanted.as_ref().is_none_or(|name| roster.name(node) == name);
     let count = match claim {
@@ -360,7 +360,7 @@ fn counted<P: Exhibit>(expected: &Expectation, count: u64, is_true: bool, here: 
     Look { is_true, frame: here.position().frame, words: format!("{count} {what}.") }
 }
 
-fn holds(amount: Amount, sent: u64) -> bool {
+pub(super) fn holds(amount: Amount, sent: u64) -> bool {
     match amount {
         Amount::Exactly(number) => sent == number,
         Amount::AtLeast(number) => sent >= number,

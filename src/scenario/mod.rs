@@ -66,6 +66,7 @@ mod act;
 mod asked;
 mod chosen;
 mod completion;
+mod condition;
 mod diagnostic;
 mod each;
 mod evaluation;
@@ -90,8 +91,9 @@ mod write_script;
 
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 #[cfg(feature = "check")]
-pub use asked::{CheckLines, Condition, Shortest, read_asked};
+pub use asked::{CheckLines, Shortest, read_asked};
 pub use completion::Completion;
+pub use condition::Condition;
 pub use diagnostic::Diagnostic;
 pub use each::{EachNode, spaced};
 pub use evaluation::{showing, showing_as};
@@ -102,7 +104,7 @@ pub use judge::Judge;
 pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
-pub use run::{Measured, Played, measure, play};
+pub use run::{Measured, Played, measure, play, play_up_to};
 pub use script_cursor::{Next, ScriptCursor};
 pub use sift::sift;
 pub use sweep::{Trial, Weather};

@@ -42,6 +42,23 @@ pub fn play<P: Exhibit>(scenario: &Scenario, seed: u64) -> Result<Played<P>, Dia
     Ok(Played { timeline: run.timeline, outcome, disturbances: run.disturbances })
 }
 
+/// Plays a scenario up to a frame, or to its end if that comes first. A line that cannot happen is left out. Beside the
+/// history comes the scenario without the lines that were still to come.
+///
+/// # Errors
+/// A scenario of another protocol, or a history that is full.
+pub fn play_up_to<P: Exhibit>(
+    scenario: &Scenario,
+    seed: u64,
+    frame: usize,
+) -> Result<(Timeline<P>, Scenario), Diagnostic> {
+    let mut run = Run::<P>::new(scenario, seed)?;
+    while run.timeline.position().frame < frame && run.go_on_without()? {}
+    let mut done = scenario.up_to(run.timeline.position().frame, run.timeline.world().now_ms());
+    done.timed.truncate(run.timeline.planned_done());
+    Ok((run.timeline, done))
+}
+
 /// A run on its way.
 #[derive(Clone)]
 pub(super) struct Run<'s, P: Exhibit> {

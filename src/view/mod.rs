@@ -191,13 +191,29 @@ pub struct RequestForm {
 pub struct Opening {
     /// The word for it in a terminal: `"start"`, `"leader"`.
     pub id: &'static str,
+    /// What follows “It begins with”: `"a fresh cluster"`.
+    pub title: &'static str,
     /// The script, without its `protocol` line.
     pub script: &'static str,
     /// What clients ask in the search, one after the other, in the words of a script without the node that is asked;
     /// none for what the protocol offers to try first.
     pub asks: &'static [&'static str],
-    /// For how long a run from there is disturbed, where the clock runs.
+    /// How many steps of each kind a schedule has from there, by the word for it; none for the usual.
+    pub steps: &'static [(&'static str, u8)],
+    /// For how long a run from there is disturbed, where the clock runs; 0: not at all.
     pub window_ms: u64,
+}
+
+/// A kind of fact that a node may know or not. In both texts `{value}` stands for what some node shows in the column,
+/// of numbers the highest, and `{below}` for one less.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FactForm {
+    /// The id of the column.
+    pub column: &'static str,
+    /// What follows “knows that”: `"entry {value} is committed"`.
+    pub title: &'static str,
+    /// The same in the words behind `expect`: `"commit some > {below}"`.
+    pub condition: &'static str,
 }
 
 /// How one finds out from outside that a cluster works: something is asked of a node, and later all nodes show it. Both
@@ -260,6 +276,11 @@ pub trait Exhibit: Protocol {
 
     /// Where a search for failures begins if nobody names a place, the earliest first.
     fn openings() -> &'static [Opening] {
+        &[]
+    }
+
+    /// What is worth asking whether a node knows it.
+    fn facts() -> &'static [FactForm] {
         &[]
     }
 

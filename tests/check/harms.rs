@@ -1,19 +1,18 @@
 //! The tables of docs/harms: each rule that is on by default stands in its protocol's table, each scenario there does
-//! as the table says, and what is found quickly is searched for again. `consensus-lab harms docs/harms` writes them
+//! as the table says, and each find is searched for again. `consensus-lab harms docs/harms` writes them
 //! anew.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab::lab::checker::openings;
-use consensus_lab::lab::hunt::{Asked, Ending, Hunt};
+use consensus_lab::lab::checker::{Asked, Ending, Hunt, Known};
 use consensus_lab::node::RuleBook;
 use consensus_lab::protocol::{self, MODULES, Module, Transport, Visitor};
 use consensus_lab::scenario::{measure, read};
 use consensus_lab::view::Exhibit;
 
-/// What takes more states than this is not searched for again.
-const STATES_MAX: u64 = 5_000;
+/// A proof that takes more states than this is not made again.
+const STATES_MAX: u64 = 150_000;
 
 /// A row of a table.
 struct Row {
@@ -47,7 +46,7 @@ fn row(line: &str) -> Option<Row> {
     let rule = cells[0].split('`').nth(1)?.to_owned();
     let link = cells[0].split_once("](").and_then(|(_, link)| link.strip_suffix(')'));
     let found = match cells.as_slice() {
-        [_, _, _, lines, proof] => Some((lines.parse().expect("lines are counted"), (*proof).to_owned())),
+        [_, _, _, lines, proof, _] => Some((lines.parse().expect("lines are counted"), (*proof).to_owned())),
         _ => None,
     };
     Some(Row { rule, file: link.map(|link| top().join(link)), found })
@@ -98,33 +97,21 @@ fn each_scenario_breaks_as_its_table_says() {
 }
 
 #[test]
-fn what_is_found_quickly_is_found_again() {
-    let mut again = 0;
+fn each_find_is_found_again_and_proved_again_where_that_is_quick() {
     for (module, rows) in tables() {
         for Row { rule, found, .. } in &rows {
             let Some((lines, proof)) = found else { continue };
             let states = proof.rsplit_once('(').and_then(|(_, rest)| rest.split_once(" states"));
             let states = states.and_then(|(states, _)| states.parse::<u64>().ok());
-            if !proof.starts_with("shortest") || states.is_none_or(|states| states > STATES_MAX) {
-                continue;
-            }
-            let found = openings(module.key).iter().find_map(|opening| {
-                let mut hunt = Hunt::new(&Asked {
-                    protocol: module.protocol.to_owned(),
-                    opening: opening.id.to_owned(),
-                    off: vec![rule.clone()],
-                    states: Some(2 * STATES_MAX),
-                    events: Some(0),
-                    ..Asked::default()
-                });
-                let hunt = hunt.as_mut().ok()?;
-                while !hunt.advance() {}
-                let known = hunt.known();
-                known.found.map(|found| (found.lines.len(), known.ending))
-            });
-            assert_eq!(found, Some((*lines, Ending::Shortest)), "{} without {rule}", module.protocol);
-            again += 1;
+            let is_proved = proof.starts_with("shortest") && states.is_some_and(|states| states <= STATES_MAX);
+            let asked = Asked { protocol: module.protocol.to_owned(), off: vec![rule.clone()], ..Asked::default() };
+            let mut hunt = Hunt::new(&asked).expect("the rule is there");
+            let is_as_listed = |known: Known| {
+                known.found.is_some_and(|found| found.lines.len() == *lines)
+                    && (!is_proved || known.ending == Ending::Shortest)
+            };
+            while !hunt.advance() && !is_as_listed(hunt.known()) {}
+            assert!(is_as_listed(hunt.known()), "{} without {rule}: {:?}", module.protocol, hunt.known());
         }
     }
-    println!("{again} harms were found again");
 }

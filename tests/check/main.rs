@@ -130,9 +130,9 @@ fn one_intervention_shows_what_a_rule_is_for() {
     let inquiry = Inquiry { fix, ..Inquiry::default() };
     let mut disturber = disturb(&scenario, 1, &inquiry, 2_000).expect("it can be disturbed");
     while !disturber.advance(10_000) {}
-    assert!(disturber.others() > 0, "a cut that lasts breaks it whatever the rule");
+    assert!(disturber.finds().others > 0, "a cut that lasts breaks it whatever the rule");
     assert_eq!(disturber.tried().complete, Some(0), "by itself it holds");
-    let found = disturber.counterexample().expect("something was found");
+    let found = disturber.finds().found.as_ref().expect("something was found");
     assert_eq!(found.lines.len(), 1, "{found:?}");
     let played = read(&found.script).and_then(|scenario| measure(&scenario, 1)).expect("it can be played");
     assert_eq!(played.words, "❌ broken, as declared; ✅ with take_over on", "{}", found.script);
@@ -145,7 +145,7 @@ fn a_run_that_is_quiet_is_disturbed_too() {
     let scenario = read("protocol itchain\nnodes A B C D\nrun 3.5s").expect("the script is right");
     let mut disturber = disturb(&scenario, 1, &Inquiry::default(), 1_000).expect("it can be disturbed");
     while disturber.tried().complete.is_none_or(|complete| complete < 1) && !disturber.advance(1) {}
-    assert!(disturber.tried().runs > 4 || disturber.counterexample().is_some(), "{:?}", disturber.tried());
+    assert!(disturber.tried().runs > 4 || disturber.finds().found.as_ref().is_some(), "{:?}", disturber.tried());
 }
 
 #[cfg(feature = "itchain")]

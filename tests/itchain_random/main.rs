@@ -1,6 +1,6 @@
 //! Random runs of it-chain: with all rules no property breaks, and without one of them the same runs find its harm.
 //!
-//! Each run is fixed by its seed. `CONSENSUS_LAB_EVENTS=5000000 cargo test --release --test itchain_random` runs
+//! Each run is fixed by its seed. `CONSENSUS_LAB_EVENTS=5000000 cargo test --release --features check --test itchain_random` runs
 //! longer.
 #![cfg(not(target_arch = "wasm32"))]
 

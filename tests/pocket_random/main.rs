@@ -2,7 +2,7 @@
 //! answer for its own, and each request is answered once. A consensus hears of a connection in the right order, and a
 //! cluster of Raft whose messages are bytes on sockets keeps all its promises.
 //!
-//! Each run is fixed by its seed. `CONSENSUS_LAB_EVENTS=5000000 cargo test --release --test pocket_random` runs longer.
+//! Each run is fixed by its seed. `CONSENSUS_LAB_EVENTS=5000000 cargo test --release --features check --test pocket_random` runs longer.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod caller;

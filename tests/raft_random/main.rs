@@ -1,6 +1,6 @@
 //! Random runs of Raft: with all rules no property breaks, and without one of them the same runs find its harm.
 //!
-//! Each run is fixed by its seed. `CONSENSUS_LAB_EVENTS=50000000 cargo test --release --test raft_random` runs longer.
+//! Each run is fixed by its seed. `CONSENSUS_LAB_EVENTS=50000000 cargo test --release --features check --test raft_random` runs longer.
 //! What breaks is told as a script with as few lines as were found.
 #![cfg(not(target_arch = "wasm32"))]
 

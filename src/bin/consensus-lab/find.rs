@@ -7,8 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use consensus_lab::check::{Budget, Conclusion, Met};
-use consensus_lab::lab::checker::{Inquiry, Searcher, search};
-use consensus_lab::lab::hunt::{self, Ending, Hunt, Known};
+use consensus_lab::lab::checker::{Asked, Ending, Hunt, Inquiry, Known, Searcher, scope, search};
 use consensus_lab::node::read_duration_ms;
 use consensus_lab::scenario::{CheckLines, Diagnostic, Shortest, read_asked};
 use serde::Serialize;
@@ -22,7 +21,7 @@ const SLICE: usize = 2_000;
 /// What is searched for.
 #[derive(Clone, Default)]
 pub struct Find {
-    pub asked: hunt::Asked,
+    pub asked: Asked,
     /// A script at whose end it begins.
     pub script: Option<PathBuf>,
     is_json: bool,
@@ -67,6 +66,7 @@ pub fn read_call(parser: &mut lexopt::Parser) -> Result<Find, CallError> {
             Long("ask") => asked.requests.push(parser.value()?.string()?),
             Long("reach") => asked.reach.push(parser.value()?.string()?),
             Long("states") => asked.states = Some(parser.value()?.parse()?),
+            Long("moves") => asked.moves = Some(parser.value()?.parse()?),
             Long("lines") => asked.lines = Some(parser.value()?.parse()?),
             Long("memory") => asked.megabytes = Some(parser.value()?.parse()?),
             Long("events") => asked.events = Some(parser.value()?.parse()?),
@@ -119,6 +119,10 @@ pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
             states: known.states,
             generated: known.generated,
             runs: known.runs,
+            moves: known.moves,
+            opening: known.opening,
+            others: known.others,
+            other: known.other.as_ref().map(|other| other.script.as_str()),
             met: known.met,
             property: found.and_then(|found| found.property),
             lines,
@@ -132,7 +136,7 @@ pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
 }
 
 /// What comes of a hunt, or is known when somebody has had enough.
-pub fn hunt(asked: &hunt::Asked, stop: &AtomicBool) -> Result<Known, CallError> {
+pub fn hunt(asked: &Asked, stop: &AtomicBool) -> Result<Known, CallError> {
     let mut hunt = Hunt::new(asked).map_err(|diagnostic| CallError::Usage(diagnostic.to_string()))?;
     while !stop.load(Ordering::Relaxed) && !hunt.advance() {}
     Ok(hunt.known())
@@ -155,12 +159,20 @@ pub fn words_of(known: &Known) -> String {
         (_, 0) => format!("; none in {runs} disturbed runs{whatever}"),
         _ => format!("; none in {runs} disturbed runs, all with up to {interventions} interventions{whatever}"),
     };
+    let disturbed = match (known.moves, known.later_openings) {
+        (0, _) => disturbed,
+        (moves, 0) => format!("{disturbed}; none in {moves} random moves"),
+        (moves, later) => format!("{disturbed}; none in {moves} random moves, also from {later} later openings"),
+    };
     match known.ending {
         Ending::Shortest => format!("{what}: shortest within {scope} ({states} states)"),
         Ending::Fewest if lines == 0 => {
             format!("{} breaks by itself: fewest ({runs} runs{whatever})", property.unwrap_or_default())
         }
         Ending::Fewest => format!("{what}: fewest ({runs} runs{whatever})"),
+        Ending::Short if known.found.iter().flat_map(|found| &found.lines).all(|line| line.before.is_none()) => {
+            format!("{what}: short; none with up to {interventions} interventions ({runs} runs{whatever})")
+        }
         Ending::Short => {
             format!("{what}: short; none with up to {proved_lines} lines within {scope} ({states} states)")
         }
@@ -221,7 +233,7 @@ fn check_one(text: &str) -> Result<Result<(bool, String), Diagnostic>, CallError
     let prepared = read_asked(text, &steps).and_then(|(scenario, asked)| {
         let nothing = "The script asks nothing of a search: write a line like: check property ID timers 3";
         let asked = asked.ok_or_else(|| Diagnostic::plain(nothing))?;
-        let scope = hunt::scope(&asked.steps)?;
+        let scope = scope(&asked.steps)?;
         let CheckLines { properties, requests, reach, expected, .. } = asked;
         let inquiry = Inquiry { scope, properties, requests, reach, ..Inquiry::default() };
         Ok((search(&scenario, scenario.seed.unwrap_or(SEED), &inquiry)?, scope, expected))
@@ -231,7 +243,7 @@ fn check_one(text: &str) -> Result<Result<(bool, String), Diagnostic>, CallError
         Err(diagnostic) => return Ok(Err(diagnostic)),
     };
     let conclusion = finish(&mut *search)?;
-    let known = Known::of(&*search, conclusion, scope);
+    let known = Known::of(&*search, scope);
     let (words, lines) = (words_of(&known), known.found.as_ref().map(|found| found.lines.len() as u32));
     Ok(Ok(match expected {
         Some(Shortest::Lines(expected)) if conclusion != Conclusion::Shortest || lines != Some(expected) => {
@@ -296,6 +308,12 @@ struct FindLine<'f> {
     generated: u64,
     /// How many runs were disturbed.
     runs: u64,
+    /// How many moves were made at random.
+    moves: u64,
+    opening: &'static str,
+    /// How many schedules fail whatever the rule, and the script of the first.
+    others: u64,
+    other: Option<&'f str>,
     met: Met,
     property: Option<&'static str>,
     lines: Option<Vec<&'f str>>,

@@ -10,11 +10,10 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use consensus_lab::lab::checker::openings;
-use consensus_lab::lab::hunt::{Asked, Known, is_on};
+use consensus_lab::lab::checker::{Asked, Ending};
 use consensus_lab::node::{RuleBook, RuleCard};
 use consensus_lab::protocol::{self, Module, Transport, Visitor};
-use consensus_lab::scenario::{Diagnostic, Scenario, measure, read};
+use consensus_lab::scenario::{Scenario, measure, read};
 use consensus_lab::view::Exhibit;
 
 use super::find::{Find, hunt, interrupted, read_call, words_of};
@@ -25,6 +24,11 @@ const SCENARIOS: &str = "tests/scenarios";
 
 /// So many states are looked at for each rule, unless it is said otherwise.
 const STATES_MAX: u64 = 150_000;
+/// So many times as many where a schedule is found and not proved shortest.
+const PROOF_FACTOR: u64 = 10;
+/// So many random moves, and events of disturbed runs, from each opening.
+const MOVES_MAX: u64 = 150_000;
+const EVENTS_MAX: u64 = 500_000;
 
 /// What is searched, how far, and where the files go.
 pub struct Harms {
@@ -36,6 +40,8 @@ pub struct Harms {
 pub fn read_harms(parser: &mut lexopt::Parser) -> Result<Harms, CallError> {
     let mut find = read_call(parser)?;
     find.asked.states.get_or_insert(STATES_MAX);
+    find.asked.moves.get_or_insert(MOVES_MAX);
+    find.asked.events.get_or_insert(EVENTS_MAX);
     let folder = find.script.take().ok_or_else(|| CallError::Usage("Expected a folder for the files.".to_owned()))?;
     Ok(Harms { find, folder })
 }
@@ -82,7 +88,8 @@ fn table(module: &Module, found: &str, others: &str) -> String {
          ## Found by the checker\n\n\
          Each scenario breaks after so many lines, and its lines do no harm with the rule on. “Shortest” and \
          “fewest” are proved within the scope that is named.\n\n\
-         | rule | what it says | what breaks without it | lines | how sure |\n|---|---|---|---|---|\n{found}\n\
+         | rule | what it says | what breaks without it | lines | how sure | it begins with |\n\
+         |---|---|---|---|---|---|\n{found}\n\
          ## Not found\n\n\
          The search has ended without a find, which is no proof that nothing breaks. A scenario that was written by \
          hand shows what the rule is for.\n\n\
@@ -93,26 +100,21 @@ fn table(module: &Module, found: &str, others: &str) -> String {
 
 /// The row of a rule whose harm is found. The first place at which something breaks counts.
 fn harm_of(harms: &Harms, module: &Module, card: &RuleCard, stop: &AtomicBool) -> Result<Option<String>, CallError> {
-    let mistake = |diagnostic: Diagnostic| CallError::Usage(diagnostic.to_string());
-    for opening in openings(module.key) {
-        let mut asked = Asked { opening: opening.id.to_owned(), ..harms.find.asked.clone() };
-        module.protocol.clone_into(&mut asked.protocol);
-        if !is_on(&asked, card.id).map_err(mistake)? {
-            continue;
-        }
-        asked.off.push(card.id.to_owned());
-        let known = hunt(&asked, stop)?;
-        if let Known { found: Some(found), .. } = &known {
-            let name = format!("{}/{}.txt", module.protocol, card.id);
-            write_file(&harms.folder.join(&name), &found.script)?;
-            let (id, title, lines) = (card.id, card.title, found.lines.len());
-            let property = found.property.unwrap_or_default();
-            let words = words_of(&known);
-            let proof = words.split_once(": ").map_or(words.as_str(), |(_, proof)| proof);
-            return Ok(Some(format!("| [`{id}`]({name}) | {title} | `{property}` | {lines} | {proof} |")));
-        }
+    let (id, title, protocol) = (card.id, card.title, module.protocol);
+    let asked = Asked { protocol: protocol.to_owned(), off: vec![id.to_owned()], ..harms.find.asked.clone() };
+    let mut known = hunt(&asked, stop)?;
+    if known.found.is_some() && known.ending == Ending::Short {
+        // A proof is worth more states than a search that may find nothing.
+        let longer =
+            hunt(&Asked { states: asked.states.map(|states| states.saturating_mul(PROOF_FACTOR)), ..asked }, stop)?;
+        known = if longer.found.is_some() { longer } else { known };
     }
-    Ok(None)
+    let Some(found) = &known.found else { return Ok(None) };
+    let name = format!("{protocol}/{id}.txt");
+    write_file(&harms.folder.join(&name), &found.script)?;
+    let (property, lines, words) = (found.property.unwrap_or_default(), found.lines.len(), words_of(&known));
+    let proof = words.split_once(": ").map_or(words.as_str(), |(_, proof)| proof);
+    Ok(Some(format!("| [`{id}`]({name}) | {title} | `{property}` | {lines} | {proof} | {} |", known.opening)))
 }
 
 /// A scenario that was written by hand and is mended by one rule.
@@ -147,7 +149,8 @@ fn reason_of(module: &Module, card: &RuleCard, by_hand: &[ByHand]) -> String {
     let about = |by_hand: &&ByHand| by_hand.rule == card.id;
     let shown = by_hand.iter().filter(about).find_map(|by_hand| {
         let measured = measure(&by_hand.scenario, by_hand.scenario.seed.unwrap_or(SEED)).ok()?;
-        let broken = measured.given.expectations.iter().find(|expected| expected.standing == "broken")?;
+        let broken = measured.given.expectations.iter().filter(|expected| expected.standing == "broken");
+        let broken = broken.min_by_key(|expected| !expected.text.contains("property "))?;
         measured.is_as_declared.then(|| (by_hand, broken.text.clone()))
     });
     let (id, title) = (card.id, card.title);
@@ -156,7 +159,7 @@ fn reason_of(module: &Module, card: &RuleCard, by_hand: &[ByHand]) -> String {
     };
     let reason = match broken.split_once("property ") {
         Some((_, property)) => format!("`{property}` breaks, but further away than the search goes"),
-        None => format!("it shows in what nodes do, not in a property: `{broken}` does not come true"),
+        None => format!("it shows in what nodes do: `{broken}` does not come true"),
     };
     format!("| [`{id}`](../../{SCENARIOS}/{}/{}.txt) | {title} | {reason} |", module.protocol, by_hand.name)
 }

@@ -34,7 +34,7 @@ use strum::VariantNames;
 
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
-use crate::view::{Column, Exhibit, Opening, Pace, Proof, Relation, RequestForm, Sheet};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet};
 
 use agreement::{consensus, standing};
 use bus::Bus;
@@ -247,6 +247,10 @@ impl Exhibit for ItChain {
 
     fn openings() -> &'static [Opening] {
         table::OPENINGS
+    }
+
+    fn facts() -> &'static [FactForm] {
+        table::FACTS
     }
 
     fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {

@@ -4,7 +4,7 @@ mod blocks;
 mod cells;
 
 use crate::node::NodeId;
-use crate::view::{Column, Content, Opening, Pair, Relation, RequestForm, Sheet, Showing};
+use crate::view::{Column, Content, FactForm, Opening, Pair, Relation, RequestForm, Sheet, Showing};
 
 use super::ItChain;
 use super::explain::{block_error_word, failure, transaction_word};
@@ -279,8 +279,51 @@ pub static SHEETS: &[Sheet<ItChain>] = &[blocks::BLOCKS];
 
 /// Where a search for failures begins: the peers have found each other and a leader, or they have just started.
 pub static OPENINGS: &[Opening] = &[
-    Opening { id: "block", script: "nodes A B C D\nat 1s tx mint alice 100 to A\nrun 1s", asks: &[], window_ms: 2_000 },
-    Opening { id: "start", script: "nodes A B C D\nspacing 0ms\nrun 0ms", asks: &[], window_ms: 2_000 },
+    Opening {
+        id: "block",
+        title: "a transaction on its way",
+        script: "nodes A B C D\nat 1s tx mint alice 100 to A\nrun 1s",
+        asks: &[],
+        steps: &[],
+        window_ms: 2_000,
+    },
+    Opening {
+        id: "start",
+        title: "a fresh cluster",
+        script: "nodes A B C D\nspacing 0ms\nrun 0ms",
+        asks: &[],
+        steps: &[],
+        window_ms: 2_000,
+    },
+    Opening {
+        id: "election",
+        title: "a leader that has just crashed",
+        script: "nodes A B C D E F\nat 3s crash A\nrun 3s",
+        asks: &[],
+        steps: &[("timers", 3)],
+        window_ms: 1_000,
+    },
+    Opening {
+        id: "liar",
+        title: "a leader of seven that proposes two blocks",
+        script: "nodes A B C D E F G\nspacing 0ms\n\
+                 at 1s equivocate at A\nat 1s tx mint alice 100 to A\nrun 1s",
+        asks: &[],
+        steps: &[("timers", 2)],
+        window_ms: 1_000,
+    },
+];
+
+/// What a node may know or not.
+pub static FACTS: &[FactForm] = &[
+    FactForm { column: "leader", title: "{value} leads", condition: "leader {value} is {value}" },
+    FactForm { column: "leader", title: "every running node follows {value}", condition: "leader everyone is {value}" },
+    FactForm { column: "height", title: "block {value} is committed", condition: "height some > {below}" },
+    FactForm {
+        column: "height",
+        title: "every running node has block {value}",
+        condition: "height everyone > {below}",
+    },
 ];
 
 /// What a person can ask of a node.

@@ -31,7 +31,7 @@ mod tests;
 use strum::VariantNames;
 
 use crate::node::{NodeId, Roster};
-use crate::view::{Column, Content, Exhibit, Opening, Pace, Proof, Relation, RequestForm, Sheet, Showing};
+use crate::view::{Column, Content, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Showing};
 
 pub use adapter::null_sink::NullSink;
 pub use adapter::socketed::{Observer, ParamsOf, Request, RulesOf, Socketed, State, Timer};
@@ -91,6 +91,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn openings() -> &'static [Opening] {
         P::openings()
+    }
+
+    fn facts() -> &'static [FactForm] {
+        P::facts()
     }
 
     fn explain(note: &Note<P>, me: NodeId, roster: &Roster) -> String {
@@ -219,14 +223,18 @@ impl Exhibit for NullSink {
         &[
             Opening {
                 id: "talk",
+                title: "a text on its way",
                 script: "nodes b c d\nat 1s send hello to c at b\nrun 1s",
                 asks: &[],
+                steps: &[],
                 window_ms: 2_000,
             },
             Opening {
                 id: "broadcast",
+                title: "a broadcast to nine nodes",
                 script: "nodes a b c d e f g h i\nspacing 0ms\nat 1s broadcast news at a\nrun 1s",
                 asks: &[],
+                steps: &[],
                 window_ms: 2_000,
             },
         ]

@@ -34,7 +34,7 @@ use strum::VariantNames;
 use crate::node::{
     Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
-use crate::view::{Column, Exhibit, Opening, Pace, Proof, Relation, RequestForm};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm};
 
 use clients::{client, reads};
 use elections::{election, roles, transfer, votes};
@@ -212,6 +212,10 @@ impl Exhibit for Raft {
 
     fn openings() -> &'static [Opening] {
         table::OPENINGS
+    }
+
+    fn facts() -> &'static [FactForm] {
+        table::FACTS
     }
 
     fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {

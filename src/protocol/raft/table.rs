@@ -2,7 +2,7 @@
 
 use crate::collections::SortedSet;
 use crate::node::NodeId;
-use crate::view::{Column, Content, Opening, Pair, Relation, RequestForm, Showing};
+use crate::view::{Column, Content, FactForm, Opening, Pair, Relation, RequestForm, Showing};
 
 use super::Raft;
 use super::numbers::{Index, Term};
@@ -200,23 +200,87 @@ pub static RELATIONS: &[Relation<Raft>] = &[
 pub static OPENINGS: &[Opening] = &[
     Opening {
         id: "paper",
+        title: "a fresh cluster with the rules of the paper",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper\nrun 0ms",
         asks: &["write x=1", "read x"],
+        steps: &[],
         window_ms: 10_000,
     },
     Opening {
         id: "start",
+        title: "a fresh cluster",
         script: "nodes a b c\nspacing 0ms\nrun 0ms",
         asks: &["write x=1", "read x"],
+        steps: &[],
         window_ms: 10_000,
     },
     Opening {
         id: "leader",
+        title: "a leader whose timers are short",
         script: "nodes a b c\nspacing 0ms\n\
                  params heartbeat=40ms no_leader=120ms spread=120ms election=60ms stagger=50ms\n\
                  at 900ms write x=0 to a\nrun 1s",
         asks: &["write x=1", "read x"],
+        steps: &[],
         window_ms: 500,
+    },
+    Opening {
+        id: "commit",
+        title: "a leader that has committed a write",
+        script: "nodes a b c\nspacing 0ms\nrules ladder paper +read_index\n\
+                 at 0ms force no_leader at a\nat 100ms write x=1 to a\nrun 200ms",
+        asks: &["write x=2", "read x"],
+        steps: &[("timers", 3), ("crashes", 1), ("restarts", 1), ("requests", 2)],
+        window_ms: 0,
+    },
+    Opening {
+        id: "rivals",
+        title: "two leaders of different terms, each alone with its entry",
+        script: "nodes a b c\nspacing 0ms\nrules ladder paper\nparams batch=1\n\
+                 at 0ms force no_leader at a\nat 0ms deliver RequestVote a -> b\n\
+                 at 0ms deliver RequestVote a -> c\nat 0ms deliver RequestVoteResponse c -> a\n\
+                 at 0ms force no_leader at b\nat 0ms deliver RequestVote b -> c\n\
+                 at 0ms deliver RequestVoteResponse c -> b\nrun 0ms",
+        asks: &["write x=1"],
+        steps: &[("timers", 4)],
+        window_ms: 0,
+    },
+    Opening {
+        id: "change",
+        title: "a leader of four that has begun to remove a member",
+        script: "nodes a b c d\nspacing 0ms\n\
+                 rules ladder paper +one_change_at_a_time +own_term_before_change +joint_consensus\n\
+                 at 0ms force no_leader at a\nat 100ms remove d at a\nrun 100ms",
+        asks: &["remove a"],
+        steps: &[("timers", 3), ("requests", 1)],
+        window_ms: 0,
+    },
+    Opening {
+        id: "members",
+        title: "a leader that will be asked for other members",
+        script: "nodes a b c\nspacing 0ms\n\
+                 rules ladder paper +one_change_at_a_time +own_term_before_change +joint_consensus\n\
+                 at 0ms force no_leader at a\nrun 100ms",
+        asks: &["members a", "members a b"],
+        steps: &[("timers", 2), ("requests", 2)],
+        window_ms: 0,
+    },
+];
+
+/// What a node may know or not.
+pub static FACTS: &[FactForm] = &[
+    FactForm { column: "leader", title: "{value} leads", condition: "role {value} is leader" },
+    FactForm { column: "term", title: "term {value} has begun", condition: "term some > {below}" },
+    FactForm { column: "commit", title: "entry {value} is committed", condition: "commit some > {below}" },
+    FactForm {
+        column: "length",
+        title: "every running node has an entry {value}",
+        condition: "length everyone > {below}",
+    },
+    FactForm {
+        column: "commit",
+        title: "every running node has committed entry {value}",
+        condition: "commit everyone > {below}",
     },
 ];
 

@@ -42,7 +42,7 @@ mod tests;
 use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
-use crate::view::{Column, Exhibit, Opening, Pace, Proof, Relation, RequestForm};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm};
 
 pub use message::{Message, Request, Timer, Write};
 pub use params::{HostPolicy, Params};
@@ -156,6 +156,10 @@ impl Exhibit for WaterCraft {
 
     fn openings() -> &'static [Opening] {
         table::OPENINGS
+    }
+
+    fn facts() -> &'static [FactForm] {
+        table::FACTS
     }
 
     fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {

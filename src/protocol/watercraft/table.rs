@@ -1,7 +1,7 @@
 //! The tables of WaterCraft: what of a node stands in which column, and who knows whom.
 
 use crate::node::NodeId;
-use crate::view::{Column, Content, Opening, Pair, Relation, RequestForm, Showing};
+use crate::view::{Column, Content, FactForm, Opening, Pair, Relation, RequestForm, Showing};
 
 use super::WaterCraft;
 use super::state::Role;
@@ -150,8 +150,33 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
 
 /// Where a search for failures begins: the network has just settled, or its nodes have just started.
 pub static OPENINGS: &[Opening] = &[
-    Opening { id: "settled", script: "nodes b c d e\nrun 3s", asks: &["set a 1"], window_ms: 2_000 },
-    Opening { id: "start", script: "nodes b c d\nspacing 0ms\nrun 0ms", asks: &["set a 1"], window_ms: 1_000 },
+    Opening {
+        id: "settled",
+        title: "a network that has its host",
+        script: "nodes b c d e\nrun 3s",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 2_000,
+    },
+    Opening {
+        id: "start",
+        title: "a fresh cluster",
+        script: "nodes b c d\nspacing 0ms\nrun 0ms",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 1_000,
+    },
+];
+
+/// What a node may know or not.
+pub static FACTS: &[FactForm] = &[
+    FactForm { column: "host", title: "{value} is the host", condition: "host {value} is {value}" },
+    FactForm {
+        column: "host",
+        title: "every running node takes {value} for the host",
+        condition: "host everyone is {value}",
+    },
+    FactForm { column: "size", title: "some node counts {value} members", condition: "size some > {below}" },
 ];
 
 /// What a person can ask of a node.

@@ -1,0 +1,265 @@
+//! What can happen while time stands still: a state comes in; its moves, where each leads, and whether that is what is
+//! searched for go out. The searches differ only in which moves they follow.
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use super::CheckError;
+use super::intern::{Cause, Id, Move, Parts};
+use super::question::Question;
+use super::scope::{Budget, Scope};
+use super::state::{Change, State, cluster_print, print_after, take_apart, write_after};
+use super::visited::Visited;
+use crate::node::{ClusterView, Demand, Finding, NodeId, Property, Protocol};
+use crate::timeline::Cursor;
+use crate::world::{Action, Status, World};
+
+/// All that a schedule can begin with at a frame, in an order that is the same everywhere.
+///
+/// # Errors
+/// A frame or a question that cannot be searched.
+pub fn first_lines<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Result<Vec<Action<P>>, CheckError> {
+    let mut space = Space::new(start, Question { first: None, ..question })?;
+    let (row, mut offers) = (space.row_of(start), Vec::new());
+    let state = space.state(&row);
+    space.offer(state, true, &mut offers);
+    Ok(offers.iter().filter_map(|offer| space.parts.action(start.world(), offer.cause(state))).collect())
+}
+
+/// The states that a question allows behind a frame.
+pub(super) struct Space<P: Protocol> {
+    pub start: Cursor<P>,
+    pub question: Question<P>,
+    pub parts: Parts<P>,
+    pub nodes: usize,
+    laws: Vec<&'static Property<P>>,
+    /// The clusters in which nothing was found. Most states differ from others in their messages alone.
+    judged: Visited,
+}
+
+/// A move of a state, by the place of the machine that it touches.
+#[derive(Clone, Copy)]
+pub(super) struct Offer {
+    pub slot: usize,
+    pub what: Move,
+    taken: Option<usize>,
+    used: Scope,
+}
+
+/// Where an offer leads.
+#[derive(Clone, Copy)]
+pub(super) struct Successor {
+    pub effect: Id,
+    pub print: u64,
+    offer: Offer,
+    seen: Id,
+}
+
+impl Offer {
+    pub fn cause(self, state: State<'_>) -> Cause {
+        Cause { links: state.links(), machine: state.machines()[self.slot], what: self.what }
+    }
+}
+
+impl<P: Protocol> Space<P> {
+    pub fn new(start: &Cursor<P>, question: Question<P>) -> Result<Self, CheckError> {
+        let laws = question.properties.iter().map(|id| law(id)).collect::<Result<Vec<_>, _>>()?;
+        check_start(start, if question.goal.is_some() { &[] } else { &laws })?;
+        let (parts, nodes) = (Parts::new(&question), start.world().roster().len());
+        Ok(Self { start: start.clone(), question, parts, nodes, laws, judged: Visited::default() })
+    }
+
+    /// Forgets all parts. No row of before means anything then.
+    pub fn clear(&mut self) {
+        (self.parts, self.judged) = (Parts::new(&self.question), Visited::default());
+    }
+
+    /// About how much memory it takes.
+    pub fn bytes(&self) -> usize {
+        self.parts.bytes() + self.judged.bytes()
+    }
+
+    /// The row of a frame at which schedules begin.
+    pub fn row_of(&mut self, frame: &Cursor<P>) -> Vec<Id> {
+        let counters = self.question.goal.as_ref().map(|goal| goal.counters()).unwrap_or_default();
+        take_apart(&mut self.parts, frame, Scope::default(), &counters)
+    }
+
+    /// The row of the start.
+    pub fn root(&mut self) -> Vec<Id> {
+        self.row_of(&self.start.clone())
+    }
+
+    /// The first state of some rows.
+    pub fn state<'r>(&self, rows: &'r [Id]) -> State<'r> {
+        State::first(rows, self.nodes).expect("a row was written there").0
+    }
+
+    /// Fills `offers` with what can happen in a state. `is_root`: no line has come before.
+    pub fn offer(&mut self, state: State<'_>, is_root: bool, offers: &mut Vec<Offer>) {
+        offers.clear();
+        self.offer_all(state, offers);
+        // Whoever is asked and does nothing was not asked.
+        offers.retain(|offer| !matches!(offer.what, Move::Ask(_)) || !self.is_idle(offer.cause(state)));
+        if let Some(first) = self.question.first.filter(|_| is_root) {
+            *offers = offers.get(first).copied().into_iter().collect();
+        }
+    }
+
+    /// Where an offer leads.
+    pub fn successor(&mut self, state: State<'_>, offer: Offer) -> Successor {
+        let effect = self.parts.effect(offer.cause(state));
+        let next = Successor { effect, print: 0, offer, seen: self.parts.see(state.seen(), effect) };
+        Successor { print: print_after(&self.parts, state, self.change(next)), ..next }
+    }
+
+    /// Writes the row of a successor behind others. `true`: it is what is searched for.
+    pub fn write(&mut self, state: State<'_>, next: Successor, rows: &mut Vec<Id>) -> bool {
+        let at = rows.len();
+        write_after(&self.parts, state, self.change(next), next.print, rows);
+        let is_watched = self.question.goal.is_some() || self.parts.effects[next.effect as usize].is_watched;
+        is_watched && self.is_found(self.state(&rows[at..]))
+    }
+
+    /// The world of a state, without its messages.
+    pub fn world(&self, state: State<'_>) -> World<P> {
+        let mut world = self.parts.links[state.links() as usize].clone();
+        for unit in state.machines().iter().map(|id| &self.parts.units[*id as usize]) {
+            world.put_machine(unit.node, Arc::clone(&unit.machine));
+        }
+        world
+    }
+
+    fn change(&self, Successor { effect, offer, seen, .. }: Successor) -> Change<'_, P> {
+        let Offer { slot, taken, used, .. } = offer;
+        Change { effect: &self.parts.effects[effect as usize], slot, taken, seen, used }
+    }
+
+    fn is_idle(&mut self, cause: Cause) -> bool {
+        let effect = self.parts.effect(cause);
+        self.parts.effects[effect as usize].is_idle()
+    }
+
+    /// All that can happen in a state, in an order that is the same everywhere.
+    fn offer_all(&self, state: State<'_>, offers: &mut Vec<Offer>) {
+        let (scope, used) = (self.question.scope, state.used());
+        let (units, interned) = (&self.parts.units, &self.parts.interned);
+        let spend = |what: Move| match what.budget() {
+            Some(budget) => scope.spend(used, budget),
+            None => Some(used),
+        };
+        let mut before = None;
+        for (place, id) in state.messages().iter().enumerate() {
+            let interned = &interned[*id as usize];
+            // Of equal datagrams one stands for all; over a connection the oldest comes first.
+            let like = (interned.channel, if interned.channel == 0 { *id } else { 0 });
+            if before.replace(like) == Some(like) {
+                continue;
+            }
+            let slot = interned.envelope.to.index();
+            if units[state.machines()[slot] as usize].status != Status::Paused {
+                offers.push(Offer { slot, what: Move::Deliver(*id), taken: Some(place), used });
+            }
+            if let Some(used) = spend(Move::Duplicate(*id)).filter(|_| interned.channel == 0) {
+                offers.push(Offer { slot, what: Move::Duplicate(*id), taken: Some(place), used });
+            }
+        }
+        for (slot, id) in state.machines().iter().enumerate() {
+            let unit = &units[*id as usize];
+            let mut add = |what: Move| {
+                if let Some(used) = spend(what) {
+                    offers.push(Offer { slot, what, taken: None, used });
+                }
+            };
+            match unit.status {
+                Status::Running => {
+                    (0..unit.timers.len()).for_each(|place| add(Move::Fire(place as Id)));
+                    if unit.machine.flushes().next().is_some() {
+                        add(Move::Flush);
+                    }
+                    add(Move::Crash);
+                    let asked = used.of(Budget::Requests);
+                    if usize::from(asked) < self.question.requests.len() {
+                        add(Move::Ask(asked.into()));
+                    }
+                }
+                Status::Crashed if !unit.machine.is_damaged() => add(Move::Restart),
+                Status::Crashed | Status::Paused | Status::Left => {}
+            }
+            self.offer_links(state, unit.node, &mut add);
+        }
+    }
+
+    /// Links are cut where a connection would notice: a datagram that is not delivered is as good as lost.
+    fn offer_links(&self, state: State<'_>, node: NodeId, add: &mut dyn FnMut(Move)) {
+        let network = self.parts.links[state.links() as usize].network();
+        if self.question.scope.of(Budget::Links) == 0 || !network.has_connections() {
+            return;
+        }
+        for peer in (node.0 + 1..self.nodes as u16).map(NodeId) {
+            let is_whole = network.is_up(node, peer) && network.is_up(peer, node);
+            add(if is_whole { Move::Cut(peer) } else { Move::Heal(peer) });
+        }
+    }
+
+    fn is_found(&mut self, state: State<'_>) -> bool {
+        let print = cluster_print(&self.parts, state);
+        if self.judged.contains(print) {
+            return false;
+        }
+        let is_found = match &self.question.goal {
+            Some(goal) => {
+                let is_broken = |id: &str| self.is_broken(state, &|law| law == id);
+                goal.is_reached(&self.world(state), &self.parts.counters[state.seen() as usize], &is_broken)
+            }
+            None => self.is_broken(state, &|_| true),
+        };
+        if !is_found {
+            self.judged.insert(print);
+        }
+        is_found
+    }
+
+    /// Whether one of the properties that are meant is broken in a state.
+    fn is_broken(&self, state: State<'_>, is_meant: &dyn Fn(&str) -> bool) -> bool {
+        let world = &self.parts.links[state.links() as usize];
+        let unit = |node: NodeId| &self.parts.units[state.machines()[node.index()] as usize];
+        let goes = |node: NodeId| unit(node).status == Status::Running;
+        let reaches = |from: NodeId, to: NodeId| goes(from) && goes(to) && world.network().is_up(from, to);
+        let units = state.machines().iter().map(|id| &self.parts.units[*id as usize]);
+        let cluster = ClusterView {
+            running: units.filter_map(|unit| Some((unit.node, unit.machine.state()?))).collect(),
+            reaches: &reaches,
+            seen: &self.parts.seen[state.seen() as usize],
+            roster: world.roster(),
+            rules: world.rules(),
+            params: world.params(),
+            since: None,
+            groups: OnceCell::new(),
+        };
+        self.laws.iter().any(|law| is_meant(law.id) && matches!((law.check)(&cluster), Finding::Broken { .. }))
+    }
+}
+
+/// The property with this id, if it must always hold.
+fn law<P: Protocol>(id: &str) -> Result<&'static Property<P>, CheckError> {
+    let found = P::properties().iter().find(|property| property.id == id);
+    let property = found.ok_or_else(|| CheckError::NoSuchProperty(id.to_owned()))?;
+    if matches!(property.demand, Demand::Always) { Ok(property) } else { Err(CheckError::NotAlways(property.id)) }
+}
+
+/// Whether a search can begin at a frame.
+fn check_start<P: Protocol>(start: &Cursor<P>, laws: &[&'static Property<P>]) -> Result<(), CheckError> {
+    let world = start.world();
+    let options = &world.network().options;
+    if options.loss + options.duplication > 0
+        || world.network().own_options().next().is_some()
+        || world.chaos().is_some()
+    {
+        return Err(CheckError::Chance);
+    }
+    let broken = start.standings().iter().zip(P::properties()).find(|(standing, property)| {
+        matches!(standing.finding, Finding::Broken { .. }) && laws.iter().any(|law| law.id == property.id)
+    });
+    broken.map_or(Ok(()), |(_, property)| Err(CheckError::BrokenAlready(property.id)))
+}
