@@ -89,6 +89,7 @@ const GATHERED = {
   extras: [
     'element/find.js',
     'page/checker.js',
+    'page/knowledge.js',
     'page/missions.js',
     'page/present.js',
     'page/progress.js',

@@ -59,12 +59,12 @@ async function played(mission, isShown) {
 function asked({ script, from, goal, proof, allowed, show }) {
   const isShortest = proof === 'shortest';
   const words = show.map((line) => line.replace(/^at \S+ /, '').replace(/ (at|to) \S+$/, ''));
-  const checker = new Checker({
+  const checker = new Checker('hunt', {
     script: `${script.replace(/^run .*$/m, '')}run ${from}\n`,
     properties: [goal.replace('broken ', '')],
     steps: Object.entries(STEPS).map(([verb, word]) => [word, allowed[verb] ?? 0]),
     requests: words.filter((line) => REQUESTS.test(line)),
-    ...(isShortest ? { events: 0 } : { states: 0, events: EVENTS_MAX, windowMs: WINDOW_MS }),
+    ...(isShortest ? { events: 0 } : { states: 0, moves: 0, events: EVENTS_MAX, windowMs: WINDOW_MS }),
   });
   while (!checker.advance());
   const { ending, found } = checker.known();

@@ -4,7 +4,7 @@
 
 import { rulesOf } from '../text/about.js';
 import { plainly } from '../text/expectations.js';
-import { harmWords } from '../text/hunt.js';
+import { harmWords } from '../text/harm.js';
 import { left } from '../text/words.js';
 import { setText, show } from '../view/dom.js';
 import { renderChecks } from '../view/outcome.js';

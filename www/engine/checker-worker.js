@@ -4,8 +4,7 @@
  * a run as ITF instead, it gives that.
  *
  * @typedef {import('./messages.js').HuntAsked} HuntAsked
- * @typedef {import('./messages.js').HuntKnown} HuntKnown
- * @typedef {{type: 'hello'} | {type: 'known', known: HuntKnown} | {type: 'itf', text: string}
+ * @typedef {{type: 'hello'} | {type: 'known', known: {isOver: boolean}} | {type: 'itf', text: string}
  *   | {type: 'failed', message: string}} FromChecker
  */
 
@@ -19,11 +18,11 @@ function say(message) {
   self.postMessage(message);
 }
 
-/** @param {{module: string, asked: HuntAsked}} question */
-async function hunt({ module, asked }) {
+/** @param {{module: string, kind: string, asked: HuntAsked}} question */
+async function search({ module, kind, asked }) {
   await init({ module_or_path: module });
-  const checker = new Checker(asked);
-  let toldAt = performance.now();
+  const checker = new Checker(kind, asked);
+  let toldAt = -Infinity;
   while (!checker.advance()) {
     if (performance.now() - toldAt < TELL_EVERY_MS) continue;
     say({ type: 'known', known: checker.known() });
@@ -39,7 +38,7 @@ async function write({ module, script, frames }) {
 }
 
 self.onmessage = ({ data }) => {
-  ('script' in data ? write(data) : hunt(data)).catch((error) => {
+  ('script' in data ? write(data) : search(data)).catch((error) => {
     // A search that finds no memory ends in a trap; what was told before is still proved.
     const isTrap = error instanceof WebAssembly.RuntimeError;
     const message = typeof error?.message === 'string' ? error.message : String(error);

@@ -4,11 +4,19 @@
  */
 
 /** @typedef {import('./messages.js').HuntAsked} HuntAsked */
-/** @typedef {import('./messages.js').HuntKnown} HuntKnown */
 
 /**
+ * What each kind of search tells.
+ * @typedef {object} Answers
+ * @property {import('./messages.js').HuntKnown} hunt
+ * @property {import('./messages.js').RoadMap} roads
+ * @property {import('./messages.js').KnowledgeTable} knowledge
+ */
+
+/**
+ * @template T
  * @typedef {object} Hearer
- * @property {(known: HuntKnown) => void} hear - several times a second; the last has `isOver`
+ * @property {(known: T) => void} hear - several times a second; the last has `isOver`
  * @property {(message: string) => void} fail - it ended without an answer, and says why in a sentence
  */
 
@@ -22,12 +30,14 @@ function browserWorker() {
 
 /**
  * Begins to search.
+ * @template {keyof Answers} K
+ * @param {K} kind
  * @param {HuntAsked} asked
- * @param {Hearer} hearer
+ * @param {Hearer<Answers[K]>} hearer
  * @param {() => Worker} [makeWorker] - in tests, one that is none
  * @returns {() => void} ends it; nothing is heard afterwards
  */
-export function startHunt(asked, { hear, fail }, makeWorker = browserWorker) {
+export function startSearch(kind, asked, { hear, fail }, makeWorker = browserWorker) {
   const worker = makeWorker();
   const module = MODULE.href;
   let isOver = false;
@@ -38,10 +48,10 @@ export function startHunt(asked, { hear, fail }, makeWorker = browserWorker) {
   worker.onmessage = ({ data }) => {
     const message = /** @type {import('./checker-worker.js').FromChecker} */ (data);
     if (isOver) return;
-    if (message.type === 'hello') worker.postMessage({ module, asked });
+    if (message.type === 'hello') worker.postMessage({ module, kind, asked });
     else if (message.type === 'known') {
       if (message.known.isOver) end();
-      hear(message.known);
+      hear(/** @type {Answers[K]} */ (message.known));
     } else if (message.type === 'failed') {
       end();
       fail(message.message);

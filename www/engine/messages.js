@@ -18,6 +18,11 @@
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
+/** @typedef {import('./shapes.js').RoadMap} RoadMap */
+/** @typedef {import('./shapes.js').Road} Road */
+/** @typedef {import('./shapes.js').KnowledgeTable} KnowledgeTable */
+/** @typedef {import('./shapes.js').FactRow} FactRow */
+/** @typedef {import('./shapes.js').Doubt} Doubt */
 /** @typedef {import('./shapes.js').HuntFound} HuntFound */
 /** @typedef {import('./shapes.js').HuntKnown} HuntKnown */
 /** @typedef {import('./shapes.js').Listing} Listing */

@@ -4,265 +4,203 @@
  * opens it.
  */
 
-import { startHunt } from '../engine/checker.js';
-import { endingWords, progressWords } from '../text/hunt.js';
+import { startSearch } from '../engine/checker.js';
+import { effortWords, endingWords, othersWords, progressWords, roadWords, roadsWords } from '../text/hunt.js';
 import { h, setText, show } from '../view/dom.js';
+import { createForm } from './checker-form.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').HuntAsked} HuntAsked */
 /** @typedef {import('../engine/messages.js').HuntKnown} HuntKnown */
 /** @typedef {import('../engine/messages.js').HuntFound} HuntFound */
+/** @typedef {import('./checker-form.js').Shown} Shown */
 
-/** What a schedule may have beside deliveries: the checker's word, and ours. */
-const STEPS = /** @type {const} */ ([
-  ['timers', 'timers'],
-  ['crashes', 'crashes'],
-  ['restarts', 'restarts'],
-  ['requests', 'requests'],
-  ['duplicates', 'doubled messages'],
-  ['links', 'cuts of links'],
-]);
-/** The most that the checker counts of one kind. */
-const STEPS_MAX = 31;
-/** How many of each, in their order. @type {Record<string, number[]>} */
-const SCOPES = { usual: [3, 1, 1, 1, 0, 0], small: [2, 0, 0, 0, 0, 0], large: [4, 2, 2, 2, 1, 1] };
-/** What stands for a run in which something happens, among the ids of properties. */
-const REACH = '?';
-
-/**
- * The shown run, as the panel needs it.
- * @typedef {object} Shown
- * @property {Setup} setup
- * @property {boolean[]} standing - how the rules are now
- * @property {() => {script: string, frame: number, timeMs: number}} moment - where the run stands
- */
+/** After so long what is known is shown, and the search goes on behind it. */
+const PATIENCE_MS = 6_000;
 
 /**
  * @typedef {object} CheckerOptions
  * @property {HTMLElement} room - an empty section
  * @property {(script: string) => void} play - opens what was found
- * @property {(script: string, rule: string) => void} compare - plays it without the rule and with it
+ * @property {(script: string, rules: string[]) => void} compare - plays it without the rules and with them
  * @property {(script: string) => void} share - opens it, and copies its link
- * @property {typeof startHunt} [start]
+ */
+
+/**
+ * What is searched for, whatever is shown meanwhile.
+ * @typedef {CheckerOptions & {setup: Setup, rules: string[], showRoads: ReturnType<typeof createRoads>['show']}} Search
  */
 
 /**
  * @param {CheckerOptions} options
- * @returns {{show: (shown: Shown) => void}} offers the rules of a run
+ * @returns {{show: (shown: Shown) => void, stop: () => void}} `show` offers the rules of a run
  */
-export function createChecker({ start = startHunt, ...options }) {
+export function createChecker(options) {
   const form = createForm();
   const status = h('p', { class: 'checker-status', role: 'status' });
   const result = h('div', { class: 'checker-result', hidden: true });
+  const roads = createRoads(options.play);
   options.room.replaceChildren(form.element, status, result);
-
   /** @type {Shown | null} */
   let shown = null;
-  /** @type {HuntKnown | null} */
-  let known = null;
-  /** @type {{setup: Setup, rule: string | undefined} | null} - of what is searched for, whatever is shown meanwhile */
-  let question = null;
-  /** @type {(() => void) | null} */
-  let end = null;
+  let stop = () => {};
 
-  const tell = () => {
-    end = null;
-    form.setRunning(false);
-    setText(status, '');
-    if (known && question) drawResult(result, known, { ...options, ...question });
-  };
-  form.element.addEventListener('submit', (event) => {
-    event.preventDefault();
-    if (!shown || end) return;
-    const asked = form.asked(shown);
-    question = { setup: shown.setup, rule: asked.off?.[0] };
-    known = null;
-    show(result, false);
-    setText(status, 'Loading the checker …');
-    end = start(asked, {
+  /** @param {HuntAsked} asked @param {Search} search */
+  const hunt = (asked, search) => {
+    const [draw, began] = [createResult(result, search), performance.now()];
+    /** @type {HuntKnown | null} */
+    let known = null;
+    const end = startSearch('hunt', asked, {
       hear: (now) => {
         known = now;
-        if (now.isOver) tell();
-        else setText(status, progressWords(now));
+        setText(status, progressWords(now));
+        if (now.isOver) stop();
+        else if (now.found || performance.now() - began > PATIENCE_MS) draw(now);
       },
       fail: (message) => {
-        tell();
+        stop();
         setText(status, known ? `${message} What was proved until then stands below.` : message);
       },
     });
+    stop = () => {
+      stop = () => {};
+      end();
+      form.setRunning(false);
+      setText(status, '');
+      if (known) draw(known);
+    };
+    setText(status, 'Loading the checker …');
     form.setRunning(true);
+  };
+  form.element.addEventListener('submit', (event) => {
+    event.preventDefault();
+    if (!shown) return;
+    stop();
+    roads.stop();
+    const asked = form.asked(shown);
+    setText(status, '');
+    result.replaceChildren();
+    show(result, form.kind() === 'roads');
+    if (form.kind() === 'roads') roads.show(result, asked);
+    else hunt(asked, { ...options, setup: shown.setup, rules: asked.off ?? [], showRoads: roads.show });
   });
-  form.stop.addEventListener('click', () => {
-    end?.();
-    tell();
-  });
+  form.stop.addEventListener('click', () => stop());
   return {
     show: (now) => {
       const isNew = shown?.setup.module !== now.setup.module || shown.setup.script !== now.setup.script;
       shown = now;
       if (isNew) form.offer(now);
     },
-  };
-}
-
-/** What a reader asks. */
-function createForm() {
-  const rule = h('select', { id: 'checker-rule' });
-  const goal = h('select', { id: 'checker-goal' });
-  const reach = h('input', {
-    id: 'checker-reach',
-    type: 'text',
-    pattern: '.*[^\\s,].*',
-    'aria-label': 'What happens in the run',
-  });
-  const from = h(
-    'select',
-    { id: 'checker-from' },
-    option('a fresh cluster', ''),
-    option('this moment, replayed with these rules', 'here'),
-  );
-  const scope = h('select', { id: 'checker-scope' }, ...Object.keys(SCOPES).map((name) => option(name, name)));
-  const counts = STEPS.map(([word]) =>
-    h('input', { type: 'number', name: word, min: 0, max: STEPS_MAX, required: true }),
-  );
-  const find = h('button', { type: 'submit', class: 'main-button', text: 'Search' });
-  const stop = h('button', { type: 'button', text: 'Stop and keep', hidden: true });
-  const steps = h(
-    'fieldset',
-    { class: 'checker-steps' },
-    h('legend', { text: 'At most, beside deliveries' }),
-    ...STEPS.map(([, words], index) => h('label', {}, counts[index], ' ', h('span', { text: words }))),
-  );
-  const element = h(
-    'form',
-    { class: 'checker-form' },
-    labelled('Turn off', rule),
-    labelled('Look for', goal),
-    reach,
-    labelled('From', from),
-    labelled('Scope', scope),
-    steps,
-    find,
-    stop,
-  );
-  const fill = () => {
-    for (const [index, input] of counts.entries()) input.value = String(SCOPES[scope.value]?.[index] ?? 0);
-  };
-  const offerReach = () => {
-    const isWanted = goal.value === REACH;
-    show(reach, isWanted);
-    reach.required = isWanted;
-  };
-  scope.addEventListener('change', fill);
-  goal.addEventListener('change', offerReach);
-  fill();
-  return {
-    element,
-    stop,
-    /** @param {boolean} isRunning */
-    setRunning: (isRunning) => {
-      show(stop, isRunning);
-      find.disabled = isRunning;
-    },
-    /** @param {Shown} shown */
-    offer: ({ setup, standing }) => {
-      const isOff = setup.rules.find((card, index) => card.default && !(standing[index] ?? true));
-      rule.replaceChildren(option('nothing: all rules as they are', ''), ...groups(setup));
-      rule.value = isOff?.id ?? setup.rules.find((card) => card.default)?.id ?? '';
-      goal.replaceChildren(
-        option('any failure', ''),
-        ...setup.properties.map(({ id, title }) => option(`a failure of “${title}”`, id)),
-        option('a run in which …', REACH),
-      );
-      const node = /^\s*nodes\s+([^\s#|()]+)/m.exec(setup.script)?.[1] ?? 'a';
-      reach.placeholder = `${setup.columns[0]?.id ?? 'role'} ${node} is …`;
-      offerReach();
-    },
-    /** @param {Shown} shown @returns {HuntAsked} */
-    asked: ({ setup, moment }) => {
-      const { script, frame, timeMs } = from.value === '' ? { script: '', frame: 0, timeMs: 0 } : moment();
-      return {
-        protocol: setup.protocol.key,
-        script,
-        moment: script === '' ? null : { frame, timeMs: Math.floor(timeMs) },
-        off: rule.value === '' ? [] : [rule.value],
-        properties: ['', REACH].includes(goal.value) ? [] : [goal.value],
-        reach:
-          goal.value === REACH
-            ? reach.value
-                .split(',')
-                .map((words) => words.trim())
-                .filter(Boolean)
-            : [],
-        steps: counts.map((input) => [input.name, Number(input.value)]),
-      };
+    stop: () => {
+      stop();
+      roads.stop();
     },
   };
-}
-
-/** @param {string} text @param {HTMLElement} control */
-function labelled(text, control) {
-  return h('label', {}, h('span', { text }), ' ', control);
-}
-
-/** @param {string} title @param {string} value */
-function option(title, value) {
-  return h('option', { value, text: title });
-}
-
-/** The rules that are on as usual, in their groups. @param {Setup} setup */
-function groups({ rules }) {
-  const usual = rules.filter((rule) => rule.default);
-  const titles = [...new Set(usual.map((rule) => rule.group ?? ''))];
-  return titles.map((label) =>
-    h(
-      'optgroup',
-      { label: label === '' ? 'Rules' : label },
-      ...usual.filter((rule) => (rule.group ?? '') === label).map((rule) => option(rule.title, rule.id)),
-    ),
-  );
 }
 
 /**
+ * What is known. A schedule stays as it is under the reader's hand until a shorter one is found.
  * @param {HTMLElement} host
- * @param {HuntKnown} known
- * @param {Omit<CheckerOptions, 'room' | 'start'> & {setup: Setup, rule: string | undefined}} options
+ * @param {Search} search
+ * @returns {(known: HuntKnown) => void}
  */
-function drawResult(host, known, options) {
-  const titleOf = (/** @type {string} */ id) =>
-    options.setup.properties.find((property) => property.id === id)?.title ?? id;
-  const { sign, title, words } = endingWords(known, titleOf);
-  host.replaceChildren(h('h2', { text: `${sign} ${title}` }), h('p', { text: words }));
-  if (known.found) host.append(...wayOf(known.found, options));
-  show(host, true);
+function createResult(host, search) {
+  const [head, proof, way, othersText] = [h('h2', {}), h('p', {}), h('div', {}), h('span', {})];
+  const titleOf = (/** @type {string | null} */ id) =>
+    search.setup.properties.find((one) => one.id === id)?.title ?? '';
+  const cards = search.setup.rules.filter((rule) => search.rules.includes(rule.id));
+  const purpose = h('p', { text: cards.map((rule) => `Without “${rule.title}”: ${rule.breaksWithout}`).join(' ') });
+  let [drawn, other] = ['', ''];
+  const others = h(
+    'p',
+    {},
+    othersText,
+    ' ',
+    press('Play that run', () => search.play(other)),
+  );
+  host.replaceChildren(head, proof, purpose, way, others);
+  return (known) => {
+    const { sign, title, words } = endingWords(known, titleOf);
+    setText(head, `${sign} ${title}`);
+    setText(proof, `${words} ${effortWords(known)}`);
+    show(purpose, !known.found && cards.length > 0);
+    if (known.found && known.found.script !== drawn) way.replaceChildren(...wayOf(known.found, search));
+    [drawn, other] = [known.found?.script ?? '', known.other?.script ?? ''];
+    show(others, other !== '');
+    setText(othersText, known.other ? othersWords(known.others, titleOf(known.other.property)) : '');
+    show(host, true);
+  };
 }
 
 /**
  * The lines that were found, and what one can do with them.
  * @param {HuntFound} found
- * @param {Omit<CheckerOptions, 'room' | 'start'> & {rule: string | undefined}} options
+ * @param {Search} search
  */
-function wayOf({ property, lines, script }, { play, compare, share, rule }) {
-  const item = (/** @type {HuntFound['lines'][number]} */ { words, told, without }) =>
-    h('li', {}, h('span', { text: told }), ' ', h('code', { text: words }), h('small', { text: without }));
-  const press = (/** @type {string} */ text, /** @type {() => void} */ act, kind = '') => {
-    const button = h('button', { type: 'button', class: kind, text });
-    button.addEventListener('click', act);
-    return button;
+function wayOf({ property, lines, script }, { play, compare, share, rules, showRoads }) {
+  const item = (/** @type {HuntFound['lines'][number]} */ { words, told, without, before }) => {
+    const small = h('small', { text: `${without} ` });
+    const line = h('li', {}, h('span', { text: told }), ' ', h('code', { text: words }), small);
+    if (!before || !property) return line;
+    const { frame, timeMs, steps, requests } = before;
+    const asked = { script, moment: { frame, timeMs }, steps, requests, properties: [property] };
+    small.append(press('What else could happen?', () => showRoads(line, asked), 'checker-link'));
+    return line;
   };
-  const both = property !== null && rule !== undefined;
+  const withRules = `Compare with ${rules.length > 1 ? 'the rules' : 'the rule'} on`;
   return [
     h('ol', { class: 'checker-lines' }, ...lines.map(item)),
     h(
       'p',
       { class: 'checker-buttons' },
       press('Play it', () => play(script), 'main-button'),
-      both && press('Compare with the rule on', () => compare(script, rule)),
+      property !== null && rules.length > 0 && press(withRules, () => compare(script, rules)),
       press('Save as a scenario', () => save(script)),
       press('Play it and copy its link', () => share(script)),
     ),
     h('details', {}, h('summary', { text: 'As a scenario' }), h('pre', {}, h('code', { text: script }))),
   ];
+}
+
+/**
+ * The roads not taken, of one frame at a time.
+ * @param {CheckerOptions['play']} play
+ */
+function createRoads(play) {
+  const [summary, list] = [h('p', { role: 'status' }), h('ul', {})];
+  const element = h('div', { class: 'checker-roads' }, summary, list);
+  let end = () => {};
+  /** @param {import('../engine/messages.js').Road} road */
+  const item = (road) => {
+    const [{ sign, words }, { found }] = [roadWords(road), road];
+    const more = h('small', {}, `${words} `, found && press('Play that run', () => play(found.script), 'checker-link'));
+    return h('li', {}, `${sign} ${road.told} `, h('code', { text: road.words }), more);
+  };
+  return {
+    stop: () => end(),
+    /** @param {HTMLElement} host @param {HuntAsked} asked */
+    show: (host, asked) => {
+      end();
+      host.append(element);
+      list.replaceChildren();
+      setText(summary, 'Searching …');
+      end = startSearch('roads', asked, {
+        hear: (map) => {
+          setText(summary, roadsWords(map));
+          const searched = map.roads.filter((road) => road.ending !== null);
+          list.append(...searched.slice(list.children.length).map(item));
+        },
+        fail: (message) => setText(summary, message),
+      });
+    },
+  };
+}
+
+/** @param {string} text @param {() => void} act */
+function press(text, act, kind = '') {
+  const button = h('button', { type: 'button', class: kind, text });
+  button.addEventListener('click', act);
+  return button;
 }
 
 /** @param {string} script */

@@ -445,12 +445,31 @@ async function fillChecker() {
     createChecker({
       room: byId('checker'),
       play: playFound,
-      compare: (script, rule) => void compareFound(script, rule).catch(tellFailure),
+      compare: (script, rules) => void compareFound(script, rules).catch(tellFailure),
       share: (script) => void shareFound(script).catch(tellFailure),
     }),
   );
-  const moment = () => ({ script: shown().script, frame: shown().frame, timeMs: shown().status?.timeMs ?? 0 });
-  (await checker).show({ setup: lab.setup, standing: lab.frame().rules, moment });
+  (await checker).show({ setup: lab.setup, standing: lab.frame().rules, moment: shownMoment });
+}
+
+/** Where the shown run stands, as the checker is told. */
+function shownMoment() {
+  const { script, frame, status } = shown();
+  return { script, moment: { frame, timeMs: Math.floor(status?.timeMs ?? 0) } };
+}
+
+/** Puts “Who knows what” into the shown run. It is loaded when somebody unfolds it. */
+function offerKnowledge() {
+  const element = shown();
+  if (element.querySelector('.knowledge')) return;
+  const room = Object.assign(document.createElement('details'), { className: 'knowledge', slot: 'relations' });
+  room.append(Object.assign(document.createElement('summary'), { textContent: 'Who knows what' }));
+  room.addEventListener('toggle', () => {
+    import('./knowledge.js')
+      .then(({ followKnowledge }) => room.children.length === 1 && followKnowledge(room, element, shownMoment))
+      .catch(forgetChecker);
+  });
+  element.append(room);
 }
 
 /** The run is to be seen; what was found still stands there when the panel is opened again. @param {string} script */
@@ -462,16 +481,16 @@ function playFound(script) {
 /**
  * What breaks without a rule is played as it is, then with the rule on, and opened where the two part.
  * @param {string} script
- * @param {string} rule - its id
+ * @param {string[]} rules - their ids
  */
-async function compareFound(script, rule) {
+async function compareFound(script, rules) {
   playFound(script);
   const element = shown();
   element.removeAttribute('autoplay');
   const lab = await element.ready;
   await lab.finish();
   await element.seek(0);
-  await element.act(`rule ${rule} on`);
+  for (const rule of rules) await element.act(`rule ${rule} on`);
   const { branch } = await lab.finish();
   const difference = await element.compare(0, branch);
   if (difference?.conduct) await element.show(branch, difference.conduct[1]);
@@ -488,6 +507,7 @@ function openChecker() {
   const room = byId('checker');
   room.hidden = !room.hidden;
   byId('find').setAttribute('aria-expanded', String(!room.hidden));
+  if (room.hidden) checker?.then((panel) => panel.stop(), forgetChecker);
   fillChecker().catch(forgetChecker);
 }
 
@@ -748,6 +768,7 @@ document.addEventListener('lab-open', (event) => {
   if (scenario === null) playFound(script);
   else void choose(scenario);
 });
+document.addEventListener('lab-ready', offerKnowledge);
 byId('find').addEventListener('click', openChecker);
 byId('edit').addEventListener('click', () => editor.open(!editor.isOpen()));
 for (const change of ['lab-ready', 'lab-framechange', 'lab-branch', 'lab-pause'])

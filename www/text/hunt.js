@@ -6,12 +6,15 @@
 import { count } from './words.js';
 
 /** @typedef {import('../engine/messages.js').HuntKnown} HuntKnown */
-/** @typedef {import('../engine/messages.js').Harm} Harm */
+/** @typedef {import('../engine/messages.js').RoadMap} RoadMap */
+/** @typedef {import('../engine/messages.js').KnowledgeTable} KnowledgeTable */
 
 /** A length is one step more or less. @param {number} lines */
 const lengths = (lines) => count(lines, 'line');
 /** @param {number} number */
 const whole = (number) => number.toLocaleString('en');
+/** @param {string} scope */
+const scopeWords = (scope) => scope.replace(/(\d) /g, '$1, ');
 
 /**
  * How the search stands, while it goes on.
@@ -34,10 +37,9 @@ export function progressWords({ provedLines, provedSteps, states, statesByLine, 
  * @param {(property: string) => string} titleOf - of a property, by its id
  * @returns {{sign: '✕' | '✓' | '…', title: string, words: string}}
  */
-export function endingWords({ ending, provedLines, provedSteps, states, scope, runs, others, met, found }, titleOf) {
-  const steps = scope.replace(/(\d) /g, '$1, ');
+export function endingWords({ ending, provedLines, provedSteps, states, scope, runs, met, found }, titleOf) {
+  const steps = scopeWords(scope);
   const tried = `${whole(states)} states; ${steps}; deliveries are free`;
-  const besides = others > 0 ? ` ${whole(others)} other runs break whatever this rule says.` : '';
   if (found) {
     const lines = found.lines.length;
     const does = found.property === null ? 'it happens' : 'it fails';
@@ -47,16 +49,16 @@ export function endingWords({ ending, provedLines, provedSteps, states, scope, r
     /** @type {Record<string, string>} */
     const proofs = {
       shortest: `Proved: all ways with up to ${lengths(lines - 1)} were tried (${tried}).`,
-      fewest: `No fewer faults do it in a run that goes by itself (${whole(runs)} runs).${besides}`,
+      fewest: `No fewer faults do it in a run that goes by itself (${whole(runs)} runs).`,
     };
-    const short = `There may be a shorter way: none has up to ${lengths(provedLines)} (${tried}).${besides}`;
+    const short = `There may be a shorter way: none has up to ${lengths(provedLines)} (${tried}).`;
     return {
       sign: found.property === null ? '✓' : '✕',
       title: `${isShortest ? 'Shortest' : 'Short'}: ${when}`,
       words: `${broken}${proofs[ending] ?? short}`,
     };
   }
-  const undisturbed = runs > 0 ? ` Nor was anything found in ${whole(runs)} disturbed runs.${besides}` : '';
+  const undisturbed = runs > 0 ? ` Nor was anything found in ${whole(runs)} disturbed runs.` : '';
   if (ending === 'none')
     return {
       sign: '✓',
@@ -99,20 +101,88 @@ function metWords({ leaders, termMax, committedMax, crashes, restarts }) {
 }
 
 /**
- * What is known of a rule before anybody searches, in a line.
- * @param {Harm} harm
- * @param {(property: string) => string} titleOf - of a property, by its id
+ * Where it has searched and why it has ended, where that is worth a sentence.
+ * @param {HuntKnown} known
  */
-export function harmWords(harm, titleOf) {
-  if ('reason' in harm) {
-    const [, id] = /^`(\w+)` breaks/.exec(harm.reason) ?? [];
-    const shown = harm.scenario === null ? '' : ' A scenario shows what the rule is for.';
-    if (id === undefined) return `the search has broken no property.${shown}`;
-    return `“${titleOf(id)}” breaks, but further away than the search goes.`;
+export function effortWords({ opening, laterOpenings, moves, isFull, found }) {
+  const later = laterOpenings > 0 ? `, here and from ${count(laterOpenings, 'later start')},` : '';
+  const sentences = [
+    opening !== '' && `It begins with ${opening}.`,
+    !found && moves > 0 && `${whole(moves)} random moves${later} found nothing.`,
+    isFull && 'The search has used all its memory. A smaller scope goes deeper.',
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
+
+/**
+ * What fails with the rule on as well.
+ * @param {number} others
+ * @param {string} title - of the property that the first of them breaks
+ */
+export function othersWords(others, title) {
+  if (others === 1) return `One run fails with the rule on, too. It breaks “${title}”.`;
+  return `${whole(others)} runs fail with the rule on, too. The first breaks “${title}”.`;
+}
+
+/**
+ * How many roads still lead to a failure.
+ * @param {RoadMap} map
+ */
+export function roadsWords({ roads, scope }) {
+  const within = `Left to use: ${scopeWords(scope)}.`;
+  if (roads.length === 0) return `Nothing could happen here. ${within}`;
+  const failing = roads.filter((road) => road.found).length;
+  const open = roads.filter((road) => roadWords(road).sign === '…').length;
+  const fail = failing === 0 ? 'none is known to fail' : `${failing} still ${failing === 1 ? 'fails' : 'fail'}`;
+  const undecided = open > 0 ? ` Not decided: ${open}.` : '';
+  return `Of ${count(roads.length, 'thing')} that could happen here, ${fail}.${undecided} ${within}`;
+}
+
+/**
+ * Where one road leads.
+ * @param {import('../engine/messages.js').Road} road
+ * @returns {{sign: '✕' | '✓' | '…', words: string}}
+ */
+export function roadWords({ ending, provedLines, found }) {
+  if (found) {
+    const more = found.lines.length - 1;
+    return { sign: '✕', words: more === 0 ? 'Fails at once.' : `Can fail ${lengths(more)} later.` };
   }
-  const [, number = '', what = ''] = /\((\d+) (states|runs)/.exec(harm.proof) ?? [];
-  const tried = number === '' ? '' : ` · ${whole(Number(number))} ${number === '1' ? what.slice(0, -1) : what}`;
-  const isProved = /^(shortest|fewest)/.test(harm.proof);
-  const length = harm.lines === 0 ? 'without any help' : lengths(harm.lines);
-  return `“${titleOf(harm.property)}” breaks · ${length}${tried} · ${isProved ? 'proved' : 'found'}`;
+  if (ending === 'none' || ending === 'nothing to see') return { sign: '✓', words: 'No failure in this scope.' };
+  return { sign: '…', words: ending === null ? 'Not searched yet.' : `No failure up to ${lengths(provedLines)}.` };
+}
+
+/**
+ * Who knows a fact, in a sentence.
+ * @param {import('../engine/messages.js').FactRow} fact
+ * @param {string[]} nodes
+ */
+export function factWords({ title, isTrue, doubts }, nodes) {
+  if (!isTrue) return `It is not true that ${title}, so nobody knows it.`;
+  const [sure, unsure] = [nodes.filter((_, at) => !doubts[at]), nodes.filter((_, at) => doubts[at])];
+  if (unsure.length === 0) return `Every node knows that ${title}.`;
+  if (sure.length === 0) return `No node knows that ${title}.`;
+  const list = new Intl.ListFormat('en-GB');
+  const others = `${list.format(unsure)} ${unsure.length === 1 ? 'does' : 'do'} not`;
+  return `${list.format(sure)} ${sure.length === 1 ? 'knows' : 'know'} that ${title}; ${others}.`;
+}
+
+/**
+ * Why a node does not know a fact.
+ * @param {string} node
+ * @param {import('../engine/messages.js').Doubt} doubt
+ */
+export function doubtWords(node, { frame, lines }) {
+  if (lines === 0) return `At frame ${frame} it was not true, and ${node} was in the same state.`;
+  return `${lengths(lines)} after frame ${frame} it can be untrue, with ${node} in the same state.`;
+}
+
+/**
+ * How far “knows” goes.
+ * @param {KnowledgeTable} table
+ */
+export function knowledgeWords({ frame, fromFrame, lines, scope, states }) {
+  const length = lines === null ? '' : ` for up to ${lengths(lines)}`;
+  const runs = `runs that leave this one${length} since frame ${fromFrame}`;
+  return `At frame ${frame}, judged by ${runs}. Scope: ${scopeWords(scope)}; ${whole(states)} states.`;
 }

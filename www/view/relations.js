@@ -31,6 +31,8 @@ export function renderRelations(host, data, send) {
       h('p', { class: 'help' }),
       h('div', { class: 'grid-room' }),
       h('div', { class: 'strip' }),
+      // A page may add to this view: the lab's own has what nodes know.
+      h('slot', { name: 'relations' }),
     );
   }
   const [choice, help, room, strip] = /** @type {HTMLElement[]} */ ([...host.children]);

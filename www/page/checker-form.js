@@ -1,0 +1,157 @@
+/** The form of the checker's panel: the shown run comes in, what a reader asks goes out. */
+
+import { h, show } from '../view/dom.js';
+
+/** @typedef {import('../engine/messages.js').Setup} Setup */
+/** @typedef {import('../engine/messages.js').HuntAsked} HuntAsked */
+
+/** What a schedule may have beside deliveries: the checker's word, and ours. */
+const STEPS = /** @type {const} */ ([
+  ['timers', 'timers'],
+  ['crashes', 'crashes'],
+  ['restarts', 'restarts'],
+  ['requests', 'requests'],
+  ['duplicates', 'doubled messages'],
+  ['links', 'cuts of links'],
+]);
+/** The most that the checker counts of one kind. */
+const STEPS_MAX = 31;
+/** How many of each, in their order. @type {Record<string, number[]>} */
+const SCOPES = { usual: [3, 1, 1, 1, 0, 0], small: [2, 0, 0, 0, 0, 0], large: [4, 2, 2, 2, 1, 1] };
+/** What stands for a run in which something happens, among the ids of properties. */
+const REACH = '?';
+/** The same for the roads not taken. */
+const ROADS = '*';
+/** What stands for the shown frame, among the words for openings. */
+const HERE = 'here';
+
+/**
+ * The shown run, as the panel needs it.
+ * @typedef {object} Shown
+ * @property {Setup} setup
+ * @property {boolean[]} standing - how the rules are now
+ * @property {() => Pick<HuntAsked, 'script' | 'moment'>} moment - where the run stands
+ */
+
+/** What a reader asks. */
+export function createForm() {
+  const rule = h('select', { id: 'checker-rule' });
+  const second = h('select', { id: 'checker-second', 'aria-label': 'and a second rule' });
+  const goal = h('select', { id: 'checker-goal' });
+  const reach = h('input', {
+    id: 'checker-reach',
+    type: 'text',
+    pattern: '.*[^\\s,].*',
+    'aria-label': 'What happens in the run',
+  });
+  const from = h(
+    'select',
+    { id: 'checker-from' },
+    option('a fresh cluster, then later starts', 'any'),
+    option('a fresh cluster alone', 'first'),
+    option('this frame, replayed with these rules', HERE),
+  );
+  const scope = createScope();
+  const find = h('button', { type: 'submit', class: 'main-button', text: 'Search' });
+  const stop = h('button', { type: 'button', text: 'Stop and keep', hidden: true });
+  const element = h(
+    'form',
+    { class: 'checker-form' },
+    labelled('Turn off', rule),
+    labelled('and', second),
+    labelled('Look for', goal),
+    reach,
+    labelled('From', from),
+    ...scope.elements,
+    find,
+    stop,
+  );
+  const offerReach = () => {
+    const isWanted = goal.value === REACH;
+    show(reach, isWanted);
+    reach.required = isWanted;
+    if (goal.value === ROADS) from.value = HERE;
+  };
+  goal.addEventListener('change', offerReach);
+  return {
+    element,
+    stop,
+    /** @param {boolean} isRunning */
+    setRunning: (isRunning) => {
+      show(stop, isRunning);
+      find.disabled = isRunning;
+    },
+    /** @param {Shown} shown */
+    offer: ({ setup, standing }) => {
+      const isOff = setup.rules.find((card, index) => card.default && !(standing[index] ?? true));
+      rule.replaceChildren(option('nothing: all rules as they are', ''), ...groups(setup));
+      second.replaceChildren(option('no other rule', ''), ...groups(setup));
+      rule.value = isOff?.id ?? setup.rules.find((card) => card.default)?.id ?? '';
+      goal.replaceChildren(
+        option('any failure', ''),
+        ...setup.properties.map(({ id, title }) => option(`a failure of “${title}”`, id)),
+        option('a run in which …', REACH),
+        option('what could happen next, and what still fails', ROADS),
+      );
+      const node = /^\s*nodes\s+([^\s#|()]+)/m.exec(setup.script)?.[1] ?? 'a';
+      reach.placeholder = `${setup.columns[0]?.id ?? 'role'} ${node} is …`;
+      offerReach();
+    },
+    kind: () => (goal.value === ROADS ? 'roads' : 'hunt'),
+    /** @param {Shown} shown @returns {HuntAsked} */
+    asked: ({ setup, moment }) => ({
+      protocol: setup.protocol.key,
+      ...(from.value === HERE ? moment() : { opening: from.value }),
+      off: [...new Set([rule.value, second.value].filter(Boolean))],
+      properties: ['', REACH, ROADS].includes(goal.value) ? [] : [goal.value],
+      reach: goal.value === REACH ? reach.value.split(',').flatMap((words) => words.trim() || []) : [],
+      steps: scope.steps(),
+    }),
+  };
+}
+
+/** How much a schedule may have: presets, and a number for each kind of step. */
+function createScope() {
+  const preset = h('select', { id: 'checker-scope' }, ...Object.keys(SCOPES).map((name) => option(name, name)));
+  const counts = STEPS.map(([name]) => h('input', { type: 'number', name, min: 0, max: STEPS_MAX, required: true }));
+  const fields = h(
+    'fieldset',
+    { class: 'checker-steps' },
+    h('legend', { text: 'At most, beside deliveries' }),
+    ...STEPS.map(([, words], index) => h('label', {}, counts[index], ' ', h('span', { text: words }))),
+  );
+  const fill = () => {
+    for (const [index, input] of counts.entries()) input.value = String(SCOPES[preset.value]?.[index] ?? 0);
+  };
+  preset.addEventListener('change', fill);
+  fill();
+  const isUsual = () => counts.every((input, index) => Number(input.value) === SCOPES['usual']?.[index]);
+  return {
+    elements: [labelled('Scope', preset), fields],
+    /** None for the usual: each later start has its own. @returns {[string, number][]} */
+    steps: () => (isUsual() ? [] : counts.map((input) => [input.name, Number(input.value)])),
+  };
+}
+
+/** @param {string} text @param {HTMLElement} control */
+function labelled(text, control) {
+  return h('label', {}, h('span', { text }), ' ', control);
+}
+
+/** @param {string} title @param {string} value */
+function option(title, value) {
+  return h('option', { value, text: title });
+}
+
+/** The rules that are on as usual, in their groups. @param {Setup} setup */
+function groups({ rules }) {
+  const usual = rules.filter((rule) => rule.default);
+  const titles = [...new Set(usual.map((rule) => rule.group ?? ''))];
+  return titles.map((label) =>
+    h(
+      'optgroup',
+      { label: label === '' ? 'Rules' : label },
+      ...usual.filter((rule) => (rule.group ?? '') === label).map((rule) => option(rule.title, rule.id)),
+    ),
+  );
+}
