@@ -7,11 +7,10 @@ mod slow;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
 use consensus_lab::lab::checker::{Inquiry, disturb};
-use consensus_lab::node::{NodeId, Protocol};
+use consensus_lab::node::Protocol;
 use consensus_lab::scenario::{Fix, measure, play, read};
 use consensus_lab::timeline::Cursor;
 use consensus_lab::view::Exhibit;
-use consensus_lab::world::{Action, Beginning};
 
 use mc_raft::McRaft;
 use slow::{Found, Slow};
@@ -80,15 +79,7 @@ fn mc_raft_has_as_many_states_as_others_have_counted() {
 }
 
 fn count_mc_raft<const TERM_MAX: u8>(servers: u16, requests: u8, timeouts: u8) -> (u64, u64, usize) {
-    let cluster: Vec<NodeId> = (0..servers).map(NodeId).collect();
-    let mut start = Cursor::<McRaft<TERM_MAX>>::begin(Beginning::default());
-    for name in ["a", "b", "c"].iter().take(servers.into()) {
-        let spawn = Action::Spawn { name: (*name).to_owned(), contact: None, cluster: cluster.clone() };
-        start.take(0, spawn).expect("the name is free");
-    }
-    let scope = scope(&[(Budget::Timers, timeouts), (Budget::Requests, requests)]);
-    let bytes_max = usize::MAX;
-    let question = Question { scope, requests: (1..=requests).collect(), bytes_max, ..Question::default() };
+    let (start, question) = McRaft::<TERM_MAX>::bounded(servers, requests, timeouts);
     let found = fast(&start, question);
     assert_eq!(found.broken, None);
     (found.states_by_line.last().copied().unwrap_or_default(), found.generated + 1, found.states_by_line.len())

@@ -4,11 +4,12 @@
 //! The bound on terms is the type's; requests and timeouts are the scope's. A node has its one timer exactly while it
 //! may time out.
 
-use std::collections::BTreeMap;
-
+use consensus_lab::check::{Budget, Question, Scope};
 use consensus_lab::node::{
     ClusterView, Context, Delay, Demand, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, fingerprint_of,
 };
+use consensus_lab::timeline::Cursor;
+use consensus_lab::world::{Action, Beginning};
 use serde::{Deserialize, Serialize};
 
 /// The model up to this term.
@@ -38,18 +39,35 @@ pub struct Server {
     matched: Vec<usize>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Message {
     term: u8,
     body: Body,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 enum Body {
     RequestVote { last_index: usize, last_term: u8 },
     Vote { is_granted: bool },
     Append { previous: usize, previous_term: u8, entries: Vec<Entry>, commit: usize },
     Ack { is_success: bool, matched: usize },
+}
+
+impl<const TERM_MAX: u8> McRaft<TERM_MAX> {
+    /// Where the model begins, and the question that covers it.
+    pub fn bounded(servers: u16, requests: u8, timeouts: u8) -> (Cursor<Self>, Question<Self>) {
+        let cluster: Vec<NodeId> = (0..servers).map(NodeId).collect();
+        let mut start = Cursor::begin(Beginning::default());
+        for name in ["a", "b", "c"].iter().take(servers.into()) {
+            let spawn = Action::Spawn { name: (*name).to_owned(), contact: None, cluster: cluster.clone() };
+            start.take(0, spawn).expect("the name is free");
+        }
+        let scope = Scope::default().with(Budget::Timers, timeouts);
+        let scope = scope.and_then(|scope| scope.with(Budget::Requests, requests)).expect("it is small");
+        let bytes_max = usize::MAX;
+        let question = Question { scope, requests: (1..=requests).collect(), bytes_max, ..Question::default() };
+        (start, question)
+    }
 }
 
 impl<const TERM_MAX: u8> Protocol for McRaft<TERM_MAX> {
@@ -65,31 +83,19 @@ impl<const TERM_MAX: u8> Protocol for McRaft<TERM_MAX> {
     type Observer = ();
 
     fn start(ctx: &Context<Self>, (): &(), out: &mut Effects<Self>) -> Server {
-        let count = ctx.cluster.len();
         out.set_timer((), Delay::exactly(1));
-        Server {
-            term: 0,
-            role: Role::Follower,
-            voted: None,
-            votes: 0,
-            commit: 0,
-            log: Vec::new(),
-            next: vec![1; count],
-            matched: vec![0; count],
-        }
+        Server::new(ctx.cluster.len())
     }
 
     fn on_event(ctx: &Context<Self>, server: &mut Server, event: Event<Self>, out: &mut Effects<Self>) {
+        let send = &mut |to, message| out.send(to, message);
         match event {
-            Event::Timer(()) => timeout(ctx, server, out),
-            Event::Request(value) if server.role == Role::Leader => {
-                server.log.push((server.term, value));
-                broadcast(ctx, server, out);
-            }
-            Event::Message { from, message, .. } => receive(ctx, server, (from, message), out),
+            Event::Timer(()) => timeout(ctx.me, server, send),
+            Event::Request(value) if server.leads() => request(ctx.me, server, value, send),
+            Event::Message { from, message, .. } => receive(ctx.me, server, (from, message), send),
             _ => {}
         }
-        if server.role != Role::Leader && server.term < TERM_MAX {
+        if server.may_time_out(TERM_MAX) {
             out.set_timer((), Delay::exactly(1));
         } else {
             out.cancel_timer(());
@@ -114,6 +120,32 @@ impl<const TERM_MAX: u8> Protocol for McRaft<TERM_MAX> {
 }
 
 impl Server {
+    /// One of so many.
+    pub fn new(count: usize) -> Self {
+        Server {
+            term: 0,
+            role: Role::Follower,
+            voted: None,
+            votes: 0,
+            commit: 0,
+            log: Vec::new(),
+            next: vec![1; count],
+            matched: vec![0; count],
+        }
+    }
+
+    pub fn leads(&self) -> bool {
+        self.role == Role::Leader
+    }
+
+    pub fn may_time_out(&self, term_max: u8) -> bool {
+        !self.leads() && self.term < term_max
+    }
+
+    fn peers(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.next.len() as u16).map(NodeId).filter(move |peer| *peer != me)
+    }
+
     fn step_down(&mut self, term: u8) {
         if term > self.term {
             (self.term, self.voted) = (term, None);
@@ -128,33 +160,38 @@ impl Server {
     }
 }
 
-fn timeout<const T: u8>(ctx: &Context<McRaft<T>>, server: &mut Server, out: &mut Effects<McRaft<T>>) {
+pub fn timeout(me: NodeId, server: &mut Server, send: &mut impl FnMut(NodeId, Message)) {
     server.step_down(server.term + 1);
-    (server.role, server.voted, server.votes) = (Role::Candidate, Some(ctx.me), 1 << ctx.me.0);
+    (server.role, server.voted, server.votes) = (Role::Candidate, Some(me), 1 << me.0);
     let body = Body::RequestVote { last_index: server.log.len(), last_term: server.term_at(server.log.len()) };
-    for peer in ctx.cluster.iter().filter(|peer| **peer != ctx.me) {
-        out.send(*peer, Message { term: server.term, body: body.clone() });
+    for peer in server.peers(me) {
+        send(peer, Message { term: server.term, body: body.clone() });
     }
 }
 
-fn send_append<const T: u8>(server: &Server, to: NodeId, out: &mut Effects<McRaft<T>>) {
+pub fn request(me: NodeId, server: &mut Server, value: u8, send: &mut impl FnMut(NodeId, Message)) {
+    server.log.push((server.term, value));
+    broadcast(me, server, send);
+}
+
+fn send_append(server: &Server, to: NodeId, send: &mut impl FnMut(NodeId, Message)) {
     let previous = server.next[to.index()] - 1;
     let entries = server.log[previous..].to_vec();
     let body = Body::Append { previous, previous_term: server.term_at(previous), entries, commit: server.commit };
-    out.send(to, Message { term: server.term, body });
+    send(to, Message { term: server.term, body });
 }
 
-fn broadcast<const T: u8>(ctx: &Context<McRaft<T>>, server: &Server, out: &mut Effects<McRaft<T>>) {
-    ctx.cluster.iter().filter(|peer| **peer != ctx.me).for_each(|peer| send_append(server, *peer, out));
+fn broadcast(me: NodeId, server: &Server, send: &mut impl FnMut(NodeId, Message)) {
+    server.peers(me).for_each(|peer| send_append(server, peer, send));
 }
 
-fn receive<const T: u8>(
-    ctx: &Context<McRaft<T>>,
+pub fn receive(
+    me: NodeId,
     server: &mut Server,
     (from, message): (NodeId, Message),
-    out: &mut Effects<McRaft<T>>,
+    send: &mut impl FnMut(NodeId, Message),
 ) {
-    let majority = ctx.cluster.len() / 2 + 1;
+    let majority = server.next.len() / 2 + 1;
     if message.term > server.term {
         server.step_down(message.term);
     }
@@ -167,35 +204,35 @@ fn receive<const T: u8>(
             if is_granted {
                 server.voted = Some(from);
             }
-            out.send(from, Message { term: server.term, body: Body::Vote { is_granted } });
+            send(from, Message { term: server.term, body: Body::Vote { is_granted } });
         }
         Body::Vote { is_granted } if is_current && is_granted && server.role == Role::Candidate => {
             server.votes |= 1 << from.0;
             if server.votes.count_ones() as usize >= majority {
                 (server.role, server.votes) = (Role::Leader, 0);
                 let next = server.log.len() + 1;
-                for peer in ctx.cluster.iter().filter(|peer| **peer != ctx.me) {
+                for peer in server.peers(me) {
                     server.next[peer.index()] = next;
                 }
-                broadcast(ctx, server, out);
+                broadcast(me, server, send);
             }
         }
         Body::Append { previous, previous_term, entries, commit } => {
             let answer = append(server, is_current, (previous, previous_term), &entries, commit);
-            out.send(from, Message { term: server.term, body: answer });
+            send(from, Message { term: server.term, body: answer });
         }
         Body::Ack { is_success, matched } if is_current && server.role == Role::Leader => {
             let (next, known) = (&mut server.next[from.index()], &mut server.matched[from.index()]);
             if !is_success {
                 *next = (*known + 1).max(*next - 1);
-                return send_append(server, from, out);
+                return send_append(server, from, send);
             }
             (*known, *next) = ((*known).max(matched), (*next).max(matched + 1));
             let is_held = |index: usize| 1 + server.matched.iter().filter(|held| **held >= index).count() >= majority;
             let may_commit = |index: &usize| server.term_at(*index) == server.term && is_held(*index);
             if let Some(index) = (server.commit + 1..=server.log.len()).rev().find(may_commit) {
                 server.commit = index;
-                broadcast(ctx, server, out);
+                broadcast(me, server, send);
             }
         }
         Body::Vote { .. } | Body::Ack { .. } => {}
@@ -230,30 +267,36 @@ fn append(server: &mut Server, is_current: bool, previous: (usize, u8), entries:
 
 /// All four, in every state.
 fn invariants<const T: u8>(cluster: &ClusterView<'_, McRaft<T>>) -> Finding<McRaft<T>> {
-    let broken = |why: &str| Finding::Broken { why: why.to_owned(), cells: Vec::new() };
-    let mut leaders = BTreeMap::new();
-    for (node, server) in &cluster.running {
-        if server.role == Role::Leader && leaders.insert(server.term, *node).is_some() {
-            return broken("two leaders of one term");
+    match violation(cluster.running.iter().map(|(_, server)| *server)) {
+        Some(why) => Finding::Broken { why: why.to_owned(), cells: Vec::new() },
+        None => Finding::Holds,
+    }
+}
+
+/// Which invariant these servers break.
+pub fn violation<'s>(servers: impl Iterator<Item = &'s Server> + Clone) -> Option<&'static str> {
+    for server in servers.clone() {
+        if servers.clone().filter(|other| other.leads() && other.term == server.term).count() > 1 {
+            return Some("two leaders of one term");
         }
         if server.commit > server.log.len() {
-            return broken("more is committed than there is");
+            return Some("more is committed than there is");
         }
-        for (_, other) in &cluster.running {
+        for other in servers.clone() {
             let same_term = (0..server.log.len().min(other.log.len())).rev();
             let same_term = same_term.into_iter().find(|place| server.log[*place].0 == other.log[*place].0);
             if same_term.is_some_and(|place| server.log[..=place] != other.log[..=place]) {
-                return broken("logs part before an entry of the same term");
+                return Some("logs part before an entry of the same term");
             }
             let committed = server.commit.min(other.commit);
             if server.log[..committed] != other.log[..committed] {
-                return broken("committed entries differ");
+                return Some("committed entries differ");
             }
             let must_have = server.role == Role::Leader && other.term <= server.term;
             if must_have && !server.log.starts_with(&other.log[..other.commit]) {
-                return broken("a leader lacks a committed entry");
+                return Some("a leader lacks a committed entry");
             }
         }
     }
-    Finding::Holds
+    None
 }
