@@ -144,6 +144,11 @@ impl<P: Protocol> Interventions<P> {
         Ok(search)
     }
 
+    /// Whether one of its properties has time to settle. No other search judges those.
+    pub fn is_patient(&self) -> bool {
+        self.patience_ms > 0
+    }
+
     /// How far it is.
     pub fn tried(&self) -> Tried {
         self.tried

@@ -77,8 +77,10 @@ impl<P: Protocol> RandomSearch<P> {
         let (until, mut found) = (self.moves + moves_max, Vec::new());
         while self.moves < until {
             let mut walk = self.begin();
+            // Each walk does without some kinds of steps, so that the others go deep (swarm testing, Groce et al. 2012).
+            let kinds = self.draws.below(u64::MAX) | 1 << Budget::Timers as u8 | 1 << Budget::Restarts as u8;
             for _ in 0..EPISODES_MAX {
-                self.episode(&mut walk);
+                self.episode(&mut walk, &|budget| kinds >> budget as u8 & 1 == 1);
             }
             if walk.is_found {
                 let needed = fewest(walk.causes, TRIES_MAX, |causes| self.again(causes).is_found);
@@ -97,9 +99,10 @@ impl<P: Protocol> RandomSearch<P> {
         walk
     }
 
-    fn episode(&mut self, walk: &mut Walk) {
+    fn episode(&mut self, walk: &mut Walk, uses: &dyn Fn(Budget) -> bool) {
         let of_kind = |kind: Option<Budget>| walk.offers.iter().filter(move |offer| offer.what.budget() == kind);
-        let kind = self.draws.pick(BEGINNINGS.into_iter().filter(|kind| of_kind(*kind).next().is_some()));
+        let kinds = BEGINNINGS.into_iter().filter(|kind| kind.is_none_or(uses));
+        let kind = self.draws.pick(kinds.filter(|kind| of_kind(*kind).next().is_some()));
         let Some(&first) = kind.and_then(|kind| self.draws.pick(of_kind(kind))) else { return };
         let hears: Vec<bool> =
             (0..self.space.nodes).map(|slot| slot == first.slot || self.draws.below(5) < 3).collect();

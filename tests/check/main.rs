@@ -3,6 +3,8 @@
 
 mod harms;
 mod mc_raft;
+#[cfg(feature = "raft")]
+mod questions;
 mod slow;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};

@@ -27,8 +27,8 @@ const STATES_MAX: u64 = 150_000;
 /// So many times as many where a schedule is found and not proved shortest.
 const PROOF_FACTOR: u64 = 10;
 /// So many random moves, and events of disturbed runs, from each opening.
-const MOVES_MAX: u64 = 150_000;
-const EVENTS_MAX: u64 = 500_000;
+const MOVES_MAX: u64 = 100_000;
+const EVENTS_MAX: u64 = 200_000;
 
 /// What is searched, how far, and where the files go.
 pub struct Harms {

@@ -13,6 +13,9 @@ pub trait Disturber {
     /// Goes on for about so many events. `true` once a schedule is found.
     fn advance(&mut self, events_max: u64) -> bool;
 
+    /// Whether one of its properties has time to settle.
+    fn is_patient(&self) -> bool;
+
     /// How far it is.
     fn tried(&self) -> Tried;
 
@@ -63,6 +66,10 @@ impl<P: Exhibit> Disturber for Disturbed<P> {
             self.keep(failure);
         }
         self.finds.found.is_some()
+    }
+
+    fn is_patient(&self) -> bool {
+        self.interventions.is_patient()
     }
 
     fn tried(&self) -> Tried {

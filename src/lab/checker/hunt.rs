@@ -14,7 +14,9 @@ use crate::check::{Conclusion, Scope};
 use crate::scenario::Diagnostic;
 
 /// A slice looks at so many states, makes so many moves at random, and takes so many events of disturbed runs.
-const SLICE: Effort = Effort { states: 500, moves: 2_000, events: 4_000 };
+const SLICE: Effort = Effort { states: 500, moves: 3_000, events: 1_000 };
+/// The same where properties have time to settle, which disturbed runs alone can judge.
+const PATIENT_SLICE: Effort = Effort { states: 100, moves: 400, events: 5_000 };
 /// The same once a schedule is found, and the proof is what is missing.
 const PROVING_SLICE: Effort = Effort { states: 2_000, moves: 1_000, events: 0 };
 /// How much is done at an opening, unless it is said otherwise.
@@ -130,14 +132,16 @@ impl Party {
         let (has_schedule, has_run) = (self.has_schedule(), self.has_run());
         if !has_schedule && (is_later || has_run) {
             effort.states = effort.states.min(STATES_ASIDE_MAX);
-            effort.moves = effort.moves.min(if has_run { STATES_ASIDE_MAX } else { u64::MAX });
+            effort.moves = if has_run { 0 } else { effort.moves };
         }
-        let mut has_worked = self.search(if has_schedule { PROVING_SLICE } else { SLICE }, effort);
+        let is_patient = self.disturber.as_ref().is_some_and(|disturber| disturber.is_patient());
+        let slice = if is_patient { PATIENT_SLICE } else { SLICE };
+        let mut has_worked = self.search(if has_schedule { PROVING_SLICE } else { slice }, effort);
         if let Some(disturber) = &mut self.disturber
             && !(has_schedule || has_run)
             && disturber.tried().events < effort.events
         {
-            disturber.advance(SLICE.events);
+            disturber.advance(slice.events);
             has_worked = true;
         }
         (self.has_begun, self.is_over) = (true, !has_worked);

@@ -296,6 +296,14 @@ pub static OPENINGS: &[Opening] = &[
         window_ms: 2_000,
     },
     Opening {
+        id: "joining",
+        title: "nodes that join while a link is cut",
+        script: "nodes A B C D\nspacing 0ms\nat 80ms cut A - C\nrun 80ms",
+        asks: &[],
+        steps: &[],
+        window_ms: 200,
+    },
+    Opening {
         id: "election",
         title: "a leader that has just crashed",
         script: "nodes A B C D E F\nat 3s crash A\nrun 3s",

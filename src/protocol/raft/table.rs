@@ -256,13 +256,22 @@ pub static OPENINGS: &[Opening] = &[
         window_ms: 0,
     },
     Opening {
+        id: "removals",
+        title: "a leader that will be asked to remove both others",
+        script: "nodes a b c\nspacing 0ms\nrules ladder paper +one_change_at_a_time +own_term_before_change\n\
+                 at 0ms force no_leader at a\nrun 100ms",
+        asks: &["remove c", "remove b"],
+        steps: &[("timers", 2), ("requests", 2)],
+        window_ms: 0,
+    },
+    Opening {
         id: "members",
         title: "a leader that will be asked for other members",
         script: "nodes a b c\nspacing 0ms\n\
                  rules ladder paper +one_change_at_a_time +own_term_before_change +joint_consensus\n\
                  at 0ms force no_leader at a\nrun 100ms",
-        asks: &["members a", "members a b"],
-        steps: &[("timers", 2), ("requests", 2)],
+        asks: &["members a"],
+        steps: &[("timers", 2), ("requests", 1)],
         window_ms: 0,
     },
 ];

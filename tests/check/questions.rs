@@ -1,0 +1,147 @@
+//! What a reader asks beside a shortest failure: deep ones, runs that come to something, other roads, and knowledge.
+
+use consensus_lab::check::Doubt;
+use consensus_lab::lab::checker::{Asked, Counterexample, Ending, Hunt, KnowledgeTable, Known, Moment, Roads, knowers};
+use consensus_lab::scenario::{measure, read};
+
+/// a wins the election, and its first entry is on its way.
+const ELECTED: &str = "protocol raft\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper\n\
+                       at 0ms force no_leader at a\nrun 1s\n";
+
+fn words(all: &[&str]) -> Vec<String> {
+    all.iter().map(ToString::to_string).collect()
+}
+
+fn raft(off: &[&str], steps: &[(&str, u8)]) -> Asked {
+    let steps = steps.iter().map(|(word, steps)| (word.to_string(), *steps)).collect();
+    Asked { protocol: "raft".into(), off: words(off), steps, events: Some(0), ..Asked::default() }
+}
+
+/// What is known once something is found, or the hunt is over.
+fn first(asked: &Asked) -> Known {
+    let mut hunt = Hunt::new(asked).expect("it can be asked");
+    while !hunt.advance() && hunt.known().found.is_none() {}
+    hunt.known()
+}
+
+fn plays(script: &str) -> bool {
+    read(script).and_then(|scenario| measure(&scenario, 1)).is_ok_and(|measured| measured.is_as_declared)
+}
+
+/// A find, which does as its script declares.
+fn played(found: Option<Counterexample>) -> Counterexample {
+    let found = found.expect("something is found");
+    assert!(plays(&found.script), "{}", found.script);
+    found
+}
+
+#[test]
+fn walks_alone_find_a_schedule_that_needs_each_line_and_call_it_short() {
+    let known = first(&Asked { states: Some(0), ..raft(&["log_term_vote"], &[("timers", 3)]) });
+    assert_eq!((known.ending, known.proved_lines), (Ending::Short, 0));
+    let found = played(known.found);
+    let lines: Vec<&str> = found.script.lines().collect();
+    for place in (0..lines.len()).filter(|place| lines[*place].starts_with("at ")) {
+        assert!(!plays(&[&lines[..place], &lines[place + 1..]].concat().join("\n")), "{}", lines[place]);
+    }
+}
+
+#[test]
+fn the_proof_comes_up_to_what_walks_have_found() {
+    let mut hunt = Hunt::new(&raft(&["log_term_vote"], &[])).expect("it can be asked");
+    let mut endings = Vec::new();
+    while endings.last() != Some(&Ending::Shortest) && !hunt.advance() {
+        endings.push(hunt.known().ending);
+    }
+    endings.dedup();
+    assert_eq!(endings, [Ending::NoneUpTo, Ending::Short, Ending::Shortest]);
+    let known = hunt.known();
+    assert_eq!((played(known.found).lines.len(), known.scope.as_str()), (12, "timers 3"));
+}
+
+#[test]
+fn a_rule_is_not_blamed_for_what_fails_with_it_too() {
+    let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper -vote_once\nrun 0ms".to_owned();
+    let known = first(&Asked { script, moves: Some(0), ..raft(&["fast_backup"], &[("timers", 2)]) });
+    assert_eq!((known.ending, known.proved_lines, known.found), (Ending::NoneUpTo, 5, None));
+    assert_eq!(played(known.other).lines.len(), 6);
+}
+
+#[test]
+fn a_search_without_memory_keeps_what_it_has_proved() {
+    let known = first(&Asked { megabytes: Some(4), moves: Some(0), ..raft(&[], &[("timers", 31)]) });
+    assert!(known.is_over && known.is_full && known.proved_lines > 1 && known.bytes < 6 << 20, "{known:?}");
+    assert_eq!(known.ending, Ending::NoneUpTo);
+}
+
+#[test]
+fn a_run_comes_to_any_kind_of_expectation() {
+    for (off, reach, lines) in [
+        (&[][..], "count RequestVoteResponse any -> b is 2", 3),
+        (&[], "count note HearsNoLeader at any is 2", 2),
+        (&[], "answer write y=2 to c is y=2", 7),
+        (&["vote_once"], "not property election_safety", 6),
+    ] {
+        let asked = Asked { reach: words(&[reach]), moves: Some(0), ..raft(off, &[("timers", 2), ("requests", 1)]) };
+        assert_eq!(played(first(&asked).found).lines.len(), lines, "{reach}");
+    }
+}
+
+/// At frame 5 b has been asked for its vote, and c is asked in the same millisecond.
+#[test]
+fn a_search_begins_between_two_events_of_one_millisecond() {
+    let (moment, reach) = (Some(Moment { frame: 5, time_ms: 10 }), words(&["voted_for c is c", "term c is 1"]));
+    let found = played(first(&Asked { script: ELECTED.into(), moment, reach, ..raft(&[], &[]) }).found);
+    assert!(found.script.contains("at frame 6 force no_leader at c\n"), "{}", found.script);
+}
+
+#[test]
+fn of_the_roads_before_a_line_some_still_fail() {
+    let found = played(first(&raft(&["vote_once"], &[("timers", 2)])).found);
+    let before = found.lines[1].before.clone().expect("the clock stands still");
+    let moment = Some(Moment { frame: before.frame, time_ms: before.time_ms });
+    let asked = Asked { script: found.script, moment, steps: before.steps, ..Asked::default() };
+    let mut roads = Roads::new(&asked).expect("it can be asked");
+    while !roads.advance() {}
+    let (failing, safe): (Vec<_>, Vec<_>) = roads.known().roads.into_iter().partition(|road| road.found.is_some());
+    // With the last timer a runs again, and nobody is left to be its rival.
+    let safe: Vec<_> = safe.iter().map(|road| (road.words.as_str(), road.ending)).collect();
+    assert_eq!((safe, failing.len()), (vec![("force election at a", Some(Ending::None))], 4));
+    for road in failing {
+        assert_eq!(played(road.found).lines[0].words, road.words);
+    }
+}
+
+fn knowledge(script: &str, time_ms: u64, facts: &[&str]) -> KnowledgeTable {
+    let moment = Some(Moment { frame: usize::MAX, time_ms });
+    let asked = Asked {
+        script: script.into(),
+        moment,
+        facts: words(facts),
+        states: Some(5_000),
+        ..raft(&[], &[("timers", 1)])
+    };
+    let mut search = knowers(&asked).expect("it can be asked");
+    while !search.advance() {}
+    search.known().clone()
+}
+
+fn doubts(table: &KnowledgeTable, title: &str) -> Vec<Option<usize>> {
+    let row = table.facts.iter().find(|row| row.title == title).unwrap_or_else(|| panic!("{title}: {table:?}"));
+    row.doubts.iter().map(|doubt| doubt.map(|Doubt { lines, .. }| lines)).collect()
+}
+
+#[test]
+fn the_leader_knows_of_a_commit_before_its_followers_do() {
+    let table = knowledge(ELECTED, 40, &["length a > 0", "term b is 1", "role b is leader"]);
+    assert_eq!(doubts(&table, "entry 1 is committed"), [None, Some(0), Some(0)]);
+    assert_eq!(doubts(&table, "“length a > 0”"), [None; 3], "they have the entry from a");
+    assert_eq!(doubts(&table, "“term b is 1”"), [Some(1), None, Some(1)], "its timer may have ended");
+    assert_eq!(doubts(&table, "“role b is leader”"), [Some(0); 3], "nobody knows what is not so");
+}
+
+#[test]
+fn a_node_that_has_long_heard_nothing_does_not_know_what_has_happened_since() {
+    let script = ELECTED.replace("run 1s", "at 1ms pause c\nrun 60s");
+    assert_eq!(doubts(&knowledge(&script, 60_000, &[]), "entry 1 is committed"), [None, None, Some(0)]);
+}
