@@ -24,8 +24,12 @@ pub struct Core {
 #[wasm_bindgen]
 extern "C" {
     /// The page’s clock, or that of a worker.
-    #[wasm_bindgen(js_namespace = performance, js_name = now)]
-    fn now_ms() -> f64;
+    #[wasm_bindgen(thread_local_v2, js_name = performance)]
+    static PERFORMANCE: web_sys::Performance;
+}
+
+fn now_ms() -> f64 {
+    PERFORMANCE.with(web_sys::Performance::now)
 }
 
 /// The version of the core.

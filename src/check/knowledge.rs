@@ -20,7 +20,7 @@ use crate::world::World;
 /// Something that is so in a world or not. The world has no messages in flight.
 pub type Fact<P> = Box<dyn Fn(&World<P>) -> bool>;
 
-/// The nearest state in which a node stands as it does now, and a fact is not so.
+/// A state in which a node stands as it does now, and a fact is not so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Doubt {
@@ -42,23 +42,34 @@ pub struct Knowledge<P: Protocol> {
 }
 
 impl<P: Protocol> Knowledge<P> {
-    /// Asks about the frame `now`. `earlier`: frames of its run with the same nodes, rules and parameters, the latest
-    /// first. Of the question the scope, the requests and the bounds count.
+    /// Asks about the frame `now`. Of the question the scope, the requests and the bounds count.
     ///
     /// # Errors
     /// A frame that cannot be searched.
-    pub fn new(
-        now: &Cursor<P>,
-        earlier: &[Cursor<P>],
-        facts: Vec<Fact<P>>,
-        question: Question<P>,
-    ) -> Result<Self, CheckError> {
+    pub fn new(now: &Cursor<P>, facts: Vec<Fact<P>>, question: Question<P>) -> Result<Self, CheckError> {
         let mut search =
             EventSearch::new(now, Question { properties: Vec::new(), goal: None, first: None, ..question })?;
-        earlier.iter().for_each(|frame| search.begin_also_at(frame));
         let root = search.space.root();
         let now = search.space.state(&root).machines().to_vec();
         Ok(Self { search, doubts: vec![vec![None; now.len()]; facts.len()], facts, now, judged: Visited::default() })
+    }
+
+    /// Looks at an earlier frame of the run itself.
+    pub fn see(&mut self, earlier: &Cursor<P>) {
+        let (world, doubt) = (earlier.world(), Doubt { frame: earlier.position().frame, lines: 0 });
+        for ((node, then), (_, now)) in world.machines().zip(self.search.space.start.world().machines()) {
+            if then.fingerprint() != now.fingerprint() {
+                continue;
+            }
+            for (holds, doubts) in self.facts.iter().zip(&mut self.doubts) {
+                doubts[node.index()] = doubts[node.index()].or_else(|| (!holds(world)).then_some(doubt));
+            }
+        }
+    }
+
+    /// Before the first slice: other runs begin at this earlier frame, too. It has the same nodes, rules and parameters.
+    pub fn branch_off(&mut self, earlier: &Cursor<P>) {
+        self.search.begin_also_at(earlier);
     }
 
     /// Goes on for at most so many states. All with fewer lines than the progress names were looked at.

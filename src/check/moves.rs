@@ -193,12 +193,16 @@ impl<P: Protocol> Space<P> {
     /// Links are cut where a connection would notice: a datagram that is not delivered is as good as lost.
     fn offer_links(&self, state: State<'_>, node: NodeId, add: &mut dyn FnMut(Move)) {
         let network = self.parts.links[state.links() as usize].network();
-        if self.question.scope.of(Budget::Links) == 0 || !network.has_connections() {
+        if self.question.scope.of(Budget::Links) == 0 {
             return;
         }
         for peer in (node.0 + 1..self.nodes as u16).map(NodeId) {
             let is_whole = network.is_up(node, peer) && network.is_up(peer, node);
-            add(if is_whole { Move::Cut(peer) } else { Move::Heal(peer) });
+            if !is_whole {
+                add(Move::Heal(peer));
+            } else if network.has_connections() {
+                add(Move::Cut(peer));
+            }
         }
     }
 

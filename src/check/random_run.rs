@@ -92,7 +92,9 @@ impl<P: Protocol> RandomRun<'_, P> {
 
     fn play_by(&self, mut hand: Hand<'_, P>, crowd: &mut dyn Crowd<P>, wanted: Option<&Violation>) -> RunReport<P> {
         let (mut run, mut plan, mut repairs, mut violation) = (self.start.clone(), Vec::new(), Vec::new(), None);
-        while violation.is_none() && run.world().frame() < self.frames {
+        // It ends even where nothing that is drawn can be done.
+        let mut misses = 0;
+        while violation.is_none() && run.world().frame().max(misses) < self.frames {
             let at_ms = match &hand {
                 Hand::Random(faults) => faults.next_ms().max(self.calm_ms).min(crowd.next_ms()),
                 Hand::Given(given) => given.first().map_or(u64::MAX, |next| next.at_ms),
@@ -103,11 +105,15 @@ impl<P: Protocol> RandomRun<'_, P> {
                     Hand::Random(faults) => faults.next(run.world()),
                     Hand::Given(given) => given.split_off_first().map(|next| next.action.clone()),
                 };
-                let Some(action) = action.filter(|action| run.take(at_ms, action.clone()).is_ok()) else { continue };
+                let Some(action) = action.filter(|action| run.take(at_ms, action.clone()).is_ok()) else {
+                    misses += 1;
+                    continue;
+                };
                 plan.push(Intervention { at_ms, action });
             } else if !run.go_on(u64::MAX) {
                 break;
             }
+            misses = 0;
             hear(&run, crowd);
             violation = self.judge(&run, crowd, wanted, false);
         }
@@ -146,8 +152,8 @@ impl<P: Protocol> RandomRun<'_, P> {
     fn mend(&self, run: &mut Cursor<P>, crowd: &mut dyn Crowd<P>) -> Vec<Intervention<P>> {
         let mend = |(node, machine): (NodeId, &Machine<P>)| match machine.status() {
             Status::Paused => Some(Action::Resume { node }),
-            Status::Crashed => Some(Action::Restart { node }),
-            Status::Running | Status::Left => None,
+            Status::Crashed if !machine.is_damaged() => Some(Action::Restart { node }),
+            Status::Crashed | Status::Running | Status::Left => None,
         };
         let network = |(id, value): (&str, &str)| Action::Network { id: id.to_owned(), value: value.to_owned() };
         let mut repairs: Vec<Action<P>> = run.world().machines().filter_map(mend).collect();

@@ -115,3 +115,12 @@ fn each_find_is_found_again_and_proved_again_where_that_is_quick() {
         }
     }
 }
+
+#[cfg(feature = "raft")]
+#[test]
+fn what_lies_deep_in_raft_is_among_the_finds() {
+    let (_, rows) = tables().into_iter().find(|(module, _)| module.key == "raft").expect("it is in this build");
+    for rule in ["own_term_commit", "own_term_before_change", "read_index", "ignore_stale", "consistency_check"] {
+        assert!(rows.iter().any(|row| row.rule == rule && row.found.is_some()), "{rule}");
+    }
+}

@@ -87,6 +87,34 @@ fn a_run_comes_to_any_kind_of_expectation() {
     }
 }
 
+#[test]
+fn a_partition_of_datagrams_can_heal() {
+    let script = ELECTED.replace("at 0ms force no_leader at a", "at 0ms cut a");
+    let asked = Asked { script, reach: words(&["role a is leader"]), ..raft(&[], &[("timers", 1), ("links", 1)]) };
+    assert_eq!(played(first(&asked).found).lines.len(), 4);
+}
+
+#[test]
+fn a_run_that_has_failed_already_is_refused() {
+    let script = played(first(&raft(&["vote_once"], &[("timers", 2)])).found).script;
+    let refusal = Hunt::new(&Asked { script, ..Asked::default() }).err().map(|diagnostic| diagnostic.message);
+    assert_eq!(refusal.as_deref(), Some("The property election_safety is broken already. Begin at an earlier frame."));
+}
+
+#[test]
+fn a_rule_is_blamed_that_the_run_has_switched_off_and_of_two_the_one_that_matters() {
+    let script = ELECTED.replace("force no_leader at a", "rule vote_once off");
+    assert_eq!(played(first(&Asked { script, ..raft(&["vote_once"], &[("timers", 2)]) }).found).lines.len(), 6);
+    let found = played(first(&raft(&["batching", "vote_once"], &[("timers", 2)])).found);
+    assert!(found.script.ends_with("fixed by vote_once\n"), "{}", found.script);
+}
+
+#[test]
+fn a_scope_names_no_more_requests_than_were_made() {
+    let known = first(&Asked { requests: words(&["write x=1"]), ..raft(&[], &[("requests", 3)]) });
+    assert_eq!((known.scope.as_str(), known.requests), ("requests 1", words(&["write x=1"])));
+}
+
 /// At frame 5 b has been asked for its vote, and c is asked in the same millisecond.
 #[test]
 fn a_search_begins_between_two_events_of_one_millisecond() {
@@ -142,6 +170,6 @@ fn the_leader_knows_of_a_commit_before_its_followers_do() {
 
 #[test]
 fn a_node_that_has_long_heard_nothing_does_not_know_what_has_happened_since() {
-    let script = ELECTED.replace("run 1s", "at 1ms pause c\nrun 60s");
+    let script = ELECTED.replace("run 1s", "at 1ms pause c\nat 30s rule batching off\nrun 60s");
     assert_eq!(doubts(&knowledge(&script, 60_000, &[]), "entry 1 is committed"), [None, None, Some(0)]);
 }

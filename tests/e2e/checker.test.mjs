@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, until } from './lab.mjs';
+import { ask, until, view } from './lab.mjs';
 
 /**
  * The lab page with the panel open, and a rule turned off there.
@@ -29,12 +29,17 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
   const page = await openPanel(open, 'vote_once');
   await page.click('#checker .main-button');
   await page.waitForSelector('.checker-result li');
+  await page.waitForSelector('.checker-form .main-button:not([disabled])');
   const lines = await page.$$eval('.checker-lines li', (items) => items.map((item) => item.textContent ?? ''));
   assert.equal(lines.length, 6, lines.join('\n'));
   assert.match(
     await page.$eval('.checker-result', (room) => room.textContent ?? ''),
     /Shortest: it fails after 6 lines/,
   );
+  assert.match(lines[1] ?? '', /b votes for a/);
+  await page.click('.checker-lines li:nth-child(2) button');
+  await page.waitForSelector('.checker-roads li:nth-child(5)');
+  assert.match(await page.$eval('.checker-roads p', (line) => line.textContent ?? ''), /^Of 5 things .*, 4 still fail/);
   await assertAccessible(page);
 
   await page.click('.checker-result .main-button');
@@ -44,11 +49,29 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
     return status.outcome.standing;
   });
   assert.equal(broken, 'broken');
+
+  // Who knows what follows the frame: a has just won, then c has.
+  await ask(page, (element) => element.pause());
+  await view(page, 'relations');
+  await page.locator('#lab .knowledge summary').click();
+  for (const [frame, words] of /** @type {const} */ ([
+    [6, 'a and b know that term 1 has begun; c does not.'],
+    [9, 'c knows that c leads; a and b do not.'],
+  ])) {
+    await ask(page, (element, to) => element.seek(to), frame);
+    await page.waitForFunction(
+      (wanted) => document.querySelector('#lab .knowledge')?.textContent?.includes(wanted),
+      {},
+      words,
+    );
+  }
+  await assertAccessible(page);
 });
 
 eachBrowser('what was found is compared with the same run with the rule on', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');
   await search(page);
+  await page.waitForSelector('.checker-form .main-button:not([disabled])');
   const compare = await page.waitForSelector('.checker-buttons button:nth-child(2)');
   await compare?.click();
   await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);

@@ -2,8 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startHunt } from '../../www/engine/checker.js';
-import { endingWords, harmWords, progressWords } from '../../www/text/hunt.js';
+import { startSearch } from '../../www/engine/checker.js';
+import {
+  effortWords,
+  endingWords,
+  factWords,
+  knowledgeWords,
+  othersWords,
+  progressWords,
+  roadsWords,
+} from '../../www/text/hunt.js';
+import { harmWords } from '../../www/text/harm.js';
 import { readHarms } from '../../xtask/harms.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').HuntKnown} HuntKnown */
@@ -52,7 +61,8 @@ test('each ending begins with one of five words, says how much is proved, and no
   assert.match(told('short', { found }).words, /There may be a shorter way: none has up to 5 lines/);
   const fewest = told('fewest', { found, others: 2 });
   assert.match(fewest.title, /^Short: it fails/);
-  assert.match(fewest.words, /No fewer faults.*2 other runs break whatever this rule says/);
+  assert.match(fewest.words, /No fewer faults/);
+  assert.equal(othersWords(2, 'One host'), '2 runs fail with the rule on, too. The first breaks “One host”.');
   assert.equal(told('none').title, 'None in this scope');
   assert.equal(told('none up to').title, 'None up to 5 lines');
   assert.match(told('none up to').words, /^Beyond that nothing is known/);
@@ -68,6 +78,35 @@ test('a run in which something happens is no failure', () => {
   const told = endingWords(known({ ending: 'shortest', found: { ...found, property: null } }), titleOf);
   assert.deepEqual([told.sign, told.title], ['✓', 'Shortest: it happens after 2 lines']);
   assert.doesNotMatch(told.words, /no longer true/);
+});
+
+test('a result says where it began, and that memory has ended it', () => {
+  const told = effortWords(known({ opening: 'a fresh cluster', moves: 2000, laterOpenings: 2, isFull: true }));
+  assert.match(told, /^It begins with a fresh cluster\. 2,000 random moves, here and from 2 later starts, .* memory/);
+});
+
+test('a road that was not searched to its end is not called safe', () => {
+  const roads = [
+    { ending: 'short', found },
+    { ending: 'none' },
+    { ending: 'none up to', provedLines: 3 },
+    { ending: null },
+  ];
+  assert.equal(
+    roadsWords({ roads, scope: 'timers 1 crashes 1' }),
+    'Of 4 things that could happen here, 1 still fails. Not decided: 2. Left to use: timers 1, crashes 1.',
+  );
+});
+
+test('knowledge is told by name, with its scope', () => {
+  const doubt = { frame: 3, lines: 0 };
+  const told = (doubts, isTrue = true) => factWords({ title: 'a leads', isTrue, doubts }, ['a', 'b', 'c']);
+  assert.equal(told([null, doubt, doubt]), 'a knows that a leads; b and c do not.');
+  assert.equal(told([null, null, null]), 'Every node knows that a leads.');
+  assert.equal(told([doubt, doubt, doubt]), 'No node knows that a leads.');
+  assert.match(told([doubt, doubt, doubt], false), /^It is not true/);
+  const table = { frame: 9, fromFrame: 3, lines: 5, scope: 'timers 1', states: 70 };
+  assert.match(knowledgeWords(table), /up to 5 lines since frame 3\. Scope: timers 1; 70 states/);
 });
 
 test('the cards of rules say what the tables say', () => {
@@ -130,7 +169,7 @@ function begun() {
     hear: (/** @type {HuntKnown} */ now) => heard.push(now.isOver ? 'over' : 'known'),
     fail: (/** @type {string} */ message) => heard.push(message),
   };
-  const stop = startHunt({ protocol: 'raft', off: ['vote_once'] }, hearer, () => /** @type {any} */ (worker));
+  const stop = startSearch('hunt', { protocol: 'raft', off: ['vote_once'] }, hearer, () => /** @type {any} */ (worker));
   return { worker, heard, stop };
 }
 

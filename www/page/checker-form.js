@@ -16,6 +16,8 @@ const STEPS = /** @type {const} */ ([
 ]);
 /** The most that the checker counts of one kind. */
 const STEPS_MAX = 31;
+/** A phone ends a tab that takes as much memory as a computer can spare. */
+const PHONE_MEGABYTES = 128;
 /** How many of each, in their order. @type {Record<string, number[]>} */
 const SCOPES = { usual: [3, 1, 1, 1, 0, 0], small: [2, 0, 0, 0, 0, 0], large: [4, 2, 2, 2, 1, 1] };
 /** What stands for a run in which something happens, among the ids of properties. */
@@ -72,7 +74,11 @@ export function createForm() {
     reach.required = isWanted;
     if (goal.value === ROADS) from.value = HERE;
   };
-  goal.addEventListener('change', offerReach);
+  goal.addEventListener('change', () => {
+    offerReach();
+    // These are questions about the run as it is.
+    if ([REACH, ROADS].includes(goal.value)) rule.value = second.value = '';
+  });
   return {
     element,
     stop,
@@ -84,7 +90,7 @@ export function createForm() {
     /** @param {Shown} shown */
     offer: ({ setup, standing }) => {
       const isOff = setup.rules.find((card, index) => card.default && !(standing[index] ?? true));
-      rule.replaceChildren(option('nothing: all rules as they are', ''), ...groups(setup));
+      rule.replaceChildren(option('no rule', ''), ...groups(setup));
       second.replaceChildren(option('no other rule', ''), ...groups(setup));
       rule.value = isOff?.id ?? setup.rules.find((card) => card.default)?.id ?? '';
       goal.replaceChildren(
@@ -97,6 +103,10 @@ export function createForm() {
       reach.placeholder = `${setup.columns[0]?.id ?? 'role'} ${node} is …`;
       offerReach();
     },
+    /** @param {string} id - of a rule that the reader has just turned off */
+    choose: (id) => {
+      rule.value = id;
+    },
     kind: () => (goal.value === ROADS ? 'roads' : 'hunt'),
     /** @param {Shown} shown @returns {HuntAsked} */
     asked: ({ setup, moment }) => ({
@@ -106,6 +116,7 @@ export function createForm() {
       properties: ['', REACH, ROADS].includes(goal.value) ? [] : [goal.value],
       reach: goal.value === REACH ? reach.value.split(',').flatMap((words) => words.trim() || []) : [],
       steps: scope.steps(),
+      megabytes: matchMedia('(pointer: coarse)').matches ? PHONE_MEGABYTES : null,
     }),
   };
 }

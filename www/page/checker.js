@@ -88,8 +88,10 @@ export function createChecker(options) {
   return {
     show: (now) => {
       const isNew = shown?.setup.module !== now.setup.module || shown.setup.script !== now.setup.script;
+      const turnedOff = now.setup.rules.find((rule, at) => rule.default && shown?.standing[at] && !now.standing[at]);
       shown = now;
       if (isNew) form.offer(now);
+      else if (turnedOff) form.choose(turnedOff.id);
     },
     stop: () => {
       stop();
@@ -168,8 +170,14 @@ function wayOf({ property, lines, script }, { play, compare, share, rules, showR
  */
 function createRoads(play) {
   const [summary, list] = [h('p', { role: 'status' }), h('ul', {})];
-  const element = h('div', { class: 'checker-roads' }, summary, list);
+  const halt = press('Stop and keep', () => stop(), 'checker-link');
+  const element = h('div', { class: 'checker-roads' }, summary, halt, list);
   let end = () => {};
+  const stop = () => {
+    end();
+    if (!halt.hidden && list.children.length === 0) setText(summary, 'Stopped.');
+    show(halt, false);
+  };
   /** @param {import('../engine/messages.js').Road} road */
   const item = (road) => {
     const [{ sign, words }, { found }] = [roadWords(road), road];
@@ -177,20 +185,27 @@ function createRoads(play) {
     return h('li', {}, `${sign} ${road.told} `, h('code', { text: road.words }), more);
   };
   return {
-    stop: () => end(),
+    stop,
     /** @param {HTMLElement} host @param {HuntAsked} asked */
     show: (host, asked) => {
       end();
       host.append(element);
       list.replaceChildren();
       setText(summary, 'Searching …');
+      show(halt, true);
       end = startSearch('roads', asked, {
         hear: (map) => {
+          show(halt, !map.isOver);
+          // A shorter schedule has taken the place of its line.
+          if (!element.isConnected) stop();
           setText(summary, roadsWords(map));
           const searched = map.roads.filter((road) => road.ending !== null);
           list.append(...searched.slice(list.children.length).map(item));
         },
-        fail: (message) => setText(summary, message),
+        fail: (message) => {
+          stop();
+          setText(summary, message);
+        },
       });
     },
   };

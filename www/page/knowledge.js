@@ -40,7 +40,7 @@ export function followKnowledge(room, element, moment) {
         const isEmpty = known.facts.length === 0;
         table.replaceChildren(isEmpty ? '' : tableOf(known));
         table.ariaBusy = String(!known.isOver);
-        setText(status, isEmpty ? 'No fact is on offer at this frame. Ask about your own.' : knowledgeWords(known));
+        setText(status, isEmpty ? 'Nothing to know yet. Step forward, or ask about a fact.' : knowledgeWords(known));
         if (known.isOver) answered = question();
       },
       fail: (message) => {

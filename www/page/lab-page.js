@@ -436,6 +436,7 @@ function closePanels() {
 /** The panel that looks for a failure. Loaded when somebody first opens it.
  * @type {Promise<ReturnType<typeof import('./checker.js').createChecker>> | null} */
 let checker = null;
+const NO_CHECKER = 'The checker could not be loaded. Check the connection and try again.';
 
 /** The open panel offers the rules of the shown run. */
 async function fillChecker() {
@@ -467,7 +468,7 @@ function offerKnowledge() {
   room.addEventListener('toggle', () => {
     import('./knowledge.js')
       .then(({ followKnowledge }) => room.children.length === 1 && followKnowledge(room, element, shownMoment))
-      .catch(forgetChecker);
+      .catch(() => say(NO_CHECKER));
   });
   element.append(room);
 }
@@ -513,7 +514,7 @@ function openChecker() {
 
 function forgetChecker() {
   checker = null;
-  say('The checker could not be loaded. Check the connection and try again.');
+  say(NO_CHECKER);
 }
 
 /** @param {unknown} error */

@@ -20,13 +20,14 @@ const scopeWords = (scope) => scope.replace(/(\d) /g, '$1, ');
  * How the search stands, while it goes on.
  * @param {HuntKnown} known
  */
-export function progressWords({ provedLines, provedSteps, states, statesByLine, bytes, runs, found }) {
+export function progressWords({ provedLines, provedSteps, states, statesByLine, bytes, runs, found, isPart }) {
   const [before = 0, last = 0] = statesByLine.slice(-2);
   const growth = before > 0 ? last / before : 0;
   const next = growth > 1.05 ? ` The next line costs about ${growth.toFixed(1)} times as much.` : '';
   const soFar = found ? `A way of ${lengths(found.lines.length)} is known. Looking for a shorter one. ` : '';
   const disturbed = runs > 0 ? ` ${whole(runs)} disturbed runs,` : '';
   const tried = `${whole(states)} states,${disturbed} ${Math.ceil(bytes / 2 ** 20)} MB.`;
+  if (isPart) return `${soFar}Trying the whole scope: ${tried}${next}`;
   const steps = provedSteps === null ? '' : ', nor with more deliveries';
   return `${soFar}Nothing found with up to ${lengths(provedLines)}${steps}: ${tried}${next}`;
 }
@@ -37,10 +38,13 @@ export function progressWords({ provedLines, provedSteps, states, statesByLine, 
  * @param {(property: string) => string} titleOf - of a property, by its id
  * @returns {{sign: '✕' | '✓' | '…', title: string, words: string}}
  */
-export function endingWords({ ending, provedLines, provedSteps, states, scope, runs, met, found }, titleOf) {
+export function endingWords(
+  { ending, provedLines, provedSteps, states, scope, runs, interventions, met, found },
+  titleOf,
+) {
   const steps = scopeWords(scope);
   const tried = `${whole(states)} states; ${steps}; deliveries are free`;
-  if (found) {
+  if (found && ending !== 'fault') {
     const lines = found.lines.length;
     const does = found.property === null ? 'it happens' : 'it fails';
     const isShortest = ending === 'shortest';
@@ -77,6 +81,13 @@ export function endingWords({ ending, provedLines, provedSteps, states, scope, r
       title: 'The checker has a fault',
       words: 'The run itself does otherwise than the search did. Please report this.',
     };
+  // What has time to settle is judged by disturbed runs alone.
+  if (states === 0)
+    return {
+      sign: '…',
+      title: `None up to ${lengths(interventions)}`,
+      words: `Nothing was found in ${whole(runs)} disturbed runs. Beyond that nothing is known.`,
+    };
   const more = provedSteps === null ? '' : ' That holds for more lines, too, if all others are deliveries.';
   return {
     sign: '…',
@@ -104,9 +115,11 @@ function metWords({ leaders, termMax, committedMax, crashes, restarts }) {
  * Where it has searched and why it has ended, where that is worth a sentence.
  * @param {HuntKnown} known
  */
-export function effortWords({ opening, laterOpenings, moves, isFull, found }) {
+export function effortWords({ opening, laterOpenings, moves, isFull, isPart, requests = [], found }) {
   const later = laterOpenings > 0 ? `, here and from ${count(laterOpenings, 'later start')},` : '';
   const sentences = [
+    isPart && 'With other kinds of steps there may be a shorter way.',
+    requests.length > 0 && !found && `Clients ask: ${requests.join(', then ')}.`,
     opening !== '' && `It begins with ${opening}.`,
     !found && moves > 0 && `${whole(moves)} random moves${later} found nothing.`,
     isFull && 'The search has used all its memory. A smaller scope goes deeper.',

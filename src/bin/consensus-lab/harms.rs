@@ -72,7 +72,10 @@ pub fn write_harms(harms: &Harms, out: &mut dyn Write) -> Result<Done, CallError
             out.flush()?;
             let _ = writeln!(if is_found { &mut found } else { &mut others }, "{row}");
         }
-        write_file(&harms.folder.join(format!("{}.md", module.protocol)), &table(module, &found, &others))?;
+        write_file(
+            &harms.folder.join(format!("{}.md", module.protocol)),
+            &table(module, &harms.find.asked, &found, &others),
+        )?;
     }
     if written == 0 {
         Err(CallError::Usage("There is no such protocol in this build.".to_owned()))
@@ -81,10 +84,12 @@ pub fn write_harms(harms: &Harms, out: &mut dyn Write) -> Result<Done, CallError
     }
 }
 
-fn table(module: &Module, found: &str, others: &str) -> String {
+fn table(module: &Module, asked: &Asked, found: &str, others: &str) -> String {
+    let [states, moves, events] = [asked.states, asked.moves, asked.events].map(Option::unwrap_or_default);
     format!(
         "# What breaks without each rule: {protocol}\n\n\
-         Written by `consensus-lab harms --protocol {protocol} docs/harms`, and read by the page.\n\n\
+         Written by `consensus-lab harms --protocol {protocol} --states {states} --moves {moves} --events {events} \
+         docs/harms`, and read by the page.\n\n\
          ## Found by the checker\n\n\
          Each scenario breaks after so many lines, and its lines do no harm with the rule on. “Shortest” and \
          “fewest” are proved within the scope that is named.\n\n\

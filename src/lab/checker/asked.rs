@@ -115,6 +115,9 @@ impl Asked {
     }
 
     fn start(&self, mut scenario: Scenario, opening: &Opening) -> Result<Start, Diagnostic> {
+        if let Some(id) = self.off.iter().find(|id| self.on.contains(id)) {
+            return Err(Diagnostic::plain(format!("The rule “{id}” cannot be both off and on.")));
+        }
         if !self.off.is_empty() {
             scenario.title = format!("Without {}", self.off.join(", "));
         }
@@ -139,12 +142,12 @@ impl Asked {
 
     fn module(&self) -> Result<&'static Module, Diagnostic> {
         let transport = match self.transport.as_str() {
-            "" => Some(Transport::default()),
-            word => Transport::find(word),
+            "" => Transport::default(),
+            word => {
+                Transport::find(word).ok_or_else(|| Diagnostic::plain(format!("There is no transport “{word}”.")))?
+            }
         };
-        let is_meant = |module: &&Module| {
-            module.protocol == self.protocol && transport.is_none_or(|transport| module.transport == transport)
-        };
+        let is_meant = |module: &&Module| module.protocol == self.protocol && module.transport == transport;
         MODULES.iter().find(is_meant).ok_or_else(|| {
             let keys = protocol::KEYS.join(", ");
             Diagnostic::plain(format!("There is no protocol “{}”: expected {keys}.", self.protocol))

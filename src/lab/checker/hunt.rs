@@ -116,10 +116,10 @@ impl Party {
         // What a run is to come to is searched for where the clock stands.
         let is_disturbed = inquiry.reach.is_empty() && effort.events > 0 && *window_ms > 0;
         let disturber = is_disturbed.then(|| disturb(scenario, *seed, inquiry, *window_ms)).transpose()?;
-        // A search without a clock judges only what must always hold: of other properties the disturbed runs tell.
+        // A search without a clock needs properties that always hold, and no chance. Else the disturbed runs tell.
         let searcher = match search(scenario, *seed, inquiry) {
             Ok(searcher) => Some(searcher),
-            Err(_) if is_disturbed && !inquiry.properties.is_empty() => None,
+            Err(_) if is_disturbed => None,
             Err(diagnostic) => return Err(diagnostic),
         };
         Ok(Self { title, scope: inquiry.scope, searcher, disturber, moves: 0, has_begun: false, is_over: false })
@@ -188,7 +188,9 @@ impl Party {
         (known.runs, known.interventions) = (tried.runs, tried.complete.unwrap_or_default());
         known.others += finds.others;
         known.other = known.other.or_else(|| finds.other.clone());
-        if let (None, Some(found)) = (&known.found, &finds.found) {
+        if let (None, Some(found)) = (&known.found, &finds.found)
+            && known.ending != Ending::Fault
+        {
             let is_fewest = found.lines.len() <= tried.complete.map_or(0, |complete| complete + 1);
             known.ending = if is_fewest { Ending::Fewest } else { Ending::Short };
             // Its lines are interventions: what is proved of schedules says nothing of them.

@@ -8,7 +8,7 @@ use super::site::{AtSite, Site, at_site, plain};
 use crate::check::{Doubt, Fact, Knowledge, Question, SearchEnd};
 use crate::node::NodeId;
 use crate::scenario::{Claim, Condition, Diagnostic, showing, spaced};
-use crate::timeline::{Cursor, Timeline};
+use crate::timeline::Timeline;
 use crate::view::{Exhibit, FactForm};
 use crate::world::World;
 
@@ -93,11 +93,11 @@ impl AtSite for Begin<'_> {
         let row =
             |(title, holds): (String, Fact<P>)| (FactRow { title, is_true: holds(world), doubts: Vec::new() }, holds);
         let (rows, facts) = facts.into_iter().map(row).unzip();
-        let (from_frame, earlier) = earlier(&site.timeline);
         let Inquiry { scope, bytes_max, .. } = *inquiry;
         let question =
             Question { scope, bytes_max, requests: site.requests(&inquiry.requests)?, ..Question::default() };
-        let knowledge = Knowledge::new(site.timeline.here(), &earlier, facts, question).map_err(plain)?;
+        let mut knowledge = Knowledge::new(site.timeline.here(), facts, question).map_err(plain)?;
+        let from_frame = recall(&site.timeline, &mut knowledge);
         let running: Vec<NodeId> = world.roster().ids().filter(|node| showing(world, *node).is_some()).collect();
         let table = KnowledgeTable {
             frame: site.timeline.position().frame,
@@ -159,26 +159,22 @@ fn fill<P: Exhibit>(form: &FactForm, world: &World<P>) -> Vec<(String, String)> 
     values.iter().map(|value| (put(form.title, value), put(form.condition, value))).collect()
 }
 
-/// Where other runs branch off, the latest first: at the last frames, of which the first is named, and where each node
-/// came to stand as it does. A node that has heard nothing for long must not seem to know what has happened since.
-fn earlier<P: Exhibit>(timeline: &Timeline<P>) -> (usize, Vec<Cursor<P>>) {
+/// Shows the search the run so far: a node that has heard nothing for long must not seem to know what has happened since.
+/// Other runs branch off at the last frames, of which the first is named.
+fn recall<P: Exhibit>(timeline: &Timeline<P>, knowledge: &mut Knowledge<P>) -> usize {
     let (now, last) = (timeline.world(), timeline.position().frame);
-    let mut open: Vec<(NodeId, u64)> = now.machines().map(|(node, machine)| (node, machine.fingerprint())).collect();
-    let (mut run, mut frames, mut from) = (timeline.here().clone(), Vec::new(), last.saturating_sub(FRAMES_MAX));
+    let (mut run, mut recent) = (timeline.here().clone(), Vec::new());
     for frame in 0..last {
         timeline.lead(&mut run, frame);
+        knowledge.see(&run);
         let world = run.world();
         if world.roster().len() != now.roster().len() || world.rules() != now.rules() || world.params() != now.params()
         {
-            from = from.max(frame + 1);
-            continue;
-        }
-        let before = open.len();
-        open.retain(|(node, print)| world.machine(*node).is_none_or(|machine| machine.fingerprint() != *print));
-        if open.len() < before || frame >= from {
-            frames.push(run.clone());
+            recent.clear();
+        } else if frame + FRAMES_MAX >= last {
+            recent.push(run.clone());
         }
     }
-    frames.reverse();
-    (from, frames)
+    recent.iter().rev().for_each(|frame| knowledge.branch_off(frame));
+    last - recent.len()
 }

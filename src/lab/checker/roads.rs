@@ -9,7 +9,7 @@ use super::known::{Ending, Known};
 use super::searcher::{Searcher, search};
 use super::site::{AtSite, Site, at_site, plain};
 use crate::check::first_lines;
-use crate::scenario::Diagnostic;
+use crate::scenario::{Diagnostic, Fix};
 use crate::view::Exhibit;
 
 /// A slice looks at so many states, and makes so many moves at random.
@@ -64,7 +64,9 @@ impl Roads {
     /// # Errors
     /// As [`Hunt::new`](super::Hunt::new), and a frame at which too much can happen.
     pub fn new(asked: &Asked) -> Result<Self, Diagnostic> {
-        let (start, _) = asked.starts()?;
+        let (mut start, _) = asked.starts()?;
+        // A road that fails counts, whatever rule is at fault.
+        start.inquiry.fix = Fix::default();
         let roads = at_site(&start.scenario, start.seed, &start.inquiry, List)?;
         Ok(Self { start, states_max: asked.states.unwrap_or(STATES_MAX), roads, searcher: None })
     }

@@ -20,6 +20,9 @@ pub trait Searcher {
     /// Walks at random for about so many moves, and says how many it has made in all.
     fn walk(&mut self, moves_max: u64) -> u64;
 
+    /// What clients ask in it, in this order.
+    fn requests(&self) -> &[String];
+
     /// How far it is.
     fn progress(&self) -> SearchProgress;
 
@@ -44,11 +47,13 @@ impl AtSite for Begin {
     type Out = Box<dyn Searcher>;
     fn at<P: Exhibit>(self, site: Site<P>, inquiry: &Inquiry) -> Result<Self::Out, Diagnostic> {
         let question = site.question(inquiry)?;
+        let roster = site.timeline.world().roster();
+        let requests = question.requests.iter().map(|request| P::write_request(request, roster)).collect();
         Ok(Box::new(Untimed {
             growing: Growing::new(site.timeline.here(), question.clone()).map_err(plain)?,
             random: RandomSearch::new(site.timeline.here(), question, SEED).map_err(plain)?,
             site,
-            inquiry: inquiry.clone(),
+            inquiry: Inquiry { requests, ..inquiry.clone() },
             finds: Finds::default(),
             grown_lines: usize::MAX,
             differs: false,
@@ -87,6 +92,10 @@ impl<P: Exhibit> Searcher for Untimed<P> {
             Err(_) => self.differs = true,
         }
         self.random.moves()
+    }
+
+    fn requests(&self) -> &[String] {
+        &self.inquiry.requests
     }
 
     fn progress(&self) -> SearchProgress {

@@ -8,7 +8,7 @@ use super::goal::Reach;
 use super::inquiry::{Counterexample, Crossroads, Finds, Inquiry, ScheduleLine};
 use crate::check::{Budget, CheckError, Goal, Question, Scope, fails, fewest};
 use crate::lab::words::explain;
-use crate::node::{Demand, Protocol, write_duration_ms};
+use crate::node::{Demand, Protocol, RuleBook, write_duration_ms};
 use crate::protocol::{self, Visitor};
 use crate::scenario::{
     Diagnostic, Fix, Scenario, ScriptCursor, measure, play, play_up_to, read, write_action, write_script,
@@ -43,14 +43,34 @@ pub(super) struct Harm {
 
 impl<P: Exhibit> Site<P> {
     pub fn new(scenario: &Scenario, seed: u64, inquiry: &Inquiry) -> Result<Self, Diagnostic> {
-        let (fix, frame) = (inquiry.fix.clone(), inquiry.frame.unwrap_or(usize::MAX));
-        let mended =
-            (!fix.is_empty()).then(|| play_up_to::<P>(&scenario.mended::<P>(&fix), seed, frame)).transpose()?;
+        let fix = inquiry.fix.clone();
         let (timeline, scenario) = match inquiry.frame {
             Some(frame) => play_up_to(scenario, seed, frame)?,
             None => (play(scenario, seed)?.timeline, scenario.clone()),
         };
-        Ok(Self { scenario, seed, timeline, fix, mended: mended.map(|(timeline, _)| timeline.here().clone()) })
+        let mut site = Self { scenario, seed, timeline, fix, mended: None };
+        site.mended = (!site.fix.is_empty()).then(|| site.mend(inquiry.frame)).transpose()?;
+        Ok(site)
+    }
+
+    /// The same place with the rules that are said to mend it.
+    fn mend(&self, frame: Option<usize>) -> Result<Cursor<P>, Diagnostic> {
+        let (mut timeline, _) = play_up_to::<P>(&self.scenario.mended::<P>(&self.fix), self.seed, usize::MAX)?;
+        // With other rules the frame of that number may be another moment. Then the time counts.
+        let is_now =
+            |frame: &usize| timeline.entry(*frame).is_some_and(|entry| entry.at_ms == self.timeline.world().now_ms());
+        timeline.seek(frame.filter(is_now).unwrap_or(usize::MAX));
+        // The script itself may have switched them back.
+        let mut run = timeline.here().clone();
+        for (ids, word) in [(&self.fix.by, "on"), (&self.fix.without, "off")] {
+            for id in ids {
+                if P::Rules::find(id).is_some_and(|place| run.world().rules().is_on(place) != (word == "on")) {
+                    let line = (run.world().now_ms(), format!("rule {id} {word}"));
+                    self.take(&mut run, &line);
+                }
+            }
+        }
+        Ok(run)
     }
 
     /// The question to a search for which time stands still.
@@ -64,11 +84,17 @@ impl<P: Exhibit> Site<P> {
         // An answer that is waited for has to be asked for, within the requests that the scope has.
         let mut asks: Vec<String> = inquiry.requests.iter().take(scope.of(Budget::Requests).into()).cloned().collect();
         let awaited: Vec<String> = reach.iter().flat_map(Reach::requests).cloned().collect();
-        if awaited.iter().any(|request| !asks.contains(request)) {
-            asks = awaited;
+        let missing: Vec<String> = awaited.iter().filter(|request| !asks.contains(request)).cloned().collect();
+        let room = usize::from(scope.of(Budget::Requests)).saturating_sub(missing.len());
+        while asks.len() > room
+            && let Some(last) = asks.iter().rposition(|request| !awaited.contains(request))
+        {
+            asks.remove(last);
         }
+        asks.extend(missing);
         let goal = reach.map(|reach| Rc::new(reach) as Rc<dyn Goal<P>>);
-        let requests = self.requests(&asks)?;
+        let mut requests = self.requests(&asks)?;
+        requests.truncate(scope.of(Budget::Requests).into());
         Ok(Question { scope, properties, goal, requests, first, lines_max, bytes_max, ..Question::default() })
     }
 
@@ -89,6 +115,12 @@ impl<P: Exhibit> Site<P> {
             let mut standings = self.timeline.standings().iter().zip(P::properties());
             standings.any(|(standing, property)| property.id == id && standing.is_broken)
         };
+        // “None” must not be said of a reader's run that has failed already. An opening is only a means to go on from.
+        let is_own = inquiry.frame.is_some() || inquiry.fix.is_empty();
+        let mut laws = P::properties().iter().filter(|property| is_own && matches!(property.demand, Demand::Always));
+        if let Some(law) = laws.find(|law| broken(law.id)) {
+            return Err(plain(CheckError::BrokenAlready(law.id)));
+        }
         let all = P::properties().iter().filter(|property| may_be(&property.demand) && !broken(property.id));
         let all: Vec<&'static str> = all.map(|property| property.id).collect();
         if all.is_empty() {
@@ -211,13 +243,16 @@ impl<P: Exhibit> Site<P> {
     pub fn counterexample(&self, lines: &[Timed], harm: Harm) -> Counterexample {
         let Harm { property, end_ms } = harm;
         let script = self.script(lines, &format!("{property} breaks"), end_ms);
-        let mended = format!("{script}expect     property {property}\nverdict    broken, fixed {}\n", self.fix.words());
-        let measured = || read(&mended).and_then(|scenario| measure(&scenario, self.seed));
-        let script = if !self.fix.is_empty() && measured().is_ok_and(|measured| measured.is_as_declared) {
-            mended
-        } else {
-            format!("{script}expect     broken property {property}\nverdict    broken\n")
+        // Of several rules one may be enough.
+        let singles = self.fix.by.iter().map(|id| Fix { by: vec![id.clone()], without: Vec::new() });
+        let fixes = singles.filter(|fix| *fix != self.fix).chain([self.fix.clone()]).filter(|fix| !fix.is_empty());
+        let is_so = |text: &String| {
+            read(text).and_then(|scenario| measure(&scenario, self.seed)).is_ok_and(|measured| measured.is_as_declared)
         };
+        let script = fixes
+            .map(|fix| format!("{script}expect     property {property}\nverdict    broken, fixed {}\n", fix.words()))
+            .find(is_so)
+            .unwrap_or_else(|| format!("{script}expect     broken property {property}\nverdict    broken\n"));
         let mut told = self.tell(lines, "Without it nothing breaks.", end_ms.is_none());
         for (place, line) in told.iter_mut().enumerate() {
             if self.breaks(&[&lines[..place], &lines[place + 1..]].concat(), harm) {
@@ -281,7 +316,13 @@ impl<P: Exhibit> Site<P> {
                 return None;
             }
             self.take(&mut run, line)?;
-            run.step().map(|step| explain(step, run.world()).0)
+            let step = run.step()?;
+            let (sentence, reasons) = explain(step, run.world());
+            // A node first takes the later term, and what matters is that it then votes.
+            Some(match reasons.first().filter(|_| step.notes.len() > 1 && step.envelope.is_some()) {
+                Some(second) => format!("{sentence} {}", second.text),
+                None => sentence,
+            })
         };
         lines.iter().enumerate().map(tell).collect()
     }
