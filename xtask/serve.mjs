@@ -80,6 +80,21 @@ function contentsOf(file) {
 }
 
 /**
+ * What the build has compressed is sent so, as a site's server would: then a slow line can be tried here.
+ * @param {string} file
+ * @param {string} accepted  the request's header
+ * @returns {{file: string, encoding?: string}}
+ */
+function smallest(file, accepted) {
+  const changed = (/** @type {string} */ name) => statSync(name, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const found = [
+    { file: `${file}.br`, encoding: 'br' },
+    { file: `${file}.gz`, encoding: 'gzip' },
+  ].find((one) => accepted.split(/\s*,\s*/).includes(one.encoding) && changed(one.file) >= changed(file));
+  return found ?? { file };
+}
+
+/**
  * Serves the repository to this machine only.
  * @param {{root?: string, port?: number}} [options]  port 0 takes any free one
  * @returns {Promise<{url: string, close: () => Promise<void>}>}
@@ -97,7 +112,8 @@ export async function serve({ root = ROOT, port = 0 } = {}) {
       return;
     }
     const answer = resolve(root, request.url ?? '/');
-    const bytes = 'file' in answer ? contentsOf(answer.file) : null;
+    const sent = 'file' in answer ? smallest(answer.file, String(request.headers['accept-encoding'])) : null;
+    const bytes = sent && contentsOf(sent.file);
     if ('redirect' in answer) {
       response.writeHead(302, { Location: answer.redirect }).end();
     } else if ('status' in answer || bytes === null) {
@@ -108,6 +124,7 @@ export async function serve({ root = ROOT, port = 0 } = {}) {
       response.writeHead(200, {
         'Content-Type': TYPES[path.extname(answer.file)] ?? 'application/octet-stream',
         'Content-Length': bytes.length,
+        ...(sent?.encoding ? { 'Content-Encoding': sent.encoding } : {}),
         'Cache-Control': 'no-store',
         'X-Content-Type-Options': 'nosniff',
       });

@@ -1,11 +1,12 @@
 // What the page's server gives away, and what it keeps to itself.
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import os from 'node:os';
 import path from 'node:path';
 import { after, test } from 'node:test';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { serve } from '../../xtask/serve.mjs';
 
 const root = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-serve-'));
@@ -49,6 +50,18 @@ test('what is not the page’s does not exist', async () => {
   const encoded = ['/www/%2e%2e/secret.txt', '/www/..%2fsecret.txt', '/www/..%5csecret.txt', '/www/a.js%00'];
   for (const url of [...outside, ...encoded]) assert.equal((await ask(url)).status, 404, url);
   assert.equal((await ask('/www/%ff')).status, 400);
+});
+
+test('a file is sent compressed to who reads that, unless it has changed since', async () => {
+  const file = path.join(root, 'pkg', 'b.js');
+  writeFileSync(file, 'plain');
+  writeFileSync(`${file}.br`, brotliCompressSync('brotli'));
+  writeFileSync(`${file}.gz`, gzipSync('gzip'));
+  const sentFor = async (/** @type {string} */ accepted) =>
+    (await fetch(`${server.url}/pkg/b.js`, { headers: { 'Accept-Encoding': accepted } })).text();
+  assert.deepEqual(await Promise.all(['gzip, br', 'gzip', 'identity'].map(sentFor)), ['brotli', 'gzip', 'plain']);
+  utimesSync(`${file}.br`, 1, 1);
+  assert.equal(await sentFor('br'), 'plain');
 });
 
 test('nothing can be written', async () => {
