@@ -17,10 +17,9 @@ export function filesInside({ pkg, modules }) {
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, () => {
         const cores = modules.map((key) => [`${key}.wasm`, read('wasm', key, 'core_bg.wasm')]);
-        const files = [...cores, ['list.json', read('scenarios.json')]].map(([name, bytes]) => [
-          name,
-          gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64'),
-        ]);
+        const files = [...cores, ['list.json', read('scenarios.json')], ['harms.json', read('harms.json')]].map(
+          ([name, bytes]) => [name, gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64')],
+        );
         const given = `const FILES = ${JSON.stringify(Object.fromEntries(files))};\n`;
         const worker = `const WORKER_CODE = ${JSON.stringify(read('worker.js').toString())};\n`;
         return { contents: given + worker + FETCHING, loader: 'js' };
