@@ -127,6 +127,8 @@ eachBrowser('a link that leads far says how far it is, and one may stop on the w
   await choose(page, 'Stop here');
   const { frame, frames } = await ask(page, (element) => element.lab?.status() ?? { frame: 0, frames: 0 });
   assert.ok(frame > 0 && frames < 1_000_000, `frame ${frame} of ${frames}`);
+  const display = await page.$eval('consensus-lab >>> .lab', (body) => getComputedStyle(body).display);
+  assert.notEqual(display, 'block', 'the lab has its style');
 });
 
 eachBrowser('where memory runs out a fresh core goes on with the run as it was last seen', async ({ open }) => {

@@ -76,7 +76,6 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @returns {Promise<Stage>}
  */
 export async function createStage(host, root, options, signal) {
-  adoptStyle(root);
   const opened = await openWanted(options.wanted, signal);
   const { lab, isFree } = opened;
   if (signal.aborted) {
@@ -87,6 +86,7 @@ export async function createStage(host, root, options, signal) {
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
   configure(parts, { speed: options.speed, label: options.label });
+  adoptStyle(root);
   root.replaceChildren(layout.body);
   lookForGuide(parts);
   measure(parts);
