@@ -13,6 +13,7 @@ import { ensureNodeModules } from './setup.mjs';
 import { buildPackage, buildWasm, filesUnder, moduleOf, moduleKeys, sizeOf, targetFolder } from './build.mjs';
 import { ensureBrowsers, launch, machine } from './browsers.mjs';
 import { serve } from './serve.mjs';
+import { TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bareRoundTrip, firstTable, handling, inWasm, memoryOf, runBy, scrubbing, turnsAtTop } from './bench-page.mjs';
 
 /**
@@ -98,13 +99,29 @@ await command(async () => {
   }
   heading('The page, in Chromium');
   const page = await inChromium(core);
+  const embed = await embedRows();
   const files = sizes(await moduleKeys());
 
   heading(`Measured in ${seconds(began)}`);
   const { output } = await must('Asking rustc for its version', 'rustc', ['--version'], { mode: 'capture' });
   say(`${machine()}; ${output.trim()}; Node.js ${process.version}; ${page.version}`);
-  print([...files, ...page.rows, ...core]);
+  print([...files, ...embed, ...page.rows, ...core]);
 });
+
+/** @returns {Promise<Row[]>} */
+async function embedRows() {
+  say('an embed on a slow line …');
+  const { table_ms, live_ms } = await onSlowLine();
+  return [
+    row(
+      'an embed on a slow line, to its table',
+      `${table_ms.toFixed(0)} ms`,
+      `${TABLE_MAX_MS} ms`,
+      table_ms <= TABLE_MAX_MS,
+    ),
+    row('the same, to the live lab', `${live_ms.toFixed(0)} ms`),
+  ];
+}
 
 function wishes() {
   try {
