@@ -6,6 +6,7 @@
 import { ATTRIBUTES, observed, put, takeUpProperties, withProperties } from './element/attributes.js';
 import { listenForRefusals } from './element/refusals.js';
 import { troublePanel, wayPanel } from './element/way-out.js';
+import { loadScenario } from './engine/catalogue.js';
 import { Trouble, inTime } from './engine/trouble.js';
 
 /** @typedef {import('./element/stage.js').Stage} Stage */
@@ -220,8 +221,8 @@ export class ConsensusLab extends withProperties(Base) {
     this.#run = run;
     const refusals = listenForRefusals(run.signal);
     try {
-      // Both are wanted, and neither has to wait for the other.
-      if (!this.#opener) void import('./engine/lab.js').catch(() => {});
+      // What fails here fails again where it is needed, and is told there.
+      if (!this.#opener) this.#askAhead(run.signal).catch(() => {});
       const { createStage } = await inTime(import('./element/stage.js'), 'The lab could not be loaded.');
       run.signal.throwIfAborted();
       const stage = await createStage(this, /** @type {ShadowRoot} */ (this.shadowRoot), this.#options(), run.signal);
@@ -238,6 +239,30 @@ export class ConsensusLab extends withProperties(Base) {
       this.#ready.reject(error);
       this.#showTrouble(error);
     }
+  }
+
+  /**
+   * Asks at once for all that the run will need, so that a slow line is never idle; a table stands there meanwhile.
+   * @param {AbortSignal} signal
+   */
+  async #askAhead(signal) {
+    const { scenario } = this;
+    const text = this.#text();
+    // A link, a kept run and a file name their cores when they are read.
+    const isKnown = this.hash !== 'own' && !this.#past && !this.src;
+    if (isKnown && text === null && scenario) {
+      void loadScenario(scenario);
+      Promise.all([import('./element/preview.js'), loadScenario(scenario, `previews/${scenario}.json`)])
+        .then(([{ showPreview }, written]) => written && !signal.aborted && showPreview(this, written))
+        .catch(() => {});
+    }
+    const { prepare } = await import('./engine/lab.js');
+    if (isKnown && !signal.aborted) await prepare(text, scenario, this.transport);
+  }
+
+  /** The script that was set, or that stands in the page. */
+  #text() {
+    return this.#script ?? this.querySelector('script[type="text/consensus-lab"], .lab-script')?.textContent ?? null;
   }
 
   /**
@@ -332,11 +357,10 @@ export class ConsensusLab extends withProperties(Base) {
     const ownsHash = this.hash === 'own';
     const past = this.#past;
     this.#past = null;
-    const inline = this.querySelector('script[type="text/consensus-lab"], .lab-script')?.textContent ?? null;
     return {
       ...this.#look(),
       wanted: {
-        text: this.#script ?? inline,
+        text: this.#text(),
         scenario,
         src,
         seed: this.seed || null,
@@ -367,7 +391,7 @@ export class ConsensusLab extends withProperties(Base) {
     if (refused) throw refused;
   }
 
-  /** Stands in for lab.js: `{openLab, listScenarios, loadScenario}`. For tests and for other engines. */
+  /** Stands in for lab.js: `{openLab, listScenarios}`. For tests and for other engines. */
   get opener() {
     return this.#opener;
   }

@@ -22,6 +22,7 @@ import { buildFonts } from './fonts.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHarms } from './harms.mjs';
 import { openingHtml } from './opening.mjs';
+import { PREVIEWS, writePreviews } from './previews.mjs';
 import { ROOT, Stop, announced, command, heading, inParallel, isMain, must, say } from './shell.mjs';
 import { LIST as SCENARIOS, listScenarios } from './scenarios.mjs';
 import { WASM_TARGET, ensureNodeModules, ensureRust, ensureWasmTarget } from './setup.mjs';
@@ -381,6 +382,9 @@ export const records: { key: string; glue: () => Promise<typeof import('./core.j
 
 /** Bundles www/ into the npm package, and into a page. */
 export async function buildPackage() {
+  const tables = ['xtask/previews.mjs', 'www/element/columns.js', 'www/text/tables.js'];
+  if (newest([LIST, SCENARIOS, ...tables.map((name) => path.join(ROOT, name))]) >= oldest([PREVIEWS]))
+    await announced('Writing the first table of each scenario', writePreviews);
   const sources = filesUnder(WWW).filter((file) => /\.(js|css|html)$/.test(file));
   if (!existsSync(path.join(WWW, ELEMENT))) throw new Stop('www/element.js is missing: there is nothing to bundle.');
   const outputs = [
@@ -404,8 +408,8 @@ export async function buildPackage() {
       throw new Stop(`Bundling www/ failed: ${error instanceof Error ? error.message : error}`);
     }
   });
-  // What stands in the one file is compressed already.
-  const served = filesUnder(PKG).filter((file) => !file.startsWith(SINGLE));
+  // What stands in the one file is compressed already, and a preview is a packet or two.
+  const served = filesUnder(PKG).filter((file) => !file.startsWith(SINGLE) && !file.startsWith(PREVIEWS));
   await announced('Compressing what is served', () => compress(served));
 }
 
@@ -432,7 +436,7 @@ async function bundle() {
     outdir: PKG,
     splitting: true,
     chunkNames: '[name]-[hash]',
-    plugins: [moduleBesideIt({ glue: 'outside', pkg: './' })],
+    plugins: [listInside(), moduleBesideIt({ glue: 'outside', pkg: './' })],
   });
   // The worker has no imports at all: only so do all bundlers carry it along (see pkg/README.md).
   await build({
@@ -554,6 +558,23 @@ function gathered() {
         const contents = members.map((file) => `export * from ${JSON.stringify(file)};`).join('\n');
         return { contents, resolveDir: WWW };
       });
+    },
+  };
+}
+
+/**
+ * The element has the list of protocols in its code: as a file, each core would wait a round trip for it.
+ * @returns {import('esbuild').Plugin}
+ */
+function listInside() {
+  return {
+    name: 'list-inside',
+    setup(plugin) {
+      plugin.onResolve({ filter: /\/wasm\/protocols\.js$/ }, () => ({ path: 'protocols', namespace: 'list' }));
+      plugin.onResolve({ filter: /./, namespace: 'list' }, ({ path: glue }) => ({ path: glue, external: true }));
+      plugin.onLoad({ filter: /./, namespace: 'list' }, () => ({
+        contents: readFileSync(LIST, 'utf8').replaceAll("('./", "('./wasm/"),
+      }));
     },
   };
 }

@@ -26,17 +26,26 @@ export async function openingHtml(folder) {
 }
 
 /**
+ * The places of the columns that an element shows which opens at a frame.
  * @param {import('../www/engine/messages.js').Setup} setup
  * @param {import('../www/engine/messages.js').Frame} frame
  */
-function pageOf(setup, frame) {
+export function columnsAt(setup, frame) {
   const scene = /** @type {any} */ ({
     lab: { setup },
     model: { frame },
     shown: { usedColumns: new Set(), columnChoice: new Map(), computed: [] },
   });
   noteUsedColumns(scene);
-  const columns = shownColumns(scene);
+  return shownColumns(scene);
+}
+
+/**
+ * @param {import('../www/engine/messages.js').Setup} setup
+ * @param {import('../www/engine/messages.js').Frame} frame
+ */
+function pageOf(setup, frame) {
+  const columns = columnsAt(setup, frame);
   const heads = ['Node', ...columns.map((index) => setup.columns[index]?.title ?? '')];
   const rows = frame.rows.map(({ name, cells }) => {
     const values = columns.map((index) => `<td>${escaped(cells[index]?.text || '–')}</td>`);

@@ -75,6 +75,35 @@ eachBrowser(
   { browsers: ['chromium'] },
 );
 
+/** Within a page: no core arrives before `letCoresIn` is called. */
+function holdCores() {
+  const real = WebAssembly.compileStreaming;
+  const allowed = new Promise((letCoresIn) => Object.assign(window, { letCoresIn }));
+  WebAssembly.compileStreaming = (source) => allowed.then(() => real(source));
+}
+
+eachBrowser(
+  'a scenario’s table stands before its core has come, and is the one that the lab opens with',
+  async ({ open }) => {
+    const page = await open('/tests/fixture/strict.html', { before: early(holdCores) });
+    await page.waitForSelector('consensus-lab >>> .preview td', { visible: true });
+    const rows = await page.$$eval('consensus-lab >>> .preview tr', (all) =>
+      all.map((row) => [...row.children].map((cell) => cell.textContent)),
+    );
+    await page.evaluate(() => /** @type {any} */ (window).letCoresIn());
+    const live = await ask(
+      page,
+      ({ lab }, heads) => {
+        const places = heads.map((head) => lab?.setup.columns.findIndex(({ title }) => title === head) ?? -1);
+        return lab?.frame().rows.map(({ name, cells }) => [name, ...places.map((place) => cells[place]?.text)]);
+      },
+      rows[0]?.slice(1) ?? [],
+    );
+    assert.deepEqual(rows.slice(1), live);
+    assert.equal(await page.$('consensus-lab >>> .preview'), null);
+  },
+);
+
 eachBrowser('a strict policy is enough, and a dark page has a dark element', async ({ open }) => {
   const page = await open('/tests/fixture/strict.html', {
     before: early(() => {

@@ -51,7 +51,7 @@ class FakeWorker {
 
 const PAGE = new URL('file:///page');
 Object.assign(globalThis, { Worker: FakeWorker, location: PAGE });
-const { inPage, inWorkers, warmUp } = await import('../../www/engine/bus.js');
+const { inPage, inWorkers, reserveWorkers, warmUp } = await import('../../www/engine/bus.js');
 const { WORKER } = await import('../../www/engine/files.js');
 
 /** What is to be ended after a test: its watch over the nodes. @type {Set<import('../../www/engine/bus.js').Bus>} */
@@ -130,6 +130,19 @@ test('a worker that was started early is the next run’s, and no other’s', as
   assert.equal(alive.size, 1);
   await open();
   assert.equal(alive.size, 2);
+});
+
+test('workers start before their nodes; a broken one is passed over, and the rest end with the run', async () => {
+  const { bus, heard } = await open({ reserve: reserveWorkers(4) });
+  await new Promise(setImmediate);
+  const [, broken, next] = alive;
+  assert.equal(alive.size, 4);
+  broken.break('no');
+  const bytes = new Uint8Array([4]);
+  for (const node of [0, 1]) bus.post(node, 1, bytes);
+  assert.deepEqual([next.told, heard, alive.size], [[BOOT, batch(1, bytes)], [], 3]);
+  for (const node of [0, 1]) bus.stop(node);
+  assert.equal(alive.size, 0);
 });
 
 test('what a node is asked before its worker is ready, it gets then', async () => {

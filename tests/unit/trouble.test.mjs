@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { afterEach, mock, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { BrokenCore, PATIENCE_MS, Trouble, inTime, watched } from '../../www/engine/trouble.js';
+import { BrokenCore, PATIENCE_MS, Trouble, inTime } from '../../www/engine/trouble.js';
+import { watched } from '../../www/engine/watched.js';
 import { protocols } from '../../pkg/wasm/protocols.js';
 
 afterEach(() => mock.timers.reset());

@@ -22,6 +22,9 @@ const PATIENCE_MS = 10_000;
 /** How long the first worker may take to start before the browser counts as one without module workers. */
 const START_MS = 8_000;
 
+/** So many workers are started before their nodes are. */
+const RESERVE_MAX = 8;
+
 /**
  * The address of a worker's script. It must be of the page's own origin; one that imports the real script may be made
  * anywhere.
@@ -100,6 +103,49 @@ export function warmUp(url = WORKER) {
   warm.set(String(url), { href, release, first });
 }
 
+/** @typedef {{take: () => {worker: Worker, hasGreeted: boolean} | undefined, end: () => void}} Reserve */
+
+/**
+ * Starts the workers of a run while its core is fetched. A run waits for each node's first step, so otherwise they
+ * would start one after the other.
+ * @param {number} nodes
+ * @param {URL | string} [url]
+ * @returns {Reserve} all but the first
+ */
+export function reserveWorkers(nodes, url = WORKER) {
+  warmUp(url);
+  const { href, first } = /** @type {Start} */ (warm.get(String(url)));
+  /** @type {{worker: Worker, hasGreeted: boolean}[]} */
+  let waiting = [];
+  let isEnded = false;
+  const add = () => {
+    const one = { worker: openWorker(href), hasGreeted: false };
+    one.worker.onmessage = () => {
+      one.hasGreeted = true;
+    };
+    // Its node starts another one, and tells of it if that fails, too.
+    one.worker.onerror = (event) => {
+      event.preventDefault();
+      one.worker.terminate();
+      waiting = waiting.filter((other) => other !== one);
+    };
+    waiting.push(one);
+  };
+  // The first shows that workers are allowed, and brings their script into the cache.
+  first
+    .then(() => {
+      while (!isEnded && waiting.length < Math.min(nodes - 1, RESERVE_MAX)) add();
+    })
+    .catch(() => {});
+  return {
+    take: () => waiting.shift(),
+    end() {
+      isEnded = true;
+      for (const { worker } of waiting.splice(0)) worker.terminate();
+    },
+  };
+}
+
 /** @param {URL | string} url @returns {Start} */
 function takeWarm(url) {
   warmUp(url);
@@ -118,13 +164,20 @@ function send({ worker }, ticket, bytes) {
   worker.postMessage({ ticket, bytes }, [bytes.buffer]);
 }
 
+/** @param {Slot} slot @param {WebAssembly.Module} module @param {string} key */
+function boot(slot, module, key) {
+  slot.worker.postMessage({ module, key });
+  slot.isReady = true;
+  for (const [ticket, bytes] of slot.early.splice(0)) send(slot, ticket, bytes);
+}
+
 /**
  * One module worker a node, all of one compiled module. Resolves when the first worker is there, which waits for the
  * first node; rejects where the browser has or allows no module workers.
  * @param {WebAssembly.Module} module
  * @param {string} key - of the module, as the setup has it
  * @param {BusEvents} events
- * @param {{workerUrl?: URL | string}} [options]
+ * @param {{workerUrl?: URL | string, reserve?: Reserve}} [options]
  * @returns {Promise<Bus>}
  */
 export async function inWorkers(module, key, { onAnswer, onFailure }, options = {}) {
@@ -151,6 +204,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
     if (slots.size === 0) {
       clearInterval(watch);
       watch = undefined;
+      options.reserve?.end();
     }
   }
 
@@ -164,7 +218,8 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
 
   /** @param {number} node @returns {Slot} */
   function start(node) {
-    const worker = spare ?? openWorker(href);
+    const reserved = spare ? undefined : options.reserve?.take();
+    const worker = spare ?? reserved?.worker ?? openWorker(href);
     /** @type {Slot} */
     const slot = { worker, isReady: spare !== null, early: [], awaited: new Map() };
     slots.set(node, slot);
@@ -176,7 +231,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
       // Whatever else it may be: it is looked at before it is believed.
       const { type, ticket, bytes, message } = Object(data);
       if (type === 'hello' && !slot.isReady) {
-        boot(slot);
+        boot(slot, module, key);
       } else if (type === 'answer' && slot.awaited.has(ticket) && bytes instanceof Uint8Array) {
         // It counts as awaited until it has been taken in.
         onAnswer(node, ticket, bytes);
@@ -191,14 +246,8 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
       if (isCurrent()) fail(node, event.message || 'the browser refused to start it');
     };
     worker.onmessageerror = () => isCurrent() && fail(node, 'its answer could not be read');
+    if (reserved?.hasGreeted) boot(slot, module, key);
     return slot;
-  }
-
-  /** @param {Slot} slot */
-  function boot(slot) {
-    slot.worker.postMessage({ module, key });
-    slot.isReady = true;
-    for (const [ticket, bytes] of slot.early.splice(0)) send(slot, ticket, bytes);
   }
 
   return {
@@ -220,6 +269,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
     stop: end,
     alive: () => slots.size + (spare ? 1 : 0),
     dispose() {
+      options.reserve?.end();
       spare?.terminate();
       spare = null;
       for (const node of [...slots.keys()]) end(node);

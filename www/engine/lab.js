@@ -3,17 +3,21 @@
  * What comes in: a script, lines, limits. What goes out: the shapes of messages.js. It knows no protocol.
  */
 
-import { inPage, inWorkers, warmUp } from './bus.js';
+import { inPage, inWorkers, reserveWorkers } from './bus.js';
+import { loadScenario } from './catalogue.js';
 import { cards, isTrace, loadCore, overTransport, renew, version } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, fetchFile } from './files.js';
-import { PATIENCE_MS, inTime, watched } from './trouble.js';
+import { countNodes } from './script-head.js';
+import { PATIENCE_MS, inTime } from './trouble.js';
+import { watched } from './watched.js';
 
 export { LabError } from './error.js';
 
 /** @typedef {import('./messages.js').Lab} Lab */
 /** @typedef {import('./drive.js').Drive} Drive */
+/** @typedef {import('./bus.js').Reserve} Reserve */
 
 /**
  * @typedef {object} Options
@@ -50,19 +54,16 @@ async function listAt(url) {
 }
 
 /**
- * The text of a scenario, from a file of its own: a three-hundredth of the list.
- * @param {string} id
- * @returns {Promise<string | null>} null: the list has to say, for there is no such file
+ * Fetches what a script will need, while what shows it is still on its way.
+ * @param {string | null} text
+ * @param {string} scenario - its id, where there is no text
+ * @param {string} transport - empty: as the script says
  */
-export async function loadScenario(id) {
-  // A bundler gives the list another name, and takes nothing along that lies beside it.
-  const hasFiles = SCENARIOS.pathname.endsWith('/scenarios.json');
-  if (!hasFiles || !/^[\w-]+\/[\w-]+$/.test(id)) return null;
-  const signal = AbortSignal.timeout(PATIENCE_MS);
-  const response = await fetchFile(new URL(`scenarios/${id}.txt`, SCENARIOS), { signal }).catch(() => null);
-  const text = response?.ok ? await response.text() : '';
-  // Where a file is missing some servers answer with a page.
-  return /^\s*(<|$)/.test(text) ? null : text;
+export async function prepare(text, scenario, transport) {
+  const script = text ?? (scenario && (await loadScenario(scenario)));
+  if (script === null) return;
+  const isOver = transport !== '' && script.trim() !== '' && !isTrace(script);
+  await loadCore(isOver ? overTransport(script, transport) : script, transport || undefined);
 }
 
 /** The same for the cores of all protocols. */
@@ -80,7 +81,20 @@ export async function coreVersion() {
 export async function openLab(script, given = {}) {
   // A record has no nodes that could run anywhere.
   const options = isTrace(script) ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' } : given;
-  if (options.engine !== 'in-page') warmUp(options.workerUrl);
+  if (options.engine === 'in-page') return openWith(script, options);
+  const reserve = reserveWorkers(countNodes(script), options.workerUrl);
+  return openWith(script, { ...options, reserve }).catch((error) => {
+    reserve.end();
+    throw error;
+  });
+}
+
+/**
+ * @param {string} script
+ * @param {Options & {reserve?: Reserve}} options
+ * @returns {ReturnType<typeof openLab>}
+ */
+async function openWith(script, options) {
   const text = options.transport && script.trim() !== '' ? overTransport(script, options.transport) : script;
   const loaded = await loadCore(text, options.transport);
   /** @type {Drive | null} */
@@ -123,15 +137,16 @@ function computedColumn(condition) {
  * @param {Drive} drive
  * @param {import('./cores.js').LoadedCore} loaded
  * @param {string} key - of the module
- * @param {Options} options
+ * @param {Options & {reserve?: Reserve}} options
  * @returns {Promise<import('./bus.js').Bus>}
  */
-async function reachNodes(drive, { glue, module }, key, { engine, workerUrl }) {
+async function reachNodes(drive, { glue, module }, key, { engine, workerUrl, reserve }) {
   const events = eventsFor(drive);
   if (engine === 'in-page') return inPage(glue, key, events);
   try {
-    return await inWorkers(module, key, events, { workerUrl });
+    return await inWorkers(module, key, events, { workerUrl, reserve });
   } catch (error) {
+    reserve?.end();
     const why = error instanceof Error ? error.message : String(error);
     drive.core.notice(`The nodes run in the page and not in workers of their own: ${why}.`);
     return inPage(glue, key, events);

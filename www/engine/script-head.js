@@ -17,6 +17,11 @@ export function whatRuns(script) {
   return { protocol: wordOf('protocol'), transport: wordOf('transport') };
 }
 
+/** How many nodes a script names to begin with. @param {string} script */
+export function countNodes(script) {
+  return /^[^\S\n]*nodes[^\S\n]([^#\n]*)/m.exec(script)?.[1]?.match(/\S+/g)?.length ?? 0;
+}
+
 /**
  * @param {string} script
  * @param {string} word - empty: the usual one, for which no line is written

@@ -5,6 +5,7 @@
 
 import { replay, runTo, withJournal } from './journal.js';
 import { isMoment, toMoment } from './moment.js';
+import { loadScenario } from '../engine/catalogue.js';
 import { inTime } from '../engine/trouble.js';
 import { readLink } from './link.js';
 import { nearest } from './nearest.js';
@@ -18,7 +19,7 @@ import { isDecided } from './verdict.js';
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
  * @typedef {{openLab: OpenLab, listScenarios?: () => Promise<Scenario[]>,
- *   loadScenario?: (id: string) => Promise<string | null>, coreVersion?: () => Promise<string>,
+ *   coreVersion?: () => Promise<string>,
  *   listHarms?: () => Promise<Record<string, Record<string, import('../engine/messages.js').Harm>>>}} Engine
  */
 
@@ -238,7 +239,7 @@ function engineOptions({ engine, seed }, signal, isSeeded) {
  * @param {AbortSignal} signal
  * @returns {Promise<string>}
  */
-async function scriptOf(engine, { text, src, scenario }, signal) {
+async function scriptOf(engine, { text, src, scenario, opener }, signal) {
   if (text !== null) return text;
   if (src) {
     const text = fetch(src, { signal }).then((response) => {
@@ -247,17 +248,17 @@ async function scriptOf(engine, { text, src, scenario }, signal) {
     });
     return inTime(text, 'The scenario could not be loaded.');
   }
-  return scenario ? fromCatalogue(engine, scenario) : '';
+  if (!scenario) return '';
+  // Another engine has scenarios of its own.
+  return (opener ? null : await loadScenario(scenario)) ?? fromList(engine, scenario);
 }
 
 /**
- * The text of a scenario that comes with the lab.
+ * The text of a scenario that has no file of its own.
  * @param {Engine} engine
  * @param {string} id
  */
-async function fromCatalogue(engine, id) {
-  const text = (await engine.loadScenario?.(id)) ?? null;
-  if (text !== null) return text;
+async function fromList(engine, id) {
   const all = (await engine.listScenarios?.()) ?? [];
   const found = all.find((one) => one.id === id);
   if (found) return found.text;

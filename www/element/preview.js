@@ -1,0 +1,66 @@
+/**
+ * The table of a scenario before its core has come: what the build has written down comes in, and stands in the
+ * element until the lab takes its place. It imports nothing, so that it waits for nothing.
+ */
+
+/** @typedef {import('../text/tables.js').Cells & {title: string, sentence: string}} Preview */
+
+const STYLE = `
+.preview {
+  box-sizing: border-box; min-height: 100%; padding: 0 .8em;
+  font: var(--lab-size, 15px)/1.45 var(--lab-mono, Inter, "Segoe UI", Roboto, Arial, sans-serif);
+  color: var(--lab-fg, light-dark(#1b1b19, #e8e7e1)); background: var(--lab-bg, light-dark(#fdfdfb, #16171a));
+}
+:host(:is([theme="light"], [theme="paper"])) { color-scheme: light; }
+:host([theme="dark"]) { color-scheme: dark; }
+.preview > :is(strong, p) {
+  display: block; margin: 0; padding: .4em 0; font-size: 1.13em;
+  font-family: var(--lab-font, Charter, "Bitstream Charter", Palatino, Georgia, serif);
+}
+table { width: 100%; margin-bottom: .5em; border-collapse: collapse; }
+caption { padding: .6em 0; font-size: .87em; text-align: left; }
+thead { font-size: .82em; }
+strong, th, td { border-bottom: 1px solid light-dark(#dbdbd4, #34363b); }
+th, td { padding: .42em 1em .42em .2em; text-align: left; vertical-align: top; }
+`;
+
+/** They make another run of a scenario, or show another moment of it, than the build has seen. */
+const OTHERS = ['rules', 'seed', 'transport', 'frame'];
+
+/** @param {string} tag @param {...(Node | string)} children */
+function make(tag, ...children) {
+  const made = document.createElement(tag);
+  made.append(...children);
+  return made;
+}
+
+/**
+ * Shows the table with which an element will open, if that is known and nothing better stands there: a figure of its
+ * author's, a message, or the lab.
+ * @param {HTMLElement} host
+ * @param {string} written - JSON: a preview for each value of `start-at` that has one
+ */
+export function showPreview(host, written) {
+  const root = /** @type {ShadowRoot} */ (host.shadowRoot);
+  const isTable = ['', 'table', 'state'].includes(host.getAttribute('view') ?? '');
+  const isFree = root.firstElementChild?.localName === 'slot' && !host.querySelector('table, svg, img');
+  /** @type {Preview | undefined} */
+  const preview = JSON.parse(written)[host.getAttribute('start-at') ?? ''];
+  if (!preview || !isTable || !isFree || OTHERS.some((name) => host.getAttribute(name))) return;
+  const head = (/** @type {string} */ text, scope = 'col') => Object.assign(make('th', text), { scope });
+  const rows = preview.rows.map(([name = '', ...cells]) =>
+    make('tr', head(name, 'row'), ...cells.map((text) => make('td', text || '–'))),
+  );
+  const table = make(
+    'table',
+    make('caption', 'The buttons are still loading …'),
+    make('thead', make('tr', ...preview.heads.map((text) => head(text)))),
+    make('tbody', ...rows),
+  );
+  const body = make('div', make('strong', preview.title), table, make('p', preview.sentence));
+  body.className = 'preview';
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(STYLE);
+  root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
+  root.replaceChildren(body);
+}

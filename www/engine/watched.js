@@ -1,0 +1,45 @@
+/**
+ * A core comes in, and goes out as one whose breaking is noticed.
+ */
+
+import { BrokenCore } from './trouble.js';
+
+/**
+ * A core that says so in a sentence when it breaks, then and whenever it is asked again. A diagnostic about bad input
+ * is no error, and what is wrong with the arguments of a call leaves a core as it was.
+ * @template {object} C
+ * @param {() => C} make
+ * @param {() => void} onBreak
+ * @returns {C}
+ */
+export function watched(make, onBreak) {
+  /** @type {BrokenCore | null} */
+  let broken = null;
+  /** @template T @param {() => T} call @returns {T} */
+  const ask = (call) => {
+    if (broken) throw broken;
+    try {
+      return call();
+    } catch (thrown) {
+      if (!(thrown instanceof Error) || thrown instanceof TypeError) throw thrown;
+      broken = brokenBy(thrown);
+      onBreak();
+      throw broken;
+    }
+  };
+  return new Proxy(ask(make), {
+    get(core, name) {
+      const member = Reflect.get(core, name);
+      if (typeof member !== 'function') return member;
+      return (/** @type {unknown[]} */ ...args) => ask(() => member.apply(core, args));
+    },
+  });
+}
+
+/** @param {Error} error */
+function brokenBy(error) {
+  // A panic says where and why; memory that has run out says nothing.
+  const isPanic = /panicked at/.test(error.message);
+  const what = isPanic ? 'The lab has met a mistake of its own' : 'The lab has run out of memory';
+  return new BrokenCore(`${what} and cannot go on. What was done until now is not lost.`, error);
+}
