@@ -19,6 +19,7 @@ pub const HISTORY_BYTES_MAX: usize = 16 << 20;
 /// Why a text is no history.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum FormError {
     #[error("A history has at most {HISTORY_BYTES_MAX} bytes.")]
     TooLong,

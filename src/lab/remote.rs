@@ -35,6 +35,7 @@ pub struct Reply(u64);
 /// Why a host did nothing with a batch.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum RemoteError {
     #[error("There is no protocol “{0}”.")]
     NoSuchProtocol(String),

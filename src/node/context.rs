@@ -56,6 +56,7 @@ pub struct Roster {
 /// Why a name cannot be given to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum RosterError {
     #[error("There is already a node called “{0}”. Give the new node another name.")]
     NameTaken(String),

@@ -24,6 +24,7 @@ pub struct ParamCard {
 /// Why a parameter did not take a value.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum ParamError {
     #[error("There is no parameter “{0}” in this protocol.")]
     Unknown(String),

@@ -23,6 +23,7 @@ pub struct Position {
 /// Why the history cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum TimelineError {
     #[error("{0}")]
     Refused(#[from] ActionError),

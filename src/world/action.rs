@@ -195,6 +195,7 @@ pub enum CrashCause {
 /// Why an action cannot be taken. The world is unchanged then.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum ActionError {
     #[error("There is no such node.")]
     NoSuchNode,
