@@ -1,31 +1,46 @@
-// For remark (Docusaurus, Astro) and markdown-it (VitePress): draws each fenced block of the language consensus-lab.
+// For remark and markdown-it: draws each fenced block of the language consensus-lab.
 //
-//   remarkPlugins: [remarkLab]
-//   markdown: { config: (md) => md.use(markdownItLab) }
+//   Astro         markdown: { remarkPlugins: [remarkLab] }
+//   Docusaurus    remarkPlugins: [[remarkLab, { jsx: true }]]
+//   VitePress     markdown: { config: (md) => md.use(markdownItLab) }
 
 import { execFileSync } from 'node:child_process';
+import path from 'node:path';
 
 const LANGUAGE = 'consensus-lab';
 
-/** The figure of a block, as HTML; throws where the run is not as it says. */
-function draw(options, script) {
+/** The figure of a block in a file, as HTML; throws where the run is not as it says. */
+function draw(options, script, file = '.') {
   const input = `~~~~~~${LANGUAGE} ${options}\n${script.trimEnd()}\n~~~~~~\n`;
-  return execFileSync('consensus-lab', ['render', '--blocks', '-'], { input, encoding: 'utf8' });
+  return execFileSync(LANGUAGE, ['render', '--blocks', '-'], { input, encoding: 'utf8', cwd: path.dirname(file) });
 }
 
-export function remarkLab() {
-  const visit = (node) => {
-    if (node.type === 'code' && node.lang === LANGUAGE)
-      Object.assign(node, { type: 'html', value: draw(node.meta ?? '', node.value) });
-    node.children?.forEach(visit);
+/** MDX takes no HTML. This is `<div dangerouslySetInnerHTML={{ __html: html }} />`. */
+function asJsx(html) {
+  const [key, value] = ['__html', html].map((text) => ({ type: 'Literal', value: text }));
+  const expression = { type: 'ObjectExpression', properties: [{ type: 'Property', kind: 'init', key, value }] };
+  const estree = { type: 'Program', body: [{ type: 'ExpressionStatement', expression }] };
+  const inner = { type: 'mdxJsxAttributeValueExpression', data: { estree } };
+  const attributes = [{ type: 'mdxJsxAttribute', name: 'dangerouslySetInnerHTML', value: inner }];
+  return { type: 'mdxJsxFlowElement', name: 'div', attributes, children: [], data: {} };
+}
+
+export function remarkLab({ jsx = false } = {}) {
+  const visit = (node, file) => {
+    for (const child of node.children ?? []) visit(child, file);
+    if (node.type !== 'code' || node.lang !== LANGUAGE) return;
+    const html = draw(node.meta ?? '', node.value, file.path);
+    Object.assign(node, jsx ? asJsx(html) : { type: 'html', value: html });
   };
   return visit;
 }
 
 export function markdownItLab(md) {
   const usual = md.renderer.rules.fence;
-  md.renderer.rules.fence = (tokens, at, ...rest) => {
+  md.renderer.rules.fence = (tokens, at, settings, env, ...rest) => {
     const [language, ...options] = tokens[at].info.trim().split(/\s+/);
-    return language === LANGUAGE ? draw(options.join(' '), tokens[at].content) : usual(tokens, at, ...rest);
+    if (language !== LANGUAGE) return usual(tokens, at, settings, env, ...rest);
+    // VitePress reads a page as a template of Vue, which would take the element for a component that is missing.
+    return `<div v-pre>${draw(options.join(' '), tokens[at].content, env?.path)}</div>\n`;
   };
 }
