@@ -3,7 +3,7 @@
 //
 //   node xtask/handbook.mjs     npm run handbook
 //
-// mdBook would do the same, but a bare machine compiles it for minutes; docs/ is laid out so that it can.
+// mdBook would do the same, but a bare machine compiles it for minutes; docs/book.toml is for who has it.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -34,6 +34,21 @@ function slugOf(text) {
 }
 
 /**
+ * The words before a figure say how its run ends, in a sentence that begins with “This run”.
+ * @param {string} text - of a chapter, with its figures drawn
+ * @returns {string[]} for each figure that has measured something else, what to write
+ */
+export function wrongVerdicts(text) {
+  const figures = /(.*?)^<div class="lab-embed">.*?label="(.*?)".*?<figcaption>(.*?)<.*?<\/consensus-lab>/gmsy;
+  return [...text.matchAll(figures)].flatMap(([, words = '', title, measured = '']) => {
+    const rules = measured.split('✓ with ')[1]?.replace(/\w+(?= (on|off)\b)/g, '`$&`');
+    const right = `This run ${measured.startsWith('✓') ? 'holds' : 'breaks'}${rules ? `; with ${rules} it holds` : ''}.`;
+    const said = words.replace(/\s+/g, ' ').match(/This run [^.]*\./g) ?? [];
+    return said.join(' ') === right ? [] : [`the one verdict before “${title}” must be: ${right}`];
+  });
+}
+
+/**
  * Builds the book.
  * @returns {Promise<number>} how many chapters it has
  */
@@ -47,6 +62,7 @@ export async function buildHandbook() {
     const drawn = await run(program, ['render', '--blocks', path.join('docs', chapter.file)], { mode: 'capture' });
     if (drawn.status !== 0) wrong.push(drawn.output.trim());
     else await writeChapter(chapter, drawn.output, all);
+    wrong.push(...wrongVerdicts(drawn.output).map((words) => `docs/${chapter.file}: ${words}`));
   }
   if (wrong.length > 0) throw new Stop(`The handbook says what is not so.\n${wrong.join('\n')}`);
   return all.length;
