@@ -275,7 +275,7 @@ async function buildModule(key, { target, lane, modules }, xtask) {
   const types = path.join(folder, 'core.d.ts');
   writeFileSync(types, plainTypes(readFileSync(types, 'utf8')));
   if (key === TRACE_FEATURE) {
-    // It draws no seed, so its glue is not that of the others.
+    // It draws no seed, so its glue need not be that of the others.
     const glue = readFileSync(path.join(folder, 'core.js'), 'utf8');
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     writeFileSync(path.join(folder, 'core.js'), stubOf(glue, './glue.js'));
@@ -330,6 +330,8 @@ async function listProtocols(version, modules, target) {
   }
   // First, because each module has what the cards are read with from here.
   writeFileSync(GLUE, factoryOf(glue));
+  const ofTraces = path.join(MODULES, TRACE_FEATURE, 'glue.js');
+  if (readFileSync(ofTraces, 'utf8') === factoryOf(glue)) writeFileSync(ofTraces, "export * from '../glue.js';\n");
   writeFileSync(GLUE.replace(/js$/, 'd.ts'), "export function createGlue(): typeof import('./core.js');\n");
   copyFileSync(path.join(MODULES, modules[0] ?? '', 'core.d.ts'), CORE_TYPES);
   const entries = await Promise.all(
@@ -456,8 +458,8 @@ async function bundle() {
     ],
   });
   await writeTypes(PKG);
-  for (const licence of ['LICENSE-MIT', 'LICENSE-APACHE']) {
-    copyFileSync(path.join(ROOT, licence), path.join(PKG, licence));
+  for (const paper of ['LICENSE-MIT', 'LICENSE-APACHE', 'CHANGELOG.md']) {
+    copyFileSync(path.join(ROOT, paper), path.join(PKG, paper));
   }
   for (const [name, packages] of Object.entries(LIBRARIES)) {
     const contents = packages.map((one) => `export * from '${one}';`).join('\n');
