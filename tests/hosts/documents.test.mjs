@@ -11,7 +11,10 @@ import { fileURLToPath } from 'node:url';
 import markdownIt from 'markdown-it';
 import { remark } from 'remark';
 import { targetFolder } from '../../xtask/build.mjs';
+import { eachBrowser } from '../e2e/harness.mjs';
+import { until } from '../e2e/lab.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
+import { assertLive } from './projects.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const EXAMPLES = path.join(ROOT, 'examples', 'documents');
@@ -99,6 +102,35 @@ tool('mdBook', (script, name) => {
     ...call('mdbook', ['build'], folder),
     page: () => readFileSync(path.join(folder, 'book/hosts.html'), 'utf8'),
   };
+});
+
+test('mdBook finds a script that lies beside its chapter', () => {
+  const folder = project('mdBook-beside', {
+    'book.toml': '[preprocessor.consensus-lab]\ncommand = "consensus-lab mdbook"\n',
+    'src/SUMMARY.md': '- [Hosts](hosts.md)\n',
+    'src/hosts.md': '~~~consensus-lab src=hosts.txt\n~~~\n',
+    'src/hosts.txt': SCRIPT,
+  });
+  const { status, words } = call('mdbook', ['build'], folder);
+  assert.equal(status, 0, words);
+});
+
+let handbook;
+eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leave the chapter', async ({ open }) => {
+  handbook ??= call('mdbook', ['build', 'docs'], ROOT);
+  assert.equal(handbook.status, 0, handbook.words);
+  const page = await open('/pkg/mdbook/handbook/first-minute.html');
+  await assertLive(page);
+  await page.click('consensus-lab >>> .title');
+  await page.keyboard.press('ArrowRight');
+  await until(page, (element) => element.frame > 1);
+  assert.match(page.url(), /first-minute/);
+});
+
+test('itf-py reads what the lab writes as ITF', () => {
+  const { status, words } = call(process.execPath, ['xtask/itf.mjs'], ROOT);
+  assert.equal(status, 0, words);
+  assert.match(words, /itf-py reads \d+ states/);
 });
 
 tool('MkDocs', (script, name) => {

@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { eachBrowser } from '../e2e/harness.mjs';
 import { buildApps } from './build.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
+import { fetched } from './projects.mjs';
 
 before(buildApps);
 
@@ -78,25 +79,15 @@ for (const name of ['react', 'vue', 'svelte']) {
   }
 }
 
-/** What a page has fetched of the package, in kB with gzip. @param {import('puppeteer-core').Page} page */
-async function fetched(page) {
-  const files = await page.evaluate(() =>
-    performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname),
-  );
-  const own = [...new Set(files)].filter((file) => file.startsWith('/pkg/'));
-  const sizes = own.map((file) => kilobytes(readFileSync(new URL(`../..${file}`, import.meta.url))));
-  return sizes.reduce((sum, size) => sum + size, 0);
-}
-
 eachBrowser('a page pays for the lab once it is seen, and little before', async ({ open }) => {
   const hidden = { ...FIRST, shown: false };
   const page = await open(
     `/tests/hosts/built/react.html?${new URLSearchParams({ order: 'before', first: JSON.stringify(hidden) })}`,
   );
   await page.waitForFunction(() => customElements.get('consensus-lab'));
-  assertCost('React 19, Vue 3, Svelte 5', await fetched(page));
+  assertCost('React 19, Vue 3, Svelte 5', await fetched(page, '/pkg/'));
   assertCost('any page', kilobytes(readFileSync(new URL('../../pkg/consensus-lab.js', import.meta.url))));
   await page.evaluate(() => /** @type {any} */ (window).change({ shown: true }));
   await page.waitForSelector('consensus-lab[ready]');
-  assertCost('a lab that is seen', await fetched(page));
+  assertCost('a lab that is seen', await fetched(page, '/pkg/'));
 });

@@ -1,0 +1,62 @@
+// The package in the real bundlers, with the lines that its README gives for each: the lab runs, in workers.
+
+import path from 'node:path';
+import { before } from 'node:test';
+import { eachBrowser } from '../e2e/harness.mjs';
+import { assertCost } from './costs.mjs';
+import { BUILT, assertLive, fetched, installPackage, succeed, writeProject } from './projects.mjs';
+
+const FOLDER = path.join(BUILT, 'bundlers');
+const PAGE = `<!doctype html><meta charset="utf-8"><title>A chapter</title>
+<script type="module" src="./main.js"></script><consensus-lab scenario="raft/fig-8"></consensus-lab>`;
+
+/** @param {string} name - of a package that is called as webpack is */
+const packing = (name) => `import pack from '${name}';
+pack({ mode: 'production', entry: './main.js' }, (error, stats) => {
+  if (error || stats.hasErrors()) throw error ?? new Error(stats.toString());
+});`;
+
+/** Each writes to dist/. @type {Record<string, {build: string, imported?: string}>} */
+const BUNDLERS = {
+  webpack: { build: packing('webpack') },
+  Rspack: { build: packing('@rspack/core') },
+  Vite: { build: "import { build } from 'vite'; await build({ base: './' });" },
+  Rollup: {
+    build: `import { rollup } from 'rollup';
+import { nodeResolve } from '@rollup/plugin-node-resolve';
+import { importMetaAssets } from '@web/rollup-plugin-import-meta-assets';
+await (await rollup({ input: 'main.js', plugins: [nodeResolve(), importMetaAssets()] })).write({ dir: 'dist' });`,
+  },
+  esbuild: {
+    imported: 'consensus-lab/consensus-lab.js',
+    build: "import { build } from 'esbuild'; await build({ entryPoints: ['main.js'], bundle: true, outdir: 'dist' });",
+  },
+  Parcel: {
+    imported: 'consensus-lab/consensus-lab.js',
+    build: `import { Parcel } from '@parcel/core';
+await new Parcel({
+  entries: 'index.html', defaultConfig: '@parcel/config-default', mode: 'production', cacheDir: 'cache',
+  defaultTargetOptions: { publicUrl: './', distDir: 'dist' },
+}).run();`,
+  },
+};
+
+before(() => installPackage(FOLDER));
+
+for (const [name, { build, imported = 'consensus-lab' }] of Object.entries(BUNDLERS)) {
+  const files = {
+    'package.json': '{"private": true}',
+    'main.js': `import '${imported}';`,
+    'build.mjs': build,
+    'index.html': PAGE,
+    'dist/index.html': PAGE,
+  };
+  let isBuilt = false;
+  eachBrowser(`${name} makes a page with a live lab`, async ({ open }) => {
+    if (!isBuilt) succeed('node build.mjs', writeProject(path.join(FOLDER, name), files));
+    isBuilt = true;
+    const page = await open(`/tests/hosts/built/bundlers/${name}/dist/`);
+    await assertLive(page);
+    assertCost(`${name} `, await fetched(page, '/tests/'));
+  });
+}

@@ -1,0 +1,67 @@
+// Authors' projects under built/, each with the package as npm would publish it, and what a reader gets of them.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ROOT } from '../../xtask/shell.mjs';
+import { ask } from '../e2e/lab.mjs';
+import { kilobytes } from './costs.mjs';
+
+export const BUILT = fileURLToPath(new URL('built', import.meta.url));
+
+/** @param {string} line - for a shell @param {string} cwd */
+export function attempt(line, cwd) {
+  const { status, stdout, stderr } = spawnSync(line, { cwd, encoding: 'utf8', shell: true });
+  return { status, stdout, words: `${stdout}${stderr}` };
+}
+
+/** @param {string} line - for a shell; it must succeed @param {string} cwd */
+export function succeed(line, cwd) {
+  const done = attempt(line, cwd);
+  assert.equal(done.status, 0, done.words);
+  return done;
+}
+
+/** @param {string} folder - made anew @param {Record<string, string>} files */
+export function writeProject(folder, files) {
+  rmSync(folder, { recursive: true, force: true });
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+    writeFileSync(path.join(folder, file), text);
+  }
+  return folder;
+}
+
+/** Puts the tarball's files where the projects below a folder find them. @param {string} folder */
+export function installPackage(folder) {
+  const place = path.join(folder, 'node_modules', 'consensus-lab');
+  writeProject(place, { 'package.json': '{}' });
+  const name = succeed(`npm pack --silent "${path.join(ROOT, 'pkg')}"`, place).stdout.trim();
+  succeed(`tar -xzf ${name} --strip-components=1`, place);
+  rmSync(path.join(place, name));
+  return place;
+}
+
+/** The page's lab takes a step, with its nodes in workers. @param {import('puppeteer-core').Page} page */
+export async function assertLive(page, protocol = 'raft') {
+  const found = await ask(page, async (element) => {
+    await element.seek(1);
+    return [element.lab?.engine, element.lab?.setup.protocol.key, element.frame];
+  });
+  assert.deepEqual(found, ['workers', protocol, 1]);
+}
+
+/**
+ * What a page has fetched, in kB with gzip.
+ * @param {import('puppeteer-core').Page} page
+ * @param {string} folder - of the files that count, as their addresses begin
+ */
+export async function fetched(page, folder) {
+  const files = await page.evaluate(() =>
+    performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname),
+  );
+  const own = [...new Set(files)].filter((file) => file.startsWith(folder));
+  return own.reduce((sum, file) => sum + kilobytes(readFileSync(path.join(ROOT, file))), 0);
+}

@@ -1,0 +1,71 @@
+// The package as it is published: nothing to warn of, nothing twice, harmless on a server, and at home on a CDN.
+
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+import { publint } from 'publint';
+import { filesUnder } from '../../xtask/build.mjs';
+import { ROOT } from '../../xtask/shell.mjs';
+import { eachBrowser } from '../e2e/harness.mjs';
+import { BUILT, assertLive, installPackage, succeed, writeProject } from './projects.mjs';
+
+const FOLDER = path.join(BUILT, 'published');
+const PACKAGE = installPackage(FOLDER);
+
+test('publint, npm and cargo warn of nothing', async () => {
+  assert.deepEqual((await publint({ pkgDir: PACKAGE, pack: false })).messages, []);
+  const npm = succeed('npm publish --dry-run', path.join(ROOT, 'pkg'));
+  const cargo = succeed('cargo publish --dry-run --no-verify --allow-dirty', ROOT);
+  const warnings = `${npm.words}${cargo.words}`.match(/^(npm warn|warning).*/gm) ?? [];
+  assert.deepEqual(
+    warnings.filter((line) => !/dry.run/.test(line)),
+    [],
+  );
+});
+
+test('no file is there twice', () => {
+  // Each core has the same few lines beside it, which say that it lies there. Two runs may look alike.
+  const files = filesUnder(PACKAGE).filter((file) => !/core\.js$|previews/.test(file));
+  const contents = files.map((file) => readFileSync(file, 'latin1'));
+  assert.deepEqual(
+    files.filter((_, place) => contents.indexOf(contents[place]) !== place),
+    [],
+  );
+});
+
+test('a server imports it, also as one file, and nothing is defined', () => {
+  const main = `import 'consensus-lab'; import 'consensus-lab/consensus-lab.js';
+console.log(typeof customElements, typeof HTMLElement);`;
+  const { words } = succeed('node main.mjs', writeProject(path.join(FOLDER, 'server'), { 'main.mjs': main }));
+  assert.equal(words, 'undefined undefined\n');
+});
+
+const cdn = createServer((request, response) => {
+  const file = path.join(PACKAGE, new URL(request.url, 'http://localhost').pathname);
+  const type = { '.js': 'text/javascript', '.wasm': 'application/wasm' }[path.extname(file)] ?? 'text/plain';
+  response.writeHead(existsSync(file) ? 200 : 404, { 'Access-Control-Allow-Origin': '*', 'Content-Type': type });
+  response.end(existsSync(file) ? readFileSync(file) : '');
+});
+before(() => new Promise((listening) => cdn.listen(0, '127.0.0.1', listening)));
+after(() => cdn.close().closeAllConnections());
+
+/** The policies that the README prints for a CDN, each behind the file that it is for. */
+const README = readFileSync(path.join(PACKAGE, 'README.md'), 'utf8');
+
+for (const file of ['element.js', 'consensus-lab.js']) {
+  eachBrowser(`${file} runs from another origin, with the policy of the README`, async ({ open, browserName }) => {
+    const origin = `http://127.0.0.1:${cdn.address().port}`;
+    const policy = new RegExp(`^\\| \`${file}\` from a CDN \\| \`(.*)\``, 'm')
+      .exec(README)[1]
+      .replaceAll('CDN', origin);
+    const strict = "default-src 'none'; img-src data:; require-trusted-types-for 'script'; trusted-types consensus-lab";
+    writeProject(path.join(FOLDER, browserName), {
+      'index.html': `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,">
+<meta http-equiv="Content-Security-Policy" content="${strict}; ${policy}">
+<script type="module" src="${origin}/${file}"></script><consensus-lab scenario="raft/fig-8"></consensus-lab>`,
+    });
+    await assertLive(await open(`/tests/hosts/built/published/${browserName}/`));
+  });
+}
