@@ -38,8 +38,9 @@ impl Book {
         io::stdin().lock().take(BYTES_MAX).read_to_string(&mut text)?;
         let no_book = || CallError::Usage("Expected a book from mdBook on the standard input.".to_owned());
         let (context, mut book): (Value, Value) = serde_json::from_str(&text).map_err(|_| no_book())?;
-        let text_of = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let folder = Path::new(&text_of(&context["root"])).join(text_of(&context["config"]["book"]["src"]));
+        // mdBook names the folder of the chapters only where it is not the usual one.
+        let chapters = context["config"]["book"]["src"].as_str().unwrap_or("src");
+        let folder = Path::new(context["root"].as_str().unwrap_or_default()).join(chapters);
         let mut refused = Vec::new();
         draw_chapters(&mut book, &folder, &mut refused);
         if refused.is_empty() {
