@@ -428,7 +428,8 @@ impl Lab for Record {
     }
 
     fn opening(&self) -> usize {
-        0
+        // Before the first line of a log the table is empty.
+        usize::from(self.trace.changed(0).is_empty()).min(self.last())
     }
 
     fn enqueue(&mut self, _line: &str, _at_ms: Option<u64>) -> Result<(), Diagnostic> {

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use super::expression::Expression;
 use super::json::{Reader, Value};
 use super::layout::{Layout, Place, Shape, plan};
-use super::table::{Moment, Trace};
+use super::table::{Breach, Law, Moment, Trace};
 use super::{COLUMNS_MAX, STATES_MAX, TraceError};
 
 /// The variables in which tools say what has led to a state.
@@ -122,7 +122,8 @@ fn walk_one<'t>(reader: &mut Reader<'t>, head: &mut Head, each: EachState<'_, 't
             "loop" => {
                 let json = reader.value()?;
                 let from = if let Value::Number(number) = json.value { number.parse().ok() } else { None };
-                if from.is_none() {
+                // itf-py writes `null` where there is no loop.
+                if from.is_none() && !matches!(json.value, Value::Null) {
                     return Err(reader.mistake(json.at, "“loop” is the number of a state."));
                 }
                 head.repeats_from = from;
@@ -257,7 +258,9 @@ fn tell_end(table: &mut Trace, head: &Head) {
         && let Some(last) = table.moments.last_mut()
     {
         last.mark = "failure";
-        last.reasons.push("Its tool says that this state breaks what was to hold.".to_owned());
+        let words = "Its tool says that this state breaks what was to hold.".to_owned();
+        let breach = Some(Breach { moment: table.moments.len() - 1, words, cells: Vec::new() });
+        table.laws.push(Law { id: "invariant", title: "Invariant", help: "What the trace’s tool checked.", breach });
     }
 }
 

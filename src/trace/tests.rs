@@ -196,3 +196,10 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_counterexample_breaks_at_its_end_and_a_loop_may_be_null() {
+    let text = r##"{"#meta": {"status": "violation"}, "vars": ["x"], "states": [{"x": 1}, {"x": 2}], "loop": null}"##;
+    let trace = read(text).expect("it is ITF");
+    assert_eq!(trace.laws[0].breach.as_ref().map(|breach| breach.moment), Some(1));
+}
