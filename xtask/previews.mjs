@@ -1,5 +1,5 @@
 // What an element shows of a scenario before its core has come: the cores that were built play each scenario, and a
-// small file each goes out to pkg/previews. Same cells, same columns as in the lab that takes their place.
+// small file each goes out to pkg/previews. It has the lab's values, without timers and marks of change.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -18,7 +18,7 @@ const STYLE = `
   font-family: var(--lab-font, Charter, "Bitstream Charter", Palatino, Georgia, serif);
 }
 table { width: 100%; margin-bottom: .5em; border-collapse: collapse; }
-caption { padding: .6em 0; font-size: .87em; text-align: left; }
+caption { caption-side: bottom; padding: .6em 0; font-size: .87em; text-align: left; }
 thead { font-size: .82em; }
 strong, th, td { border-bottom: 1px solid light-dark(#dbdbd4, #34363b); }
 th, td { padding: .42em 1em .42em .2em; text-align: left; vertical-align: top; }
