@@ -78,52 +78,70 @@ export async function memoryOf(frames) {
 }
 
 /**
- * A cluster of so many nodes with a history of so many frames, its slider dragged to and fro, and each view opened.
- * @param {{nodes: number, frames: number}} size
- * @returns {Promise<{frames: number, median_ms: number, p95_ms: number, views: {view: string, ms: number}[]}>} the work
- *   from the call to the finished layout, of the slider and of each view
+ * Puts a Raft of so many nodes into the page's element.
+ * @param {{nodes: number, engine: 'workers' | 'in-page'}} cluster
+ * @returns {Promise<number>} milliseconds until all of them run and are drawn
  */
-export async function handling({ nodes, frames }) {
-  const SEEKS = 200;
+export async function openCluster({ nodes, engine }) {
   const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  await element.ready;
+  await element.pause();
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-  // The history is the same, and there sooner.
-  element.setAttribute('engine', 'in-page');
+  const began = performance.now();
+  element.removeAttribute('autoplay');
+  element.setAttribute('engine', engine);
   element.script = `title A long run\nprotocol raft\nnodes ${names.join(' ')}\nseed 7\n`;
   await new Promise((done) => element.addEventListener('lab-ready', done, { once: true }));
-  const lab = await element.ready;
+  await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+  const took_ms = performance.now() - began;
+  const running = element.lab.frame().rows.filter((/** @type {any} */ row) => row.status === 'running').length;
+  if (running !== nodes) throw new Error(`${running} of ${nodes} nodes run.`);
+  return took_ms;
+}
+
+/** Runs on until there are so many frames. @param {number} frames */
+export async function record(frames) {
+  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
+  await element.seek(frames);
+  if (element.frame !== frames) throw new Error(`The run ends at frame ${element.frame}.`);
+}
+
+/** Moves the slider as a pointer does, and waits for the paint. @param {number} share - of what is recorded */
+export async function dragTo(share) {
+  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
+  const slider = element.shadowRoot.querySelector('.rail input');
+  const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
+  slider.value = Math.round(share * element.status.endMs);
+  slider.dispatchEvent(new Event('input'));
+  await drawn;
+  await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+}
+
+/** Shows a view, and waits until what it has asked the lab for is painted. @param {string} view */
+export async function openView(view) {
+  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
+  const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+  element.setAttribute('view', view);
+  await painted();
+  // It is carried out when all before it is done.
   await element.pause();
-  for (let reached = -1; lab.status().frames < frames && lab.status().frames !== reached; ) {
-    reached = lab.status().frames;
-    await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: frames - reached });
-  }
-  const [last, root] = [lab.status().frames, element.shadowRoot];
-  const nextPicture = () => new Promise((resolve) => requestAnimationFrame(() => resolve(performance.now())));
-  /** @param {() => unknown} task */
-  const work = async (task) => {
-    await nextPicture();
-    const began = performance.now();
-    await task();
-    root.querySelector('.lab').getBoundingClientRect();
-    return performance.now() - began;
-  };
-  /** @type {number[]} */
-  const times_ms = [];
-  for (let seek = 0; seek < SEEKS; seek += 1) times_ms.push(await work(() => element.seek((seek * 7919) % last)));
-  times_ms.sort((one, other) => one - other);
-  /** @type {{view: string, ms: number}[]} */
-  const views = [];
-  for (const view of ['over-time', 'relations', 'messages', 'picture', 'space-time', 'logs', 'table']) {
-    const drawn = () => new Promise((done) => setTimeout(done, 0));
-    const ms = await work(async () => {
-      element.setAttribute('view', view);
-      await nextPicture();
-      await drawn();
-    });
-    views.push({ view, ms });
-  }
-  return { frames: last, median_ms: times_ms[SEEKS / 2] ?? 0, p95_ms: times_ms[Math.floor(SEEKS * 0.95)] ?? 0, views };
+  await painted();
+}
+
+/** @returns {Promise<number>} milliseconds from the page's request to its largest contentful paint */
+export function largestPaint() {
+  return new Promise((done) => {
+    const observer = new PerformanceObserver((list) => done(list.getEntries().at(-1)?.startTime ?? Number.NaN));
+    observer.observe({ type: 'largest-contentful-paint', buffered: true });
+  });
+}
+
+/** @returns {Promise<number>} milliseconds from a press of the guide's button until the clock shows another time */
+export async function firstPress() {
+  const clock = document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.place .clock');
+  const [began, before] = [performance.now(), clock?.textContent];
+  /** @type {HTMLElement} */ (document.querySelector('[slot="guide"] .guide-go')).click();
+  while (clock?.textContent === before) await new Promise((done) => requestAnimationFrame(done));
+  return performance.now() - began;
 }
 
 /**

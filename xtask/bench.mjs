@@ -4,6 +4,7 @@
 //   npm run bench                all of it, several minutes
 //   npm run bench -- --quick     shorter measurements, less exact
 //   npm run bench -- --page      the page alone
+//   npm run bench -- --feel      what a reader feels alone: dragging, views, large clusters, the first paint
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -13,7 +14,8 @@ import { ensureNodeModules } from './setup.mjs';
 import { buildPackage, buildWasm, filesUnder, moduleOf, moduleKeys, sizeOf, targetFolder } from './build.mjs';
 import { ensureBrowsers, launch, machine } from './browsers.mjs';
 import { serve } from './serve.mjs';
-import { bareRoundTrip, firstTable, handling, inWasm, memoryOf, runBy, scrubbing, turnsAtTop } from './bench-page.mjs';
+import { FELT } from './bench-feel.mjs';
+import { bareRoundTrip, firstTable, inWasm, memoryOf, runBy, scrubbing, turnsAtTop } from './bench-page.mjs';
 
 /**
  * One line of the table.
@@ -29,11 +31,6 @@ import { bareRoundTrip, firstTable, handling, inWasm, memoryOf, runBy, scrubbing
 const WASM_MAX_BYTES = 430_000;
 const SHELL_MAX_BYTES = 5_000;
 const FIRST_TABLE_MAX_MS = 500;
-/** Long histories that are dragged through, and what that and opening a view may take. */
-const HANDLED = [
-  { nodes: 5, frames: 100_000, seekMax_ms: 16, viewMax_ms: 100 },
-  { nodes: 50, frames: 100_000, seekMax_ms: 50, viewMax_ms: 300 },
-];
 const SCRUB_FRAMES = 10_000;
 const SCRUB_MAX_MS = 16;
 const MEMORY_FRAMES = 100_000;
@@ -89,6 +86,8 @@ await command(async () => {
   heading('Building');
   await buildWasm();
   await buildPackage();
+  const feel = await felt();
+  if (values.feel) return print(feel);
 
   /** @type {Row[]} */
   let core = [];
@@ -103,15 +102,17 @@ await command(async () => {
   heading(`Measured in ${seconds(began)}`);
   const { output } = await must('Asking rustc for its version', 'rustc', ['--version'], { mode: 'capture' });
   say(`${machine()}; ${output.trim()}; Node.js ${process.version}; ${page.version}`);
-  print([...files, ...page.rows, ...core]);
+  print([...files, ...page.rows, ...feel, ...core]);
 });
 
 function wishes() {
   try {
     const flag = /** @type {const} */ ({ type: 'boolean', default: false });
-    return parseArgs({ options: { quick: flag, page: flag } }).values;
+    return parseArgs({ options: { quick: flag, page: flag, feel: flag } }).values;
   } catch (error) {
-    throw new Stop(`${error instanceof Error ? error.message : error} Usage: npm run bench -- [--quick] [--page]`);
+    throw new Stop(
+      `${error instanceof Error ? error.message : error} Usage: npm run bench -- [--quick] [--page] [--feel]`,
+    );
   }
 }
 
@@ -131,27 +132,24 @@ function sizes(keys) {
   ];
 }
 
-/**
- * @param {(typeof HANDLED)[number]} size
- * @param {Awaited<ReturnType<typeof handling>>} found
- * @returns {Row[]}
- */
-function rowsOf({ nodes, seekMax_ms, viewMax_ms }, { frames, median_ms, p95_ms, views }) {
-  const slowest = views.reduce((one, other) => (other.ms > one.ms ? other : one));
-  return [
-    row(
-      `dragging through ${count(frames)} frames of ${nodes} nodes, 95th percentile`,
-      `${p95_ms.toFixed(1)} ms (median ${median_ms.toFixed(1)} ms)`,
-      `${seekMax_ms} ms`,
-      p95_ms <= seekMax_ms,
-    ),
-    row(
-      `opening any view with ${nodes} nodes`,
-      `${slowest.ms.toFixed(0)} ms (${slowest.view})`,
-      `${viewMax_ms} ms`,
-      slowest.ms <= viewMax_ms,
-    ),
-  ];
+/** The speed that a reader feels. @returns {Promise<Row[]>} */
+async function felt() {
+  heading('What a reader feels, in Chromium');
+  const server = await serve();
+  const browser = await launch('chromium');
+  try {
+    const rows = [];
+    for (const measure of FELT) {
+      // Nothing is cached, and no run is remembered.
+      const context = await browser.createBrowserContext();
+      rows.push(...(await measure(await context.newPage(), `${server.url}/pkg/page/`)));
+      await context.close();
+    }
+    return rows;
+  } finally {
+    await browser.close();
+    await server.close();
+  }
 }
 
 /**
@@ -245,10 +243,6 @@ async function inChromium(core) {
     const first_ms = loads_ms.sort((one, other) => one - other)[Math.floor(LOADS / 2)] ?? 0;
     say('scrubbing …');
     const scrub = await onPage(scrubbing, SCRUB_FRAMES);
-    say('long histories of small and large clusters …');
-    /** @type {Row[]} */
-    const handled = [];
-    for (const size of HANDLED) handled.push(...rowsOf(size, await onPage(handling, size)));
     say('playing at top speed …');
     const turns = await onPage(turnsAtTop, undefined);
     say('memory of a long history …');
@@ -281,7 +275,6 @@ async function inChromium(core) {
         `${SCRUB_MAX_MS} ms`,
         scrub.p95_ms < SCRUB_MAX_MS && scrub.frames >= SCRUB_FRAMES,
       ),
-      ...handled,
       row(
         'a turn for the page while it plays at top speed',
         `${turns.median_ms.toFixed(0)} ms (longest ${turns.longest_ms.toFixed(0)} ms)`,
