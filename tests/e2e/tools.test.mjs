@@ -37,6 +37,10 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
   assert.equal(await ask(page, (element) => element.branch), 1, 'the run as it was stands beside it');
   await page.locator(go).click();
   await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('2 of 4'));
+  await page.waitForSelector(go);
+  assert.ok(await page.$eval(go, (button) => button === document.activeElement), 'Enter would go on');
+  await page.locator('[aria-label="previous chapter"]').click();
+  await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('1 of 4'));
 });
 
 /** How the reader of a mission stands. @param {Page} page @param {string} words */

@@ -39,7 +39,9 @@ function partsOf() {
   const go = h('button', { type: 'button', class: 'guide-go' });
   const more = h('button', { type: 'button', text: 'All tours' });
   const end = h('button', { type: 'button', class: 'plain', text: 'Explore freely' });
-  const buttons = h('p', { class: 'guide-buttons' }, go, more);
+  const back = h('button', { type: 'button', 'aria-label': 'previous chapter', title: 'previous chapter', text: '‹' });
+  const skip = h('button', { type: 'button', 'aria-label': 'next chapter', title: 'next chapter', text: '›' });
+  const buttons = h('p', { class: 'guide-buttons' }, go, more, h('span', { class: 'guide-hops' }, back, skip));
   const room = h(
     'section',
     { class: 'guide', slot: 'guide', 'aria-label': 'Tour' },
@@ -47,7 +49,7 @@ function partsOf() {
     text,
     buttons,
   );
-  return { room, count, text, go, more, end };
+  return { room, count, text, go, more, end, back, skip };
 }
 
 /**
@@ -58,6 +60,8 @@ export async function takeTour(tour, page) {
   /** @type {Card} */
   const card = { tour, at: 0, page, element: null, isBusy: false, hasSeen: false, ...partsOf() };
   card.go.addEventListener('click', () => void press(card));
+  card.back.addEventListener('click', () => void turnTo(card, card.at - 1));
+  card.skip.addEventListener('click', () => void turnTo(card, card.at + 1));
   card.more.addEventListener('click', page.library);
   card.end.addEventListener('click', () => card.room.remove());
   await turnTo(card, 0);
@@ -66,7 +70,9 @@ export async function takeTour(tour, page) {
 /** Opens a chapter. @param {Card} card @param {number} at */
 async function turnTo(card, at) {
   const chapter = card.tour.chapters[at];
-  if (!chapter) return;
+  if (!chapter || card.isBusy) return;
+  // The card moves to another run, and would lose the focus on the way.
+  const focused = [card.go, card.back, card.skip].find((button) => button === document.activeElement);
   Object.assign(card, { at, hasSeen: false, isBusy: true });
   const element = await card.page.open(chapter);
   card.element = element;
@@ -77,6 +83,7 @@ async function turnTo(card, at) {
   const lab = await element.ready;
   card.isBusy = false;
   draw(card, lab);
+  focused?.focus({ preventScroll: true });
 }
 
 /** @param {Card} card @param {Lab | null} [lab] */
@@ -91,6 +98,8 @@ function draw(card, lab = card.element?.lab ?? null) {
   go.toggleAttribute('data-playing', isBusy);
   go.setAttribute('aria-disabled', String(isBusy));
   show(go, go.textContent !== '');
+  card.back.setAttribute('aria-disabled', String(isBusy || at === 0));
+  card.skip.setAttribute('aria-disabled', String(isBusy || isLast));
   show(more, hasSeen && isLast);
 }
 
