@@ -529,6 +529,7 @@ function wantsStill() {
 /** @param {string | null} text */
 function readSpeed(text) {
   if (text === 'top') return Infinity;
+  if (text === 'follow') return 0;
   const speed = Number(text);
   return Number.isFinite(speed) && speed > 0 ? Math.min(speed, 1000) : 1;
 }

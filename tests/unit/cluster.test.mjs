@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cutLinks, hasRoom, placeDarts, placeNodes, roleOf, shareOf } from '../../www/view/cluster.js';
+import {
+  cutLinks,
+  flightsInWords,
+  hasRoom,
+  placeDarts,
+  placeNodes,
+  roleOf,
+  shareOf,
+  tooFast,
+} from '../../www/view/cluster.js';
 
 /** @typedef {import('../../www/engine/messages.js').Message} Message */
 
@@ -144,4 +153,24 @@ test('a message is named only where its name covers no node and no other message
     [true, false, false],
   );
   assert.equal(hasRoom(far, [far, { x: 22, y: 10 }], nodes), false);
+});
+
+test('a long name needs more room, and all are named below the picture', () => {
+  const at = (/** @type {string} */ kind) => hasRoom({ x: 7, y: 0, kind }, [], [{ x: 0, y: 0 }]);
+  assert.deepEqual([at('PING'), at('AppendEntriesResponse')], [true, false]);
+  const looks = /** @type {const} */ (['under-way', 'lost', 'under-way']);
+  assert.match(flightsInWords(looks.map((look) => ({ kind: 'PING', look }))), /^2\s×\sPING, 1\s×\sPING \(lost\)$/);
+});
+
+test('a message that was too fast to follow is shown again, once, and only while it plays', () => {
+  const before = { atMs: 1000, frame: { branch: 0, frame: 10 } };
+  const messages = [
+    message({ id: 1, fate: 'delivered', sentMs: 990, fateFrame: 10 }),
+    message({ id: 2, fate: 'delivered', sentMs: 500, fateFrame: 11 }),
+    message({ id: 3, fate: 'delivered', sentMs: 990, fateFrame: 12 }),
+    message({ id: 4, fate: 'lost', sentMs: 990, fateFrame: 12 }),
+  ];
+  const again = (/** @type {number} */ rate) =>
+    tooFast({ messages, rate, atMs: 1020, frame: { branch: 0, frame: 12 } }, before).map(({ id }) => id);
+  assert.deepEqual([0, 0.01, 1, 8, Infinity].map(again), [[], [], [3], [2, 3], [2, 3]]);
 });

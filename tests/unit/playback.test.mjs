@@ -196,11 +196,24 @@ test('where messages are followed the run says how fast time goes', async () => 
   playback.setSpeed(FOLLOW);
   assert.equal(playback.speed(), FOLLOW);
   playback.play();
-  assert.deepEqual(await pass(100, 200, 100), [
+  assert.deepEqual(await pass(100, 50, 20), [
     [1, 100],
-    [9, 900],
-    [9, 900],
+    [1, 150],
+    [1, 158],
   ]);
+  assert.equal(playback.rate(), 0.4);
+});
+
+test('where messages are followed no tick leaps over a short flight, live or in the past', async () => {
+  for (const recorded of [0, 4]) {
+    const { playback, pass, playFrom } = playTape([0, 50, 50, 70, 5000], { recorded });
+    playback.setSpeed(FOLLOW);
+    playFrom(0);
+    assert.deepEqual(await pass(200, 200), [
+      [2, 50],
+      [3, 70],
+    ]);
+  }
 });
 
 test('it is live while it plays at the end of what is recorded', async () => {

@@ -127,8 +127,9 @@ export const WORDS = {
   frame: { values: 'string | number', words: 'The frame to open at. As a property, the shown frame.' },
   autoplay: { values: 'boolean', words: 'Plays once it is in view, unless the reader wants reduced motion.' },
   speed: {
-    values: "string | number | 'top'",
-    words: 'Times real time, like `0.25` or `64`; `top` is as fast as it goes.',
+    values: "string | number | 'top' | 'follow'",
+    words:
+      'Times real time, like `0.25` or `64`; `top` is as fast as it goes, `follow` slows down while messages are in flight. Without it: `follow` where the picture is shown, else `1`.',
   },
   view: {
     values:

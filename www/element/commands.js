@@ -9,6 +9,7 @@ import { aim } from './goal.js';
 import { note } from './parts.js';
 import { nameOf } from './scene.js';
 import { loadEngine } from '../run/open.js';
+import { FOLLOW } from '../run/playback.js';
 import { verdictOf } from '../run/verdict.js';
 import { nextSpeed } from '../text/words.js';
 import { show } from '../view/dom.js';
@@ -43,8 +44,9 @@ export const COMMANDS = {
     await aim(parts, until);
     play(parts);
   },
-  speed: ({ playback }, { speed }) => playback.setSpeed(speed),
-  faster: ({ playback }, { by }) => playback.setSpeed(nextSpeed(playback.speed(), by)),
+  speed: (parts, { speed }) => chooseSpeed(parts, speed),
+  faster: (parts, { by }) => chooseSpeed(parts, nextSpeed(parts.playback.speed(), by)),
+  'switch-follow': (parts) => chooseSpeed(parts, parts.playback.speed() === FOLLOW ? 1 : FOLLOW),
 
   // What changes it, in a branch of its own.
   replay: async (parts, { line }) => {
@@ -164,6 +166,12 @@ export async function carryOut(parts, command) {
   } else {
     await COMMANDS[command.do](parts, /** @type {never} */ (command));
   }
+}
+
+/** @param {Parts} parts @param {number} speed */
+function chooseSpeed({ playback, shown }, speed) {
+  playback.setSpeed(speed);
+  shown.isSpeedChosen = true;
 }
 
 /** Plays on, up to where somebody wants it to pause. @param {Parts} parts */

@@ -22,8 +22,9 @@ import {
   titleOf,
 } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
+import { FOLLOW } from '../run/playback.js';
 import { verdictOf } from '../run/verdict.js';
-import { MARKS, SPEEDS, clock, count, speedWords } from '../text/words.js';
+import { MARKS, SPEEDS, clock, count, rateWords, speedWords } from '../text/words.js';
 import { button, h, icon, keep, once, setAttribute, setText, show } from '../view/dom.js';
 import { renderAbout } from '../view/about.js';
 import { renderColumns } from '../view/columns.js';
@@ -203,7 +204,7 @@ function drawTabs(scene) {
     const tab = /** @type {HTMLElement} */ (layout.tabs.querySelector(`[data-tab="${id}"]`));
     show(tab, isOffered(lab, id));
     setAttribute(tab, 'aria-pressed', String(id === shown.tab));
-    if (id === 'state') setText(tab, shown.isWide && shown.controls === 'full' ? `${title} + picture` : title);
+    if (id === 'state') setText(tab, isSplit({ ...shown, tab: id }) ? `${title} + picture` : title);
     const isToo = (id === 'picture' && isBeside) || (id === 'over-time' && isStacked(shown));
     show(layout.panes[id], id === shown.tab || isToo);
   }
@@ -226,6 +227,7 @@ function drawBar(scene) {
       unit: shown.unit,
       speed,
       speeds: speedsWith(speed).map((value) => ({ value, words: speedWords(value) })),
+      pace: speed === FOLLOW && model.isPlaying ? rateWords(model.rate) : '',
       place: frameOf(scene),
       time: clock(nowMs),
       isToRun: model.isToRun && !shown.isFree,

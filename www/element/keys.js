@@ -16,17 +16,18 @@
 /** What `?` shows, in this order. */
 export const HELP = [
   { keys: 'Space', words: 'play or pause' },
-  { keys: '← →', words: 'previous or next frame (key frame, or every frame: see the switch)' },
-  { keys: ', .', words: 'one frame back or forward, always every frame' },
+  { keys: '← →', words: 'previous or next key moment, or step: see the switch' },
+  { keys: ', .', words: 'one step back or forward' },
   { keys: 'Shift + ← →', words: 'jump a tenth of the run' },
   { keys: '[ ]', words: 'previous or next mark: leader, fault, failure' },
   { keys: 'Home End', words: 'first or last frame' },
   { keys: '0 … 9', words: 'jump to that tenth of the run' },
   { keys: '< >', words: 'slower or faster' },
+  { keys: 's', words: 'slow motion for messages, on or off' },
   { keys: '/', words: 'search this run' },
   { keys: 'n N', words: 'next or previous match' },
   { keys: 'x', words: 'the first failure' },
-  { keys: 'v', words: 'key frames or every frame' },
+  { keys: 'v', words: 'key moments or every step' },
   { keys: 'f', words: 'full screen' },
   { keys: '?', words: 'this list' },
   { keys: 'Esc', words: 'close what is open' },
@@ -139,6 +140,8 @@ export function commandFor(press) {
       return { do: 'faster', by: -1 };
     case '>':
       return { do: 'faster', by: 1 };
+    case 's':
+      return { do: 'switch-follow' };
     case '/':
       return { do: 'find' };
     case 'n':

@@ -6,7 +6,7 @@ import { noteUsedColumns, shownColumns } from './columns.js';
 import { isInteractive, isRecord, isSplit, isStacked, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { clock, count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
-import { renderCluster } from '../view/cluster.js';
+import { NODES_MAX, renderCluster } from '../view/cluster.js';
 import { renderLogs } from '../view/logs.js';
 import { renderMessages } from '../view/messages.js';
 import { renderOverTime } from '../view/over-time.js';
@@ -158,7 +158,8 @@ export const PANES = {
       layout.panes.picture,
       {
         frame,
-        messages: lab.messages(PICTURE_MESSAGES),
+        messages: frame.rows.length > NODES_MAX ? [] : lab.messages(PICTURE_MESSAGES),
+        rate: model.isPlaying && !isStill() ? model.rate : 0,
         // Who wants no motion sees the messages go on with the frames only.
         atMs: isStill() ? frame.timeMs : nowMs,
         caption: `${placeOf(scene)} · ${clock(nowMs)}`,

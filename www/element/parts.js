@@ -62,6 +62,8 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isWide: false,
     isTall: false,
     tabsRoom: '',
+    isCrowd: false,
+    isSpeedChosen: false,
     hasPlayed: false,
     isGuided: false,
     isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),

@@ -6,12 +6,13 @@
 import { drawScene } from './draw.js';
 import { keepFocus } from './focus.js';
 import { note } from './parts.js';
-import { isSplit, isStill } from './scene.js';
+import { isPictured, isStill } from './scene.js';
 import { createMarks } from '../run/marks.js';
+import { FOLLOW } from '../run/playback.js';
 import { createThrottle } from '../run/throttle.js';
 import { createViewModel } from '../run/view-model.js';
 import { createStoryLog } from '../run/story-log.js';
-import { moveMessages } from '../view/cluster.js';
+import { NODES_MAX, moveMessages } from '../view/cluster.js';
 
 /** @typedef {import('./parts.js').Parts} Parts */
 
@@ -40,7 +41,9 @@ export function createDrawing(parts) {
 
   function draw() {
     if (signal.aborted) return;
+    if (!shown.isSpeedChosen) parts.playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const model = takeModel(lab, eyeOf(parts), marksOf);
+    shown.isCrowd ||= model.frame.rows.length > NODES_MAX;
     const { status } = model;
     for (const words of status.notices.slice(noticesSeen)) note(shown, words);
     noticesSeen = status.notices.length;
@@ -65,7 +68,7 @@ export function createDrawing(parts) {
       const isAtTop = parts.playback.speed() === Infinity;
       const isNew = isAtTop && status.frame < status.frames;
       if (throttle.isDue({ moment: momentOf(status), isNew })) draw();
-      else if (!isAtTop && (shown.tab === 'picture' || isSplit(shown)) && !isStill())
+      else if (!isAtTop && isPictured(shown) && !isStill())
         moveMessages(layout.panes.picture, parts.playback.position());
     },
     dispose: () => cancelAnimationFrame(requested),
@@ -82,6 +85,7 @@ function eyeOf({ shown, playback }) {
     isPlaying: playback.isPlaying(),
     isLive: playback.isLive(),
     speed: playback.speed(),
+    rate: playback.rate(),
     isOpening: shown.isOpening,
   };
 }

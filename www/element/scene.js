@@ -31,6 +31,8 @@ import { MARKS, clock } from '../text/words.js';
  * @property {boolean} isWide - there is room for the picture beside the table
  * @property {boolean} isTall - there is room for what happened over time below them
  * @property {string} tabsRoom - the room of the row of views and the size of its letters, as a short text
+ * @property {boolean} isCrowd - there are, or once were, more nodes than the picture draws
+ * @property {boolean} isSpeedChosen - by the reader or the page; until then it goes by the view
  * @property {boolean} hasPlayed
  * @property {boolean} isGuided - the page has put a guide beside the run, with a button of its own
  * @property {boolean} hasActions - something was done by hand, or the link that was opened may hold such actions
@@ -99,8 +101,13 @@ export function isInteractive({ lab, shown }) {
 }
 
 /** Whether the picture stands beside the table. @param {Shown} shown */
-export function isSplit({ isWide, tab, controls }) {
-  return isWide && tab === 'state' && controls === 'full';
+export function isSplit({ isWide, isCrowd, tab, controls }) {
+  return isWide && !isCrowd && tab === 'state' && controls === 'full';
+}
+
+/** Whether the picture is shown, alone or beside the table. @param {Shown} shown */
+export function isPictured(shown) {
+  return (shown.tab === 'picture' && !shown.isCrowd) || isSplit(shown);
 }
 
 /** Whether what happened over time stands below table and picture. @param {Shown} shown */

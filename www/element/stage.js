@@ -267,10 +267,13 @@ function linkOf({ lab, alone, shown }) {
 }
 
 /** @param {Parts} parts @param {Partial<Look>} changed */
-function configure({ lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label }) {
+function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label }) {
   if (tab) shown.tab = tabOf(lab, tab);
   if (controls) shown.controls = controls;
-  if (speed) playback.setSpeed(speed);
+  if (speed !== undefined) {
+    playback.setSpeed(speed);
+    shown.isSpeedChosen = host.hasAttribute('speed');
+  }
   if (hasKeys !== undefined) shown.hasKeys = hasKeys;
   if (label !== undefined) layout.body.setAttribute('aria-label', label || `Consensus lab: ${lab.setup.title}`);
   layout.body.dataset['controls'] = shown.controls;

@@ -430,6 +430,10 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
   position: absolute; top: 1.5em; font-size: .75em; line-height: 1.1; white-space: nowrap; color: var(--muted);
   background: var(--bg); pointer-events: none;
 }
+.echo { position: absolute; top: -.55em; left: -.55em; display: grid; color: var(--accent); pointer-events: none; }
+.echo .icon { width: 1.1em; height: 1.1em; }
+.cluster-flights { text-align: center; min-height: 1.45em; overflow-wrap: anywhere; }
+.lab[data-split] .cluster-flights { height: 2.9em; overflow: hidden; }
 .client-lanes { position: relative; margin: .4em 0 1em; }
 .client-lane { display: grid; grid-template-columns: 7em minmax(0, 1fr); border-top: 1px solid var(--line); }
 .client-node { padding: .4em .4em .4em 0; font-weight: 600; overflow: hidden; text-overflow: ellipsis; }
@@ -530,6 +534,8 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .rules .harm { padding-left: 1.5em; font-size: .87em; }
 .rules .breaks { padding-left: 1.5em; color: var(--failed); font-size: .87em; }
 .rules [data-fixes] { box-shadow: -.6em 0 0 var(--bg), -.75em 0 0 var(--failed); }
+.networks { margin: 0 0 .7em; }
+.networks [aria-pressed="true"] { border-color: var(--fg); color: var(--fg); font-weight: 600; }
 .params { display: grid; gap: .4em; }
 .param { display: grid; grid-template-columns: 1fr 7em 1.6em; gap: .6em; align-items: center; }
 .param .unit { color: var(--muted); font-size: .87em; }
@@ -583,6 +589,11 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .live {
   color: var(--bg); background: var(--ok); font-size: .78em; font-weight: 600; padding: 0 .5em; border-radius: 1em;
 }
+.pace {
+  position: absolute; right: 0; top: 0; translate: 0 -50%; padding: 0 .6em; font-size: .8em; white-space: nowrap;
+  background: var(--bg); border: 1px solid var(--line-strong); border-radius: 1em; pointer-events: none;
+}
+.pace:empty { display: none; }
 .bar > .tabs { grid-column: 6; margin-left: 1.2em; }
 .rail { position: relative; height: 46px; }
 .marks { position: absolute; inset: 0; }
@@ -692,7 +703,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .lab:not([data-controls="full"]) :is(.pane-frame, .pane) { min-height: 0; max-height: none; }
 .lab:not([data-controls="full"]) .main { flex: 0 1 auto; min-height: 8em; }
 .lab:not([data-controls="full"]) .story { flex: 0 3 auto; min-height: 4.5em; overflow: auto; }
-.lab:not([data-controls="full"]) .bar { position: static; margin-top: auto; }
+.lab:not([data-controls="full"]) .bar { position: relative; margin-top: auto; }
 .keys-hint { color: var(--muted); font-size: .87em; padding: .6em 0; }
 .lab[data-keys="false"] .keys-hint { display: none; }
 .story:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus { outline: none; }
@@ -712,6 +723,9 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 }
 @container lab (max-width: 1099px) {
   .place .where { display: none; }
+}
+@container lab (max-width: 62em) {
+  .unit-noun { display: none; }
 }
 @container lab (max-width: 46em) {
   .unit { display: none; }
@@ -827,7 +841,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   }
   /* Magnified, or in a low window, what stays in sight would leave no room for what it tells of. */
   @media (max-height: 420px) {
-    .lab[data-controls] .bar { position: static; }
+    .lab[data-controls] .bar { position: relative; }
     .panels { order: 3; }
   }
 }

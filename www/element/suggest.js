@@ -43,7 +43,7 @@ export function suggest({ rows, cuts }, requests = []) {
       title: `${example.example.replace(/^./, (first) => first.toUpperCase())} through ${asked.name}`,
       help: example.help,
     });
-  const sides = sidesOf(rows);
+  const sides = sidesOf(rows, leader?.name);
   if (cuts.length > 0) {
     all.push({ command: 'merge', title: 'Reconnect everything', help: 'All links work again.' });
   } else if (sides) {
@@ -59,17 +59,19 @@ export function suggest({ rows, cuts }, requests = []) {
 
 /**
  * Two sides of the network, of which the second has a majority of all nodes running, and those that are down with it.
+ * The leader is on the first, so that the others have to elect another.
  * Nothing where a side would be empty, or where too few run for a majority.
  * @param {Frame['rows']} rows
+ * @param {string | undefined} leader
  * @returns {[string[], string[]] | null}
  */
-function sidesOf(rows) {
+function sidesOf(rows, leader) {
   const present = rows.filter((row) => row.status !== 'left');
   const running = present.filter((row) => row.status === 'running').map((row) => row.name);
   const majority = Math.floor(present.length / 2) + 1;
   const alone = Math.min(Math.floor(running.length / 2), running.length - majority);
   if (running.length < 3 || alone < 1) return null;
-  const first = running.slice(0, alone);
+  const first = running.toSorted((one, other) => Number(other === leader) - Number(one === leader)).slice(0, alone);
   return [first, present.map((row) => row.name).filter((name) => !first.includes(name))];
 }
 

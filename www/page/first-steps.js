@@ -132,7 +132,7 @@ function onFrame(guide) {
 
 /** @param {Guide} guide */
 function stop(guide) {
-  if (guide.untilMs !== null) guide.element.setAttribute('speed', '1');
+  if (guide.untilMs !== null) guide.element.removeAttribute('speed');
   Object.assign(guide, { untilMs: null, isStopping: false });
   draw(guide);
 }

@@ -28,6 +28,7 @@ const REFLECTED = [
   'failed',
   'hidden',
   'seed',
+  'speed',
   'transport',
   'scenario',
   'src',
@@ -55,7 +56,6 @@ export function createRuns(first, id) {
   function open(text, { scenario, isEdited, seed, past, startAt }) {
     const element = /** @type {ConsensusLab} */ (shown.element.cloneNode(false));
     for (const name of REFLECTED) element.removeAttribute(name);
-    element.setAttribute('speed', '1');
     element.toggleAttribute('autoplay', startAt === '');
     if (startAt !== '') element.setAttribute('start-at', startAt);
     if (seed !== null) element.setAttribute('seed', seed);

@@ -46,6 +46,7 @@ const EVENTS_FIRST = 200;
  * @property {(speed: number) => void} setSpeed - times real time; Infinity is as fast as it goes, FOLLOW so slow that
  *   one can follow the messages
  * @property {() => number} speed
+ * @property {() => number} rate - times real time at the last tick, which is the speed unless that is FOLLOW
  * @property {(goal: Goal | null) => void} aim - where it stops by itself, until it has paused
  * @property {(toMs?: number) => void} jumped - the shown frame was changed by someone else: go on from there, or, at
  *   the last frame, from this later time
@@ -94,6 +95,7 @@ const NEXT = {
  * @typedef {Options & {
  *   state: State,
  *   speed: number,
+ *   rate: number,
  *   endMs: number,
  *   positionMs: number,
  *   ran: Map<number, number>,
@@ -117,6 +119,7 @@ export function createPlayback(options) {
     ...options,
     state: 'paused',
     speed: 1,
+    rate: 1,
     endMs: Infinity,
     positionMs: lab.status().timeMs,
     ran: new Map(),
@@ -135,6 +138,7 @@ export function createPlayback(options) {
       player.speed = speed;
     },
     speed: () => player.speed,
+    rate: () => player.rate,
     aim: (goal) => {
       player.goal = goal;
     },
@@ -211,6 +215,7 @@ function tick(player) {
 async function go(player, passedMs) {
   const status = player.lab.status();
   const speed = player.speed === FOLLOW ? player.pace(status, passedMs) : player.speed;
+  player.rate = speed;
   if (status.frame < status.frames) walk(player, passedMs, status, speed);
   else await runOn(player, passedMs, status, speed);
   player.onShow();
@@ -234,6 +239,11 @@ function walk(player, passedMs, status, speed) {
   } else {
     player.positionMs = Math.min(player.positionMs + passedMs * speed, goal?.untilMs ?? Infinity);
     target = lab.frameAt(player.positionMs, 'all');
+    // Where messages are followed a tick ends with the first thing that happens: a whole flight may fit into its rest.
+    if (player.speed === FOLLOW && target > status.frame) {
+      player.positionMs = lab.seek(status.frame + 1).timeMs;
+      target = lab.frameAt(player.positionMs, 'all');
+    }
   }
   const isThere = stop !== undefined && target >= stop.frame;
   if (isThere) target = stop.frame;
@@ -255,10 +265,13 @@ async function runOn(player, passedMs, status, speed) {
   const { lab, ticker, eventsMax, endMs, goal } = player;
   // Who went on beyond the end, looked back and plays again is past it already.
   const limitMs = Math.max(player.positionMs, Math.min(endMs, goal?.untilMs ?? Infinity, Number.MAX_SAFE_INTEGER));
-  const wantedMs = Math.min(speed === Infinity ? limitMs : player.positionMs + passedMs * speed, limitMs);
-  const untilMs = Math.floor(wantedMs);
+  let wantedMs = Math.min(speed === Infinity ? limitMs : player.positionMs + passedMs * speed, limitMs);
   const began = ticker.now();
-  const after = await lab.advance({ untilMs, eventsMax });
+  // As in the past: what is sent must be seen before it arrives.
+  const first = player.speed === FOLLOW ? await lab.advance({ untilMs: Math.floor(wantedMs), eventsMax: 1 }) : null;
+  if (first && first.frames > status.frames) wantedMs = Math.max(player.positionMs, first.timeMs);
+  const untilMs = Math.floor(wantedMs);
+  const after = first?.isFound ? first : await lab.advance({ untilMs, eventsMax });
   const happened = after.frames - status.frames;
   const isCut = happened >= eventsMax || after.isFound;
   player.eventsMax = eventsAfter(eventsMax, ticker.now() - began, isCut);

@@ -26,6 +26,7 @@ import { isDecided } from './verdict.js';
  * @property {boolean} isPlaying
  * @property {boolean} isLive - it plays at the end of what is recorded
  * @property {number} speed
+ * @property {number} rate - times real time just now
  * @property {boolean} isOpening - nobody has pressed anything yet
  * @property {boolean} isToRun - the scenario's end is not reached
  * @property {string} id - "branch.frame.since.told": every part that is drawn carries the picture's
@@ -42,6 +43,7 @@ import { isDecided } from './verdict.js';
  * @property {boolean} isPlaying
  * @property {boolean} isLive
  * @property {number} speed
+ * @property {number} rate
  * @property {boolean} isOpening - nobody has pressed anything yet: nothing has changed so far that one could have seen
  *   before
  */
@@ -80,6 +82,7 @@ export function createViewModel() {
       isPlaying: eye.isPlaying,
       isLive: eye.isLive,
       speed: eye.speed,
+      rate: eye.rate,
       isOpening: eye.isOpening,
       id: `${frame.branch}.${frame.frame}.${frame.since}.${told.frame}`,
     });

@@ -58,6 +58,15 @@ export function speedWords(speed) {
   return speed === Infinity ? 'top' : `${speed}×`;
 }
 
+/**
+ * How fast time runs just now where messages are followed.
+ * @param {number} rate - times real time
+ */
+export function rateWords(rate) {
+  if (Math.round(1 / rate) > 1) return `slow motion 1/${Math.round(1 / rate)}`;
+  return rate > 1 ? `quiet · ${Math.round(rate)}×` : 'about real time';
+}
+
 /** The speeds that the menu offers; Infinity is "as fast as it goes", 0 so slow that one can follow the messages. */
 export const SPEEDS = [0, 0.25, 0.5, 1, 2, 4, 8, 16, 64, Infinity];
 

@@ -15,6 +15,7 @@ import { button, h, icon, keep, once, setAttribute, setText, show, statusIcon, s
  * @property {Pick<Frame, 'branch' | 'frame' | 'rows' | 'cuts' | 'inFlight'>} frame
  * @property {Message[]} messages - the last ones, up to the shown frame
  * @property {number} atMs - where on their way the messages are drawn
+ * @property {number} rate - times real time; 0 where nothing moves
  * @property {string} caption - "frame 37 of 112 · 4.12 s"
  * @property {boolean} isNarrow
  * @property {boolean} isInteractive
@@ -30,7 +31,7 @@ import { button, h, icon, keep, once, setAttribute, setText, show, statusIcon, s
  */
 
 /** With more nodes than this the picture would hide more than it shows. */
-const NODES_MAX = 24;
+export const NODES_MAX = 24;
 /** So many messages are drawn, the newest of them. */
 const DARTS_MAX = 40;
 /** So many cut links are named below; the lines show them all. */
@@ -49,6 +50,12 @@ const NAME_WIDTH = 6;
 const NAME_HEIGHT = 2;
 /** The name stands so far below its arrow. */
 const NAME_BELOW = 1.6;
+/** A character of a name is at most so wide on average. */
+const NAME_CHAR = 0.5;
+/** A flight that the reader sees for less than this is shown again, for so long; so many of them at once. */
+const GLIMPSE_MS = 250;
+const ECHO_MS = 900;
+const ECHOES_MAX = 12;
 
 /**
  * The places of so many nodes: clockwise from the top.
@@ -181,7 +188,7 @@ export function cutLinks(cuts) {
 const drawn = new WeakMap();
 
 /**
- * Moves the messages that a host shows on to a later time; all else stays. It costs the browser no layout.
+ * Moves the messages that a host shows on to a later time; all else stays.
  * @param {HTMLElement} host
  * @param {number} atMs
  */
@@ -189,9 +196,9 @@ export function moveMessages(host, atMs) {
   const last = drawn.get(host);
   if (!last) return;
   const { data, ring, list } = last;
-  placeDarts({ ...data, atMs }, ring.places).forEach((dart, index) => {
+  placeDarts({ ...data, atMs }, ring.places).forEach((dart, index, darts) => {
     const item = list.children[index];
-    if (item) place(/** @type {HTMLElement} */ (item), dart);
+    if (item) moveDart(/** @type {HTMLElement} */ (item), dart, hasRoom(dart, darts, ring.places));
   });
 }
 
@@ -201,28 +208,14 @@ export function moveMessages(host, atMs) {
  * @param {Send} send
  */
 export function renderCluster(host, data, send) {
-  if (!host.firstChild) {
-    const room = h(
-      'div',
-      { class: 'cluster', part: 'picture', role: 'group', 'aria-label': 'The cluster' },
-      svg('svg', { class: 'cut-lines', 'aria-hidden': 'true' }),
-      h('ul', { class: 'cluster-nodes', 'aria-label': 'Nodes' }),
-      h('ul', { class: 'darts', 'aria-label': 'Messages' }),
-    );
-    host.replaceChildren(
-      h('p', { class: 'help cluster-caption' }),
-      room,
-      h('p', { class: 'help cluster-cuts' }),
-      h('p', { class: 'help cluster-signs' }),
-    );
-  }
-  const [caption, room, cutWords, signs] = /** @type {HTMLElement[]} */ ([...host.children]);
-  const [lines, nodes, list] = [...(room?.children ?? [])];
-  if (!caption || !room || !cutWords || !signs || !lines || !nodes || !list) return;
+  if (!host.firstChild) build(host);
+  const [caption, room, flights, cutWords, signs] = /** @type {HTMLElement[]} */ ([...host.children]);
+  const [lines, nodes, list, echoes] = [...(room?.children ?? [])];
+  if (!caption || !room || !cutWords || !signs || !lines || !nodes || !list || !flights || !echoes) return;
   const { frame, isNarrow, isInteractive } = data;
   const isDrawn = frame.rows.length > 0 && frame.rows.length <= NODES_MAX;
   const links = cutLinks(frame.cuts);
-  for (const part of [room, signs]) show(part, isDrawn);
+  for (const part of [room, flights, signs]) show(part, isDrawn);
   show(cutWords, isDrawn && links.length > 0);
   if (!isDrawn) {
     drawn.delete(host);
@@ -234,7 +227,9 @@ export function renderCluster(host, data, send) {
   const ring = placeNodes(frame.rows.length, isNarrow);
   const darts = placeDarts(data, ring.places);
   const underWay = darts.filter(({ look }) => look !== 'lost').length;
+  drawEchoes(echoes, tooFast(data, drawn.get(host)?.data), frame.rows, ring);
   drawn.set(host, { data, ring, list });
+  setText(flights, flightsInWords(darts));
   setText(
     caption,
     `${data.caption} · ${frame.inFlight} in flight${underWay === frame.inFlight ? '' : `, ${underWay} of them drawn`}`,
@@ -272,19 +267,73 @@ export function renderCluster(host, data, send) {
         ),
       ),
     (item, dart) => {
-      place(item, dart);
-      drawDart(
-        /** @type {HTMLElement} */ (item.firstElementChild),
-        dart,
-        !isNarrow && hasRoom(dart, darts, ring.places),
-      );
+      moveDart(item, dart, hasRoom(dart, darts, ring.places));
+      drawDart(/** @type {HTMLElement} */ (item.firstElementChild), dart);
     },
   );
   setText(cutWords, cutsInWords(links));
   setText(
     signs,
-    `Double ring: the node that just acted. Arrow: a message in flight; click it to see where it was sent.${isInteractive ? ' Click a node to act on it.' : ''}`,
+    `Double ring: the node that just acted. Arrow: a message in flight; click it to see where it was sent. Fading arrow: a fast message, shown again.${isInteractive ? ' Click a node to act on it.' : ''}`,
   );
+}
+
+/** @param {HTMLElement} host */
+function build(host) {
+  const room = h(
+    'div',
+    { class: 'cluster', part: 'picture', role: 'group', 'aria-label': 'The cluster' },
+    svg('svg', { class: 'cut-lines', 'aria-hidden': 'true' }),
+    h('ul', { class: 'cluster-nodes', 'aria-label': 'Nodes' }),
+    h('ul', { class: 'darts', 'aria-label': 'Messages' }),
+    h('div', { 'aria-hidden': true }),
+  );
+  const words = (/** @type {string} */ name) => h('p', { class: `help cluster-${name}` });
+  host.replaceChildren(words('caption'), room, words('flights'), words('cuts'), words('signs'));
+}
+
+/** All arrows by name, also those without room for one. @param {Pick<Dart, 'kind' | 'look'>[]} darts */
+export function flightsInWords(darts) {
+  const names = darts.map(({ kind, look }) => (look === 'under-way' ? kind : `${kind} (${look})`));
+  return [...new Set(names)]
+    .map((name) => `${names.filter((one) => one === name).length}\u00a0×\u00a0${name}`)
+    .join(', ');
+}
+
+/** @typedef {Pick<ClusterData, 'atMs'> & {frame: Pick<Frame, 'branch' | 'frame'>}} Seen */
+
+/**
+ * The messages that have arrived since the last drawing, and were not in sight for long enough to be followed.
+ * @param {Seen & Pick<ClusterData, 'messages' | 'rate'>} now
+ * @param {Seen | undefined} before
+ */
+export function tooFast({ messages, rate, frame }, before) {
+  if (rate === 0 || before?.frame.branch !== frame.branch) return [];
+  return messages.filter(
+    ({ fate, fateFrame, sentMs }) =>
+      fate === 'delivered' && (fateFrame ?? 0) > before.frame.frame && (before.atMs - sentMs) / rate < GLIMPSE_MS,
+  );
+}
+
+/**
+ * Lets a fading arrow go the way of each message.
+ * @param {Element} host
+ * @param {Message[]} messages
+ * @param {Pick<Row, 'name'>[]} rows
+ * @param {Ring} ring
+ */
+function drawEchoes(host, messages, rows, { places }) {
+  for (const message of messages.slice(0, ECHOES_MAX - host.childElementCount)) {
+    /** @type {Message[]} */
+    const again = [{ ...message, fate: 'in flight', sentMs: 0, dueMs: 1 }];
+    const [from, to] = [0, 1].flatMap((atMs) =>
+      placeDarts({ messages: again, atMs, frame: { frame: 0, rows } }, places),
+    );
+    if (!from || !to) continue;
+    const echo = host.appendChild(h('span', { class: 'echo' }, icon('arrow')));
+    const transform = [from, to].map(({ x, y, turn }) => `translate(${x}em, ${y}em) rotate(${turn}deg)`);
+    echo.animate({ transform, opacity: [0.7, 0.2] }, ECHO_MS).onfinish = () => echo.remove();
+  }
 }
 
 /** @param {ReturnType<typeof cutLinks>} links */
@@ -298,17 +347,18 @@ function cutsInWords(links) {
 
 /**
  * Whether a message can be named without covering another, or a node.
- * @param {Place} dart
+ * @param {Place & {kind?: string}} dart
  * @param {Place[]} darts
  * @param {Place[]} nodes
  */
 export function hasRoom(dart, darts, nodes) {
+  const nameWidth = Math.max(NAME_WIDTH, (dart.kind?.length ?? 0) * NAME_CHAR);
   const isApart = (/** @type {Place} */ other, /** @type {number} */ width, /** @type {number} */ height) =>
     Math.abs(other.x - dart.x) > width || Math.abs(other.y - (dart.y + NAME_BELOW)) > height;
   return (
     darts.every(
-      (other) => other === dart || isApart({ x: other.x, y: other.y + NAME_BELOW }, NAME_WIDTH, NAME_HEIGHT),
-    ) && nodes.every((node) => isApart(node, (NODE_WIDTH + NAME_WIDTH) / 2, (NODE_HEIGHT + NAME_HEIGHT) / 2))
+      (other) => other === dart || isApart({ x: other.x, y: other.y + NAME_BELOW }, nameWidth, NAME_HEIGHT),
+    ) && nodes.every((node) => isApart(node, (NODE_WIDTH + nameWidth) / 2, (NODE_HEIGHT + NAME_HEIGHT) / 2))
   );
 }
 
@@ -369,16 +419,21 @@ function drawNode(element, row, isInteractive) {
   setText(role, word);
 }
 
-/** @param {HTMLElement} element @param {Dart} dart @param {boolean} isNamed */
-function drawDart(element, { look, turn, words }, isNamed) {
+/** @param {HTMLElement} element @param {Dart} dart */
+function drawDart(element, { look, turn, words }) {
   setAttribute(element, 'class', `dart ${look}`);
   setAttribute(element, 'aria-label', words);
   setAttribute(element, 'title', words);
-  const [arrow, cross, kind] = /** @type {HTMLElement[]} */ ([...element.children]);
-  if (!arrow || !cross || !kind) return;
+  const [arrow, cross] = /** @type {HTMLElement[]} */ ([...element.children]);
+  if (!arrow || !cross) return;
   arrow.style.transform = `rotate(${turn}deg)`;
   setAttribute(cross, 'hidden', look !== 'lost');
-  setAttribute(kind, 'hidden', !isNamed);
+}
+
+/** @param {HTMLElement} item @param {Dart} dart @param {boolean} isNamed */
+function moveDart(item, dart, isNamed) {
+  place(item, dart);
+  show(/** @type {HTMLElement} */ (item.querySelector('.dart-kind')), isNamed);
 }
 
 /**

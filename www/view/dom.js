@@ -25,6 +25,7 @@
  *   | {do: 'shake'}
  *   | {do: 'open', scenario: string | null, script: string}
  *   | {do: 'speed', speed: number}
+ *   | {do: 'switch-follow'}
  *   | {do: 'faster', by: -1 | 1}
  *   | {do: 'unit', unit: 'key' | 'all'}
  *   | {do: 'tab', tab: Tab}

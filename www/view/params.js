@@ -3,10 +3,13 @@
  * script's line.
  */
 
-import { h, keep, once, setText, show } from './dom.js';
+import { button, h, keep, once, setAttribute, setText, show } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Param} Param */
 /** @typedef {import('./dom.js').Send} Send */
+
+/** Networks that one press sets, and their latencies. */
+const NETWORKS = { LAN: '1ms', city: '20ms', world: '150ms', slow: '400ms' };
 
 /**
  * @param {HTMLElement} host
@@ -14,10 +17,24 @@ import { h, keep, once, setText, show } from './dom.js';
  * @param {Send} send
  */
 export function renderParams(host, { params, word, isInteractive }, send) {
-  if (!host.firstChild) host.replaceChildren(h('p', { class: 'help', text: 'None.' }), h('div', { class: 'params' }));
-  const [none, list] = /** @type {HTMLElement[]} */ ([...host.children]);
-  if (!none || !list) return;
+  if (!host.firstChild)
+    host.replaceChildren(
+      h('p', { class: 'help', text: 'None.' }),
+      h('p', { class: 'buttons networks' }),
+      h('div', { class: 'params' }),
+    );
+  const [none, networks, list] = /** @type {HTMLElement[]} */ ([...host.children]);
+  if (!none || !networks || !list) return;
   show(none, params.length === 0);
+  const latency = word === 'network' && isInteractive ? params.find(({ id }) => id === 'latency') : undefined;
+  show(networks, latency !== undefined);
+  keep(
+    networks,
+    latency ? Object.entries(NETWORKS) : [],
+    ([name]) => name,
+    ([name, value]) => button(send, `network latency=${value}`, { class: 'tiny', text: `${name} ${value}` }),
+    (item, [, value]) => setAttribute(item, 'aria-pressed', String(value === latency?.value)),
+  );
   keep(
     list,
     params,

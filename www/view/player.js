@@ -16,6 +16,7 @@ import { button, h, icon, onPress, once, setAttribute, setText, show } from './d
  * @property {'key' | 'all'} unit
  * @property {number} speed
  * @property {{value: number, words: string}[]} speeds
+ * @property {string} pace - "slow motion 1/45"; '' where the speed says it all
  * @property {string} place - "frame 37 of 112"
  * @property {string} time - "4.12 s"
  * @property {boolean} isFull - with speed and unit
@@ -31,11 +32,12 @@ import { button, h, icon, onPress, once, setAttribute, setText, show } from './d
  */
 export function renderPlayer(host, data, send) {
   if (!host.firstChild) build(host, data, send);
-  const [buttons, speed, unit, place] = /** @type {HTMLElement[]} */ ([...host.children]);
-  if (!buttons || !speed || !unit || !place) return;
+  const [buttons, speed, unit, place, pace] = /** @type {HTMLElement[]} */ ([...host.children]);
+  if (!buttons || !speed || !unit || !place || !pace) return;
+  setText(pace, data.pace);
   const [first, back, play, forward, last] = /** @type {HTMLButtonElement[]} */ ([...buttons.children]);
   if (!first || !back || !play || !forward || !last) return;
-  const noun = data.unit === 'key' ? 'key frame' : 'frame';
+  const noun = data.unit === 'key' ? 'key moment' : 'frame';
   setAttribute(back, 'aria-label', `previous ${noun}`);
   setAttribute(forward, 'aria-label', `next ${noun}`);
   for (const element of [first, back]) setAttribute(element, 'aria-disabled', data.frame === 0 ? 'true' : null);
@@ -81,15 +83,21 @@ function build(host, data, send) {
   );
   select.addEventListener('change', () => send({ do: 'speed', speed: Number(select.value) }));
   const segment = (/** @type {'key' | 'all'} */ unit, /** @type {string} */ title) =>
-    button(send, { do: 'unit', unit }, { class: 'segment', 'data-unit': unit, title, text: unit });
+    button(
+      send,
+      { do: 'unit', unit },
+      { class: 'segment', 'data-unit': unit, title },
+      unit,
+      h('span', { class: 'unit-noun', text: unit === 'key' ? ' moments' : ' steps' }),
+    );
   host.replaceChildren(
     h(
       'span',
       { class: 'walks', role: 'group', 'aria-label': 'Walk through the run' },
       walk({ do: 'seek', frame: 0 }, 'first', 'first frame'),
-      walk({ do: 'step', by: -1 }, 'back', 'previous key frame'),
+      walk({ do: 'step', by: -1 }, 'back', 'previous key moment'),
       button(send, { do: 'toggle' }, { class: 'play', part: 'button' }),
-      walk({ do: 'step', by: 1 }, 'forward', 'next key frame'),
+      walk({ do: 'step', by: 1 }, 'forward', 'next key moment'),
       walk({ do: 'seek', frame: Number.MAX_SAFE_INTEGER }, 'last', 'last frame'),
     ),
     h('label', { class: 'speed' }, select),
@@ -106,5 +114,6 @@ function build(host, data, send) {
       h('span', { class: 'clock' }),
       h('span', { class: 'live', text: 'live' }),
     ),
+    h('span', { class: 'pace' }),
   );
 }
