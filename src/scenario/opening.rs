@@ -42,8 +42,10 @@ pub fn opening<P: Exhibit>(scenario: &Scenario, mut run: Timeline<P>) -> usize {
         }
         // Who leads, and who runs, changes with these alone.
         let may_open = step.key_fields.0 != step.key_fields.1 || step.is_from_outside();
-        if may_open && cast.len() == names.len() && cast.iter().all(|node| runs(world, *node)) && somebody_leads(world)
-        {
+        let all_run = may_open && cast.len() == names.len() && cast.iter().all(|node| runs(world, *node));
+        // A node's own step makes no other node lead, and to ask hundreds of them takes long.
+        let only = step.node.filter(|_| !step.is_from_outside());
+        if all_run && somebody_leads(world, only) {
             return frame;
         }
     }
@@ -83,10 +85,10 @@ fn runs<P: Exhibit>(world: &World<P>, node: NodeId) -> bool {
 }
 
 /// Whether a node that runs has a cell in the leader's tone.
-fn somebody_leads<P: Exhibit>(world: &World<P>) -> bool {
+fn somebody_leads<P: Exhibit>(world: &World<P>, only: Option<NodeId>) -> bool {
     let leads = |node| {
         let showing = showing(world, node);
         showing.is_some_and(|showing| P::columns().iter().any(|column| (column.cell)(&showing).tone == "leader"))
     };
-    world.machines().any(|(node, _)| runs(world, node) && leads(node))
+    world.machines().any(|(node, _)| only.is_none_or(|only| only == node) && runs(world, node) && leads(node))
 }
