@@ -55,7 +55,7 @@ test('one is invited to crash whoever leads, then to restart it', async () => {
   const lab = await openLab('nodes b a c d');
   assert.deepEqual(
     suggest(lab.frame()).map((one) => one.command),
-    ['crash a', 'partition b | a c d'],
+    ['crash a', 'partition a | b c d'],
   );
   const requests = [
     { verb: 'say', line: 'say {text}', title: '', help: '', example: '' },
