@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tableSvg } from '../../www/page/drawings.js';
 import { pictureSvg, spaceTimeSvg } from '../../www/page/drawings.js';
 import { cellsOf, toCsv, toEmbed, toHtml, toMarkdown } from '../../www/text/tables.js';
 import { rowsOf } from '../../www/view/clients.js';
@@ -68,4 +69,14 @@ test('a picture needs nothing else: no script, no font, and it has a title', asy
 test('bars of clients that overlap stand in rows of their own', () => {
   const bar = (/** @type {number} */ left, /** @type {number} */ width) => ({ left, width });
   assert.deepEqual(rowsOf([bar(0, 10), bar(5, 10), bar(10, 5), bar(12, 5)]), [0, 1, 0, 2]);
+});
+
+test('the table as a picture has every cell in its column, a title, and no script', () => {
+  const cells = { heads: ['Node', 'Log'], rows: [['Jean-Pierre', '<script>']] };
+  const svg = tableSvg({ title: 'A & B', words: '', cells });
+  const found = [...svg.matchAll(/<text x="(\d+)" y="\d+" font-weight="\d+">([^<]*)/g)].map(
+    ([, x, text]) => `${x} ${text}`,
+  );
+  assert.deepEqual(found, ['0 Node', '123 Log', '0 Jean-Pierre', '123 &lt;script&gt;']);
+  assert.match(svg, /<title>A &amp; B<\/title>/);
 });

@@ -15,6 +15,7 @@ const EM = 16;
 const MARGIN = 24;
 const LANE = 110;
 const ROW = 28;
+const CHAR_PX = 9;
 const LEFT = 380;
 /** A line of text has so many characters in a drawing that wide. */
 const CHARS_PER_PX = 0.15;
@@ -80,6 +81,26 @@ function drawRing({ frame, messages, atMs }) {
       `<g transform="translate(${at(x)} ${at(y)})"><title>${escaped(kind)}</title><path transform="rotate(${turn})" d="M-10 0H8M3 -5L9 0L3 5" fill="none" stroke="${look === 'lost' ? COLOURS.lost : COLOURS.line}" stroke-width="2"/></g>`,
   );
   return { width: at(ring.width), height: at(ring.height) + 20, body: [...cuts, ...nodes, ...darts].join('\n') };
+}
+
+/**
+ * The table of the nodes. A character is given more room than most fonts need: the reader's fonts are not known.
+ * @param {{title: string, words: string, cells: import('../text/tables.js').Cells}} moment
+ */
+export function tableSvg({ title, words, cells: { heads, rows } }) {
+  const all = [heads, ...rows];
+  const widths = heads.map((_, at) => MARGIN + CHAR_PX * Math.max(...all.map((row) => row[at]?.length ?? 0)));
+  const leftOf = (/** @type {number} */ at) => widths.slice(0, at).reduce((sum, one) => sum + one, 0);
+  const width = Math.max(leftOf(heads.length), CHAR_PX * title.length);
+  const lines = all.map((row, index) => {
+    const y = (index + 1) * ROW;
+    const texts = row.map(
+      (text, at) =>
+        `<text x="${leftOf(at)}" y="${y - 9}" font-weight="${index === 0 || at === 0 ? 600 : 400}">${escaped(text)}</text>`,
+    );
+    return `${texts.join('')}<path d="M0 ${y}H${width}" stroke="${index === 0 ? '#333' : '#ccc'}"/>`;
+  });
+  return sheet(title, words, { width, height: all.length * ROW }, lines.join('\n'));
 }
 
 /**

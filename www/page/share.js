@@ -8,10 +8,10 @@ import { isRecord } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
-import { cellsOf, toCsv, toEmbed, toMarkdown } from '../text/tables.js';
+import { cellsOf, toCsv, toEmbed, toHtml, toMarkdown } from '../text/tables.js';
 import { clock } from '../text/words.js';
 import { h } from '../view/dom.js';
-import { pictureAlone, pictureSvg, spaceTimeSvg, toPng } from './drawings.js';
+import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawings.js';
 import { fillSlides } from './slides.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -151,6 +151,18 @@ async function embed({ shown, scenario }) {
 }
 
 /** @param {ConsensusLab} element */
+async function table(element) {
+  return tableSvg(await momentOf(element));
+}
+
+/** The key moments as sentences, a line each. @param {ConsensusLab} element */
+async function sentences(element) {
+  const lab = await element.ready;
+  const lines = momentsOf(lab).map(({ timeMs, sentence }) => `${clock(timeMs)}: ${sentence}\n`);
+  return `${lab.setup.title}\n\n${lines.join('')}`;
+}
+
+/** @param {ConsensusLab} element */
 async function picture(element) {
   const { lab, frame, title, words } = await momentOf(element);
   return pictureSvg({ title, words, frame, messages: lab.messages(PICTURE_MESSAGES), atMs: frame.timeMs });
@@ -280,7 +292,12 @@ export function fillShare(room, page) {
         'Markdown table',
         copied('the table as Markdown', () => markdown(shown())),
       ),
+      entry(
+        'HTML table',
+        copied('the table as HTML', async () => toHtml((await momentOf(shown())).cells)),
+      ),
     ),
+    group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
     group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),
     group('Save the space-time diagram', entry('SVG', svg(spaceTime)), entry('PNG', png(spaceTime))),
     group(
@@ -288,6 +305,7 @@ export function fillShare(room, page) {
       entry('Table (CSV)', async () =>
         save(fileName(shown(), 'csv'), new Blob([await csv(shown())], { type: 'text/csv' })),
       ),
+      entry('Sentences', text('told.txt', sentences)),
       entry('JSON lines', text('jsonl', jsonLines)),
       ...(isOurs ? [entry('Trace for Quint and Apalache (ITF)', text('itf.json', itf))] : []),
       entry(
