@@ -5,6 +5,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { allMissions } from '../../xtask/missions.mjs';
+import { allTours } from '../../xtask/tours.mjs';
 
 const ROOT = path.resolve(import.meta.dirname, '..', '..');
 
@@ -114,6 +116,9 @@ const BANNED = [
   'hands its office',
   'stays in office',
   'expectations checked',
+  'No rule has these words',
+  'Heal all links',
+  'What the columns say',
 ];
 
 /** A title that begins so has nobody who does anything. */
@@ -172,4 +177,21 @@ test('the title of a rule says who does something, and no sentence of the page i
       .map((sentence) => `${file}: ${sentence}`),
   );
   assert.deepEqual(long, []);
+});
+
+test('tours, missions and the README speak as the page does', () => {
+  const readme = readFileSync(path.join(ROOT, 'README.md'), 'utf8').replace(/```[\s\S]*?```|`[^`]*`/g, 'code');
+  const sentences = [
+    ...allTours().flatMap(({ chapters }) => chapters.flatMap(({ text, say }) => [text, say])),
+    ...allMissions().map(({ text }) => text),
+    ...readme.split(/\n\n|\n- |\|/),
+  ].flatMap((text) =>
+    text
+      .trim()
+      .replace(/\s+(– )?/g, ' ')
+      .split(/(?<=[.!?:;])[”*]* /),
+  );
+  const isHard = (/** @type {string} */ one) =>
+    one.split(' ').length > WORDS_MAX || BANNED.some((old) => one.includes(old));
+  assert.deepEqual(sentences.filter(isHard), []);
 });

@@ -33,7 +33,7 @@ export function renderLinks(host, data, send) {
     host.dataset['names'] = signature;
     host.replaceChildren(
       ...partitionForm(names, send),
-      h('p', { class: 'help merge' }, button(send, 'merge', { class: 'quiet', text: 'Heal all links' })),
+      h('p', { class: 'help merge' }, button(send, 'merge', { class: 'quiet', text: 'Reconnect everything' })),
       linkTable(names, send),
       linkForm(host, send),
     );

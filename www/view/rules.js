@@ -81,7 +81,7 @@ function build(host) {
     h('details', { class: 'unusual', hidden: true }, h('summary', {}, h('span')), h('ul')),
     h('p', { class: 'rules-filter' }, field),
     h('div', { class: 'rule-groups' }),
-    h('p', { class: 'help', role: 'status', hidden: true, text: 'No rule has these words.' }),
+    h('p', { class: 'help', role: 'status', hidden: true, text: 'No rule matches.' }),
   );
 }
 

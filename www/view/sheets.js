@@ -102,7 +102,7 @@ function build(host, send) {
     h(
       'details',
       { class: 'sheet-legend' },
-      h('summary', {}, icon('forward'), h('span', { text: 'What the columns say' })),
+      h('summary', {}, icon('forward'), h('span', { text: 'What the columns mean' })),
       h('dl', { class: 'legend' }),
     ),
   );

@@ -35,8 +35,8 @@ export function renderTimers(list, { row, timersMax, aheadMs, isInteractive }, s
       onPress(force, send, `force ${timer.word} at ${row.name}`);
       setAttribute(force, 'aria-label', `fire ${timer.title} of ${row.name} now`);
       onPress(hold, send, `${timer.isHeld ? 'release' : 'hold'} ${timer.word} at ${row.name}`);
-      setText(hold, timer.isHeld ? 'let go' : 'hold');
-      setAttribute(hold, 'aria-label', `${timer.isHeld ? 'let go of' : 'hold'} ${timer.title} of ${row.name}`);
+      setText(hold, timer.isHeld ? 'release' : 'hold');
+      setAttribute(hold, 'aria-label', `${timer.isHeld ? 'release' : 'hold'} ${timer.title} of ${row.name}`);
     },
   );
 }
@@ -48,7 +48,7 @@ function makeTimer() {
     h('span', { class: 'timer-title' }),
     h('span', { class: 'timer-bar', 'aria-hidden': true }, h('i')),
     h('span', { class: 'timer-left' }),
-    h('button', { type: 'button', class: 'tiny force', text: 'fire', title: 'let it run out now' }),
+    h('button', { type: 'button', class: 'tiny force', text: 'fire', title: 'Fire this timer now' }),
     h('button', { type: 'button', class: 'tiny hold' }),
   );
 }
