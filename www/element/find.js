@@ -12,11 +12,13 @@ export { fillShake } from './shake.js';
 
 /** @typedef {import('./parts.js').Parts} Parts */
 
-/** For how much virtual time something is waited for that is not recorded yet. */
-const PATIENCE_MS = 60_000;
+/** For how much virtual time something may be waited for that is not recorded yet. */
+const PATIENCES_MS = { '60 s': 60_000, '10 min': 600_000, '1 h': 3_600_000 };
+const RUN = 'Run until it happens';
 /** What can be looked for, to begin with. */
 const EXAMPLES = [
   ['somebody leads', 'role some is leader'],
+  ['something is committed', 'mark commit'],
   ['something breaks', 'mark failure'],
   ['a message is lost', 'is lost'],
   ['a crash', 'crashes'],
@@ -64,7 +66,12 @@ function build(parts) {
   forward.append(icon('forward'));
   shut.append(icon('cross'));
   const words = h('p', { class: 'find-words', role: 'status' });
-  const run = press(() => runTo(parts), { text: 'Run until it happens' });
+  const run = press(() => runTo(parts), { text: RUN });
+  const patience = h(
+    'select',
+    {},
+    ...Object.entries(PATIENCES_MS).map(([text, value]) => h('option', { text, value })),
+  );
   const pause = h('input', { type: 'checkbox' });
   pause.addEventListener('change', () => void look(parts));
   const examples = EXAMPLES.map(([title = '', query = '']) =>
@@ -79,7 +86,13 @@ function build(parts) {
   layout.find.replaceChildren(
     h('div', { class: 'find-row' }, field, back, forward, shut),
     words,
-    h('div', { class: 'find-row' }, run, h('label', {}, pause, ' Pause there when playing')),
+    h(
+      'div',
+      { class: 'find-row' },
+      run,
+      h('label', {}, 'at most ', patience),
+      h('label', {}, pause, ' Pause there when playing'),
+    ),
     h('p', { class: 'help find-examples' }, 'Try: ', ...examples.flatMap((one) => [one, ' '])),
   );
   let timer = 0;
@@ -94,7 +107,7 @@ function build(parts) {
     event.preventDefault();
     void toHit(parts, event.shiftKey ? -1 : 1);
   });
-  return { field, words, run, pause, back, forward };
+  return { field, words, run, patience, pause, back, forward, way: /** @type {AbortController | null} */ (null) };
 }
 
 /** What playing pauses at from now on. @param {Parts} parts */
@@ -165,20 +178,28 @@ export async function toHit(parts, by) {
   drawing.request();
 }
 
-/** Runs on to the next match, be it recorded or not. @param {Parts} parts */
+/** Runs on to the next match, be it recorded or not; or stops on the way. @param {Parts} parts */
 async function runTo(parts) {
   const { lab, alone, playback, walk, shown, signal, drawing } = parts;
-  const wanted = partsOf(parts).field.value.trim();
+  const form = partsOf(parts);
+  if (form.way) return form.way.abort();
+  const wanted = form.field.value.trim();
   if (wanted === '') return;
   playback.pause();
-  const { timeMs } = lab.status();
-  const found = await alone(() => findNext(lab, wanted, timeMs + PATIENCE_MS, signal)).catch((error) => {
+  const untilMs = lab.status().timeMs + Number(form.patience.value);
+  const missed = `Not within ${form.patience.selectedOptions[0]?.text}.`;
+  form.way = new AbortController();
+  const stop = AbortSignal.any([signal, form.way.signal]);
+  setText(form.run, 'Stop');
+  const found = await alone(() => findNext(lab, wanted, untilMs, stop)).catch((error) => {
     note(shown, error instanceof Error ? error.message : String(error), 'error');
     return undefined;
   });
+  form.way = null;
+  setText(form.run, RUN);
   if (found !== undefined) {
     await walk.seek(lab.status().frame);
-    note(shown, found === null ? `Not within ${PATIENCE_MS / 1000} s.` : `Found at ${clock(found)}.`);
+    note(shown, found !== null ? `Found at ${clock(found)}.` : stop.aborted ? 'Stopped.' : missed);
     await look(parts);
   }
   drawing.request();
