@@ -56,6 +56,8 @@ export function drawScene(scene) {
   if (scene.shown.controls === 'full') drawPanels(scene);
   drawMenu(scene);
   drawColumnMenu(scene);
+  // Last, because it measures: the page is laid out once.
+  once(layout.tabs, `${scene.shown.tab}|${scene.shown.controls}|${scene.shown.tabsRoom}`, () => fitTabs(layout));
 }
 
 /** What runs, and over what, if that is not the usual. @param {import('../engine/messages.js').Setup} setup */
@@ -208,7 +210,6 @@ function drawTabs(scene) {
     const isToo = (id === 'picture' && isBeside) || (id === 'over-time' && isStacked(shown));
     show(layout.panes[id], id === shown.tab || isToo);
   }
-  once(layout.tabs, `${shown.tab}|${shown.controls}|${shown.tabsRoom}`, () => fitTabs(layout));
 }
 
 /** @param {Scene} scene */

@@ -19,6 +19,8 @@ import { isOffered } from './scene.js';
 const NARROW_PX = 480;
 /** One as wide as this, in the size of its letters, has the picture beside the table. */
 const WIDE_EM = 78;
+/** On a wall no words stand beside them, and less is enough. */
+const WALL_EM = 54;
 /** In a window as high as this there is room below both. */
 const TALL_EM = 55;
 
@@ -73,13 +75,14 @@ export function listenToPage(parts) {
  * @param {Parts} parts
  * @returns {boolean} whether it is another than before
  */
-export function measure({ lab, layout, shown }) {
+export function measure({ host, lab, layout, shown }) {
   if (layout.body.clientWidth === 0) return false; // put aside: it looks as before when it is shown again
   const { body, tabs, timeline } = layout;
   const em = Number.parseFloat(getComputedStyle(body).fontSize);
   const found = {
     isNarrow: body.clientWidth < NARROW_PX,
-    isWide: body.clientWidth >= WIDE_EM * em && isOffered(lab, 'picture'),
+    isWide:
+      body.clientWidth >= (host.hasAttribute('data-present') ? WALL_EM : WIDE_EM) * em && isOffered(lab, 'picture'),
     isTall: window.innerHeight >= TALL_EM * em,
     tabsRoom: `${tabs.clientWidth} ${/** @type {HTMLElement} */ (tabs.firstElementChild).offsetHeight}`,
     timelineWidth: Math.floor(timeline.querySelector('.rail')?.clientWidth ?? 600),

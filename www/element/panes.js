@@ -4,6 +4,7 @@
 
 import { noteUsedColumns, shownColumns } from './columns.js';
 import { isInteractive, isRecord, isSplit, isStacked, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { keysUpTo } from '../run/marks.js';
 import { clock, count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
 import { NODES_MAX, renderCluster } from '../view/cluster.js';
@@ -22,7 +23,7 @@ import { signsOverTime } from '../view/parts/reigns.js';
 const MOMENTS = 40;
 const MESSAGES = 60;
 /** How many frames the logs hold at once. */
-const LOG_FRAMES = 100;
+const LOG_FRAMES = 60;
 /** While the run plays what is costly is drawn anew at most so often. */
 const COSTLY_EVERY_MS = 200;
 /** The space-time diagram shows so many frames, and so many of the messages of that time. */
@@ -67,11 +68,11 @@ export const PANES = {
     );
   },
   'over-time': (scene) => {
-    const { lab, layout, shown, model, send } = scene;
+    const { layout, shown, model, send } = scene;
     const { status, marks } = model;
     if (isStacked(shown) && !isWorthIt(scene)) return;
     const from = windowStart(scene);
-    const moments = lab.overTime(from, MOMENTS);
+    const moments = momentsOf(scene, from);
     renderOverTime(
       layout.panes['over-time'],
       {
@@ -152,13 +153,13 @@ export const PANES = {
     );
   },
   picture: (scene) => {
-    const { lab, layout, shown, model, send } = scene;
+    const { layout, shown, model, send } = scene;
     const { frame, nowMs } = model;
     renderCluster(
       layout.panes.picture,
       {
         frame,
-        messages: frame.rows.length > NODES_MAX ? [] : lab.messages(PICTURE_MESSAGES),
+        messages: picturedMessages(scene),
         rate: model.isPlaying && !isStill() ? model.rate : 0,
         // Who wants no motion sees the messages go on with the frames only.
         atMs: isStill() ? frame.timeMs : nowMs,
@@ -176,9 +177,8 @@ export const PANES = {
     const pane = layout.panes['space-time'];
     if (isTooSoon(pane, model.isPlaying)) return;
     const from = Math.max(1, status.frame - DIAGRAM_FRAMES + 1);
-    const moments = lab
-      .overTime(windowStart(scene), MOMENTS)
-      .filter((moment) => moment.frame >= from && moment.frame <= status.frame);
+    const [first, end] = [keysUpTo(model, from - 1), keysUpTo(model, status.frame)];
+    const moments = first < end ? lab.overTime(first, end - first) : [];
     renderSpaceTime(
       pane,
       {
@@ -214,8 +214,8 @@ export const PANES = {
       pane,
       {
         calls: shown.calls?.branch === status.branch ? shown.calls.calls : null,
-        endMs: status.endMs,
-        timeMs: frame.timeMs,
+        frames: status.frames,
+        frame: frame.frame,
         faults: marks.filter(({ kind }) => kind === 'fault'),
         branch: nameOf(status, status.branch),
         clock,
@@ -249,6 +249,41 @@ export const PANES = {
     if (shown.logFrom === null) keepInView(pane, 'tr.is-shown');
   },
 };
+
+/**
+ * The last messages, among them all that the picture draws. To look far back costs more than the rest of a picture.
+ * @param {Scene} scene
+ */
+function picturedMessages({ lab, model: { frame, isPlaying } }) {
+  if (frame.rows.length > NODES_MAX) return [];
+  // What was just lost may be old, and while it plays what has arrived is drawn, too.
+  if (!isPlaying && !frame.isKey && frame.rows.some((row) => row.acted)) {
+    const few = lab.messages(Math.min(PICTURE_MESSAGES, frame.inFlight + 2 * frame.rows.length));
+    if (few.filter(({ fateFrame }) => fateFrame === null).length === frame.inFlight) return few;
+  }
+  return lab.messages(PICTURE_MESSAGES);
+}
+
+/**
+ * The key moments that a list was last given, by their frames.
+ * @type {WeakMap<HTMLElement, {branch: number, moments: Map<number, import('../engine/messages.js').Moment>}>}
+ */
+const listed = new WeakMap();
+
+/** A window of key moments; the lab is asked only for those that are new. @param {Scene} scene @param {number} from */
+function momentsOf({ lab, layout, model: { status, marks } }, from) {
+  const pane = layout.panes['over-time'];
+  const before = listed.get(pane);
+  const known = before?.branch === status.branch ? before.moments : new Map();
+  const frames = marks.slice(from, Math.min(status.keys, from + MOMENTS)).map(({ frame }) => frame);
+  const isNew = (/** @type {number} */ frame) => !known.has(frame);
+  const [first, last] = [frames.findIndex(isNew), frames.findLastIndex(isNew)];
+  if (first >= 0) for (const moment of lab.overTime(from + first, last - first + 1)) known.set(moment.frame, moment);
+  /** @type {import('../engine/messages.js').Moment[]} */
+  const moments = frames.flatMap((frame) => known.get(frame) ?? []);
+  listed.set(pane, { branch: status.branch, moments: new Map(moments.map((moment) => [moment.frame, moment])) });
+  return moments;
+}
 
 /**
  * The nodes at the first moment of a list, kept while it begins there.
@@ -323,19 +358,12 @@ function keepInView(pane, selector) {
  * Where the window of key moments starts, so that the shown frame is inside it.
  * @param {Scene} scene
  */
-function windowStart({ lab, model: { status }, shown }) {
+function windowStart({ model, shown }) {
+  const { status } = model;
   const lastStart = Math.max(0, status.keys - MOMENTS);
   if (shown.momentsFrom !== null) return Math.min(shown.momentsFrom, lastStart);
   if (status.frame === status.frames) return lastStart;
-  // The moments are ordered by frame: find the shown one by halving.
-  let low = 0;
-  let high = Math.max(0, status.keys - 1);
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if ((lab.overTime(middle, 1)[0]?.frame ?? Infinity) <= status.frame) low = middle;
-    else high = middle - 1;
-  }
-  return Math.max(0, Math.min(lastStart, low - Math.floor(MOMENTS / 2)));
+  return Math.max(0, Math.min(lastStart, keysUpTo(model, status.frame) - 1 - Math.floor(MOMENTS / 2)));
 }
 
 /**

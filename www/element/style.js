@@ -162,7 +162,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .more-tabs .icon { width: .7em; height: .7em; }
 .tab:hover { background: none !important; color: var(--fg); }
 .tab[aria-pressed="true"] { color: var(--fg); border-bottom-color: var(--fg); font-weight: 600; }
-.pane-frame { position: relative; min-width: 0; }
+.pane-frame { position: relative; isolation: isolate; min-width: 0; }
 .pane-frame:has(> .pane[hidden]) { display: none; }
 .lab[data-split] .main {
   display: grid; grid-template-columns: minmax(0, 1fr) clamp(17.5em, 20cqw, 30em); gap: 0 1.4em;
@@ -177,7 +177,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .lab[data-split] .pane-frame:has(> .pane-picture) { container-type: inline-size; }
 .lab[data-split] .cluster { font-size: calc(100cqi / 21.3); margin-top: .5em; }
 .lab[data-split] :is(.force, .hold) { display: none; }
-.lab[data-split] .state .status { display: block; margin: 0; }
+.lab[data-controls="full"] .state .status { display: block; margin: 0; }
 .lab[data-split] :is(.cluster-caption, .cluster-signs) { display: none; }
 .pane-frame::before, .pane-frame::after { content: ""; position: absolute; top: 0; bottom: 0; width: 1em; pointer-events: none; opacity: 0; z-index: 4; transition: opacity .12s; }
 .pane-frame::before { left: 0; background: linear-gradient(to right, var(--edge), transparent); }
@@ -212,6 +212,7 @@ td { min-width: 2.5em; }
 .is-crowded .timer-bar, .is-crowded td .hold { display: none; }
 .is-crowded th, .is-crowded td { padding-right: .6em; }
 .is-crowded thead .durable-sign { display: block; width: max-content; margin: .15em 0 0; line-height: 1.2; }
+.lab[data-split] .is-crowded .state { font-size: clamp(.87em, 1cqw, .97em); }
 .is-crowded .timer { gap: .3em; }
 .is-crowded .timer-title { max-width: 6.2em; white-space: normal; line-height: 1.15; }
 .is-crowded .timer-left { min-width: 3em; }
@@ -224,8 +225,8 @@ td { min-width: 2.5em; }
   font-weight: 600; border: 0; padding: 0 .2em; margin-left: -.2em; display: inline-flex; gap: .5em;
   align-items: center;
 }
-.node-name .icon { opacity: .35; }
-.node-name:hover .icon, .node-name:focus-visible .icon { opacity: 1; }
+.node-name .icon { color: var(--line-strong); }
+.node-name:hover .icon, .node-name:focus-visible .icon { color: inherit; }
 tr.acted th:first-child, th.acted { box-shadow: inset 2px 0 0 var(--fg); }
 tr.acted th:first-child .node-name, th.acted .node-name { margin-left: .35em; }
 .status {
@@ -448,11 +449,15 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 }
 .call.behind .call-words { position: absolute; left: 100%; padding-left: .4em; }
 .call.before .call-words { position: absolute; right: 100%; padding-right: .4em; }
-.call:not(.inside) .call-words { color: var(--fg); }
+.call:not(.inside) .call-words { color: var(--fg); background: var(--bg); background-clip: content-box; }
 .call.open { border-right-style: dashed; background: none; }
 .call:is(.refused, .unheard) { background: none; border-color: var(--line-strong); color: var(--muted); }
 .call.misfit { background: var(--failed-bg); border: 2px solid var(--failed); color: var(--failed); font-weight: 600; }
 .client-fault { position: absolute; top: .4em; transform: translateX(-50%); }
+.fault-line { position: absolute; inset-block: 0; border-left: 1px dashed var(--failed); }
+.client-axis { display: flex; justify-content: space-between; grid-column: 2; }
+.client-fault-list { grid-column: 2; margin-top: .5em; }
+.client-fault-list .icon { color: var(--failed); margin-right: .4em; }
 .space-time-words { padding: .35em 0 .5em; max-width: 60em; }
 .space-time {
   display: grid; grid-template-columns: minmax(0, 1fr) max-content; grid-template-rows: auto auto;
@@ -496,6 +501,8 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .arrow.under-way .way { stroke-dasharray: 5 4; }
 
 /* Panels */
+/* What is a layer of its own is not painted again for a change beside it. */
+.head, .panels, .about, .marks, .walks, .cluster-nodes, .state tbody tr { isolation: isolate; }
 .panels { display: grid; align-content: start; }
 .panel { border-top: 1px solid var(--line); min-width: 0; }
 .panel:last-of-type { border-bottom: 1px solid var(--line); }
@@ -583,9 +590,9 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .rail { grid-column: 4; }
 .place {
   grid-column: 5; display: inline-flex; gap: .8em; align-items: baseline; justify-content: end; margin-left: 1em;
-  color: var(--muted); white-space: nowrap;
+  color: var(--muted); white-space: nowrap; text-align: right;
 }
-.place .clock { color: var(--fg); font-weight: 600; min-width: 4.2em; text-align: right; }
+.place .clock { color: var(--fg); font-weight: 600; }
 .live {
   color: var(--bg); background: var(--ok); font-size: .78em; font-weight: 600; padding: 0 .5em; border-radius: 1em;
 }
@@ -870,6 +877,9 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 :host([data-present]) .lab[data-controls] :is(.story, .main) { grid-column: 1 / -1; }
 :host([data-present]) .lab[data-controls] .story { grid-row: 1; min-height: 0; margin: .3em 0; }
 :host([data-present]) .story .sentence { font-size: 1.36em; min-height: 1.35em; }
+:host([data-present]) .lab[data-split] { column-gap: 0; }
+:host([data-present]) .lab[data-split] .main { grid-template-columns: minmax(0, 1fr) 27cqw; gap: 0 .6em; }
+:host([data-present]) .lab[data-split] .is-crowded .state { font-size: min(.97em, 1.45cqw); }
 :host([data-present]) .rail { grid-column: 1 / 5; }
 :host([data-present]) :is(.force, .hold, .others, .node-name .icon) { display: none; }
 
@@ -891,6 +901,10 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   }
   .bar { position: static !important; display: block !important; border: 0; padding: 0; }
   .lab .main { position: static !important; display: block !important; }
+  .lab[data-split] .cluster { font-size: .8em; }
+  .lab[data-split] .pane-frame:has(> .pane-picture) { break-inside: avoid; }
+  .story, .story .sentence { min-height: 0; }
+  .link, .over-time .go, .logs .go { color: inherit; text-decoration: none; }
   .lab .pane { max-height: none !important; overflow: visible; }
   .state, .sheet { width: 100%; }
   .state td { white-space: normal; max-width: none; }

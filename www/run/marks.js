@@ -56,3 +56,18 @@ export function createMarks(lab, isExpected) {
     return failures.length === 0 ? marks : [...marks, ...failures];
   };
 }
+
+/**
+ * How many key frames there are up to a frame, with it.
+ * @param {{marks: Mark[], status: Pick<Status, 'keys'>}} run - the marks begin with the key frames, in order
+ * @param {number} frame
+ */
+export function keysUpTo({ marks, status }, frame) {
+  let [low, high] = [0, status.keys];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((marks[middle]?.frame ?? Infinity) <= frame) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

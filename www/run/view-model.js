@@ -3,6 +3,7 @@
  * the table's heading, its marks, the sentence, the cursor and the outcome cannot tell of different moments.
  */
 
+import { keysUpTo } from './marks.js';
 import { isDecided } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -64,7 +65,9 @@ export function createViewModel() {
     // A column that somebody adds is the last one.
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
     const signature = `${status.branch}.${status.frame}.${eye.unit}.${eye.isFollowing}.${eye.isOpening}.${columns}`;
-    if (last?.signature !== signature) last = { signature, frames: takeFrames(lab, eye, last?.frames.told ?? null) };
+    const isKey = marks[keysUpTo({ marks, status }, status.frame) - 1]?.frame === status.frame;
+    if (last?.signature !== signature)
+      last = { signature, frames: takeFrames(lab, eye, isKey, last?.frames.told ?? null) };
     const { frame, told } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };
@@ -92,18 +95,18 @@ export function createViewModel() {
 /**
  * @param {Lab} lab
  * @param {Eye} eye
+ * @param {boolean} isKey - the shown frame is one; to ask for it would cost a whole frame more
  * @param {Frame | null} toldBefore
  * @returns {Frames}
  */
-function takeFrames(lab, { unit, isFollowing, isOpening }, toldBefore) {
+function takeFrames(lab, { unit, isFollowing, isOpening }, isKey, toldBefore) {
   if (isOpening) return same(lab.frame({ since: lab.status().frame }));
-  const frame = lab.frame();
-  if (unit === 'all' || frame.frame === 0) return { frame, told: frame };
-  if (!isFollowing) return same(frame.isKey ? lab.frame({ since: lab.neighbour(-1, 'key') }) : frame);
-  if (frame.isKey) return same(frame);
+  if (unit === 'all') return same(lab.frame());
+  if (!isFollowing) return same(isKey ? lab.frame({ since: lab.neighbour(-1, 'key') }) : lab.frame());
+  if (isKey) return same(lab.frame());
   // Between two key frames of a playing run: the sentence stays with the last of them.
   const key = lab.neighbour(-1, 'key');
-  if (key === 0) return same(frame);
+  if (key === 0) return same(lab.frame());
   const shown = lab.frame({ since: key - 1 });
   const told =
     toldBefore?.branch === shown.branch && toldBefore.frame === key && toldBefore.since === key - 1

@@ -1,6 +1,7 @@
 /**
  * What clients asked and were answered: the requests of a branch come in; a lane for each node that was asked goes out,
- * with a bar from each question to its answer, numbered in an order that explains all answers.
+ * with a bar from each question to its answer, numbered in an order that explains all answers. The axis counts
+ * frames: by the clock most requests are too short to show which of them overlap.
  */
 
 import { button, h, icon, keep, once, setText } from './dom.js';
@@ -11,9 +12,9 @@ import { button, h, icon, keep, once, setText } from './dom.js';
 /**
  * @typedef {object} ClientsData
  * @property {ClientCall[] | null} calls - null while they are looked for
- * @property {number} endMs - of the recorded branch
- * @property {number} timeMs - of the shown frame
- * @property {{timeMs: number, words: string}[]} faults
+ * @property {number} frames - of the recorded branch
+ * @property {number} frame - the shown one
+ * @property {{frame: number, timeMs: number, words: string}[]} faults
  * @property {string} branch
  * @property {(timeMs: number) => string} clock
  */
@@ -22,6 +23,8 @@ import { button, h, icon, keep, once, setText } from './dom.js';
 const WIDTH_MIN = 3;
 /** About so much of a lane a letter takes, in percent. */
 const CHAR_WIDTH = 0.8;
+/** So many faults are drawn and listed, the last ones. */
+const FAULTS_MAX = 100;
 
 /** What became of a request, in words. @param {ClientCall} call */
 function fateOf({ standing, answer, fits }) {
@@ -59,21 +62,22 @@ export function renderClients(host, data, send) {
     );
   const [words, lanes] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!words || !lanes) return;
-  const { calls, endMs, timeMs, faults, branch } = data;
+  const { calls, frames, frame, branch } = data;
   setText(words, calls === null ? 'Looking for requests …' : summary(calls));
   if (calls === null) return;
-  const span = Math.max(1, endMs);
-  lanes.style.setProperty('--now', `${((100 * timeMs) / span).toFixed(2)}%`);
-  once(lanes, `${branch}.${endMs}.${calls.length}.${calls.map(({ standing }) => standing[0]).join('')}`, () => {
+  const span = Math.max(1, frames);
+  lanes.style.setProperty('--now', `${((100 * frame) / span).toFixed(2)}%`);
+  const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing[0]).join('')}`;
+  once(lanes, drawn, () => {
     const nodes = [...new Set(calls.map(({ node }) => node))];
     keep(
       lanes,
       nodes,
-      (node) => `${node}.${branch}.${endMs}.${calls.length}`,
+      (node) => `${node}.${drawn}`,
       (node) => laneOf(node, { ...data, calls, span }, send),
     );
     lanes.querySelector('.client-faults')?.remove();
-    if (nodes.length > 0) lanes.append(faultsOf(faults, span));
+    if (nodes.length > 0) lanes.append(faultsOf(data, span, send));
   });
 }
 
@@ -98,11 +102,10 @@ function labelOf(call) {
  * Where a bar lies, in percent of its lane, and on which side of it its words find room.
  * @param {ClientCall} call
  * @param {number} span
- * @param {number} endMs
  */
-function placeOf(call, span, endMs) {
-  const from = Math.min(100 - WIDTH_MIN, (100 * call.askedMs) / span);
-  const length = Math.max(WIDTH_MIN, (100 * ((call.answeredMs ?? endMs) - call.askedMs)) / span);
+function placeOf(call, span) {
+  const from = Math.min(100 - WIDTH_MIN, (100 * call.askedFrame) / span);
+  const length = Math.max(WIDTH_MIN, (100 * ((call.answeredFrame ?? span) - call.askedFrame)) / span);
   const words = labelOf(call).length * CHAR_WIDTH;
   if (words + WIDTH_MIN <= length) return { from, length, side: 'inside', left: from, width: length };
   const isBehind = from + length + words <= 100;
@@ -115,11 +118,11 @@ function placeOf(call, span, endMs) {
  * @param {ClientsData & {calls: ClientCall[], span: number}} data
  * @param {Send} send
  */
-function laneOf(node, { calls, span, endMs, clock }, send) {
+function laneOf(node, { calls, span, faults, clock }, send) {
   const own = calls.filter((call) => call.node === node);
-  const places = own.map((call) => placeOf(call, span, endMs));
+  const places = own.map((call) => placeOf(call, span));
   const rows = rowsOf(places);
-  const room = h('div', { class: 'client-room' });
+  const room = h('div', { class: 'client-room' }, ...marksOf(faults, span, () => h('i', { class: 'fault-line' })));
   room.style.height = `${(Math.max(...rows) + 1) * 2.1}em`;
   for (const [index, call] of own.entries()) {
     const place = places[index];
@@ -143,17 +146,30 @@ function laneOf(node, { calls, span, endMs, clock }, send) {
   return h('div', { class: 'client-lane' }, h('span', { class: 'client-node', text: `asked ${node}` }), room);
 }
 
-/** @param {ClientsData['faults']} faults @param {number} span */
-function faultsOf(faults, span) {
-  const marks = faults.map(({ timeMs, words }) => {
-    const mark = h('span', { class: 'client-fault mark-fault', title: words }, icon('bolt'));
-    mark.style.left = `${((100 * timeMs) / span).toFixed(2)}%`;
+/** @param {ClientsData['faults']} faults @param {number} span @param {(words: string) => HTMLElement} make */
+function marksOf(faults, span, make) {
+  return faults.slice(-FAULTS_MAX).map(({ frame, words }) => {
+    const mark = make(words);
+    mark.style.left = `${((100 * frame) / span).toFixed(2)}%`;
     return mark;
   });
+}
+
+/** The faults as marks on the axis, and in words. @param {ClientsData} data @param {number} span @param {Send} send */
+function faultsOf({ faults, clock }, span, send) {
+  const marks = marksOf(faults, span, (title) => h('span', { class: 'client-fault mark-fault', title }, icon('bolt')));
+  const told = faults
+    .slice(-FAULTS_MAX)
+    .map(({ frame, timeMs, words }) =>
+      h('li', {}, button(send, { do: 'seek', frame }, {}, icon('bolt'), `${clock(timeMs)}: ${words}`)),
+    );
+  const ticks = [0, Math.round(span / 2), span].map((frame) => h('span', { text: `frame ${frame}` }));
   return h(
     'div',
-    { class: 'client-lane client-faults', 'aria-hidden': true },
+    { class: 'client-lane client-faults' },
     h('span', { class: 'client-node', text: 'faults' }),
-    h('div', { class: 'client-room' }, ...marks),
+    h('div', { class: 'client-room', 'aria-hidden': true }, ...marks),
+    h('p', { class: 'help client-axis' }, ...ticks),
+    h('ul', { class: 'client-fault-list' }, ...told),
   );
 }

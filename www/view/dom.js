@@ -105,7 +105,11 @@ export function setAttribute(element, name, value) {
  * @param {string} text
  */
 export function setText(node, text) {
-  if (node.textContent !== text) node.textContent = text;
+  if (node.textContent === text) return;
+  const only = node.firstChild;
+  // A text that stays in its place spares the browser a new box and a look at the styles around it.
+  if (text !== '' && only?.nodeName === '#text' && only === node.lastChild) only.nodeValue = text;
+  else node.textContent = text;
 }
 
 /**

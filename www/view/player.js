@@ -60,9 +60,22 @@ export function renderPlayer(host, data, send) {
     setAttribute(segment, 'aria-pressed', String(segment.dataset['unit'] === data.unit));
   }
   const [where, when, live] = /** @type {HTMLElement[]} */ ([...place.children]);
-  if (where) setText(where, data.place);
-  if (when) setText(when, data.time);
+  if (where) setSteadyText(where, data.place, 0.54);
+  if (when) setSteadyText(when, data.time, 0.6);
   if (live) show(live, data.isLive);
+}
+
+/**
+ * A text keeps the room of its longest form, so that the slider beside it keeps its width under the pointer.
+ * @param {HTMLElement} element
+ * @param {string} text
+ * @param {number} charEm - about the width of its characters
+ */
+function setSteadyText(element, text, charEm) {
+  setText(element, text);
+  if (text.length <= Number(element.dataset['longest'] ?? 0)) return;
+  element.dataset['longest'] = String(text.length);
+  element.style.minWidth = `${(text.length * charEm).toFixed(2)}em`;
 }
 
 /**

@@ -3,7 +3,7 @@
  * grids of the last moments beside it.
  */
 
-import { button, h, keep, once, setText, show } from './dom.js';
+import { button, h, keep, once, setAttribute, setText, show } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Grid} Grid */
 /** @typedef {import('./dom.js').Send} Send */
@@ -17,7 +17,7 @@ import { button, h, keep, once, setText, show } from './dom.js';
  */
 
 /** More nodes than this make cells without letters, so that the grid still fits. */
-const MESSAGES_MAX = 24;
+const SIGNS_MAX = 24;
 
 /**
  * @param {HTMLElement} host
@@ -88,13 +88,16 @@ function drawGrid(room, grid, title) {
         .join(' ');
       cell.title = pair.words === '' ? '' : pair.isChanged ? `${pair.words} (changed)` : pair.words;
       const words = pair.isChanged && !pair.holds ? `no longer${pair.was ? ` ${pair.was}` : ''}` : pair.words;
-      cell.replaceChildren(
-        h('span', {
-          'aria-hidden': true,
-          text: grid.nodes.length > MESSAGES_MAX ? '' : pair.mark || (i === j ? '' : pair.isChanged ? '○' : ''),
-        }),
-        h('span', { class: 'visually-hidden', text: words }),
-      );
+      // Thousands of cells are laid out in time only if nothing is in them.
+      if (grid.nodes.length > SIGNS_MAX) setAttribute(cell, 'aria-label', words || null);
+      else
+        cell.replaceChildren(
+          h('span', {
+            'aria-hidden': true,
+            text: pair.mark || (i === j ? '' : pair.isChanged ? '○' : ''),
+          }),
+          h('span', { class: 'visually-hidden', text: words }),
+        );
     });
   });
 }
@@ -122,7 +125,7 @@ function tableOf(grid, title, memory) {
   });
   const table = h(
     'table',
-    { class: grid.nodes.length > MESSAGES_MAX ? 'pairs dense' : 'pairs', part: 'table' },
+    { class: grid.nodes.length > SIGNS_MAX ? 'pairs dense' : 'pairs', part: 'table' },
     h('caption', { part: 'caption', text: `${title}: row of column` }),
     h('thead', {}, head),
     body,

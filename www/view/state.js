@@ -4,6 +4,7 @@
  */
 
 import { button, h, icon, keep, onPress, setAttribute, setText, show, statusIcon } from './dom.js';
+import { createInView } from './parts/in-view.js';
 import { renderTimers } from './parts/timers.js';
 import { valueParts } from './parts/values.js';
 import { createWidths } from './parts/widths.js';
@@ -36,7 +37,7 @@ import { createWidths } from './parts/widths.js';
  * What is remembered of a host's table: its columns, what each cell shows by a short text that stands for it, and the
  * cells whose long lists are unfolded.
  * @typedef {{columns: string, drawn: WeakMap<Element, string>, unfolded: Set<string>, widths:
- *   import('./parts/widths.js').Widths, linesMax: number}} Memory
+ *   import('./parts/widths.js').Widths, inView: import('./parts/in-view.js').InView, linesMax: number}} Memory
  */
 /** @type {WeakMap<HTMLElement, Memory>} */
 const memories = new WeakMap();
@@ -69,12 +70,18 @@ export function renderState(host, data, send) {
   for (const row of data.frame.rows)
     memory.linesMax = Math.max(memory.linesMax, Math.min(timersMax(data), row.timers.length));
   host.style.setProperty('--timer-lines', String(memory.linesMax));
+  const inTime = memory.inView.begin(data.frame.rows.length);
   keep(
     /** @type {HTMLElement} */ (table.tBodies[0]),
     data.frame.rows,
     (row) => row.node,
     () => h('tr', { part: 'row' }),
-    (tr, row) => drawRow(tr, row, places, columns, data, memory, send),
+    (tr, row) => {
+      const draw = () => drawRow(tr, row, places, columns, data, memory, send);
+      // A row with other columns than the head would pull them out of shape.
+      if (memory.drawn.get(tr) === columns) inTime(tr, draw);
+      else draw();
+    },
   );
   const { hidden } = data;
   setText(
@@ -112,6 +119,7 @@ function build(host, send) {
     drawn: new WeakMap(),
     unfolded: new Set(),
     widths: createWidths(host, table, () => memory.unfolded.size > 0),
+    inView: createInView(host),
     linesMax: 1,
   };
   memories.set(host, memory);
@@ -238,7 +246,7 @@ function drawNode(element, row, data, send) {
   const sign = statusIcon(row.status);
   const words = sign ? row.status : was;
   if (status.textContent !== words) status.replaceChildren(sign ? icon(sign) : '', words);
-  status.className = `status ${sign ? row.status : 'new'}`;
+  setAttribute(status, 'class', `status ${sign ? row.status : 'new'}`);
   show(status, words !== '');
   show(acted, row.acted);
   const name = [row.status, row.acted ? 'acted' : '', row.statusWas === '' ? '' : 'changed'].join(' ').trim();
