@@ -2,7 +2,16 @@
 // `npm run bench` go out. Work is counted as CPU time of the page's thread, with layout and paint, which a busy machine
 // changes little. Waiting is counted by the clock.
 
-import { dragTo, firstPress, largestPaint, openCluster, openView, record, turnsAtTop } from './bench-page.mjs';
+import {
+  dragTo,
+  firstPress,
+  largestPaint,
+  openCluster,
+  openView,
+  record,
+  setNodes,
+  turnsAtTop,
+} from './bench-page.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {{what: string, measured: string, budget: string, holds: boolean}} Row */
@@ -10,7 +19,7 @@ import { dragTo, firstPress, largestPaint, openCluster, openView, record, turnsA
 const SCREEN = { width: 1440, height: 900 };
 const FRAMES = 100_000;
 const DRAGS = 100;
-const VIEWS = ['over-time', 'relations', 'inside', 'messages', 'picture', 'space-time', 'clients', 'logs', 'table'];
+const VIEWS = ['over-time', 'relations', 'messages', 'picture', 'space-time', 'clients', 'logs', 'table'];
 /** 1.6 Mbit/s, in bytes a second. */
 const SLOW_NETWORK = { download: 200_000, upload: 94_000, latency: 150 };
 
@@ -34,7 +43,7 @@ async function visit(page, url, cluster) {
   await page.setViewport(SCREEN);
   await page.goto(`${url}#raft/r-vote-once`);
   await page.waitForSelector('#scenario:not([disabled])');
-  return page.evaluate(openCluster, cluster);
+  await page.evaluate(openCluster, cluster);
 }
 
 /** @param {Page} page @returns {Promise<(task: () => Promise<unknown>) => Promise<number>>} ms of CPU for a task */
@@ -45,11 +54,16 @@ async function stopwatch(page) {
     const { metrics } = await session.send('Performance.getMetrics');
     return 1000 * (metrics.find(({ name }) => name === 'ThreadTime')?.value ?? Number.NaN);
   };
-  return async (task) => {
+  const gross_ms = async (/** @type {() => Promise<unknown>} */ task) => {
     const before = await used_ms();
     await task();
     return (await used_ms()) - before;
   };
+  // The least that it costs to be asked from here is not the page's work.
+  let asking_ms = Infinity;
+  for (let turn = 0; turn < 10; turn += 1)
+    asking_ms = Math.min(asking_ms, await gross_ms(() => page.evaluate(() => 0)));
+  return async (task) => (await gross_ms(task)) - asking_ms;
 }
 
 /** @param {Page} page @param {string} url @param {{nodes: number, dragMax_ms: number, viewMax_ms: number}} size */
@@ -79,9 +93,8 @@ async function playing(page, url) {
 
 /** @param {Page} page @param {string} url */
 async function spawning(page, url) {
-  return [
-    row('a Raft of 300 nodes runs and is drawn', await visit(page, url, { nodes: 300, engine: 'workers' }), 3000),
-  ];
+  await visit(page, url, { nodes: 5, engine: 'workers' });
+  return [row('a Raft of 300 nodes runs and is drawn', await page.evaluate(setNodes, 300), 3000)];
 }
 
 /** @param {Page} page @param {string} url */

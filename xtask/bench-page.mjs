@@ -80,19 +80,31 @@ export async function memoryOf(frames) {
 /**
  * Puts a Raft of so many nodes into the page's element.
  * @param {{nodes: number, engine: 'workers' | 'in-page'}} cluster
- * @returns {Promise<number>} milliseconds until all of them run and are drawn
  */
 export async function openCluster({ nodes, engine }) {
   const element = /** @type {any} */ (document.querySelector('consensus-lab'));
   await element.pause();
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-  const began = performance.now();
   element.removeAttribute('autoplay');
   element.setAttribute('engine', engine);
   element.script = `title A long run\nprotocol raft\nnodes ${names.join(' ')}\nseed 7\n`;
   await new Promise((done) => element.addEventListener('lab-ready', done, { once: true }));
+}
+
+/**
+ * Asks for so many nodes in the page's setup.
+ * @param {number} nodes
+ * @returns {Promise<number>} milliseconds until all of them run and are drawn
+ */
+export async function setNodes(nodes) {
+  const field = /** @type {HTMLInputElement} */ (document.querySelector('#nodes'));
+  const began = performance.now();
+  field.value = String(nodes);
+  field.dispatchEvent(new Event('change'));
+  await new Promise((done) => document.addEventListener('lab-ready', done, { once: true }));
   await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
   const took_ms = performance.now() - began;
+  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
   const running = element.lab.frame().rows.filter((/** @type {any} */ row) => row.status === 'running').length;
   if (running !== nodes) throw new Error(`${running} of ${nodes} nodes run.`);
   return took_ms;

@@ -51,9 +51,10 @@ function pageOf(setup, frame) {
     `<caption>frame ${frame.frame} of ${frame.frame} · 0.00 s</caption>`,
     `<thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join('')}</tr></thead>`,
     `<tbody>${rows.join('')}</tbody>`,
-    '</table></div>',
+    '</table>',
+    `<p class="waiting"><span>Loading ${escaped(setup.protocol.title)} …</span> <span>Still loading. The table and the text need nothing more.</span></p></div>`,
     '</div>',
-    '<noscript><p>To go on from here, the lab needs JavaScript: it runs the five computers in this page.</p><style>.guide-go{display:none}</style></noscript>',
+    '<noscript><p>To go on from here, the lab needs JavaScript: it runs the five computers in this page.</p><style>.guide-go,.waiting{display:none}</style></noscript>',
   ].join('\n      ');
 }
 

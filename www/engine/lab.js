@@ -8,6 +8,7 @@ import { cards, isTrace, loadCore, overTransport, renew, version } from './cores
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, fetchFile } from './files.js';
+import { nodesOf } from './script-head.js';
 import { PATIENCE_MS, inTime, watched } from './trouble.js';
 
 export { LabError } from './error.js';
@@ -94,7 +95,7 @@ export async function openLab(script, given = {}) {
   const setup = /** @type {import('./messages.js').Setup} */ ({ ...core.setup(), protocols: cards });
   const { columns } = setup;
   drive = createDrive(core);
-  const bus = await reachNodes(drive, loaded, setup.module, options);
+  const bus = await reachNodes(drive, loaded, setup, options);
   drive.bus = bus;
   options.signal?.addEventListener('abort', () => dispose(drive), { once: true });
   if (options.signal?.aborted) dispose(drive);
@@ -118,18 +119,22 @@ function computedColumn(condition) {
   return { id: condition, title: condition, help: 'Whether it is so at each node.', isDurable: false, isDetail: false };
 }
 
+/** To start more workers than this takes a browser many seconds. */
+const WORKERS_MAX = 100;
+
 /**
  * The way to the nodes: workers, or the page's own thread where they are not wanted or not to be had.
  * @param {Drive} drive
  * @param {import('./cores.js').LoadedCore} loaded
- * @param {string} key - of the module
+ * @param {import('./messages.js').Setup} setup
  * @param {Options} options
  * @returns {Promise<import('./bus.js').Bus>}
  */
-async function reachNodes(drive, { glue, module }, key, { engine, workerUrl }) {
+async function reachNodes(drive, { glue, module }, { module: key, script }, { engine, workerUrl }) {
   const events = eventsFor(drive);
   if (engine === 'in-page') return inPage(glue, key, events);
   try {
+    if (nodesOf(script).length > WORKERS_MAX) throw new Error(`there are more than ${WORKERS_MAX}`);
     return await inWorkers(module, key, events, { workerUrl });
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);

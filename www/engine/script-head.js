@@ -29,3 +29,9 @@ export function withTransport(script, word) {
   const protocol = /^(\ufeff*[^\S\n]*protocol(?!\S).*)$/m;
   return protocol.test(script) ? script.replace(protocol, `$1\n${line}`) : `${line}\n${script}`;
 }
+
+/** The nodes that a script begins with. @param {string} script */
+export function nodesOf(script) {
+  const line = /^\s*nodes\s+([^#\n]*)/m.exec(script)?.[1] ?? '';
+  return line.split(/[\s|()]+/).filter((name) => name !== '');
+}

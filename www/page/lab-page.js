@@ -13,7 +13,7 @@ import { createLooks, createSheet, placeSheet } from './looks.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createPicker } from './picker.js';
 import { createRuns } from './runs.js';
-import { withTransport } from '../engine/script-head.js';
+import { nodesOf, withTransport } from '../engine/script-head.js';
 import { createFirstSteps } from './first-steps.js';
 import { STORY } from '../text/first-steps.js';
 import { clock, count } from '../text/words.js';
@@ -92,6 +92,8 @@ if (location.hash === '' && past === null) guide();
 const MORE_NAMES = ['Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
 /** More names than a lab takes need not be spelt out to be refused. */
 const NAMES_MAX = 2_000;
+/** More nodes than this start all at once, and are shown before one leads: that would take many seconds. */
+const ONE_BY_ONE_MAX = 50;
 /** The nodes of a live cluster that nobody has chosen otherwise. */
 const LIVE_NAMES = ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé'];
 /** Where this browser keeps how far one has come. */
@@ -332,7 +334,10 @@ async function listScenarios() {
     ...(whyNoList === ''
       ? []
       : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
-    ...(tours.length === 0 ? [] : [{ title: 'Tours', entries: tours.map((tour) => tourEntry(tour, doneOf(tour.id))) }]),
+    ...[...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
+      title: `Tours: ${setup.protocols.find((one) => one.key === key)?.title ?? key}`,
+      entries: tours.filter(({ id }) => id.startsWith(`${key}/`)).map((tour) => tourEntry(tour, doneOf(tour.id))),
+    })),
     ...(missions.length === 0
       ? []
       : [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, doneOf(`mission ${one.id}`))) }]),
@@ -543,9 +548,21 @@ async function setNodes() {
     (name) => !names.includes(name),
   );
   const all = [...names, ...others].slice(0, Math.min(wanted, NAMES_MAX));
-  await tryRun(
-    over(setup, setup.transport, `title A live cluster\nprotocol ${setup.protocol.key}\nnodes ${all.join(' ')}\n`),
+  await runLive(setup.protocol.key, all, (script) => over(setup, setup.transport, script));
+}
+
+/**
+ * Opens a live cluster.
+ * @param {string} protocol
+ * @param {string[]} names
+ * @param {(script: string) => string} [carried] - puts it on its transport
+ */
+async function runLive(protocol, names, carried = (script) => script) {
+  const isCrowd = names.length > ONE_BY_ONE_MAX;
+  const text = carried(
+    `title A live cluster\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${isCrowd ? 'spacing 0ms\n' : ''}`,
   );
+  if (await editor.check(text)) run(text, { scenario: '', startAt: isCrowd ? '0s' : '' });
 }
 
 /** What the shown protocol can run over, the usual first. @param {import('../engine/messages.js').Setup} setup */
@@ -578,8 +595,7 @@ async function setTransport() {
  */
 function clusterNames() {
   const { lab } = shown();
-  const line = /^\s*nodes\s+([^#\n]*)/m.exec(lab?.setup.script ?? '')?.[1] ?? '';
-  const names = line.split(/[\s|()]+/).filter((name) => name !== '');
+  const names = nodesOf(lab?.setup.script ?? '');
   return names.length > 0
     ? names
     : (lab?.frame().rows ?? []).filter((row) => row.status !== 'left').map((row) => row.name);
@@ -721,7 +737,7 @@ receiveFiles({
 });
 nodesField.addEventListener('change', () => void setNodes());
 protocolMenu.addEventListener('change', () => {
-  void tryRun(`title A live cluster\nprotocol ${protocolMenu.value}\nnodes ${clusterNames().join(' ')}\n`);
+  void runLive(protocolMenu.value, clusterNames());
 });
 transportMenu.addEventListener('change', () => void setTransport());
 byId('reroll').addEventListener('click', reroll);
@@ -767,6 +783,11 @@ byId('share-more').addEventListener('click', () => void shareMore());
 document.addEventListener('keydown', (event) => {
   const isFree = event.target === document.body || event.target === shown();
   if (event.key === 'p' && isFree && !event.ctrlKey && !event.metaKey && !event.altKey) void presentRun();
+});
+// A link to a moment is too long to be typed from paper; that to a scenario is not.
+window.addEventListener('beforeprint', () => {
+  const id = plainScenario();
+  byId('address').textContent = `Consensus Lab: ${location.origin}${location.pathname}${id && `#${id}`}`;
 });
 createLooks({ theme: byId('theme'), size: byId('size') }, shown);
 createSheet({ opener: byId('set-up'), sheet: byId('more-tools'), ends: byId('ends') });

@@ -145,6 +145,7 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
     id,
     words: `${verdict.startsWith('broken') ? '✗' : '✓'} ${id.includes('/story-') ? '' : `${shortId(id)} · `}${title}`,
     search: `${descriptionOf(text)} ${verdict} ${rules}`,
+    about: descriptionOf(text),
     rules: verdict.includes('fixed') ? repairs.join(' ') : '',
     isToured: tours.some(({ chapters }) => chapters.some(({ scenario }) => scenario === id)),
   };

@@ -10,9 +10,9 @@ import { h, setText, show } from '../view/dom.js';
 
 /**
  * `search`: what else it is found by, `rules`: the rules that it is about; `isOpen`: a run that is open, which can be
- * discarded; `isToured`: a tour shows it.
+ * discarded; `isToured`: a tour shows it; `about`: a line below its words.
  * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, isToured?: boolean,
- *   hint?: string}} Entry
+ *   hint?: string, about?: string}} Entry
  */
 /** @typedef {{title: string, entries: Entry[]}} Group  without a title: entries that stand by themselves */
 
@@ -153,7 +153,7 @@ function openAll(picker) {
  * @param {string} chosen - the id of the chosen entry
  */
 function groupOf({ title, entries }, name, list, chosen) {
-  const options = entries.map(({ id, words, hint, isOpen: isRun = false }) => {
+  const options = entries.map(({ id, words, hint, about, isOpen: isRun = false }) => {
     const key = `${list}-${id === '' ? 'none' : id}`;
     const isChosen = id === chosen ? 'true' : 'false';
     const look = {
@@ -162,6 +162,7 @@ function groupOf({ title, entries }, name, list, chosen) {
       'data-id': id,
       'data-words': words,
       'aria-selected': isChosen,
+      'data-about': about || null,
       title: hint,
     };
     const discard = isRun ? h('span', { class: 'discard', title: 'or press Delete', text: 'Discard' }) : null;
