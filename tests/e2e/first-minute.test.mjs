@@ -75,7 +75,7 @@ eachBrowser(
         sentence: seen('.guide-text')[0],
         heads: seen('thead th'),
         nodes: seen('tbody th'),
-        buttons: seen('main button').length,
+        buttons: seen('main button, .waiting').length,
       };
     }, PAGE);
     assert.equal(found.title, 'A leader crashes, and the others carry on');

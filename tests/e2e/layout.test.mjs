@@ -23,6 +23,9 @@ const BUDGETS = [
   { name: '360 × 740', width: 360, height: 740, above: 156, player: 112, rows: 3 },
 ];
 
+/** As wide as Verdana, on every machine. */
+const WIDE_FONT = 'body, button, input { letter-spacing: .05em; }';
+
 /** What the shown element takes up. @param {Page} page */
 function measure(page) {
   return ask(page, (element) => {
@@ -62,12 +65,17 @@ for (const budget of BUDGETS) {
       await ask(page, (element) =>
         scrollTo(0, element.shadowRoot?.querySelector('.main')?.getBoundingClientRect().top ?? 0),
       );
-    const found = await measure(page);
-    assert.ok(found.above <= above, `${found.above} px above the table, ${above} at most`);
-    assert.ok(found.player <= player, `the player is ${found.player} px high, ${player} at most`);
-    assert.ok(found.rows >= rows, `${found.rows} of 5 rows are in sight, ${rows} at least`);
-    assert.ok(found.hasSentence, 'the sentence is in sight');
-    if (width >= 480) assert.ok(found.isOneRow, 'the player is one row');
+    for (const look of ['light', 'dark', 'wide font']) {
+      if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
+      else await page.select('#theme', look);
+      await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+      const found = await measure(page);
+      assert.ok(found.above <= above, `${look}: ${found.above} px above the table, ${above} at most`);
+      assert.ok(found.player <= player, `${look}: the player is ${found.player} px high, ${player} at most`);
+      assert.ok(found.rows >= rows, `${look}: ${found.rows} of 5 rows are in sight, ${rows} at least`);
+      assert.ok(found.hasSentence, 'the sentence is in sight');
+      if (width >= 480) assert.ok(found.isOneRow, 'the player is one row');
+    }
   });
 }
 

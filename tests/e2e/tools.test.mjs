@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, press, textOf, textsOf, until } from './lab.mjs';
+import { ask, choose, press, textOf, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -145,6 +145,13 @@ eachBrowser('whatever a script may expect can be looked for, run to, and paused 
   await press(page, '.find-row .quiet:not([aria-label])');
   await until(page, (element) => element.status?.timeMs === 14_613);
   await assertAccessible(page);
+  // A second press stops the run on its way.
+  await ask(page, ({ shadowRoot }) => {
+    const run = /** @type {HTMLElement} */ (shadowRoot?.querySelector('.find-row .quiet:not([aria-label])'));
+    run.click();
+    run.click();
+  });
+  await until(page, (element) => element.shadowRoot?.querySelector('.notice')?.textContent === 'Stopped.');
   // What nobody has played yet stops where it is to: a branch from the beginning is such a run.
   await ask(page, async (element) => {
     await element.seek(0);
@@ -163,6 +170,45 @@ eachBrowser('whatever a script may expect can be looked for, run to, and paused 
     await element.play();
   });
   await until(page, (element) => element.paused && element.status?.timeMs === 6000);
+});
+
+eachBrowser('what clients were answered stands in order, with the misfit and the fault behind it', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/f-read-index`);
+  await standAt(page, 1);
+  await view(page, 'clients');
+  await until(page, (element) => element.shadowRoot?.querySelector('.call'));
+  assert.deepEqual(await textsOf(page, '.call b'), ['1', '2']);
+  assert.deepEqual(await textsOf(page, '.call.misfit'), ['read x → 1, which no order explains']);
+  await press(page, '.client-fault-list button');
+  await until(page, (element) => element.lab?.frame().mark === 'fault');
+});
+
+eachBrowser('beside the picture messages are followed until somebody chooses a speed', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
+  await standAt(page, 6);
+  assert.equal(await speed(), 'follow');
+  assert.equal(await textOf(page, '.cluster-flights'), '4 × RequestVote');
+  await view(page, 'over-time');
+  assert.equal(await speed(), '1×');
+  await page.keyboard.press('s');
+  assert.equal(await speed(), 'follow');
+});
+
+eachBrowser('a crowd runs in the page, and rows out of view catch up with a fast table', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await page.waitForSelector('#nodes:not([disabled])');
+  await page.$eval('input#nodes', (field) => {
+    field.value = '101';
+    field.dispatchEvent(new Event('change'));
+  });
+  await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 101);
+  assert.equal(await ask(page, (element) => element.lab?.engine), 'in-page');
+  await ask(page, async (element) => {
+    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+    await Promise.all([element.pause(), element.act('crash n80')]);
+  });
+  await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
 });
 
 eachBrowser('the next card of a ladder replays the same inputs', async ({ open }) => {
