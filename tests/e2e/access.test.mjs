@@ -41,6 +41,11 @@ for (const scheme of ['light', 'dark']) {
       await page.locator('#edit').click();
       await press(page, '.help-button');
       await assertAccessible(page);
+      // A phone has other headings in another order.
+      await page.keyboard.press('Escape');
+      await page.setViewport({ width: 360, height: 740 });
+      await until(page, (element) => element.shadowRoot?.querySelector('.bar > .story'));
+      await assertAccessible(page);
     },
     { browsers: scheme === 'light' ? ['chromium', 'firefox'] : ['chromium'] },
   ); // only Chromium can be told that it is dark

@@ -40,10 +40,10 @@ eachBrowser('keys that the lab uses never reach the page around it, and the othe
   assert.deepEqual(await heardOf(page, all), all, 'outside the element all keys are the page’s');
 
   await page.focus('consensus-lab >>> .lab');
-  const used = ['ArrowRight', 'ArrowLeft', 'Home', 'End', ...',.[]5<>xvkn  '];
+  const used = ['ArrowRight', 'ArrowLeft', 'Home', 'End', ...',.[]5<>xvkns  '];
   assert.deepEqual(await heardOf(page, used), []);
   // Not `/`: Firefox itself opens its search with it, and that takes the focus.
-  const unused = ['a', 's', 'p', 'Enter', 'Escape', 'PageDown'];
+  const unused = ['a', 'd', 'p', 'Enter', 'Escape', 'PageDown'];
   assert.deepEqual(await heardOf(page, unused), unused);
 
   await page.focus('consensus-lab >>> .play');

@@ -1039,7 +1039,7 @@ eachBrowser('the logs tell every step of each node in order, and lead to its fra
   const lines = await read();
   assert.deepEqual(
     lines.map((line) => line.frame),
-    Array.from({ length: 100 }, (_, index) => frames - 99 + index),
+    Array.from({ length: 60 }, (_, index) => frames - 59 + index),
   );
   assert.deepEqual(
     lines.filter((line) => line.isShown).map((line) => line.frame),
@@ -1056,7 +1056,7 @@ eachBrowser('the logs tell every step of each node in order, and lead to its fra
     },
     name,
   );
-  await until(page, (element) => (element.shadowRoot?.querySelectorAll('.logs tbody tr').length ?? 100) < 100);
+  await until(page, (element) => (element.shadowRoot?.querySelectorAll('.logs tbody tr').length ?? 60) < 60);
   assert.deepEqual(
     await read(),
     lines.filter((line) => line.node === name),

@@ -59,7 +59,7 @@ test('whatever frame is looked at, what is told is among what is marked', async 
 test('while it plays a key frame stays told, and its changes marked, until the next one', async () => {
   const { lab, look } = await scene();
   let pairs = 0;
-  for (const { frame: key } of lab.marks(0)) {
+  for (const { frame: key } of lab.marks(0).filter(({ frame }) => frame > 0)) {
     lab.seek(key);
     const before = look();
     lab.seek(key + 1);

@@ -107,7 +107,8 @@ function panelsOf() {
   }
   const keysHint = h('p', { class: 'keys-hint' }, 'Press ', h('kbd', { text: '?' }), ' for shortcuts');
   const all = Object.values(panels).map(({ details }) => details);
-  return { panels, panelRoom: h('div', { class: 'panels' }, ...all, keysHint) };
+  const heading = h('h3', { class: 'visually-hidden', text: 'Checks and controls' });
+  return { panels, panelRoom: h('div', { class: 'panels' }, heading, ...all, keysHint) };
 }
 
 function barOf() {

@@ -177,7 +177,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .lab[data-split] .pane-frame:has(> .pane-picture) { container-type: inline-size; }
 .lab[data-split] .cluster { font-size: calc(100cqi / 21.3); margin-top: .5em; }
 .lab[data-split] :is(.force, .hold) { display: none; }
-.lab[data-controls="full"] .state .status { display: block; margin: 0; }
+.lab[data-controls="full"] .state .status { display: flex; margin: 0; }
 .lab[data-split] :is(.cluster-caption, .cluster-signs) { display: none; }
 .pane-frame::before, .pane-frame::after { content: ""; position: absolute; top: 0; bottom: 0; width: 1em; pointer-events: none; opacity: 0; z-index: 4; transition: opacity .12s; }
 .pane-frame::before { left: 0; background: linear-gradient(to right, var(--edge), transparent); }
@@ -290,10 +290,12 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
   background: repeating-linear-gradient(135deg, transparent 0 5px, var(--line-strong) 5px 6px);
 }
 
+.over-time { max-width: 80em; }
 .over-time td { white-space: nowrap; }
 .over-time th:first-child { width: 1%; padding-right: 1.4em; }
 .over-time .sign, .over-time .sign-head { width: 1.9em; min-width: 0; padding-inline: .1em; text-align: center; }
 .over-time .sign-head .turned-name { writing-mode: vertical-rl; transform: rotate(180deg); max-height: 6em; }
+.over-time.dense :is(.sign, .sign-head) { width: 1.2em; padding-inline: 0; font-size: .8em; line-height: 1.2; }
 .over-time .sign { color: var(--muted); }
 .over-time .sign.tone-leader { color: var(--leader); background: color-mix(in srgb, var(--leader) 14%, transparent); }
 .over-time .sign.tone-candidate { color: var(--candidate); }
@@ -435,7 +437,8 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .echo .icon { width: 1.1em; height: 1.1em; }
 .cluster-flights { text-align: center; min-height: 1.45em; overflow-wrap: anywhere; }
 .lab[data-split] .cluster-flights { height: 2.9em; overflow: hidden; }
-.client-lanes { position: relative; margin: .4em 0 1em; }
+/* The room of a bar's words is reckoned for about this width. */
+.client-lanes { position: relative; min-width: 60em; margin: .4em 0 1em; }
 .client-lane { display: grid; grid-template-columns: 7em minmax(0, 1fr); border-top: 1px solid var(--line); }
 .client-node { padding: .4em .4em .4em 0; font-weight: 600; overflow: hidden; text-overflow: ellipsis; }
 .client-room { position: relative; min-height: 2.1em; }
@@ -503,7 +506,7 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 /* Panels */
 /* What is a layer of its own is not painted again for a change beside it. */
 .head, .panels, .about, .marks, .walks, .cluster-nodes, .state tbody tr { isolation: isolate; }
-.panels { display: grid; align-content: start; }
+.panels { position: relative; display: grid; align-content: start; }
 .panel { border-top: 1px solid var(--line); min-width: 0; }
 .panel:last-of-type { border-bottom: 1px solid var(--line); }
 summary {

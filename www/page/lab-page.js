@@ -787,7 +787,8 @@ document.addEventListener('keydown', (event) => {
 // A link to a moment is too long to be typed from paper; that to a scenario is not.
 window.addEventListener('beforeprint', () => {
   const id = plainScenario();
-  byId('address').textContent = `Consensus Lab: ${location.origin}${location.pathname}${id && `#${id}`}`;
+  const address = `${location.origin}${location.pathname}${id && `#${id}`}`;
+  document.documentElement.style.setProperty('--address', JSON.stringify(address));
 });
 createLooks({ theme: byId('theme'), size: byId('size') }, shown);
 createSheet({ opener: byId('set-up'), sheet: byId('more-tools'), ends: byId('ends') });

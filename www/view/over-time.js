@@ -38,6 +38,7 @@ export function renderOverTime(host, data, send) {
     /** @type {Element} */ (table.caption),
     `What changed when, branch ${data.branch}: ${data.total} key moments. Choose a time to go there.`,
   );
+  table.classList.toggle('dense', data.nodes.length > SIGNS_FEW);
   drawHead(/** @type {HTMLElement} */ (table.tHead), data);
   const shown = shownMoment(data);
   keep(
@@ -70,7 +71,9 @@ export function renderOverTime(host, data, send) {
 /** With more nodes than this a column of signs each would leave no room for words. */
 const SIGNS_MAX = 40;
 /** More words than this that came or went are counted. */
-const WORDS_MAX = 12;
+const WORDS_MAX = 6;
+/** With more nodes than this their signs stand close together. */
+const SIGNS_FEW = 10;
 
 /** The last moment that is not after the shown frame. @param {OverTimeData} data */
 function shownMoment({ moments, frame }) {
@@ -150,12 +153,10 @@ function signsOf({ frame }, { nodes, signs }) {
   const all = signs.get(frame) ?? [];
   return nodes.map(({ node, name }) => {
     const { sign = '', tone = '', word = 'not there yet' } = all.find((one) => one.node === node) ?? {};
-    const words = h('span', { class: 'visually-hidden', text: word });
     return h(
       'td',
       { class: `sign tone-${tone}`, title: `${name}: ${word}` },
-      h('span', { 'aria-hidden': true, text: sign }),
-      words,
+      h('span', { role: 'img', 'aria-label': word, text: sign }),
     );
   });
 }
@@ -195,7 +196,7 @@ function changeWords({ was, now }) {
   const list = was === '' ? null : listChanges(was, now);
   if (list) {
     const words = list
-      .slice(0, WORDS_MAX)
+      .slice(0, list.length > WORDS_MAX ? 1 : WORDS_MAX)
       .flatMap(({ word, kind }) => [
         kind === 'gone' ? h('del', { class: 'minus', text: `−${word}` }) : h('ins', { text: `+${word}` }),
         h('span', { text: ' ' }),
