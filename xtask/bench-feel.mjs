@@ -1,6 +1,6 @@
 // The speed that a reader feels, on a desktop's screen: a browser and the served page come in, rows for the table of
 // `npm run bench` go out. Work is counted as CPU time of the page's thread, with layout and paint, which a busy machine
-// changes little. Waiting is counted by the clock.
+// changes less. Waiting is counted by the clock.
 
 import {
   dragTo,
