@@ -6,7 +6,16 @@ import { openLab } from '../fixture/lab.js';
 /** @typedef {import('../../www/run/view-model.js').Eye} Eye */
 
 /** @type {Eye} */
-const EYE = { unit: 'key', isFollowing: true, positionMs: 0, ranMs: 0, isPlaying: true, isLive: true, speed: 1 };
+const EYE = {
+  unit: 'key',
+  isFollowing: true,
+  positionMs: 0,
+  ranMs: 0,
+  isPlaying: true,
+  isLive: true,
+  speed: 1,
+  rate: 1,
+};
 
 /** A run with key frames and lesser ones between them, and a way to look at it. */
 async function scene() {
@@ -50,7 +59,7 @@ test('whatever frame is looked at, what is told is among what is marked', async 
 test('while it plays a key frame stays told, and its changes marked, until the next one', async () => {
   const { lab, look } = await scene();
   let pairs = 0;
-  for (const { frame: key } of lab.marks(0)) {
+  for (const { frame: key } of lab.marks(0).filter(({ frame }) => frame > 0)) {
     lab.seek(key);
     const before = look();
     lab.seek(key + 1);

@@ -9,7 +9,7 @@ import { cards, isTrace, loadCore, overTransport, renew, version } from './cores
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, fetchFile } from './files.js';
-import { countNodes } from './script-head.js';
+import { nodesOf } from './script-head.js';
 import { PATIENCE_MS, inTime } from './trouble.js';
 import { watched } from './watched.js';
 
@@ -108,7 +108,7 @@ async function openWith(script, options) {
   const setup = /** @type {import('./messages.js').Setup} */ ({ ...core.setup(), protocols: cards });
   const { columns } = setup;
   drive = createDrive(core);
-  const bus = await reachNodes(drive, loaded, setup.module, options);
+  const bus = await reachNodes(drive, loaded, setup, options);
   drive.bus = bus;
   options.signal?.addEventListener('abort', () => dispose(drive), { once: true });
   if (options.signal?.aborted) dispose(drive);
@@ -132,18 +132,22 @@ function computedColumn(condition) {
   return { id: condition, title: condition, help: 'Whether it is so at each node.', isDurable: false, isDetail: false };
 }
 
+/** To start more workers than this takes a browser many seconds. */
+const WORKERS_MAX = 100;
+
 /**
  * The way to the nodes: workers, or the page's own thread where they are not wanted or not to be had.
  * @param {Drive} drive
  * @param {import('./cores.js').LoadedCore} loaded
- * @param {string} key - of the module
+ * @param {import('./messages.js').Setup} setup
  * @param {Options & {reserve?: Reserve}} options
  * @returns {Promise<import('./bus.js').Bus>}
  */
-async function reachNodes(drive, { glue, module }, key, { engine, workerUrl, reserve }) {
+async function reachNodes(drive, { glue, module }, { module: key, script }, { engine, workerUrl, reserve }) {
   const events = eventsFor(drive);
   if (engine === 'in-page') return inPage(glue, key, events);
   try {
+    if (nodesOf(script).length > WORKERS_MAX) throw new Error(`there are more than ${WORKERS_MAX}`);
     return await inWorkers(module, key, events, { workerUrl, reserve });
   } catch (error) {
     reserve?.end();
