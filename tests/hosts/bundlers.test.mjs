@@ -16,22 +16,25 @@ pack({ mode: 'production', entry: './main.js' }, (error, stats) => {
   if (error || stats.hasErrors()) throw error ?? new Error(stats.toString());
 });`;
 
-/** Each writes to dist/. @type {Record<string, {build: string, imported?: string}>} */
-const BUNDLERS = {
-  webpack: { build: packing('webpack') },
-  Rspack: { build: packing('@rspack/core') },
-  Vite: { build: "import { build } from 'vite'; await build({ base: './' });" },
-  Rollup: {
+/** Each writes to dist/. @type {{name: string, build: string, imported?: string}[]} */
+const BUNDLERS = [
+  { name: 'webpack', build: packing('webpack') },
+  { name: 'Rspack', build: packing('@rspack/core') },
+  { name: 'Vite', build: "import { build } from 'vite'; await build({ base: './' });" },
+  {
+    name: 'Rollup',
     build: `import { rollup } from 'rollup';
 import { nodeResolve } from '@rollup/plugin-node-resolve';
 import { importMetaAssets } from '@web/rollup-plugin-import-meta-assets';
 await (await rollup({ input: 'main.js', plugins: [nodeResolve(), importMetaAssets()] })).write({ dir: 'dist' });`,
   },
-  esbuild: {
+  {
+    name: 'esbuild',
     imported: 'consensus-lab/consensus-lab.js',
     build: "import { build } from 'esbuild'; await build({ entryPoints: ['main.js'], bundle: true, outdir: 'dist' });",
   },
-  Parcel: {
+  {
+    name: 'Parcel',
     imported: 'consensus-lab/consensus-lab.js',
     build: `import { Parcel } from '@parcel/core';
 await new Parcel({
@@ -39,11 +42,11 @@ await new Parcel({
   defaultTargetOptions: { publicUrl: './', distDir: 'dist' },
 }).run();`,
   },
-};
+];
 
 before(() => installPackage(FOLDER));
 
-for (const [name, { build, imported = 'consensus-lab' }] of Object.entries(BUNDLERS)) {
+for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
   const files = {
     'package.json': '{"private": true}',
     'main.js': `import '${imported}';`,
