@@ -239,7 +239,12 @@ export function createCode({ host, text, onInput, complete, onFrame }) {
     progress,
     framesGutter(onFrame),
     EditorView.lineWrapping,
-    EditorView.contentAttributes.of({ 'aria-label': 'Script', spellcheck: 'false', autocapitalize: 'off' }),
+    EditorView.contentAttributes.of({
+      tabindex: '0',
+      'aria-label': 'Script',
+      spellcheck: 'false',
+      autocapitalize: 'off',
+    }),
     // Enter ends a line unless somebody has gone to a word of the list, which nobody does by chance.
     autocompletion({ override: [offer], selectOnOpen: false, interactionDelay: 0, icons: false }),
     // The page runs the script then.
