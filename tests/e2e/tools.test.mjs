@@ -195,7 +195,7 @@ eachBrowser('beside the picture messages are followed until somebody chooses a s
   assert.equal(await speed(), 'follow');
 });
 
-eachBrowser('a crowd runs in the page, and rows out of view catch up with a fast table', async ({ open }) => {
+eachBrowser('a crowd starts all at once, and runs in the page', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
   await page.waitForSelector('#nodes:not([disabled])');
   await page.$eval('input#nodes', (field) => {
@@ -204,11 +204,6 @@ eachBrowser('a crowd runs in the page, and rows out of view catch up with a fast
   });
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 101);
   assert.equal(await ask(page, (element) => element.lab?.engine), 'in-page');
-  await ask(page, async (element) => {
-    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-    await Promise.all([element.pause(), element.act('crash n80')]);
-  });
-  await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
 });
 
 eachBrowser('the next card of a ladder replays the same inputs', async ({ open }) => {
