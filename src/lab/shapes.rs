@@ -6,15 +6,16 @@ use std::{env, fs};
 
 use ts_rs::{Config, TS};
 
-use super::checker::{Counterexample, Line};
-use super::hunt::{Asked, Ending, Known, Moment};
-use super::{Completion, Diagnostic, Difference};
-use crate::check::Met;
+use super::checker::{
+    Asked, Counterexample, Crossroads, Ending, FactRow, KnowledgeTable, Known, Moment, Road, RoadMap, ScheduleLine,
+};
+use super::{Completion, Diagnostic, Difference, Hit};
+use crate::check::{Doubt, Met};
 use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
     Frame, Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome,
     Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetCard, StandingFault, Timer, Told,
-    Verdict,
+    VerdictCard,
 };
 
 /// Where the page has them.
@@ -43,7 +44,7 @@ fn written() -> String {
         Preset,
         Param,
         RequestForm,
-        Verdict,
+        VerdictCard,
         LabStatus,
         BranchCard,
         Outcome,
@@ -74,13 +75,20 @@ fn written() -> String {
         Diagnostic,
         Completion,
         Difference,
+        Hit,
         Asked,
         Moment,
         Known,
         Ending,
         Met,
         Counterexample,
-        Line,
+        ScheduleLine,
+        Crossroads,
+        Road,
+        RoadMap,
+        KnowledgeTable,
+        FactRow,
+        Doubt,
     ];
     head + &shapes
 }

@@ -3,10 +3,10 @@
 //!
 //! What comes in: a step and the world after it. What goes out: a sentence, and the reasons for it.
 
-use crate::network::{Cause, Content, Envelope, Trap, Treatment, Who, write_percent};
+use crate::network::{Cause, Envelope, Payload, Trap, Treatment, Who, write_percent};
 use crate::node::{Answer, Event, NodeId, ParamBook, Protocol, Roster, RuleBook};
 use crate::scenario::envelope_kind;
-use crate::timeline::{Key, Kind};
+use crate::timeline::{Key, KeyKind};
 use crate::view::{Exhibit, Reason};
 use crate::world::{Action, CLOCK_RIGHT, CrashCause, Status, Step, World};
 
@@ -24,17 +24,17 @@ pub fn status_word(status: Status) -> &'static str {
 }
 
 /// The word for the kind of a mark.
-pub fn mark_word(kind: Kind) -> &'static str {
+pub fn mark_word(kind: KeyKind) -> &'static str {
     match kind {
-        Kind::Failure(_) => "failure",
-        Kind::Recovered(_) => "recovered",
-        Kind::Fault => "fault",
-        Kind::Repair => "repair",
-        Kind::Action => "action",
-        Kind::Leader => "leader",
-        Kind::Commit => "commit",
-        Kind::Membership => "membership",
-        Kind::News => "news",
+        KeyKind::Failure(_) => "failure",
+        KeyKind::Recovered(_) => "recovered",
+        KeyKind::Fault => "fault",
+        KeyKind::Repair => "repair",
+        KeyKind::Action => "action",
+        KeyKind::Leader => "leader",
+        KeyKind::Commit => "commit",
+        KeyKind::Membership => "membership",
+        KeyKind::News => "news",
     }
 }
 
@@ -43,12 +43,12 @@ pub fn mark_words<P: Exhibit>(key: &Key, line: Option<&str>, roster: &Roster) ->
     let who = key.node.map(|node| roster.name(node));
     let title = |property: usize| P::properties().get(property).map_or("?", |property| property.title);
     match (key.kind, line, who) {
-        (Kind::Failure(property), ..) => format!("broken: {}", title(property)),
-        (Kind::Recovered(property), ..) => format!("holds again: {}", title(property)),
+        (KeyKind::Failure(property), ..) => format!("broken: {}", title(property)),
+        (KeyKind::Recovered(property), ..) => format!("holds again: {}", title(property)),
         (_, Some(line), _) => line.to_owned(),
-        (Kind::Leader, _, Some(who)) => format!("{who} changes its role or leader"),
-        (Kind::Commit, _, Some(who)) => format!("{who} commits"),
-        (Kind::Membership, _, Some(who)) => format!("{who} changes its members"),
+        (KeyKind::Leader, _, Some(who)) => format!("{who} changes its role or leader"),
+        (KeyKind::Commit, _, Some(who)) => format!("{who} commits"),
+        (KeyKind::Membership, _, Some(who)) => format!("{who} changes its members"),
         (kind, _, Some(who)) => format!("{} at {who}", mark_word(kind)),
         (kind, _, None) => mark_word(kind).to_owned(),
     }
@@ -57,11 +57,11 @@ pub fn mark_words<P: Exhibit>(key: &Key, line: Option<&str>, roster: &Roster) ->
 /// What a message says beyond its kind.
 pub fn envelope_words<P: Exhibit>(envelope: &Envelope<P::Message>, roster: &Roster) -> String {
     match &envelope.content {
-        Content::Message(message) => P::describe(message, roster),
-        Content::Dial => format!("{} asks for a connection", roster.name(envelope.from)),
-        Content::Accept => "the connection is open".to_owned(),
-        Content::Refuse => "there is no connection".to_owned(),
-        Content::Close => format!("{} has closed its end", roster.name(envelope.from)),
+        Payload::Message(message) => P::describe(message, roster),
+        Payload::Dial => format!("{} asks for a connection", roster.name(envelope.from)),
+        Payload::Accept => "the connection is open".to_owned(),
+        Payload::Refuse => "there is no connection".to_owned(),
+        Payload::Close => format!("{} has closed its end", roster.name(envelope.from)),
     }
 }
 
@@ -290,7 +290,7 @@ fn arrived<P: Exhibit>(envelope: &Envelope<P::Message>, event: &Event<P>, roster
         Event::Connected { over, .. } => {
             format!("{to} has a connection with {from}; {} dialled.", roster.name(over.dialler))
         }
-        Event::Disconnected { .. } if matches!(envelope.content, Content::Refuse) => {
+        Event::Disconnected { .. } if matches!(envelope.content, Payload::Refuse) => {
             format!("{to} gets no connection with {from}.")
         }
         Event::Disconnected { .. } => format!("{to} learns that {from} has closed their connection."),

@@ -16,10 +16,10 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Connection, NodeId, ParamError, fingerprint_of};
 
 pub use dice::Dice;
-pub use envelope::{Cause, Content, Envelope, EnvelopeId};
+pub use envelope::{Cause, Envelope, EnvelopeId, Payload};
 pub use options::{DELAY_MS_MAX, Options, read_percent, write_percent};
 pub use own::OwnOptions;
-pub use trap::{Kind, TRAPS_MAX, Trap, Treatment, Who};
+pub use trap::{MessageKind, TRAPS_MAX, Trap, Treatment, Who};
 
 /// The most messages that are under way at a time; one more is lost, and so is a second one that chance or a person
 /// makes.
@@ -73,7 +73,7 @@ struct Ends {
 
 /// What the moment of posting is like.
 #[derive(Clone, Copy, Debug)]
-pub struct Moment {
+pub struct Posting {
     /// Milliseconds of the run's time.
     pub now_ms: u64,
     /// The frame that is being made.
@@ -198,12 +198,12 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Whether there are traps for messages of this kind on this link alone.
-    pub fn has_traps(&self, kind: &Kind<M>, link: (Who, Who)) -> bool {
+    pub fn has_traps(&self, kind: &MessageKind<M>, link: (Who, Who)) -> bool {
         self.traps.iter().any(|trap| trap.is_within(kind, link))
     }
 
     /// Takes the traps away that are for messages of this kind on this link alone.
-    pub fn take_traps(&mut self, kind: &Kind<M>, link: (Who, Who)) {
+    pub fn take_traps(&mut self, kind: &MessageKind<M>, link: (Who, Who)) {
         self.traps.retain(|trap| !trap.is_within(kind, link));
     }
 
@@ -247,7 +247,7 @@ impl<M: Clone + Hash> Network<M> {
     /// Posts a message. The message, and a second one if chance doubles it; or the message that was lost at once.
     pub fn send(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
         message: M,
@@ -263,7 +263,7 @@ impl<M: Clone + Hash> Network<M> {
         } else {
             None
         };
-        let content = Content::Message(message);
+        let content = Payload::Message(message);
         if let Some(cause) = obstacle {
             let due_ms = moment.now_ms;
             let envelope = self.envelope_of(moment, (from, to), over, content, due_ms);
@@ -283,10 +283,10 @@ impl<M: Clone + Hash> Network<M> {
     /// A message that cannot even leave: for the record.
     pub fn undeliverable(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         link: (NodeId, NodeId),
         over: Option<Connection>,
-        content: Content<M>,
+        content: Payload<M>,
     ) -> Envelope<M> {
         self.envelope_of(moment, link, over, content, moment.now_ms)
     }
@@ -365,12 +365,12 @@ impl<M: Clone + Hash> Network<M> {
 
     /// Dials: the message that asks for the connection. Where it finds no room, the dialler soon hears that there is
     /// none.
-    pub fn dial(&mut self, moment: Moment, from: NodeId, to: NodeId, dice: &mut Dice) -> Option<EnvelopeId> {
+    pub fn dial(&mut self, moment: Posting, from: NodeId, to: NodeId, dice: &mut Dice) -> Option<EnvelopeId> {
         let dials = Arc::make_mut(&mut self.dials).get_or_insert_with((from, to), Default::default);
         let over = Connection { dialler: from, attempt: *dials };
         *dials = dials.wrapping_add(1);
         Arc::make_mut(&mut self.connections).insert((to, over), Ends { dialler: End::Pending, acceptor: End::Pending });
-        let put = self.post(moment, (from, to), Some(over), Content::Dial, dice);
+        let put = self.post(moment, (from, to), Some(over), Payload::Dial, dice);
         if matches!(put, Put::Full) {
             self.refuse(moment, (to, from), over, Cause::Full);
         }
@@ -378,7 +378,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Closes one end of a connection; the other end hears of it if it is open. Nothing happens if it is closed.
-    pub fn close(&mut self, moment: Moment, from: NodeId, peer: NodeId, over: Connection, dice: &mut Dice) {
+    pub fn close(&mut self, moment: Posting, from: NodeId, peer: NodeId, over: Connection, dice: &mut Dice) {
         if !matches!(self.end(from, peer, over), Some(End::Open | End::Pending)) {
             return;
         }
@@ -390,10 +390,10 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Closes one end and sends word of it to the other, if it can.
-    fn tell_closed(&mut self, moment: Moment, (from, to): (NodeId, NodeId), over: Connection, dice: &mut Dice) {
+    fn tell_closed(&mut self, moment: Posting, (from, to): (NodeId, NodeId), over: Connection, dice: &mut Dice) {
         if self.is_up(from, to) {
             self.set_end(from, to, over, End::Closed);
-            if matches!(self.post(moment, (from, to), Some(over), Content::Close, dice), Put::Full) {
+            if matches!(self.post(moment, (from, to), Some(over), Payload::Close, dice), Put::Full) {
                 self.set_end(from, to, over, End::Unheard);
             }
         } else {
@@ -402,7 +402,7 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// A machine has stopped: all its ends close, and the other ends hear of it.
-    pub fn close_all(&mut self, moment: Moment, node: NodeId, dice: &mut Dice) {
+    pub fn close_all(&mut self, moment: Posting, node: NodeId, dice: &mut Dice) {
         let lines: Vec<Line> = self
             .connections
             .keys()
@@ -434,7 +434,7 @@ impl<M: Clone + Hash> Network<M> {
         let end = over.map(|over| self.end(to, from, over));
         match (&envelope.content, over) {
             _ if !is_receiver_up => Arrival::Lost(Cause::ReceiverDown),
-            (Content::Refuse, Some(over)) => match end {
+            (Payload::Refuse, Some(over)) => match end {
                 Some(Some(End::Pending)) => Arrival::Disconnected { peer: from, over },
                 // It accepted, and never hears from the dialler, to whom the connection was not made.
                 Some(Some(End::Open)) if self.end(from, to, over) != Some(End::Open) => {
@@ -443,19 +443,19 @@ impl<M: Clone + Hash> Network<M> {
                 _ => Arrival::Lost(Cause::Closed),
             },
             _ if !is_reachable => Arrival::Lost(Cause::Cut),
-            (Content::Dial, Some(_)) if !self.is_up(to, from) => Arrival::Lost(Cause::Cut),
-            (Content::Dial | Content::Accept, Some(over)) => match end {
+            (Payload::Dial, Some(_)) if !self.is_up(to, from) => Arrival::Lost(Cause::Cut),
+            (Payload::Dial | Payload::Accept, Some(over)) => match end {
                 Some(Some(End::Pending)) => Arrival::Connected { peer: from, over },
                 _ => Arrival::Lost(Cause::Closed),
             },
-            (Content::Close, Some(over)) => match end {
+            (Payload::Close, Some(over)) => match end {
                 Some(Some(End::Open)) => Arrival::Disconnected { peer: from, over },
                 // A dialler that still waits for its connection has its answer.
                 Some(Some(End::Pending)) if over.dialler == to => Arrival::Disconnected { peer: from, over },
                 Some(Some(End::Pending)) => Arrival::Lost(Cause::NotOpen),
                 _ => Arrival::Lost(Cause::Closed),
             },
-            (Content::Message(message), over) => match end {
+            (Payload::Message(message), over) => match end {
                 None | Some(Some(End::Open)) => Arrival::Message { from, over, message: message.clone() },
                 Some(Some(End::Pending)) => Arrival::Lost(Cause::NotOpen),
                 Some(_) => Arrival::Lost(Cause::Closed),
@@ -465,20 +465,20 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// What follows for the connections when a message, taken out before, has arrived or was lost.
-    pub fn settle(&mut self, moment: Moment, envelope: &Envelope<M>, arrival: &Arrival<M>, dice: &mut Dice) {
+    pub fn settle(&mut self, moment: Posting, envelope: &Envelope<M>, arrival: &Arrival<M>, dice: &mut Dice) {
         let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
         match (&envelope.content, arrival) {
-            (Content::Dial, Arrival::Connected { .. }) => {
+            (Payload::Dial, Arrival::Connected { .. }) => {
                 self.set_end(to, from, over, End::Open);
-                self.post(moment, (to, from), Some(over), Content::Accept, dice);
+                self.post(moment, (to, from), Some(over), Payload::Accept, dice);
             }
-            (Content::Accept, Arrival::Connected { .. }) => self.set_end(to, from, over, End::Open),
-            (Content::Refuse | Content::Close, Arrival::Disconnected { .. }) => {
+            (Payload::Accept, Arrival::Connected { .. }) => self.set_end(to, from, over, End::Open),
+            (Payload::Refuse | Payload::Close, Arrival::Disconnected { .. }) => {
                 self.set_end(to, from, over, End::Closed);
                 self.forget_half(from, to, over);
             }
             // Whoever speaks over a connection that has ended at the other end is told, as by TCP.
-            (Content::Message(_) | Content::Accept, Arrival::Lost(Cause::Closed))
+            (Payload::Message(_) | Payload::Accept, Arrival::Lost(Cause::Closed))
                 if self.end(to, from, over) == Some(End::Unheard) =>
             {
                 self.tell_closed(moment, (to, from), over, dice);
@@ -489,26 +489,26 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// The same of a message that was lost.
-    fn settle_lost(&mut self, moment: Moment, envelope: &Envelope<M>, cause: Cause) {
+    fn settle_lost(&mut self, moment: Posting, envelope: &Envelope<M>, cause: Cause) {
         let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
         match (&envelope.content, cause) {
-            (Content::Refuse, _) => self.forget_half(from, to, over),
-            (Content::Close, Cause::NotOpen) => self.set_end(to, from, over, End::Closed),
+            (Payload::Refuse, _) => self.forget_half(from, to, over),
+            (Payload::Close, Cause::NotOpen) => self.set_end(to, from, over, End::Closed),
             // Where the other end is closed as well, the connection is gone, and nothing follows.
-            (Content::Close, Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::ReceiverDown) => {
+            (Payload::Close, Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::ReceiverDown) => {
                 self.set_end(from, to, over, End::Unheard);
                 // A dialler that has no answer yet gets none any more.
                 if over.dialler == to && self.end(to, from, over) == Some(End::Pending) {
                     self.refuse(moment, (from, to), over, cause);
                 }
             }
-            (Content::Dial, Cause::Closed) if self.end(to, from, over) == Some(End::Unheard) => {
+            (Payload::Dial, Cause::Closed) if self.end(to, from, over) == Some(End::Unheard) => {
                 self.refuse(moment, (to, from), over, cause);
             }
             // It is a second one, or nobody waits any more.
-            (Content::Dial, Cause::Closed) => {}
-            (Content::Dial, cause) => self.refuse(moment, (to, from), over, cause),
-            (Content::Accept, Cause::Cut | Cause::ByHand | Cause::Trapped) => {
+            (Payload::Dial, Cause::Closed) => {}
+            (Payload::Dial, cause) => self.refuse(moment, (to, from), over, cause),
+            (Payload::Accept, Cause::Cut | Cause::ByHand | Cause::Trapped) => {
                 self.refuse(moment, (from, to), over, Cause::Cut);
                 self.refuse(moment, (to, from), over, Cause::Cut);
             }
@@ -517,13 +517,13 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// The wait of one end is over without a connection: soon if the other side says no, late if nothing comes back.
-    fn refuse(&mut self, moment: Moment, (from, to): (NodeId, NodeId), over: Connection, cause: Cause) {
+    fn refuse(&mut self, moment: Posting, (from, to): (NodeId, NodeId), over: Connection, cause: Cause) {
         let wait_ms = match cause {
             Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::Chance => self.options_on((to, from)).dial_timeout_ms,
             _ => self.options_on((from, to)).latency_ms,
         };
         let due_ms = moment.now_ms.saturating_add(wait_ms);
-        let envelope = self.envelope_of(moment, (from, to), Some(over), Content::Refuse, due_ms);
+        let envelope = self.envelope_of(moment, (from, to), Some(over), Payload::Refuse, due_ms);
         self.put(moment, envelope);
     }
 
@@ -548,24 +548,24 @@ impl<M: Clone + Hash> Network<M> {
 
     fn post(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
-        content: Content<M>,
+        content: Payload<M>,
         dice: &mut Dice,
     ) -> Put {
         let options = self.options_on((from, to));
         let least_ms = match content {
-            Content::Dial => options.connect_ms,
+            Payload::Dial => options.connect_ms,
             _ => options.latency_ms,
         };
         let delay_ms = least_ms + dice.between(0, options.jitter_ms);
         let due_ms = moment.now_ms.saturating_add(delay_ms);
-        let may_be_overtaken = matches!(content, Content::Message(_)) && dice.happens(options.reordering);
+        let may_be_overtaken = matches!(content, Payload::Message(_)) && dice.happens(options.reordering);
         let due_ms = if may_be_overtaken {
             let extra_ms = 2 * options.latency_ms + options.jitter_ms;
             due_ms.saturating_add(dice.between(0, extra_ms))
-        } else if matches!(content, Content::Dial) {
+        } else if matches!(content, Payload::Dial) {
             due_ms
         } else {
             self.in_order((from, to), due_ms, moment.now_ms)
@@ -575,9 +575,9 @@ impl<M: Clone + Hash> Network<M> {
     }
 
     /// Puts a message under way, as the traps on its way have it.
-    fn put(&mut self, moment: Moment, mut envelope: Envelope<M>) -> Put {
+    fn put(&mut self, moment: Posting, mut envelope: Envelope<M>) -> Put {
         // Nobody can take from a node that it has waited long enough.
-        let is_lost = |what: Treatment| what == Treatment::Drop && !matches!(envelope.content, Content::Refuse);
+        let is_lost = |what: Treatment| what == Treatment::Drop && !matches!(envelope.content, Payload::Refuse);
         let caught: Vec<Treatment> =
             self.traps.iter_mut().filter_map(|trap| trap.catches(&envelope).then_some(trap.what)).collect();
         if !caught.is_empty() {
@@ -616,10 +616,10 @@ impl<M: Clone + Hash> Network<M> {
 
     fn envelope_of(
         &mut self,
-        moment: Moment,
+        moment: Posting,
         (from, to): (NodeId, NodeId),
         over: Option<Connection>,
-        content: Content<M>,
+        content: Payload<M>,
         due_ms: u64,
     ) -> Envelope<M> {
         let id = EnvelopeId(self.number());
@@ -630,8 +630,8 @@ impl<M: Clone + Hash> Network<M> {
     /// Puts a message under way, if there is room.
     fn enqueue(&mut self, envelope: Envelope<M>) -> Option<EnvelopeId> {
         let room = match envelope.content {
-            Content::Message(_) | Content::Dial => self.envelopes_max,
-            Content::Accept | Content::Refuse | Content::Close => self.envelopes_max.saturating_mul(2),
+            Payload::Message(_) | Payload::Dial => self.envelopes_max,
+            Payload::Accept | Payload::Refuse | Payload::Close => self.envelopes_max.saturating_mul(2),
         };
         if self.envelopes.len() >= room {
             self.lost.push((envelope, Cause::Full));

@@ -1,5 +1,5 @@
-//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, an [`Asked`] beside
-//! the scenario at whose end the search begins goes out.
+//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, [`CheckLines`]
+//! beside the scenario at whose end the search begins go out.
 //!
 //! ```text
 //! check      property election_safety timers 3 crashes 1   # of all that can happen from the end of the run
@@ -11,21 +11,15 @@
 //! breaks something.
 
 use super::diagnostic::{Diagnostic, choices, quoted};
-use super::evaluation::{cell, compares, is_meant};
-use super::expectation::{Claim, Expectation, When, Who};
 use super::grammar::read;
 use super::lexer::{Line, Reader};
-use super::parsed_action::Known;
 use super::plan::Scenario;
 use super::vocabulary::{Fetch, Vocabulary};
-use crate::node::NodeId;
 use crate::protocol;
-use crate::view::Exhibit;
-use crate::world::World;
 
 /// What a script asks of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Asked {
+pub struct CheckLines {
     /// The ids of the properties; none for all that must always hold.
     pub properties: Vec<String>,
     /// How many steps of each kind a schedule may have, by the word for it.
@@ -36,43 +30,6 @@ pub struct Asked {
     pub reach: Vec<String>,
     /// What the search is expected to find.
     pub expected: Option<Shortest>,
-}
-
-/// Something that nodes show at one frame.
-#[derive(Clone, Debug)]
-pub struct Condition(Expectation);
-
-impl Condition {
-    /// Reads the words that may stand behind `expect`, without a time.
-    ///
-    /// # Errors
-    /// What is no such claim, or speaks of more than one frame.
-    pub fn read<P: Exhibit>(world: &World<P>, words: &str) -> Result<Self, Diagnostic> {
-        let nothing = || Diagnostic::plain("Something is missing: expected what nodes show, like: role a is leader");
-        let line = Line::cut(None, words).ok_or_else(nothing)?;
-        let vocabulary = Vocabulary::of::<P>();
-        let expected = Known { vocabulary: &vocabulary, roster: world.roster() }.expectation(&mut line.reader())?;
-        if expected.when != When::End || !matches!(expected.claim, Claim::Cell { .. }) {
-            return Err(line
-                .diagnose(None, "A search looks at one frame at a time: say what nodes show, like: role a is leader"));
-        }
-        Ok(Self(expected))
-    }
-
-    /// Whether it is so in a world.
-    pub fn holds<P: Exhibit>(&self, world: &World<P>) -> bool {
-        let Claim::Cell { column, who, relation, values } = &self.0.claim else { return false };
-        let shows = |node: NodeId| cell(world, node, *column).map(|content| compares(*relation, &content, values));
-        let meant = world.roster().ids().filter(|node| is_meant(who, world, *node));
-        let mut running = meant.filter_map(shows).peekable();
-        let is_true = match who {
-            Who::Everyone(_) => running.peek().is_some() && running.all(|shows| shows),
-            Who::Nobody(_) => !running.any(|shows| shows),
-            Who::Some(_) => running.any(|shows| shows),
-            Who::Nodes(names) => names.iter().all(|name| world.roster().find(name).and_then(shows) == Some(true)),
-        };
-        is_true != self.0.is_negated
-    }
 }
 
 /// What a script expects a search to find.
@@ -89,7 +46,7 @@ pub enum Shortest {
 ///
 /// # Errors
 /// The first thing that is wrong, with its line and column.
-pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<Asked>), Diagnostic> {
+pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<CheckLines>), Diagnostic> {
     let lines: Vec<(u32, &str)> = (1..).zip(text.lines()).collect();
     let cut =
         |(number, text): &(u32, &'_ str)| Line::cut(Some(*number), text).map(|line| line.words[0].text.to_owned());
@@ -108,7 +65,7 @@ pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<Asked>
     }
     let scenario = read(&rest)?;
     let vocabulary = protocol::visit(scenario.module.key, Fetch).ok_or_else(|| Diagnostic::absent(scenario.module))?;
-    let mut asked = Asked::default();
+    let mut asked = CheckLines::default();
     let mut checks = 0;
     for line in &mine {
         let mut words = line.reader();
@@ -143,7 +100,7 @@ fn read_scope(
     words: &mut Reader<'_, '_>,
     vocabulary: &Vocabulary,
     steps: &[&str],
-    asked: &mut Asked,
+    asked: &mut CheckLines,
 ) -> Result<(), Diagnostic> {
     let line = words.line;
     while let Some(word) = words.peek() {
@@ -204,7 +161,7 @@ mod tests {
         let steps = vec![("timers".to_owned(), 3), ("crashes".to_owned(), 1)];
         let requests = vec!["write x=1".to_owned()];
         let expected = Some(Shortest::Lines(8));
-        assert_eq!(asked, Some(Asked { steps, requests, expected, ..Asked::default() }));
+        assert_eq!(asked, Some(CheckLines { steps, requests, expected, ..CheckLines::default() }));
         assert_eq!(read_asked(&format!("protocol {protocol}\nnodes b\n"), &STEPS).map(|(_, asked)| asked), Ok(None));
     }
 

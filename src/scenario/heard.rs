@@ -2,10 +2,11 @@
 
 use super::diagnostic::shown_text;
 use super::evaluation::compares;
-use super::expectation::Relation;
-use crate::node::{Answer, Event, Protocol};
+use super::expectation::Operator;
+use crate::node::{Answer, Event, Protocol, Roster};
 use crate::timeline::Cursor;
 use crate::view::{Content, Exhibit};
+use crate::world::Step;
 
 /// The word for any answer that says no: `is refused`.
 const REFUSED: &str = "refused";
@@ -22,8 +23,13 @@ pub(super) enum Heard {
 impl Heard {
     /// Sees whether this frame asks `node` for `request` anew, or answers it.
     pub fn update<P: Exhibit>(&mut self, here: &Cursor<P>, request: &str, node: &str) {
-        let Some(step) = here.step() else { return };
-        let roster = here.world().roster();
+        if let Some(step) = here.step() {
+            self.see(step, here.world().roster(), request, node);
+        }
+    }
+
+    /// The same of a step.
+    pub fn see<P: Exhibit>(&mut self, step: &Step<P>, roster: &Roster, request: &str, node: &str) {
         if step.node.is_none_or(|asked| roster.name(asked) != node) {
             return;
         }
@@ -37,7 +43,7 @@ impl Heard {
     }
 
     /// Whether the answer is the claimed one, and what it was in words; `None` if nobody asked.
-    pub fn verdict(&self, request: &str, node: &str, relation: Relation, values: &[String]) -> (Option<bool>, String) {
+    pub fn verdict(&self, request: &str, node: &str, relation: Operator, values: &[String]) -> (Option<bool>, String) {
         let answer = match self {
             Heard::NeverAsked => return (None, format!("{node} was never asked “{request}”.")),
             Heard::Waits => {
@@ -51,7 +57,7 @@ impl Heard {
         };
         let words = format!("{node} answered {}.", shown_text(&text));
         let is_true = match (relation, values) {
-            (Relation::Is, [only]) if only == REFUSED => is_refused,
+            (Operator::Is, [only]) if only == REFUSED => is_refused,
             _ => compares(
                 relation,
                 &Content::text(text.clone(), text.split_whitespace().map(str::to_owned).collect()),

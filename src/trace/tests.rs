@@ -7,7 +7,7 @@ const ETCD: &str = include_str!("../../tests/traces/etcd-raft.ndjson");
 /// The cells of a row at a state, with their headings.
 fn row(trace: &Trace, moment: usize, name: &str) -> String {
     let row = trace.rows.iter().position(|row| row == name).expect("the row is there");
-    let cell = |(column, card): (usize, &Column)| {
+    let cell = |(column, card): (usize, &TraceColumn)| {
         let shown = trace.cell(moment, row, column).filter(|shown| !shown.text.is_empty())?;
         Some(format!("{}={}", card.title, shown.text))
     };
@@ -195,4 +195,11 @@ proptest! {
             prop_assert!(error.line as usize <= damaged.lines().count() + 1 && !error.message.is_empty());
         }
     }
+}
+
+#[test]
+fn a_counterexample_breaks_at_its_end_and_a_loop_may_be_null() {
+    let text = r##"{"#meta": {"status": "violation"}, "vars": ["x"], "states": [{"x": 1}, {"x": 2}], "loop": null}"##;
+    let trace = read(text).expect("it is ITF");
+    assert_eq!(trace.laws[0].breach.as_ref().map(|breach| breach.moment), Some(1));
 }

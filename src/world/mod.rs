@@ -16,8 +16,8 @@ use std::sync::{Arc, OnceLock};
 
 use crate::collections::{SortedMap, SortedSet};
 use crate::network::{
-    Arrival, Cause, Content, DELAY_MS_MAX, Dice, ENVELOPES_MAX, Envelope, EnvelopeId, Moment, Network, Options, Posted,
-    TRAPS_MAX, Treatment,
+    Arrival, Cause, DELAY_MS_MAX, Dice, ENVELOPES_MAX, Envelope, EnvelopeId, Network, Options, Payload, Posted,
+    Posting, TRAPS_MAX, Treatment,
 };
 use crate::node::{
     Answer, Context, Delay, Effect, Effects, Event, KeyFields, NodeId, ParamBook, ParamError, Protocol, Roster,
@@ -359,7 +359,7 @@ impl<P: Protocol> World<P> {
                     Action::Deliver { .. } if self.network.waits(envelope) => {
                         Err(ActionError::Paused(name_of(envelope.to)))
                     }
-                    Action::Drop { .. } if matches!(envelope.content, Content::Refuse) => {
+                    Action::Drop { .. } if matches!(envelope.content, Payload::Refuse) => {
                         Err(ActionError::OwnWait(name_of(envelope.to)))
                     }
                     _ => Ok(()),
@@ -600,8 +600,8 @@ impl<P: Protocol> World<P> {
         self.machine(node).is_some_and(|machine| machine.status == Status::Running)
     }
 
-    fn moment(&self) -> Moment {
-        Moment { now_ms: self.now_ms, frame: self.frame }
+    fn moment(&self) -> Posting {
+        Posting { now_ms: self.now_ms, frame: self.frame }
     }
 
     fn machine_mut(&mut self, node: NodeId) -> &mut Machine<P> {
@@ -953,7 +953,7 @@ impl<P: Protocol> World<P> {
                 let posted = if self.machine(to).is_some() {
                     self.network.send(moment, (node, to), over, message, &mut self.dice)
                 } else {
-                    let envelope = self.network.undeliverable(moment, (node, to), over, Content::Message(message));
+                    let envelope = self.network.undeliverable(moment, (node, to), over, Payload::Message(message));
                     Posted::Lost(envelope, Cause::NoSuchNode)
                 };
                 match posted {

@@ -3,15 +3,16 @@
 
 mod harms;
 mod mc_raft;
+#[cfg(feature = "raft")]
+mod questions;
 mod slow;
 
-use consensus_lab::check::{Budget, Ending, Question, Scope, Search};
+use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
 use consensus_lab::lab::checker::{Inquiry, disturb};
-use consensus_lab::node::{NodeId, Protocol};
+use consensus_lab::node::Protocol;
 use consensus_lab::scenario::{Fix, measure, play, read};
 use consensus_lab::timeline::Cursor;
 use consensus_lab::view::Exhibit;
-use consensus_lab::world::{Action, Beginning};
 
 use mc_raft::McRaft;
 use slow::{Found, Slow};
@@ -32,10 +33,10 @@ fn scope(steps: &[(Budget, u8)]) -> Scope {
 
 /// What the fast search finds, in the words of the slow one.
 fn fast<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Found {
-    let mut search = Search::new(start, question).expect("it can be searched");
+    let mut search = EventSearch::new(start, question).expect("it can be searched");
     while search.advance(10_000).ending.is_none() {}
     let progress = search.progress();
-    assert!(!matches!(progress.ending, Some(Ending::Differs(_) | Ending::OutOfMemory)), "{progress:?}");
+    assert!(!matches!(progress.ending, Some(SearchEnd::Differs(_) | SearchEnd::OutOfMemory)), "{progress:?}");
     Found {
         states_by_line: progress.states_by_line.clone(),
         generated: progress.generated,
@@ -80,15 +81,7 @@ fn mc_raft_has_as_many_states_as_others_have_counted() {
 }
 
 fn count_mc_raft<const TERM_MAX: u8>(servers: u16, requests: u8, timeouts: u8) -> (u64, u64, usize) {
-    let cluster: Vec<NodeId> = (0..servers).map(NodeId).collect();
-    let mut start = Cursor::<McRaft<TERM_MAX>>::begin(Beginning::default());
-    for name in ["a", "b", "c"].iter().take(servers.into()) {
-        let spawn = Action::Spawn { name: (*name).to_owned(), contact: None, cluster: cluster.clone() };
-        start.take(0, spawn).expect("the name is free");
-    }
-    let scope = scope(&[(Budget::Timers, timeouts), (Budget::Requests, requests)]);
-    let bytes_max = usize::MAX;
-    let question = Question { scope, requests: (1..=requests).collect(), bytes_max, ..Question::default() };
+    let (start, question) = McRaft::<TERM_MAX>::bounded(servers, requests, timeouts);
     let found = fast(&start, question);
     assert_eq!(found.broken, None);
     (found.states_by_line.last().copied().unwrap_or_default(), found.generated + 1, found.states_by_line.len())
@@ -130,9 +123,9 @@ fn one_intervention_shows_what_a_rule_is_for() {
     let inquiry = Inquiry { fix, ..Inquiry::default() };
     let mut disturber = disturb(&scenario, 1, &inquiry, 2_000).expect("it can be disturbed");
     while !disturber.advance(10_000) {}
-    assert!(disturber.others() > 0, "a cut that lasts breaks it whatever the rule");
+    assert!(disturber.finds().others > 0, "a cut that lasts breaks it whatever the rule");
     assert_eq!(disturber.tried().complete, Some(0), "by itself it holds");
-    let found = disturber.counterexample().expect("something was found");
+    let found = disturber.finds().found.as_ref().expect("something was found");
     assert_eq!(found.lines.len(), 1, "{found:?}");
     let played = read(&found.script).and_then(|scenario| measure(&scenario, 1)).expect("it can be played");
     assert_eq!(played.words, "❌ broken, as declared; ✅ with take_over on", "{}", found.script);
@@ -145,7 +138,7 @@ fn a_run_that_is_quiet_is_disturbed_too() {
     let scenario = read("protocol itchain\nnodes A B C D\nrun 3.5s").expect("the script is right");
     let mut disturber = disturb(&scenario, 1, &Inquiry::default(), 1_000).expect("it can be disturbed");
     while disturber.tried().complete.is_none_or(|complete| complete < 1) && !disturber.advance(1) {}
-    assert!(disturber.tried().runs > 4 || disturber.counterexample().is_some(), "{:?}", disturber.tried());
+    assert!(disturber.tried().runs > 4 || disturber.finds().found.as_ref().is_some(), "{:?}", disturber.tried());
 }
 
 #[cfg(feature = "itchain")]
@@ -185,7 +178,7 @@ mod raft {
 
     /// How long the shortest schedule is that breaks a law without a rule, and which one.
     fn shortest(rules: &str, steps: &[(Budget, u8)]) -> Option<(usize, &'static str)> {
-        let mut search = Search::new(&start(rules), question(steps)).expect("it can be searched");
+        let mut search = EventSearch::new(&start(rules), question(steps)).expect("it can be searched");
         while search.advance(10_000).ending.is_none() {}
         let find = search.find()?;
         Some((find.lines.len(), find.property?))

@@ -1,15 +1,15 @@
 //! Expectations against a plain reading of the same words: every frame is looked at in full.
 
 use consensus_lab::lab::frame::properties;
-use consensus_lab::network::Content as EnvelopeContent;
+use consensus_lab::network::Payload;
 use consensus_lab::node::{Answer, Event, Finding, NodeId};
 use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{
-    Among, Amount, Claim, Expectation, Judge, Relation, When, Who, envelope_kind, play, read,
+    Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play, read,
 };
-use consensus_lab::timeline::{Kind, Timeline};
+use consensus_lab::timeline::{KeyKind, Timeline};
 use consensus_lab::view::{Exhibit, Showing};
 use consensus_lab::world::{Machine, Status};
 use expect_test::{Expect, expect};
@@ -168,31 +168,31 @@ impl Frames {
 }
 
 /// Whether an answer, or none, is the one that a claim speaks of.
-fn is_answer(answer: Option<&Answer>, relation: Relation, values: &[String]) -> bool {
+fn is_answer(answer: Option<&Answer>, relation: Operator, values: &[String]) -> bool {
     let text = match answer {
         None => String::new(),
         Some(Answer::Done(result)) => result.clone(),
-        Some(Answer::Refused(_)) if relation == Relation::Is && values == ["refused"] => return true,
+        Some(Answer::Refused(_)) if relation == Operator::Is && values == ["refused"] => return true,
         Some(Answer::Refused(why)) => format!("refused: {why}"),
     };
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).collect();
     match relation {
-        Relation::Is => words == values,
-        Relation::Has => values.iter().all(|value| words.contains(&value.as_str())),
-        Relation::Lacks => !values.iter().any(|value| words.contains(&value.as_str())),
-        Relation::Starts => words.iter().zip(values).all(|(word, value)| word == value) && words.len() >= values.len(),
-        Relation::Above | Relation::Below => compares_as_number(&words, relation, values),
+        Operator::Is => words == values,
+        Operator::Has => values.iter().all(|value| words.contains(&value.as_str())),
+        Operator::Lacks => !values.iter().any(|value| words.contains(&value.as_str())),
+        Operator::Starts => words.iter().zip(values).all(|(word, value)| word == value) && words.len() >= values.len(),
+        Operator::Above | Operator::Below => compares_as_number(&words, relation, values),
     }
 }
 
 /// Whether one number is shown that is greater, or less, than the one that is claimed.
-fn compares_as_number(shown: &[impl AsRef<str>], relation: Relation, values: &[String]) -> bool {
+fn compares_as_number(shown: &[impl AsRef<str>], relation: Operator, values: &[String]) -> bool {
     let [shown] = shown else { return false };
     let claimed: i64 = values[0].parse().expect("a number is claimed");
     shown
         .as_ref()
         .parse::<i64>()
-        .is_ok_and(|shown| (shown > claimed) == (relation == Relation::Above) && shown != claimed)
+        .is_ok_and(|shown| (shown > claimed) == (relation == Operator::Above) && shown != claimed)
 }
 
 impl Written {
@@ -214,7 +214,7 @@ impl Written {
         let frame = timeline.position().frame as u64;
         let lost = timeline.step().into_iter().flat_map(|step| &step.lost).map(|(envelope, _)| envelope);
         let envelopes = world.network().envelopes().chain(lost).filter(|envelope| envelope.sent_frame == frame);
-        let messages = envelopes.filter(|envelope| matches!(envelope.content, EnvelopeContent::Message(_)));
+        let messages = envelopes.filter(|envelope| matches!(envelope.content, Payload::Message(_)));
         let name = |node| world.roster().name(node).to_owned();
         let sent =
             messages.map(|envelope| (envelope_kind::<WaterCraft>(envelope), name(envelope.from), name(envelope.to)));
@@ -245,11 +245,11 @@ impl Written {
             Claim::Count { .. } | Claim::Notes { .. } | Claim::Answer { .. } => return false,
         };
         let shows = |shown: &Vec<String>| match relation {
-            Relation::Is => shown == values,
-            Relation::Has => values.iter().all(|value| shown.contains(value)),
-            Relation::Lacks => !values.iter().any(|value| shown.contains(value)),
-            Relation::Starts => shown.starts_with(values),
-            Relation::Above | Relation::Below => compares_as_number(shown, relation, values),
+            Operator::Is => shown == values,
+            Operator::Has => values.iter().all(|value| shown.contains(value)),
+            Operator::Lacks => !values.iter().any(|value| shown.contains(value)),
+            Operator::Starts => shown.starts_with(values),
+            Operator::Above | Operator::Below => compares_as_number(shown, relation, values),
         };
         let is_for_the_awake =
             matches!(who, Who::Everyone(Among::Awake) | Who::Nobody(Among::Awake) | Who::Some(Among::Awake));
@@ -454,7 +454,7 @@ fn a_property_has_the_patience_of_the_slowest_node() {
     let played = play::<WaterCraft>(&read(script).expect("it reads"), 1).expect("it plays");
     let broken = |property: usize| {
         let keys = played.timeline.branch().keys().iter();
-        keys.filter(|key| key.kind == Kind::Failure(property)).map(|key| key.at_ms).collect::<Vec<_>>()
+        keys.filter(|key| key.kind == KeyKind::Failure(property)).map(|key| key.at_ms).collect::<Vec<_>>()
     };
     assert_eq!((broken(0), broken(1)), (vec![], vec![]));
 }

@@ -18,6 +18,11 @@
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
+/** @typedef {import('./shapes.js').RoadMap} RoadMap */
+/** @typedef {import('./shapes.js').Road} Road */
+/** @typedef {import('./shapes.js').KnowledgeTable} KnowledgeTable */
+/** @typedef {import('./shapes.js').FactRow} FactRow */
+/** @typedef {import('./shapes.js').Doubt} Doubt */
 /** @typedef {import('./shapes.js').HuntFound} HuntFound */
 /** @typedef {import('./shapes.js').HuntKnown} HuntKnown */
 /** @typedef {import('./shapes.js').Listing} Listing */
@@ -94,7 +99,7 @@
  * @property {() => void} dispose - ends all workers and timers
  */
 
-/** A frame that was looked for. @typedef {{frame: number, timeMs: number}} Hit */
+/** @typedef {import('./shapes.js').Hit} Hit */
 
 /**
  * A chapter of a tour. `at`: the moment with which it begins; `rules`: in the place of the scenario's; `tries`: what

@@ -6,7 +6,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::figure::FigureError;
-use super::{Asked, CallError, Done, blocks, complain};
+use super::{CallError, Done, FigureOptions, blocks, complain};
 
 /// A book longer than this is not read.
 const BYTES_MAX: u64 = 256 << 20;
@@ -38,8 +38,9 @@ impl Book {
         io::stdin().lock().take(BYTES_MAX).read_to_string(&mut text)?;
         let no_book = || CallError::Usage("Expected a book from mdBook on the standard input.".to_owned());
         let (context, mut book): (Value, Value) = serde_json::from_str(&text).map_err(|_| no_book())?;
-        let text_of = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let folder = Path::new(&text_of(&context["root"])).join(text_of(&context["config"]["book"]["src"]));
+        // mdBook names the folder of the chapters only where it is not the usual one.
+        let chapters = context["config"]["book"]["src"].as_str().unwrap_or("src");
+        let folder = Path::new(context["root"].as_str().unwrap_or_default()).join(chapters);
         let mut refused = Vec::new();
         draw_chapters(&mut book, &folder, &mut refused);
         if refused.is_empty() {
@@ -59,7 +60,7 @@ fn draw_chapters(value: &mut Value, folder: &Path, refused: &mut Vec<(String, Ve
             let path = fields.get("path").and_then(Value::as_str).unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
                 let file = folder.join(&path);
-                match blocks::weave(content, &Asked::default(), file.parent().unwrap_or(folder)) {
+                match blocks::weave(content, &FigureOptions::default(), file.parent().unwrap_or(folder)) {
                     Ok(woven) => *content = woven,
                     Err(refusals) => refused.push((path, refusals)),
                 }
