@@ -67,7 +67,7 @@ impl<P: Protocol> Knowledge<P> {
         }
     }
 
-    /// Before the first slice: other runs begin at this earlier frame, too. It has the same nodes, rules and parameters.
+    /// Before the first slice: other runs begin at this frame, too. It has the same nodes, rules and parameters.
     pub fn branch_off(&mut self, earlier: &Cursor<P>) {
         self.search.begin_also_at(earlier);
     }

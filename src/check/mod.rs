@@ -107,6 +107,7 @@ pub enum SearchEnd {
 /// Why a search cannot begin.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each says itself in its sentence")]
+#[non_exhaustive]
 pub enum CheckError {
     #[error("A scope has at most {STEPS_MAX} {0}.")]
     ScopeTooLarge(&'static str),

@@ -76,7 +76,7 @@ enum Hand<'h, P: Protocol> {
 impl<P: Protocol> RandomRun<'_, P> {
     /// Plays it with the faults of a seed.
     pub fn play(&self, seed: u64, crowd: &mut dyn Crowd<P>) -> RunReport<P> {
-        self.play_by(Hand::Random(Box::new(Faults::new(self.chaos.clone(), seed))), crowd, None)
+        self.play_by(Hand::Random(Box::new(Faults::new(self.chaos, seed))), crowd, None)
     }
 
     /// Leaves interventions out as long as the same goes wrong. `crowd` makes one that has heard nothing yet.

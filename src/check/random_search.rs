@@ -77,7 +77,7 @@ impl<P: Protocol> RandomSearch<P> {
         let (until, mut found) = (self.moves + moves_max, Vec::new());
         while self.moves < until {
             let mut walk = self.begin();
-            // Each walk does without some kinds of steps, so that the others go deep (swarm testing, Groce et al. 2012).
+            // Each walk does without some kinds of steps, so the others go deep (swarm testing, Groce et al. 2012).
             let kinds = self.draws.below(u64::MAX) | 1 << Budget::Timers as u8 | 1 << Budget::Restarts as u8;
             for _ in 0..EPISODES_MAX {
                 self.episode(&mut walk, &|budget| kinds >> budget as u8 & 1 == 1);

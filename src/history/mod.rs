@@ -60,7 +60,8 @@ struct Candidate<S> {
 /// ```
 /// use consensus_lab::history::{Response, Invocation, CasRegister, Operation, Judgement, judge};
 ///
-/// let write = Operation::<CasRegister> { asked: Invocation::Write(1), returned: Some((Response::Done, 2)), called: 1 };
+/// let returned = Some((Response::Done, 2));
+/// let write = Operation::<CasRegister> { asked: Invocation::Write(1), returned, called: 1 };
 /// let read = |value| Operation { asked: Invocation::Read, returned: Some((Response::Value(value), 4)), called: 3 };
 /// assert_eq!(judge(&[write.clone(), read(Some(1))]), Judgement::Linearizable);
 /// assert_eq!(judge(&[write, read(None)]), Judgement::Broken(4));

@@ -21,7 +21,7 @@ use crate::view::{
 /// Where the page has them.
 const FILE: &str = "www/engine/shapes.d.ts";
 /// How the file is written anew.
-const UPDATE: &str = "CONSENSUS_LAB_UPDATE=1 cargo test --features check --lib shapes && npm run format";
+const UPDATE: &str = "CONSENSUS_LAB_UPDATE=1 cargo test --features cli --lib shapes && npm run format";
 
 fn declaration<T: TS>() -> String {
     let config = Config::new().with_large_int("number");

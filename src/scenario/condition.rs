@@ -1,5 +1,5 @@
-//! An expectation as a search needs it: the words behind `expect` come in; whether it is so in a state goes out. What it
-//! has to know of the way there is one number, its counter.
+//! An expectation as a search needs it: the words behind `expect` come in; whether it is so in a state goes out. What
+//! it has to know of the way there is one number, its counter.
 
 use super::diagnostic::Diagnostic;
 use super::evaluation::{cell, compares, is_meant};

@@ -82,7 +82,7 @@ export async function openLab(script, given = {}) {
   // A record has no nodes that could run anywhere.
   const options = isTrace(script) ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' } : given;
   if (options.engine === 'in-page') return openWith(script, options);
-  const reserve = reserveWorkers(countNodes(script), options.workerUrl);
+  const reserve = reserveWorkers(nodesOf(script).length, options.workerUrl);
   return openWith(script, { ...options, reserve }).catch((error) => {
     reserve.end();
     throw error;

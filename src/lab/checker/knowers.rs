@@ -159,7 +159,7 @@ fn fill<P: Exhibit>(form: &FactForm, world: &World<P>) -> Vec<(String, String)> 
     values.iter().map(|value| (put(form.title, value), put(form.condition, value))).collect()
 }
 
-/// Shows the search the run so far: a node that has heard nothing for long must not seem to know what has happened since.
+/// Shows the search the run so far: a node that has heard nothing for long must not seem to know what came since.
 /// Other runs branch off at the last frames, of which the first is named.
 fn recall<P: Exhibit>(timeline: &Timeline<P>, knowledge: &mut Knowledge<P>) -> usize {
     let (now, last) = (timeline.world(), timeline.position().frame);

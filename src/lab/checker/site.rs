@@ -1,5 +1,5 @@
-//! Where a search begins: a scenario comes in and is played. Lines that a search has found are tried out there, with the
-//! rules as they are and mended, and go out as a script.
+//! Where a search begins: a scenario comes in and is played. Lines that a search has found are tried out there, with
+//! the rules as they are and mended, and go out as a script.
 
 use std::fmt::Write;
 use std::rc::Rc;

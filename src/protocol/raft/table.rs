@@ -247,12 +247,15 @@ pub static OPENINGS: &[Opening] = &[
     },
     Opening {
         id: "change",
-        title: "a leader of four that has begun to remove a member",
+        title: "a new leader of four, after the old one began to remove a member",
         script: "nodes a b c d\nspacing 0ms\n\
                  rules ladder paper +one_change_at_a_time +own_term_before_change +joint_consensus\n\
-                 at 0ms force no_leader at a\nat 100ms remove d at a\nrun 100ms",
+                 at 0ms force no_leader at a\nat 100ms remove d at a\nat 100ms force no_leader at b\n\
+                 at 100ms deliver RequestVote b -> c\nat 100ms deliver RequestVoteResponse c -> b\n\
+                 at 100ms deliver RequestVote b -> d\nat 100ms deliver RequestVoteResponse d -> b\n\
+                 at 100ms deliver RequestVote b -> a\nrun 100ms",
         asks: &["remove a"],
-        steps: &[("timers", 3), ("requests", 1)],
+        steps: &[("timers", 1), ("requests", 1)],
         window_ms: 0,
     },
     Opening {
