@@ -77,7 +77,7 @@ impl ParamBook for Options {
         let share =
             |id, title, help, value| ParamCard { id, title, help, unit: "%", value: write_share(value), choices: &[] };
         vec![
-            delay("latency", "Latency", "How long a message is under way at least.", self.latency_ms),
+            delay("latency", "Latency", "How long a message is in flight at least.", self.latency_ms),
             delay("jitter", "Jitter", "What chance adds to the latency, at most.", self.jitter_ms),
             delay(
                 "connect",

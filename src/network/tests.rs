@@ -48,8 +48,8 @@ fn a_network_has_only_so_many_traps_each_for_a_kind_with_a_word() {
 
 /// Takes the oldest message out and lets it arrive, or not, at a machine that runs or not.
 fn arrive(network: &mut Network<u32>, is_receiver_up: bool) -> Arrival<u32> {
-    let id = network.envelopes().next().expect("something is under way").id;
-    let envelope = network.take(id).expect("it is under way");
+    let id = network.envelopes().next().expect("something is in flight").id;
+    let envelope = network.take(id).expect("it is in flight");
     let arrival = network.arrival(&envelope, is_receiver_up);
     network.settle(Posting { now_ms: 0, frame: 0 }, &envelope, &arrival, &mut Dice::new(1));
     arrival
@@ -62,7 +62,7 @@ fn who_accepts_a_dial_that_was_given_up_hears_of_it() {
     let over = Connection { dialler, attempt: 0 };
     let mut network: Network<u32> = Network::new(Options::default());
     let dial = network.dial(moment, dialler, acceptor, &mut dice).expect("there is room");
-    let held = network.take(dial).expect("it is under way");
+    let held = network.take(dial).expect("it is in flight");
     network.close(moment, dialler, acceptor, over, &mut dice);
     assert_eq!(arrive(&mut network, false), Arrival::Lost(Cause::ReceiverDown), "word that it was given up");
     network.put_envelope(held, 0);

@@ -267,9 +267,9 @@ fn find_envelope<P: Exhibit>(
     like.get(nth - 1).copied().ok_or_else(|| {
         let (from, to) = (world.roster().name(link.0), world.roster().name(link.1));
         let under_way = match like.len() {
-            0 => format!("No {} is under way from {from} to {to}.", kind.text),
-            1 => format!("Only one {} is under way from {from} to {to}.", kind.text),
-            count => format!("Only {count} {} are under way from {from} to {to}.", kind.text),
+            0 => format!("No {} is in flight from {from} to {to}.", kind.text),
+            1 => format!("Only one {} is in flight from {from} to {to}.", kind.text),
+            count => format!("Only {count} {} are in flight from {from} to {to}.", kind.text),
         };
         line.diagnose(Some(kind), under_way)
     })

@@ -20,7 +20,7 @@ pub(super) const RESERVED: [&str; 10] = ["everyone", "nobody", "some", "any", "i
 /// The verbs that every protocol has, each with what it does.
 pub(super) const VERBS: [(&str, &str); 30] = [
     ("spawn", "Starts a new node"),
-    ("leave", "Goes without a word"),
+    ("leave", "Leaves without telling anyone"),
     ("crash", "Loses all but its disk"),
     ("restart", "Starts from its disk"),
     ("wipe", "Loses its disk, too"),
@@ -45,7 +45,7 @@ pub(super) const VERBS: [(&str, &str); 30] = [
     ("clock", "Runs a node’s timers at another speed"),
     ("disk", "Makes disks slow, or quick again"),
     ("corrupt", "Damages what a node wrote last"),
-    ("spare", "Takes back a crash that is still to come"),
+    ("spare", "Takes back a planned crash"),
     ("flush", "Makes the oldest waiting writes safe"),
     ("chaos", "Draws faults from a seed for a time"),
     ("calm", "Ends the faults at random"),

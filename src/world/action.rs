@@ -237,7 +237,7 @@ pub enum ActionError {
     BadCount,
     #[error("No faults at random go on.")]
     IsCalm,
-    #[error("This message is not under way.")]
+    #[error("This message is not in flight.")]
     NoSuchEnvelope,
     #[error("This timer of {0} is not running.")]
     NoSuchTimer(String),
@@ -255,7 +255,7 @@ pub enum ActionError {
     Value(#[from] ParamError),
     #[error("A message can be delayed by at most {0} ms.")]
     TooLate(u64),
-    #[error("There are {0} messages under way already. Let some arrive first.")]
+    #[error("There are {0} messages in flight already. Let some arrive first.")]
     NoRoom(usize),
     #[error("{0} stands in two groups.")]
     InTwoGroups(String),

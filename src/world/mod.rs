@@ -613,7 +613,7 @@ impl<P: Protocol> World<P> {
 
     fn deliver(&mut self, envelope: EnvelopeId, step: &mut Step<P>) -> Option<(NodeId, Event<P>)> {
         let is_running = self.network.envelope(envelope).is_some_and(|envelope| self.is_running(envelope.to));
-        let envelope = self.network.take(envelope).expect("the action was checked: its message is under way");
+        let envelope = self.network.take(envelope).expect("the action was checked: its message is in flight");
         let arrival = self.network.arrival(&envelope, is_running);
         self.network.settle(self.moment(), &envelope, &arrival, &mut self.dice);
         let to = envelope.to;

@@ -332,7 +332,7 @@ fn what_finds_no_room_on_the_network_is_lost_and_said_to_be() {
     let said =
         (0..400).flat_map(|ms| run(&mut world, ms)).find(|step| step.posted.len() == 2).expect("a message is said");
     let (node, envelope) = (said.node.expect("a node said it"), said.posted[0]);
-    assert_eq!(world.network.envelopes_len(), 2, "just the two are under way");
+    assert_eq!(world.network.envelopes_len(), 2, "just the two are in flight");
     // A person's twin is refused with a sentence, and nothing changes.
     world.network.envelopes_max = 2;
     let before = world.fingerprint();

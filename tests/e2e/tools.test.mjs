@@ -209,7 +209,7 @@ eachBrowser('a crowd starts all at once, and runs in the page', async ({ open })
 eachBrowser('the next card of a ladder replays the same inputs', async ({ open }) => {
   const page = await open(`${PAGE}#raft/a-s12-late-node-wins`);
   await standAt(page, 20);
-  assert.equal(await textOf(page, '.ladder-next'), 'Next card: “No vote for a shorter log”');
+  assert.equal(await textOf(page, '.ladder-next'), 'Next card: “No vote for a candidate with a shorter log”');
   await press(page, '.ladder-next');
   await until(
     page,

@@ -921,7 +921,7 @@ fn what_the_run_alone_can_know_is_said_with_the_line() {
     check_played(
         "at 1s drop WC_NEW b -> c",
         expect![[r#"
-        Line 4: No WC_NEW is under way from b to c.
+        Line 4: No WC_NEW is in flight from b to c.
     "#]],
     );
     check_played(

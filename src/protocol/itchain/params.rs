@@ -91,9 +91,7 @@ const TIMES: [Time; 8] = [
     ("gossip", "Gossip time", "The time between two pushes of the table to neighbours.", |params| {
         &mut params.gossip_ms
     }),
-    ("rotation", "Term of office", "How long a leader stays in office where leaders rotate.", |params| {
-        &mut params.rotation_ms
-    }),
+    ("rotation", "Term of office", "How long a node leads where leaders rotate.", |params| &mut params.rotation_ms),
 ];
 
 const ENGINES: [(&str, Engine); 2] = [("pbft", Engine::Pbft), ("solo", Engine::Solo)];

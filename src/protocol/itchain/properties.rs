@@ -49,7 +49,7 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
     Property {
         id: "nothing_lost",
         title: "No transaction is lost",
-        help: "A transaction for which a client got an id is in a pool, under way or stored.",
+        help: "A transaction for which a client got an id is in a pool, in flight or stored.",
         demand: Demand::Settles(&meeting_ms),
         check: &nothing_lost,
     },

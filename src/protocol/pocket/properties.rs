@@ -113,7 +113,7 @@ fn own<P: Protocol>() -> [Property<Socketed<P>>; 4] {
         },
         Property {
             id: "own_answers",
-            title: "Answers to one's own questions",
+            title: "Answers reach the one who asked",
             help: "Whoever asks gets the answer to that question, not another's.",
             demand: Demand::Always,
             check: &own_answers,

@@ -119,7 +119,7 @@ fn entries() -> [Entry; 9] {
         number(
             "window",
             "Window",
-            "The most messages with entries under way to one follower.",
+            "The most messages with entries in flight to one follower.",
             |params| &mut params.window,
             WINDOW_MAX,
         ),

@@ -113,7 +113,7 @@ pub const DETAILS: &[&str] = &["dials"];
 pub static RELATIONS: &[Relation<WaterCraft>] = &[
     Relation {
         id: "knows",
-        title: "Who knows whom",
+        title: "Who sees whom",
         help: "A mark stands where the node of the row counts the node of the column as a peer; H marks its host.",
         pair: &|node, other| {
             let (me, them) = (node.name(node.me), node.name(other));

@@ -8,7 +8,7 @@ fn a_dial_whose_message_is_lost_connects_all_the_same_if_a_second_one_arrives() 
         let mut world = pair(Options::default());
         run(&mut world, at_ms);
         let found = world.network().envelopes().find(|envelope| envelope.content == content);
-        let envelope = found.expect("it is under way").id;
+        let envelope = found.expect("it is in flight").id;
         act(&mut world, Action::Duplicate { envelope });
         act(&mut world, Action::Drop { envelope });
         run(&mut world, 3_000);

@@ -127,7 +127,7 @@ pub const PRESETS: &[RulePreset] = &[
     step("A3", "Writes go to the leader", &A, 4),
     step("A4", "A follower takes over", &A, 5),
     step("A5", "Candidates ask for votes", &A, 8),
-    step("A6", "No vote for a shorter log", &A, 9),
+    step("A6", "No vote for a candidate with a shorter log", &A, 9),
     step("A7", "Terms", &A, 15),
     step("A8", "Old leaders are ignored", &A, 18),
     step("A9", "Entries carry terms", &A, 19),
