@@ -196,6 +196,7 @@ export class ConsensusLab extends withProperties(Base) {
       this.#isStale = false;
       if (!this.#isWanted) return;
       this.#end(new DOMException('Another run has taken its place.', 'AbortError'));
+      if (this.shadowRoot?.querySelector('.preview')) showShell(this.shadowRoot);
       void this.#open();
     });
   }

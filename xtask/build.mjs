@@ -201,7 +201,7 @@ export async function buildWasm() {
   // .gitignore.
   const own = [TRACE_FEATURE, ...modules, ...WRITTEN.map((file) => path.basename(file))];
   for (const name of existsSync(MODULES) ? readdirSync(MODULES) : []) {
-    if (!own.includes(name)) rmSync(path.join(MODULES, name), { recursive: true });
+    if (!own.includes(name.replace(/\.(br|gz)$/, ''))) rmSync(path.join(MODULES, name), { recursive: true });
   }
   // The checker first: it is the largest.
   const stale = [CHECKER_FEATURE, EDITOR_FEATURE, TRACE_FEATURE, ...modules].filter(
@@ -385,7 +385,14 @@ export const records: { key: string; glue: () => Promise<typeof import('./core.j
 
 /** Bundles www/ into the npm package, and into a page. */
 export async function buildPackage() {
-  const tables = ['xtask/previews.mjs', 'www/element/columns.js', 'www/text/tables.js'];
+  const tables = [
+    'xtask/previews.mjs',
+    'xtask/opening.mjs',
+    'www/run/open.js',
+    'www/run/verdict.js',
+    'www/element/columns.js',
+    'www/text/tables.js',
+  ];
   if (newest([LIST, SCENARIOS, ...tables.map((name) => path.join(ROOT, name))]) >= oldest([PREVIEWS]))
     await announced('Writing the first table of each scenario', writePreviews);
   const sources = filesUnder(WWW).filter((file) => /\.(js|css|html)$/.test(file));
@@ -399,8 +406,10 @@ export async function buildPackage() {
   const scripts = ['build', 'element-api', 'element-docs', 'extras', 'single'].map((name) =>
     path.join(ROOT, 'xtask', `${name}.mjs`),
   );
-  if (newest([...sources, ...scripts, LIST, GLUE, SCENARIOS, path.join(ROOT, 'package-lock.json')]) < oldest(outputs))
-    return;
+  const others = ['package-lock.json', 'CHANGELOG.md', 'pkg/harms.json', 'pkg/checker/core.js'].map((name) =>
+    path.join(ROOT, name),
+  );
+  if (newest([...sources, ...scripts, LIST, GLUE, SCENARIOS, ...others]) < oldest(outputs)) return;
   await ensureNodeModules();
   await buildFonts();
   await announced('Bundling the package', async () => {

@@ -152,7 +152,10 @@ const SOURCES = [...PAGE, ...WORDS, 'src/lab/words.rs', 'src/scenario/judge.rs',
 test('no phrase comes back that readers stumbled over', () => {
   const html = readFileSync(path.join(ROOT, 'www', 'index.html'), 'utf8');
   const found = [
-    ...SOURCES.map((file) => ({ file, texts: textsOf(file) })),
+    ...[...PAGE, ...filesUnder('src', '.rs').filter((file) => !/tests|bin/.test(file))].map((file) => ({
+      file,
+      texts: textsOf(file),
+    })),
     { file: 'www/index.html', texts: [html] },
   ].flatMap(({ file, texts }) =>
     texts.flatMap((text) => BANNED.filter((one) => text.includes(one)).map((one) => `${file}: “${one}”`)),

@@ -62,6 +62,8 @@ function build(parts) {
   const back = press(() => toHit(parts, -1), { 'aria-label': 'previous match' });
   const forward = press(() => toHit(parts, 1), { 'aria-label': 'next match' });
   const shut = press(() => toggleFind(parts), { 'aria-label': 'close the search' });
+  // Its Stop goes out of sight with it.
+  layout.find.addEventListener('toggle', () => layout.find.matches(':popover-open') || partsOf(parts).way?.abort());
   back.append(icon('back'));
   forward.append(icon('forward'));
   shut.append(icon('cross'));

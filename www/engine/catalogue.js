@@ -22,7 +22,10 @@ export async function loadScenario(id, file = `scenarios/${id}.txt`) {
     asked.get(file) ??
     fetch(new URL(file, SCENARIOS), { signal: AbortSignal.timeout(PATIENCE_MS) })
       .then((response) => (response.ok ? response.text() : ''))
-      .catch(() => '')
+      .catch(() => {
+        asked.delete(file);
+        return '';
+      })
       // Where a file is missing some servers answer with a page.
       .then((found) => (/^\s*(<|$)/.test(found) ? null : found));
   asked.set(file, text);

@@ -82,7 +82,9 @@ export async function openLab(script, given = {}) {
   // A record has no nodes that could run anywhere.
   const options = isTrace(script) ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' } : given;
   if (options.engine === 'in-page') return openWith(script, options);
-  const reserve = reserveWorkers(nodesOf(script).length, options.workerUrl);
+  const nodes = nodesOf(script).length;
+  const reserve = reserveWorkers(nodes > WORKERS_MAX ? 0 : nodes, options.workerUrl);
+  options.signal?.addEventListener('abort', reserve.end, { once: true });
   return openWith(script, { ...options, reserve }).catch((error) => {
     reserve.end();
     throw error;
@@ -122,7 +124,10 @@ async function openWith(script, options) {
       guarded(() => core.compute(conditions.join('\n')));
       setup.columns = [...columns, ...conditions.map(computedColumn)];
     },
-    rest: () => rest(drive),
+    rest: () => {
+      options.reserve?.end();
+      return rest(drive);
+    },
     dispose: () => dispose(drive),
   };
 }

@@ -383,7 +383,8 @@ function run(text, { scenario = null, isEdited = false, seed = null, past = null
   byId('diagnostic').hidden = true;
   // A script that is run now is no draft any more.
   runs.shown().draft = text === editor.text() ? null : editor.draft();
-  runs.open(text, { scenario, isEdited, seed, past, startAt });
+  const startsAtOnce = scenario === '' && past === null && nodesOf(text).length > ONE_BY_ONE_MAX;
+  runs.open(text, { scenario, isEdited, seed, past, startAt: startAt || (startsAtOnce ? '0s' : '') });
   history.pushState({ run: runs.shown().id }, '', location.pathname + location.search);
 }
 
@@ -579,11 +580,11 @@ async function setNodes() {
  * @param {(script: string) => string} [carried] - puts it on its transport
  */
 async function runLive(protocol, names, carried = (script) => script) {
-  const isCrowd = names.length > ONE_BY_ONE_MAX;
+  const startsAtOnce = names.length > ONE_BY_ONE_MAX;
   const text = carried(
-    `title A live cluster\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${isCrowd ? 'spacing 0ms\n' : ''}`,
+    `title A live cluster\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${startsAtOnce ? 'spacing 0ms\n' : ''}`,
   );
-  if (await editor.check(text)) run(text, { scenario: '', startAt: isCrowd ? '0s' : '' });
+  if (await editor.check(text)) run(text, { scenario: '' });
 }
 
 /** What the shown protocol can run over, the usual first. @param {import('../engine/messages.js').Setup} setup */
