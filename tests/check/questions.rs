@@ -83,7 +83,9 @@ fn a_run_comes_to_any_kind_of_expectation() {
         (&["vote_once"], "not property election_safety", 6),
     ] {
         let asked = Asked { reach: words(&[reach]), moves: Some(0), ..raft(off, &[("timers", 2), ("requests", 1)]) };
-        assert_eq!(played(first(&asked).found).lines.len(), lines, "{reach}");
+        let mut hunt = Hunt::new(&asked).expect("it can be asked");
+        while !hunt.advance() {}
+        assert_eq!(played(hunt.known().found).lines.len(), lines, "{reach}");
     }
 }
 

@@ -1144,6 +1144,20 @@ export type Difference = {
 };
 
 /**
+ * A frame that was found.
+ */
+export type Hit = {
+  /**
+   * The frame.
+   */
+  frame: number;
+  /**
+   * Its time, in milliseconds.
+   */
+  timeMs: number;
+};
+
+/**
  * What a reader asks.
  */
 export type HuntAsked = {
@@ -1164,7 +1178,8 @@ export type HuntAsked = {
    */
   moment: HuntMoment | null;
   /**
-   * The word for the opening; empty for the first.
+   * The word for an opening, `first`, or `any`: the harm of rules is then looked for at all of them in turn. Empty
+   * is `any` in the usual scope and `first` in another.
    */
   opening: string;
   /**
@@ -1184,6 +1199,10 @@ export type HuntAsked = {
    * failure is.
    */
   reach: Array<string>;
+  /**
+   * What nodes may know or not, in the words behind `expect`, beside what the protocol offers.
+   */
+  facts: Array<string>;
   /**
    * What clients ask, without the node that is asked; empty for the usual.
    */
@@ -1205,7 +1224,11 @@ export type HuntAsked = {
    */
   states: number | null;
   /**
-   * So many events of disturbed runs are tried.
+   * So many moves are made at random, from each opening.
+   */
+  moves: number | null;
+  /**
+   * So many events of disturbed runs are tried, from each opening.
    */
   events: number | null;
   /**
@@ -1215,7 +1238,7 @@ export type HuntAsked = {
 };
 
 /**
- * A moment of a run: a frame and its time. All that is due by then has happened.
+ * A moment of a run: a frame and its time.
  */
 export type HuntMoment = {
   /**
@@ -1277,6 +1300,14 @@ export type HuntKnown = {
    */
   scope: string;
   /**
+   * Whether that is only the part of the scope that the schedule uses: the whole may have a shorter one.
+   */
+  isPart: boolean;
+  /**
+   * What clients ask, in this order. No other request is tried.
+   */
+  requests: Array<string>;
+  /**
    * How many runs were disturbed.
    */
   runs: number;
@@ -1288,6 +1319,26 @@ export type HuntKnown = {
    * How many of the runs fail with the rule on as well.
    */
   others: number;
+  /**
+   * The first of those.
+   */
+  other: HuntFound | null;
+  /**
+   * How many moves were made at random.
+   */
+  moves: number;
+  /**
+   * What the search has begun with, to follow “It begins with”; empty where a script says it.
+   */
+  opening: string;
+  /**
+   * How many later openings were searched, too. Nothing is proved of them.
+   */
+  laterOpenings: number;
+  /**
+   * Whether the states take all the memory that they may take.
+   */
+  isFull: boolean;
   /**
    * The shortest schedule so far.
    */
@@ -1359,4 +1410,144 @@ export type HuntLine = {
    * What becomes of the run without it, in a sentence.
    */
   without: string;
+  /**
+   * Where it is taken; `None` in a run whose clock goes on.
+   */
+  before: Crossroads | null;
+};
+
+/**
+ * The frame before a line, with what the schedule still has in store there: enough to ask for the other roads.
+ */
+export type Crossroads = {
+  /**
+   * The frame's number.
+   */
+  frame: number;
+  /**
+   * The time of the line, in milliseconds.
+   */
+  timeMs: number;
+  /**
+   * How many steps of each kind are still to come, by the word for it.
+   */
+  steps: Array<[string, number]>;
+  /**
+   * What clients still ask.
+   */
+  requests: Array<string>;
+};
+
+/**
+ * Something that could happen next.
+ */
+export type Road = {
+  /**
+   * As a script has it.
+   */
+  words: string;
+  /**
+   * What it does, in a sentence.
+   */
+  told: string;
+  /**
+   * How the search behind it has ended; `None` while it has not.
+   */
+  ending: HuntEnding | null;
+  /**
+   * No schedule that begins so and has up to so many lines fails.
+   */
+  provedLines: number;
+  /**
+   * A schedule that begins so and fails.
+   */
+  found: HuntFound | null;
+};
+
+/**
+ * What is known of the roads so far.
+ */
+export type RoadMap = {
+  /**
+   * All that could happen next.
+   */
+  roads: Array<Road>;
+  /**
+   * What a schedule may have beside deliveries, its first line included: `"timers 3 crashes 1"`.
+   */
+  scope: string;
+  /**
+   * Whether nothing more comes.
+   */
+  isOver: boolean;
+};
+
+/**
+ * What the nodes know at a frame.
+ */
+export type KnowledgeTable = {
+  /**
+   * The frame that was asked about.
+   */
+  frame: number;
+  /**
+   * The names of the nodes that run.
+   */
+  nodes: Array<string>;
+  /**
+   * A row a fact.
+   */
+  facts: Array<FactRow>;
+  /**
+   * Other runs branch off at every frame from this one on.
+   */
+  fromFrame: number;
+  /**
+   * All of them with up to so many lines were looked at; `None`: all that the scope has.
+   */
+  lines: number | null;
+  /**
+   * What they may have beside deliveries: `"timers 3 crashes 1"`.
+   */
+  scope: string;
+  /**
+   * How many different states were met.
+   */
+  states: number;
+  /**
+   * Whether nothing more comes.
+   */
+  isOver: boolean;
+};
+
+/**
+ * A fact, and who knows it.
+ */
+export type FactRow = {
+  /**
+   * What follows “knows that”.
+   */
+  title: string;
+  /**
+   * Whether it is so at the frame. Nobody knows what is not.
+   */
+  isTrue: boolean;
+  /**
+   * For each node why it does not know; `None` where it does.
+   */
+  doubts: Array<Doubt | null>;
+};
+
+/**
+ * A state in which a node stands as it does now, and a fact is not so.
+ */
+export type Doubt = {
+  /**
+   * The frame of the run from which one comes there.
+   */
+  frame: number;
+  /**
+   * With so many lines; 0: it is that frame itself.
+   */
+  lines: number;
 };

@@ -90,7 +90,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
     }
 
     fn openings() -> &'static [Opening] {
-        P::openings()
+        static_cache::cached::<Self, _>("openings", || {
+            // A socket has to open first and keeps its order: what is delivered by hand is not there to be delivered.
+            P::openings().iter().copied().filter(|opening| !opening.script.contains(" deliver ")).collect()
+        })
     }
 
     fn facts() -> &'static [FactForm] {
