@@ -37,12 +37,12 @@ fn played(found: Option<Counterexample>) -> Counterexample {
 
 #[test]
 fn walks_alone_find_a_schedule_that_needs_each_line_and_call_it_short() {
-    let known = first(&Asked { states: Some(0), ..raft(&["log_term_vote"], &[("timers", 3)]) });
-    assert_eq!((known.ending, known.proved_lines), (Ending::Short, 0));
-    let found = played(known.found);
-    let lines: Vec<&str> = found.script.lines().collect();
-    for place in (0..lines.len()).filter(|place| lines[*place].starts_with("at ")) {
-        assert!(!plays(&[&lines[..place], &lines[place + 1..]].concat().join("\n")), "{}", lines[place]);
+    for rule in ["vote_once", "durable_vote", "log_term_vote"] {
+        let known = first(&Asked { states: Some(0), ..raft(&[rule], &[]) });
+        assert_eq!((known.ending, known.proved_lines), (Ending::Short, 0));
+        for line in played(known.found).lines {
+            assert_ne!(line.without, "Without it the run still fails.", "{rule}: {}", line.words);
+        }
     }
 }
 
