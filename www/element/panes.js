@@ -53,6 +53,7 @@ export const PANES = {
     renderState(
       scene.layout.panes.state,
       {
+        isPlaying: scene.model.isPlaying,
         setup: scene.lab.setup,
         frame,
         columns,

@@ -21,6 +21,7 @@ import { createWidths } from './parts/widths.js';
  * @property {number[]} columns - which columns are shown
  * @property {string[]} hidden - the titles of the others
  * @property {string} caption - "frame 37 of 112, 4.12 s, 4 cells changed"
+ * @property {boolean} [isPlaying]
  * @property {boolean} isNarrow
  * @property {boolean} isBeside - the picture stands beside it
  * @property {boolean} isInteractive
@@ -57,6 +58,7 @@ export function renderState(host, data, send) {
   const places = placesOf(data);
   const isCrowded = data.isNarrow || data.columns.length > COLUMNS_MANY;
   const table = /** @type {HTMLTableElement} */ (host.querySelector('table'));
+  memory.widths.hold(data.isPlaying ?? false);
   if (host.classList.contains('is-crowded') !== isCrowded) {
     host.classList.toggle('is-crowded', isCrowded);
     memory.widths.forget();

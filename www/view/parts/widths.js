@@ -3,7 +3,9 @@
  * go with their values cannot be read. In another room, and at another size of the messages, they are found anew.
  */
 
-/** @typedef {{watch: (head: HTMLElement) => void, forget: () => void}} Widths */
+/**
+ * @typedef {{watch: (head: HTMLElement) => void, forget: () => void, hold: (isPlaying: boolean) => void}} Widths
+ */
 
 /** A page's scrollbar that comes or goes leaves the room as it is. */
 const SCROLLBAR_MAX_PX = 20;
@@ -12,20 +14,28 @@ const SCROLLBAR_MAX_PX = 20;
  * @param {HTMLElement} host - the room of the table
  * @param {HTMLTableElement} table
  * @param {() => boolean} isUnfolded - somebody has unfolded a cell for a look: it goes back to its width
- * @returns {Widths} - `watch` each head of a column; `forget` where the table takes another form
+ * @returns {Widths} - `watch` each head of a column; `forget` where the table takes another form; `hold`: while
+ *   the run plays no column gives room back
  */
 export function createWidths(host, table, isUnfolded) {
   const heads = () => /** @type {HTMLElement[]} */ ([...(table.tHead?.rows[0]?.cells ?? [])]);
   const isTooWide = () => table.offsetWidth > host.clientWidth + 1;
+  let isHeld = false;
+  /** What was once so wide gives its room back where another column needs it, if all find room then. */
+  const giveBack = () => {
+    if (isHeld || !isTooWide()) return false;
+    const kept = heads().map((head) => head.dataset['width'] ?? '');
+    forget();
+    if (!isTooWide()) return true;
+    for (const [index, head] of heads().entries()) keepWidth(head, Number(kept[index]));
+    return false;
+  };
+  const hold = (/** @type {boolean} */ isPlaying) => {
+    if (isHeld && !isPlaying) requestAnimationFrame(() => isUnfolded() || giveBack());
+    isHeld = isPlaying;
+  };
   const widths = new ResizeObserver((entries) => {
-    if (isUnfolded()) return;
-    if (isTooWide()) {
-      // What was once so wide gives its room back where another column needs it, if all find room then.
-      const kept = heads().map((head) => head.dataset['width'] ?? '');
-      forget();
-      if (!isTooWide()) return;
-      for (const [index, head] of heads().entries()) keepWidth(head, Number(kept[index]));
-    }
+    if (isUnfolded() || giveBack()) return;
     for (const { target, borderBoxSize } of entries) {
       const width = Math.ceil(borderBoxSize[0]?.inlineSize ?? 0);
       keepWidth(/** @type {HTMLElement} */ (target), width);
@@ -44,7 +54,7 @@ export function createWidths(host, table, isUnfolded) {
     room = width;
     forget();
   }).observe(host);
-  return { watch: (head) => widths.observe(head), forget };
+  return { watch: (head) => widths.observe(head), forget, hold };
 }
 
 /** A head is never narrower than it was. @param {HTMLElement} head @param {number} width */
