@@ -55,7 +55,8 @@ export function endingWords(
       shortest: `Proved: all ways with up to ${lengths(lines - 1)} were tried (${tried}).`,
       fewest: `No fewer faults do it in a run that goes by itself (${whole(runs)} runs).`,
     };
-    const short = `There may be a shorter way: none has up to ${lengths(provedLines)} (${tried}).`;
+    const least = provedLines > 0 ? `: none has up to ${lengths(provedLines)}` : '';
+    const short = `There may be a shorter way${least} (${tried}).`;
     return {
       sign: found.property === null ? '✓' : '✕',
       title: `${isShortest ? 'Shortest' : 'Short'}: ${when}`,
