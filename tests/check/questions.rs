@@ -117,6 +117,12 @@ fn a_scope_names_no_more_requests_than_were_made() {
     assert_eq!((known.scope.as_str(), known.requests), ("requests 1", words(&["write x=1"])));
 }
 
+#[test]
+fn figure_8_is_found_as_the_paper_has_it_without_empty_entries() {
+    let found = played(first(&Asked { states: Some(0), ..raft(&["no_op", "own_term_commit"], &[]) }).found);
+    assert_eq!(found.property, Some("leader_completeness"));
+}
+
 /// At frame 5 b has been asked for its vote, and c is asked in the same millisecond.
 #[test]
 fn a_search_begins_between_two_events_of_one_millisecond() {

@@ -277,6 +277,20 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 2), ("requests", 1)],
         window_ms: 0,
     },
+    // Where leaders begin without an entry of their own, Figure 8 needs those of clients.
+    Opening {
+        id: "writes",
+        title: "two leaders of different terms, each alone with a write",
+        script: "nodes a b c\nspacing 0ms\nrules ladder paper\nparams batch=1\n\
+                 at 0ms force no_leader at a\nat 0ms deliver RequestVote a -> b\n\
+                 at 0ms deliver RequestVote a -> c\nat 0ms deliver RequestVoteResponse c -> a\n\
+                 at 0ms force no_leader at b\nat 0ms deliver RequestVote b -> c\n\
+                 at 0ms deliver RequestVoteResponse c -> b\n\
+                 at 0ms write x=1 at a\nat 0ms write x=2 at b\nrun 0ms",
+        asks: &["write x=3"],
+        steps: &[("timers", 4)],
+        window_ms: 0,
+    },
 ];
 
 /// What a node may know or not.
