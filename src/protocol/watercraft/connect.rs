@@ -168,8 +168,8 @@ fn greet(ctx: &Context<WaterCraft>, state: &State, peer: NodeId, out: &mut Effec
         }
         Role::Host => {
             let list = Message::Peers(state.list());
-            if ctx.rules.greets_with_list() {
-                send(state, peer, list.clone(), out);
+            if let Some(greeting) = ctx.rules.greeting(|| list.clone()) {
+                send(state, peer, greeting, out);
             }
             if ctx.rules.spreads_contact() {
                 let sent = broadcast(state, &list, Some(peer), out);

@@ -133,8 +133,8 @@ pub fn settle(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wa
     out.note(Note::BecomesHost { before: ctx.me });
     let peers: Vec<NodeId> = state.peers().map(|(node, _)| node).collect();
     peers.into_iter().for_each(|node| out.set_timer(Timer::Silent(node), ctx.params.patience()));
-    if ctx.rules.greets_with_list() {
-        broadcast(state, &Message::Peers(state.list()), None, out);
+    if let Some(greeting) = ctx.rules.greeting(|| Message::Peers(state.list())) {
+        broadcast(state, &greeting, None, out);
     }
 }
 

@@ -129,8 +129,8 @@ fn propose(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let pool = state.txpool.pool.values().take(if is_alone { 1 } else { BLOCK_TRANSACTIONS_MAX });
     let transactions: Arc<[Transaction]> = pool.map(|pooled| pooled.transaction.clone()).collect();
     bus.note(Note::ProposesBlock(u32::try_from(transactions.len()).unwrap_or(u32::MAX)));
-    if !ctx.rules.keeps_until_commit() {
-        strike(ctx, state, &transactions, bus);
+    if let Some(gone) = ctx.rules.given_away(&transactions) {
+        strike(ctx, state, gone, bus);
     }
     bus.publish(Topic::BlockPropose(transactions));
 }
@@ -156,10 +156,9 @@ fn send(
     }
     let transactions: Arc<[Transaction]> = due.into();
     bus.note(Note::SendsTransactions { to: leader.node, count: u32::try_from(transactions.len()).unwrap_or(u32::MAX) });
-    if ctx.rules.keeps_until_commit() {
-        bus.publish(Topic::TransactionsSent);
-    } else {
-        strike(ctx, state, &transactions, bus);
+    match ctx.rules.given_away(&transactions) {
+        Some(gone) => strike(ctx, state, gone, bus),
+        None => bus.publish(Topic::TransactionsSent),
     }
     bus.deliver(leader.node, Message::Transactions(transactions));
 }

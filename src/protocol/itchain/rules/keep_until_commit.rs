@@ -13,9 +13,9 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a transaction stays in the pool until a block has it.
-    pub fn keeps_until_commit(&self) -> bool {
-        self.keep_until_commit
+    /// Which of the transactions that a node hands on leave its pool at once; `None`: they stay until a block has them.
+    pub fn given_away<'t, T>(&self, handed_on: &'t [T]) -> Option<&'t [T]> {
+        (!self.keep_until_commit).then_some(handed_on)
     }
 
     /// Whether a leader waits with its next block: what is in its pool may be in the block that is agreed on, or

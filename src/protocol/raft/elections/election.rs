@@ -1,7 +1,7 @@
 //! Elections: an ended timer, or a leader's wish that this node stands, comes in; a candidate's requests for votes go
 //! out, and a leader's first messages.
 
-use crate::node::{Context, Delay, Effects, NodeId};
+use crate::node::{Context, Effects, NodeId};
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::message::{Message, RequestVote, Timer};
 use crate::protocol::raft::note::Note;
@@ -133,14 +133,14 @@ pub fn become_leader(ctx: &Ctx, state: &mut State, out: &mut Out) {
         let term = ctx.rules.entry_term(state.current_term);
         state.append(ctx, Entry::new(term, Command::Noop, None), out);
     }
-    if ctx.rules.sends_periodically() {
-        out.set_timer(Timer::Replicate, Delay::exactly(ctx.params.heartbeat_ms));
+    if let Some(delay) = ctx.rules.next_heartbeat(ctx.params.heartbeat_ms) {
+        out.set_timer(Timer::Replicate, delay);
         broadcast(ctx, state, out);
     }
-    if ctx.rules.watches_quorum() {
+    if let Some(delay) = ctx.rules.next_quorum_check(ctx.params.no_leader_ms) {
         // A majority has just elected it.
         state.is_sticky = ctx.rules.is_leader_sticky(true);
-        out.set_timer(Timer::Quorum, Delay::exactly(ctx.params.no_leader_ms));
+        out.set_timer(Timer::Quorum, delay);
     }
     advance_commit_index(ctx, state, out);
 }
@@ -148,9 +148,9 @@ pub fn become_leader(ctx: &Ctx, state: &mut State, out: &mut Out) {
 /// A leader looks whether it heard a majority since it last looked (thesis §6.2). If not it steps down, or heeds
 /// candidates from here on.
 pub fn check_quorum(ctx: &Ctx, state: &mut State, out: &mut Out) {
-    if state.role != Role::Leader || !ctx.rules.watches_quorum() {
+    let (Role::Leader, Some(delay)) = (state.role, ctx.rules.next_quorum_check(ctx.params.no_leader_ms)) else {
         return;
-    }
+    };
     let progress = &state.progress;
     let is_heard = |node| node == ctx.me || progress.get(&node).is_some_and(|progress| progress.is_active);
     let hears_majority = state.membership().has_majority(is_heard);
@@ -161,7 +161,7 @@ pub fn check_quorum(ctx: &Ctx, state: &mut State, out: &mut Out) {
     }
     state.is_sticky = ctx.rules.is_leader_sticky(hears_majority);
     state.progress.values_mut().for_each(|progress| progress.is_active = false);
-    out.set_timer(Timer::Quorum, Delay::exactly(ctx.params.no_leader_ms));
+    out.set_timer(Timer::Quorum, delay);
 }
 
 /// The leader tells this node to stand.

@@ -19,10 +19,8 @@ type Out = Effects<Raft>;
 
 /// A leader's clock: it sends to everybody (§5.2).
 pub fn replicate(ctx: &Ctx, state: &mut State, out: &mut Out) {
-    if state.role != Role::Leader || !ctx.rules.sends_periodically() {
-        return;
-    }
-    out.set_timer(Timer::Replicate, Delay::exactly(ctx.params.heartbeat_ms));
+    let (Role::Leader, Some(delay)) = (state.role, ctx.rules.next_heartbeat(ctx.params.heartbeat_ms)) else { return };
+    out.set_timer(Timer::Replicate, delay);
     out.note(Note::Replicates(state.progress.len()));
     broadcast(ctx, state, out);
 }

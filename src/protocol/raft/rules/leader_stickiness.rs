@@ -1,6 +1,6 @@
 //! Who hears a leader takes no part in an election.
 
-use crate::node::RuleCard;
+use crate::node::{Delay, RuleCard};
 
 use super::Rules;
 
@@ -29,9 +29,9 @@ impl Rules {
         self.leader_stickiness
     }
 
-    /// Whether a leader watches whether it still hears a majority.
-    pub fn watches_quorum(&self) -> bool {
-        (self.check_quorum || self.leader_stickiness) && self.acknowledges()
+    /// After how long a leader looks whether it still hears a majority; `None`: it does not look.
+    pub fn next_quorum_check(&self, no_leader_ms: u32) -> Option<Delay> {
+        ((self.check_quorum || self.leader_stickiness) && self.acknowledges()).then(|| Delay::exactly(no_leader_ms))
     }
 }
 
@@ -48,9 +48,12 @@ mod tests {
             incremental: false,
             ..Rules::default()
         };
-        assert!(rules(true, false, true).watches_quorum() && rules(false, true, true).watches_quorum());
-        assert!(!rules(false, false, true).watches_quorum());
-        assert!(!rules(true, true, false).watches_quorum(), "it hears nobody");
+        assert!(
+            rules(true, false, true).next_quorum_check(9).is_some()
+                && rules(false, true, true).next_quorum_check(9).is_some()
+        );
+        assert!(rules(false, false, true).next_quorum_check(9).is_none());
+        assert!(rules(true, true, false).next_quorum_check(9).is_none(), "it hears nobody");
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! A leader sends to its followers again and again.
 
-use crate::node::RuleCard;
+use crate::node::{Delay, RuleCard};
 
 use super::Rules;
 
@@ -13,8 +13,8 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a leader sends by its clock, entries or not.
-    pub fn sends_periodically(&self) -> bool {
-        self.replicate
+    /// After how long a leader sends again, entries or not; `None`: it does not send by its clock.
+    pub fn next_heartbeat(&self, heartbeat_ms: u32) -> Option<Delay> {
+        self.replicate.then(|| Delay::exactly(heartbeat_ms))
     }
 }

@@ -13,8 +13,8 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a host sends its list to a peer with which a connection opens.
-    pub fn greets_with_list(&self) -> bool {
-        self.greet_with_list
+    /// What a host sends to a peer with which a connection opens: its list, or nothing.
+    pub fn greeting<M>(&self, list: impl FnOnce() -> M) -> Option<M> {
+        self.greet_with_list.then(list)
     }
 }
