@@ -30,11 +30,18 @@ pub use observed::{Standing, observe};
 pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineError};
 pub use strike::{Read, Strike};
 
+/// So many waypoints are kept, and a way of more frames than this leaves one.
+const WAYPOINTS_MAX: usize = 4;
+const SHORT_WAY: usize = 8;
+
 /// The history of a run, standing at one of its frames.
 #[derive(Clone, Debug)]
 pub struct Timeline<P: Protocol> {
     branches: Branches<P>,
     here: Cursor<P>,
+    /// The frames just before those to which it last went a long way, oldest first. A picture compares its frame with
+    /// the one before, and looks elsewhere and comes back: none of that has to begin at a checkpoint again.
+    waypoints: Vec<Cursor<P>>,
 }
 
 impl<P: Protocol> Timeline<P> {
@@ -43,7 +50,7 @@ impl<P: Protocol> Timeline<P> {
         let observed = ObservedWorld::new(World::new(beginning));
         let main = Branch::new("main".to_owned(), None, Vec::new(), observed.clone());
         let here = Cursor { position: Position { branch: 0, frame: 0 }, observed, step: None };
-        Self { branches: Branches(vec![main]), here }
+        Self { branches: Branches(vec![main]), here, waypoints: Vec::new() }
     }
 
     // ---- where it stands ----
@@ -177,8 +184,7 @@ impl<P: Protocol> Timeline<P> {
 
     /// Goes to a frame of this branch, or to its last if there are fewer.
     pub fn seek(&mut self, frame: usize) {
-        let position = Position { frame, ..self.position() };
-        self.branches.lead(&mut self.here, position);
+        self.travel(Position { frame, ..self.position() });
     }
 
     /// Goes to a frame of a branch.
@@ -187,7 +193,7 @@ impl<P: Protocol> Timeline<P> {
     /// A branch that does not exist.
     pub fn go(&mut self, position: Position) -> Result<(), TimelineError> {
         self.branches.check(position.branch)?;
-        self.branches.lead(&mut self.here, position);
+        self.travel(position);
         Ok(())
     }
 
@@ -222,6 +228,28 @@ impl<P: Protocol> Timeline<P> {
     }
 
     // ---- helpers ----
+
+    /// Goes to a frame from the nearest place before it that is at hand.
+    fn travel(&mut self, to: Position) {
+        let to = Position { frame: to.frame.min(self.branches.0[to.branch].last()), ..to };
+        let way = |from: &Cursor<P>| {
+            let frames = to.frame.checked_sub(from.position.frame).filter(|_| from.position.branch == to.branch);
+            frames.unwrap_or(usize::MAX)
+        };
+        if let Some(nearest) = self.waypoints.iter().min_by_key(|waypoint| way(waypoint))
+            && way(nearest) < way(&self.here)
+        {
+            self.here = nearest.clone();
+        }
+        if way(&self.here) > SHORT_WAY && to.frame > SHORT_WAY {
+            self.branches.lead(&mut self.here, Position { frame: to.frame - 1, ..to });
+            if self.waypoints.len() == WAYPOINTS_MAX {
+                self.waypoints.remove(0);
+            }
+            self.waypoints.push(self.here.clone());
+        }
+        self.branches.lead(&mut self.here, to);
+    }
 
     fn branch_mut(&mut self) -> &mut Branch<P> {
         &mut self.branches.0[self.here.position.branch]

@@ -53,7 +53,7 @@ impl<P: Protocol> Timeline<P> {
         let branch = self.branches.forked(name, fork, observed.clone());
         let here = Cursor { position: Position { branch: 0, ..fork }, observed, step };
         Ok(Strike {
-            run: Timeline { branches: Branches(vec![branch]), here },
+            run: Timeline { branches: Branches(vec![branch]), here, waypoints: Vec::new() },
             later: self.planned_after(frame),
             end_ms: self.branch().end_ms,
             same_ms: 0,

@@ -383,3 +383,18 @@ fn a_branch_is_named_by_words_alone_and_must_be_there() {
     assert_eq!(timeline.rename(1, "another"), Err(TimelineError::NoSuchBranch(1)));
     assert_eq!(timeline.go(Position { branch: 1, frame: 0 }), Err(TimelineError::NoSuchBranch(1)));
 }
+
+#[test]
+fn a_waypoint_leads_only_to_frames_of_its_own_branch() {
+    let mut timeline = played(4_000);
+    timeline.seek(40);
+    crash(&mut timeline, A);
+    run_until(&mut timeline, 9_000);
+    for (branch, frame) in [(0, 60), (1, 61), (0, 59), (1, 60), (0, 150), (1, 30), (0, 20), (1, 41), (0, 149)] {
+        let position = Position { branch, frame };
+        timeline.go(position).expect("the branch is there");
+        let from_checkpoint = timeline.cursor(position).expect("the branch is there");
+        assert_eq!(timeline.world().fingerprint(), from_checkpoint.world().fingerprint(), "{position:?}");
+    }
+    assert_eq!(timeline.waypoints.len(), WAYPOINTS_MAX);
+}

@@ -422,7 +422,8 @@ fn subscript(term: Term) -> String {
 fn progress(node: &Node<'_>, number: fn(&Progress) -> u64) -> Content {
     // A member that has not started yet has no name to be shown by.
     let known = node.state.progress.iter().filter(|(other, _)| other.index() < node.roster.len());
-    Content::list(known.map(|(other, progress)| format!("{}:{}", node.name(*other), number(progress))).collect(), "–")
+    let word = |other: NodeId, number: u64| [node.roster.name(other), ":", &number.to_string()].concat();
+    Content::list(known.map(|(other, progress)| word(*other, number(progress))).collect(), "–")
 }
 
 /// The entries of writes, the keys of reads, and what was handed on.
