@@ -2,7 +2,7 @@
 
 use super::words::envelope_words;
 use crate::collections::SortedMap;
-use crate::network::{Envelope, EnvelopeId};
+use crate::network::{Envelope, EnvelopeId, Payload};
 use crate::node::Roster;
 use crate::scenario::{envelope_kind, write_envelope};
 use crate::timeline::Timeline;
@@ -76,6 +76,10 @@ fn card<P: Exhibit>(envelope: &Envelope<P::Message>, roster: &Roster) -> Envelop
     EnvelopeCard {
         id: envelope.id.0 as f64,
         kind: envelope_kind::<P>(envelope).to_owned(),
+        label: match &envelope.content {
+            Payload::Message(message) => P::label(message),
+            _ => envelope_kind::<P>(envelope).to_owned(),
+        },
         words: envelope_words::<P>(envelope, roster),
         from: roster.name(envelope.from).to_owned(),
         to: roster.name(envelope.to).to_owned(),

@@ -360,6 +360,7 @@ impl Lab for Record {
             EnvelopeCard {
                 id: id as f64,
                 kind: envelope.kind.clone(),
+                label: envelope.kind.clone(),
                 words: envelope.words.clone(),
                 from: self.name(envelope.from),
                 to: self.name(envelope.to),

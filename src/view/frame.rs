@@ -599,6 +599,8 @@ pub struct EnvelopeCard {
     pub id: f64,
     /// `"WC_PING"`; `"connect"`, `"accept"`, `"refuse"`, `"close"` for what connections do.
     pub kind: String,
+    /// A word or two for its arrow: `"vote?"`.
+    pub label: String,
     /// What it says.
     pub words: String,
     /// The name of the sender.

@@ -296,6 +296,11 @@ pub trait Exhibit: Protocol {
     /// The kind of a message: one word, the same in tables and scripts: `"WC_PING"`.
     fn kind(message: &Self::Message) -> &'static str;
 
+    /// A word or two for a message's arrow in the picture: `"vote?"`, `"entries 2–3"`.
+    fn label(message: &Self::Message) -> String {
+        Self::kind(message).to_owned()
+    }
+
     /// All kinds that there are.
     fn kinds() -> &'static [&'static str];
 

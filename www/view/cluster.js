@@ -27,7 +27,7 @@ import { button, h, icon, keep, once, setAttribute, setText, show, statusIcon, s
 /**
  * A message on its way; or one that was lost in the shown frame. `turn`: where it points to, in degrees.
  * @typedef {{id: number, look: 'under-way' | 'waiting' | 'lost', x: number, y: number, turn: number, frame: number,
- *   kind: string, words: string}} Dart
+ *   kind: string, label: string, words: string}} Dart
  */
 
 /** With more nodes than this the picture would hide more than it shows. */
@@ -113,6 +113,7 @@ export function placeDarts({ messages, atMs, frame }, places) {
           id: message.id,
           look,
           kind: message.kind,
+          label: message.label,
           frame: message.sentFrame,
           words: wordsOf(message, look, atMs),
           ...spot,
@@ -263,7 +264,7 @@ export function renderCluster(host, data, send) {
           { class: 'dart' },
           icon('arrow'),
           icon('cross'),
-          h('span', { class: 'dart-kind', text: dart.kind }),
+          h('span', { class: 'dart-kind', text: dart.label }),
         ),
       ),
     (item, dart) => {
@@ -347,19 +348,24 @@ function cutsInWords(links) {
 
 /**
  * Whether a message can be named without covering another, or a node.
- * @param {Place & {kind?: string}} dart
- * @param {Place[]} darts
+ * @param {Place & {label?: string}} dart
+ * @param {(Place & {label?: string})[]} darts
  * @param {Place[]} nodes
  */
 export function hasRoom(dart, darts, nodes) {
-  const nameWidth = Math.max(NAME_WIDTH, (dart.kind?.length ?? 0) * NAME_CHAR);
+  const nameWidth = widthOf(dart);
   const isApart = (/** @type {Place} */ other, /** @type {number} */ width, /** @type {number} */ height) =>
     Math.abs(other.x - dart.x) > width || Math.abs(other.y - (dart.y + NAME_BELOW)) > height;
   return (
     darts.every(
-      (other) => other === dart || isApart({ x: other.x, y: other.y + NAME_BELOW }, nameWidth, NAME_HEIGHT),
+      (other) => other === dart || isApart({ x: other.x, y: other.y + NAME_BELOW }, (nameWidth + widthOf(other)) / 2, NAME_HEIGHT),
     ) && nodes.every((node) => isApart(node, (NODE_WIDTH + nameWidth) / 2, (NODE_HEIGHT + NAME_HEIGHT) / 2))
   );
+}
+
+/** How much room the name of a message takes, in em. @param {{label?: string}} dart */
+function widthOf({ label }) {
+  return label === undefined ? NAME_WIDTH : (label.length + 2) * NAME_CHAR;
 }
 
 /** @param {HTMLElement} item @param {Place} place */

@@ -19,7 +19,7 @@ pub use answers::{
     CLOSED, EQUIVOCATES, FORGED, POOL_IS_FULL, RequestError, TAMPERED, block_errors, dials, proof, refusal,
     transaction_error,
 };
-pub use envelopes::{KINDS, describe, kind};
+pub use envelopes::{KINDS, describe, kind, label};
 
 /// Why a query or the execution of a transaction failed.
 pub fn failure(why: ContractError) -> &'static str {

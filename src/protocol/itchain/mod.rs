@@ -269,6 +269,10 @@ impl Exhibit for ItChain {
         explain::kind(message)
     }
 
+    fn label(message: &Message) -> String {
+        explain::label(message).to_owned()
+    }
+
     fn kinds() -> &'static [&'static str] {
         explain::KINDS
     }

@@ -132,6 +132,13 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         decoded::kind(&decoded).unwrap_or_else(|| carried::<P>(&decoded).map_or("BYTES", |message| P::kind(&message)))
     }
 
+    fn label(message: &Wire) -> String {
+        match carried::<P>(&decode(message)) {
+            Some(inner) if Self::kind(message) == P::kind(&inner) => P::label(&inner),
+            _ => Self::kind(message).to_ascii_lowercase(),
+        }
+    }
+
     fn kinds() -> &'static [&'static str] {
         static_cache::cached::<Self, _>("kinds", || [P::kinds(), &decoded::KINDS].concat())
     }
@@ -263,6 +270,10 @@ impl Exhibit for NullSink {
 
     fn note_kinds() -> &'static [&'static str] {
         null_sink::TextNote::VARIANTS
+    }
+
+    fn label(_: &domain_message::Text) -> String {
+        "text".to_owned()
     }
 
     fn kind(_: &domain_message::Text) -> &'static str {

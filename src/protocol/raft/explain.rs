@@ -286,6 +286,31 @@ fn followers_word(count: usize) -> String {
     if count == 1 { "one follower".to_owned() } else { format!("{count} followers") }
 }
 
+/// A word or two for a message's arrow.
+pub fn label(message: &Message) -> String {
+    let word = match message {
+        Message::RequestVote(request) if request.is_pre_vote => "would you?",
+        Message::RequestVote(_) => "vote?",
+        Message::RequestVoteResponse(response) if response.vote_granted => "yes",
+        Message::RequestVoteResponse(_) => "no",
+        Message::AppendEntries(message) => {
+            let index = |count: usize| message.prev_log_index.saturating_add(count as u64);
+            match message.entries.len() {
+                0 => "heartbeat",
+                1 => return format!("entry {}", index(1)),
+                count => return format!("entries {}–{}", index(1), index(count)),
+            }
+        }
+        Message::AppendEntriesResponse(response) if !response.success => "refused",
+        Message::AppendEntriesResponse(_) | Message::InstallSnapshotResponse(_) => "ok",
+        Message::InstallSnapshot(_) => "snapshot",
+        Message::TimeoutNow { .. } => "take over",
+        Message::ClientRequest { .. } => "request",
+        Message::ClientResponse { .. } => "answer",
+    };
+    word.to_owned()
+}
+
 /// What a message says beyond its kind.
 pub fn describe(message: &Message, roster: &Roster) -> String {
     match message {

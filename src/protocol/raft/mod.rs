@@ -246,6 +246,10 @@ impl Exhibit for Raft {
         }
     }
 
+    fn label(message: &Message) -> String {
+        explain::label(message)
+    }
+
     fn kinds() -> &'static [&'static str] {
         &[
             "PreVote",

@@ -187,6 +187,20 @@ impl Exhibit for WaterCraft {
         }
     }
 
+    fn label(message: &Message) -> String {
+        let word = match message {
+            Message::New => "hello",
+            Message::Intro { .. } => "welcome",
+            Message::Ping { .. } => "ping",
+            Message::Peers(_) => "peers",
+            Message::User(_) => "text",
+            Message::Set { .. } => "set",
+            Message::Register(_) => "register",
+            Message::Replaced(_) => "replaced",
+        };
+        word.to_owned()
+    }
+
     fn kinds() -> &'static [&'static str] {
         &["WC_NEW", "WC_INTRO", "WC_PING", "WC_PEERS", "WC_USER", "WC_SET", "WC_REGISTER", "WC_REPLACED"]
     }

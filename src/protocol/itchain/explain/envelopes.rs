@@ -57,6 +57,29 @@ pub fn kind(message: &Message) -> &'static str {
     }
 }
 
+/// A word or two for a message's arrow.
+pub fn label(message: &Message) -> &'static str {
+    match message {
+        Message::Table(_) | Message::PeerList(_) => "peers",
+        Message::Node(_) => "new peer",
+        Message::RequestPeerList | Message::PullTable => "peers?",
+        Message::RequestLeader => "leader?",
+        Message::LeaderDelivery(_) | Message::UpdateLeader(_) => "leader",
+        Message::RequestVote { .. } => "vote?",
+        Message::VoteLeader { .. } => "yes",
+        Message::Transactions(_) => "transactions",
+        Message::Propose(_) => "proposal",
+        Message::Vote { stage: Stage::Prevote, .. } => "seen",
+        Message::Vote { stage: Stage::PreCommit, .. } => "ready",
+        Message::ViewChange(_) => "next leader",
+        Message::RequestHeight => "height?",
+        Message::Height(_) => "height",
+        Message::Standing { .. } => "status",
+        Message::RequestBlock(_) => "block?",
+        Message::Block { .. } => "block",
+    }
+}
+
 /// What a message says beyond its kind.
 pub fn describe(message: &Message, roster: &Roster) -> String {
     let listed = |list: &[Listed]| {
