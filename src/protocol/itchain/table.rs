@@ -255,13 +255,13 @@ pub static RELATIONS: &[Relation<ItChain>] = &[
     Relation {
         id: "connection",
         title: "Connections",
-        help: "Which connection the row's node uses with the column's node: → it dialled, ← it was dialled.",
+        help: "Each row shows the connections that this node uses: → it dialled, ← it was dialled.",
         pair: &connection,
     },
     Relation {
         id: "knows",
         title: "Who lists whom",
-        help: "A mark: the table of the row's node lists the column's node; L: and follows it as its leader.",
+        help: "Each row marks the peers in this node’s table. L marks its leader.",
         pair: &|node, other| {
             let (me, them) = (node.name(node.me), node.name(other));
             let leads = node.state.leader() == Some(other);

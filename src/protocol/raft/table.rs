@@ -155,7 +155,7 @@ pub static RELATIONS: &[Relation<Raft>] = &[
     Relation {
         id: "match",
         title: "What a leader knows of each log",
-        help: "In the row of a leader stands up to where it knows the log of the column’s node to be its own.",
+        help: "A leader’s row shows how far each log matches its own, as far as it knows.",
         pair: &|node, other| {
             let words = |index: Index| {
                 format!("{} knows that {} has its log up to {index}", node.name(node.me), node.name(other))
@@ -174,7 +174,7 @@ pub static RELATIONS: &[Relation<Raft>] = &[
     Relation {
         id: "vote",
         title: "Who votes for whom",
-        help: "A mark stands where the row’s node voted for the column’s node in its term.",
+        help: "Each row marks the candidate that this node voted for in its term.",
         pair: &|node, other| {
             if node.state.voted_for != Some(other) {
                 return Pair::default();
@@ -187,7 +187,7 @@ pub static RELATIONS: &[Relation<Raft>] = &[
     Relation {
         id: "leader",
         title: "Who follows whom",
-        help: "A mark stands where the row’s node takes the column’s node for its leader.",
+        help: "Each row marks the leader that this node follows.",
         pair: &|node, other| match node.state.leader == Some(other) {
             true => Pair::marked("L", format!("{} follows {}", node.name(node.me), node.name(other)), "leader"),
             false => Pair::default(),

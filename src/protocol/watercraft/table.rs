@@ -114,7 +114,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
     Relation {
         id: "knows",
         title: "Who sees whom",
-        help: "A mark stands where the node of the row counts the node of the column as a peer; H marks its host.",
+        help: "Each row marks the peers of this node. H marks its host.",
         pair: &|node, other| {
             let (me, them) = (node.name(node.me), node.name(other));
             let is_host = node.state.settled_host() == Some(other);
@@ -130,7 +130,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
     Relation {
         id: "host",
         title: "Who takes whom for host",
-        help: "A mark stands where the node of the row takes the node of the column for the host.",
+        help: "Each row marks the host that this node follows.",
         pair: &|node, other| {
             let (me, them) = (node.name(node.me), node.name(other));
             match node.state.settled_host() {
@@ -143,7 +143,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
     Relation {
         id: "connection",
         title: "Connections",
-        help: "Which connection the node of the row uses with the node of the column: → it dialled, ← it was dialled.",
+        help: "Each row shows the connections that this node uses: → it dialled, ← it was dialled.",
         pair: &connection,
     },
 ];

@@ -13,7 +13,7 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "sockets",
             title: "Sockets",
-            help: "A row a socket: those that are there, and those that closed last.",
+            help: "One row per socket: those that are there, and those that closed last.",
             is_durable: false,
             columns: SOCKETS,
             rows: &sockets,
@@ -21,7 +21,7 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "routines",
             title: "Routines",
-            help: "A row a routine: one listens, each open socket has one that reads and one that writes.",
+            help: "One row per routine: one listens, each open socket has one that reads and one that writes.",
             is_durable: false,
             columns: ROUTINES,
             rows: &routines,
@@ -37,7 +37,7 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "coverage",
             title: "Broadcast coverage",
-            help: "A row a broadcast that reached the node: at which level, how often, and what became of its copies.",
+            help: "One row per broadcast that reached the node: at which level, how often, and what became of its copies.",
             is_durable: false,
             columns: COVERAGE,
             rows: &coverage,
