@@ -207,6 +207,8 @@ pub fn diagnose(script: &str) -> Vec<Diagnostic> {
 ///
 /// # Errors
 /// A script or a seed that is wrong; or no source of chance where a seed must be drawn.
+// Inline, it is compiled only into the modules that call it, and with it all that it needs of each protocol.
+#[cfg_attr(target_arch = "wasm32", inline)]
 pub fn open(script: &str, seed: Option<&str>, is_remote: bool) -> Result<Box<dyn Lab>, Diagnostic> {
     #[cfg(feature = "trace")]
     if crate::trace::is_trace(script) {

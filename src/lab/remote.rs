@@ -92,6 +92,8 @@ pub trait Host {
 ///
 /// # Errors
 /// A module that this build does not have.
+// Inline, it is compiled only into the modules that call it, and with it all that it needs of each protocol.
+#[cfg_attr(target_arch = "wasm32", inline)]
 pub fn open_host(key: &str) -> Result<Box<dyn Host>, RemoteError> {
     struct Open;
     impl Visitor for Open {

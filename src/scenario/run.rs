@@ -150,6 +150,8 @@ pub struct Measured {
 ///
 /// # Errors
 /// As [`play`].
+// Inline, it is compiled only into the modules that call it, and with it all that it needs of each protocol.
+#[cfg_attr(target_arch = "wasm32", inline)]
 pub fn measure(scenario: &Scenario, seed: u64) -> Result<Measured, Diagnostic> {
     let visited = protocol::visit(scenario.module.key, Measure { scenario, seed });
     visited.unwrap_or_else(|| Err(Diagnostic::absent(scenario.module)))

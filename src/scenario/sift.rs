@@ -31,6 +31,8 @@ const MARKS: [&str; 2] = ["setting", "always"];
 ///
 /// # Errors
 /// As [`read`] and [`measure`](super::measure).
+// Inline, it is compiled only into the modules that call it, and with it all that it needs of each protocol.
+#[cfg_attr(target_arch = "wasm32", inline)]
 pub fn sift(script: &str, seed: u64) -> Result<Vec<Diagnostic>, Diagnostic> {
     let scenario = read(script)?;
     let (seed, settings) = (scenario.seed.unwrap_or(seed), settings(script));

@@ -97,6 +97,8 @@ impl Trial {
     ///
     /// # Errors
     /// As [`measure`].
+    // Or each module would be compiled with `measure`.
+    #[inline]
     pub fn measure(&self) -> Result<Measured, Diagnostic> {
         let script = self.script().ok_or_else(|| Diagnostic::absent(self.module))?;
         let scenario: Scenario = read(&script)?;
