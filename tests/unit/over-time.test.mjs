@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listChanges } from '../../www/view/over-time.js';
+import { folded, listChanges } from '../../www/view/over-time.js';
 
 /** @param {string} was @param {string} now */
 function told(was, now) {
@@ -33,4 +33,19 @@ test('of a list is told what came and what went', () => {
     ['dials b · asks c', 'asks c · waits for d', '-dials b +waits for d'],
   ])
     assert.equal(told(was, now), wanted, `${was} | ${now}`);
+});
+
+test('followers that learn the same commit share a row, and nothing else does', () => {
+  const nodes = [...'abcde'].map((name, node) => ({ node, name }));
+  const learns = (node, now = '2', mark = 'commit') => ({
+    frame: node,
+    mark,
+    sentence: `${nodes[node].name} learns of a commit.`,
+    cells: [{ node, changes: [{ column: 'Commit', was: '1', now }] }],
+  });
+  const rows = (moments, failures = []) =>
+    folded({ moments, nodes, failures: new Set(failures) }).map(({ frame, also }) => frame + also.join(''));
+  assert.deepEqual(rows([learns(0), learns(1), learns(2), learns(3, '3')]), ['0bc', '3']);
+  assert.deepEqual(rows([learns(0), learns(1), learns(2)], [1]), ['0', '1', '2']);
+  assert.deepEqual(rows([learns(0, '2', 'leader'), learns(1, '2', 'leader')]), ['0', '1']);
 });

@@ -40,12 +40,13 @@ export function renderOverTime(host, data, send) {
   );
   table.classList.toggle('dense', data.nodes.length > SIGNS_FEW);
   drawHead(/** @type {HTMLElement} */ (table.tHead), data);
-  const shown = shownMoment(data);
+  const rows = folded(data);
+  const shown = rows.findLast(({ frame }) => frame <= data.frame)?.frame;
   keep(
     /** @type {HTMLElement} */ (table.tBodies[0]),
-    data.moments,
+    rows,
     (moment) =>
-      `${data.branch}:${moment.frame}${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
+      `${data.branch}:${moment.frame}+${moment.also.length}${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
     (moment) => rowOf(moment, data, send),
     (row, moment) => {
       row.classList.toggle('is-failure', data.failures.has(moment.frame));
@@ -75,9 +76,27 @@ const WORDS_MAX = 6;
 /** With more nodes than this their signs stand close together. */
 const SIGNS_FEW = 10;
 
-/** The last moment that is not after the shown frame. @param {OverTimeData} data */
-function shownMoment({ moments, frame }) {
-  return moments.reduce((found, moment) => (moment.frame <= frame ? moment.frame : found), -1);
+/** A moment, and the nodes at which the same happened next. @typedef {Moment & {also: string[]}} MomentRow */
+
+/**
+ * One row for a commit that node after node learns in the same words and with the same changes.
+ * @param {Pick<OverTimeData, 'moments' | 'nodes' | 'failures'>} data
+ * @returns {MomentRow[]}
+ */
+export function folded({ moments, nodes, failures }) {
+  /** @type {MomentRow[]} */
+  const rows = [];
+  let before = '';
+  for (const moment of moments) {
+    const subject = nodes.find(({ name }) => moment.sentence.startsWith(`${name} `));
+    const changes = moment.cells.find(({ node }) => node === subject?.node)?.changes;
+    const isFoldable = subject && moment.mark === 'commit' && !failures.has(moment.frame);
+    const news = isFoldable ? JSON.stringify([moment.sentence.slice(subject.name.length), changes]) : '';
+    if (isFoldable && news === before) rows.at(-1)?.also.push(subject.name);
+    else rows.push({ ...moment, also: [] });
+    before = news;
+  }
+  return rows;
 }
 
 /**
@@ -122,7 +141,7 @@ function drawHead(head, { nodes, isNarrow }) {
 }
 
 /**
- * @param {Moment} moment
+ * @param {MomentRow} moment
  * @param {OverTimeData} data
  * @param {Send} send
  */
@@ -144,6 +163,8 @@ function rowOf(moment, data, send) {
     const cell = moment.cells.find((one) => one.node === node && (one.changes.length > 0 || one.status !== ''));
     if (cell) sentence.append(h('p', { class: 'node-changes' }, h('b', { text: `${name} ` }), ...changesOf(cell)));
   }
+  if (moment.also.length > 0)
+    sentence.append(h('p', { class: 'help', text: `Then the same at ${moment.also.join(', ')}.` }));
   if (!data.isNarrow && data.nodes.length <= SIGNS_MAX) row.append(...signsOf(moment, data));
   return row;
 }
