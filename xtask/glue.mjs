@@ -4,6 +4,19 @@
 /** The end of what wasm-bindgen writes. */
 const END = /\nexport \{ initSync, __wbg_init as default \};\s*$/;
 
+/**
+ * A frame has thousands of words of a few letters, and to start the browser's decoder takes longer than to spell one.
+ * This goes to the head of the function that reads a string from the core.
+ */
+const READS_STRING = 'function getStringFromWasm0(ptr, len) {';
+const SHORT_WORDS = `
+    if (len <= 12) {
+        const bytes = getUint8ArrayMemory0();
+        let word = '';
+        for (let at = ptr >>> 0; word.length < len && bytes[at] < 128; at += 1) word += String.fromCharCode(bytes[at]);
+        if (word.length === len) return word;
+    }`;
+
 /** @param {string} glue @returns {string[]} what it exports by name */
 function namesOf(glue) {
   return [...glue.matchAll(/^export (?:class|(?:async )?function) (\w+)/gm)].map(([, name]) => name ?? '');
@@ -15,7 +28,10 @@ function namesOf(glue) {
  */
 export function factoryOf(glue) {
   if (!END.test(glue)) throw new Error('The glue of wasm-bindgen has another end than it had: see xtask/glue.mjs.');
-  const body = glue.replace(END, '\n').replace(/^export (?=class|function|async)/gm, '');
+  const body = glue
+    .replace(END, '\n')
+    .replace(READS_STRING, `$&${SHORT_WORDS}`)
+    .replace(/^export (?=class|function|async)/gm, '');
   const names = [...namesOf(glue), 'initSync', 'default: __wbg_init'].join(', ');
   return `// Written by xtask/build.mjs: the glue of all cores.\nexport function createGlue() {\n${body}\nreturn { ${names} };\n}\n`;
 }

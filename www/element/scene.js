@@ -2,7 +2,7 @@
  * What drawing needs to know, and what all that is drawn has in common: where one stands, what a mark looks like.
  */
 
-import { MARKS, clock } from '../text/words.js';
+import { MARKS, clock, grouped } from '../text/words.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -115,9 +115,13 @@ export function isStacked(shown) {
   return isSplit(shown) && shown.isTall && !shown.isOpening;
 }
 
+/** @type {MediaQueryList | undefined} */
+let noMotion;
+
 /** Whether the reader wants no motion. */
 export function isStill() {
-  return matchMedia('(prefers-reduced-motion: reduce)').matches;
+  noMotion ??= matchMedia('(prefers-reduced-motion: reduce)');
+  return noMotion.matches;
 }
 
 /** @param {Lab} lab @param {string} id */
@@ -140,7 +144,7 @@ export function placeOf(scene) {
 /** The shown frame of the shown branch. @param {Pick<Scene, 'shown' | 'model'>} scene */
 export function frameOf({ shown, model: { status, frame } }) {
   const key = shown.unit === 'key' && frame.isKey ? ' (key)' : '';
-  return `frame ${status.frame.toLocaleString('en')} of ${status.frames.toLocaleString('en')}${key}`;
+  return `frame ${grouped(status.frame)} of ${grouped(status.frames)}${key}`;
 }
 
 /**

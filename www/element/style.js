@@ -122,7 +122,8 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .notice .quiet { border: 0; }
 
 /* What happened */
-.story, .panels { order: 1; }
+/* What a grid stretches is laid out twice. */
+.story, .panels { order: 1; align-self: start; }
 .bar { order: 2; }
 /* A word of a message may be as long as its sender likes. A table scrolls instead. */
 .head, .about, .notices, .story, .panels, .compare, .menu { overflow-wrap: anywhere; }
@@ -165,7 +166,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .pane-frame { position: relative; isolation: isolate; min-width: 0; }
 .pane-frame:has(> .pane[hidden]) { display: none; }
 .lab[data-split] .main {
-  display: grid; grid-template-columns: minmax(0, 1fr) clamp(17.5em, 20cqw, 30em); gap: 0 1.4em;
+  display: grid; grid-template-columns: minmax(0, 1fr) clamp(17.5em, 20cqw, 30em); gap: 0 1.4em; align-items: start;
 }
 /* Where the window is high, what happened stands below, as on a phone. */
 .lab[data-split] .pane-frame:has(> .pane-over-time) { grid-area: 2 / 1 / auto / -1; margin-top: 1em; }
@@ -200,6 +201,8 @@ thead th {
   position: sticky; top: 0; background: var(--bg); z-index: 2; white-space: nowrap; vertical-align: bottom;
 }
 tbody th { position: sticky; left: 0; background: var(--bg); z-index: 1; white-space: nowrap; }
+/* Each cell that sticks is a layer, which costs in every picture: none does where nothing scrolls sideways. */
+.pane-frame:not([data-more*="left"], [data-more*="right"]) tbody th { position: static; }
 thead th:first-child { left: 0; z-index: 3; }
 td { min-width: 2.5em; }
 .state { font-size: .97em; width: max-content; min-width: min(100%, 34em); }
@@ -392,7 +395,9 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 
 .cluster-caption { padding: .35em 0 .5em; }
 .cluster-cuts, .cluster-signs { padding: .35em 0 0; max-width: 60em; }
-.cluster { position: relative; margin: 0 auto; }
+.cluster { position: relative; margin: 0 auto; contain: size layout; }
+/* It moves without being painted again. */
+.darts li { will-change: translate; }
 .cut-lines { position: absolute; inset: 0; width: 100%; height: 100%; }
 .cut-line { fill: none; stroke: var(--failed); stroke-width: .1; stroke-dasharray: .5 .35; }
 .cut-sign { fill: none; stroke: var(--failed); stroke-width: .16; }
@@ -605,7 +610,7 @@ details[open] > summary .icon { transform: rotate(90deg); }
 }
 .pace:empty { display: none; }
 .bar > .tabs { grid-column: 6; margin-left: 1.2em; }
-.rail { position: relative; height: 46px; }
+.rail { position: relative; height: 46px; contain: size layout; }
 .marks { position: absolute; inset: 0; }
 .marks svg { display: block; pointer-events: none; }
 .rail input {

@@ -5,6 +5,14 @@
 const HOUR_S = 3600;
 
 /**
+ * A whole number with commas: "80,000". Every picture has some, and `toLocaleString` would be a tenth of its script.
+ * @param {number} whole
+ */
+export function grouped(whole) {
+  return String(whole).replace(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/**
  * A virtual time as one reads it on a clock: "4.12 s", "2 min 03.5 s", "1 h 15 min".
  * @param {number} timeMs
  */
@@ -14,7 +22,7 @@ export function clock(timeMs) {
   if (seconds >= HOUR_S) {
     const hours = Math.floor(seconds / HOUR_S);
     const rest = Math.floor((seconds - hours * HOUR_S) / 60);
-    return rest === 0 ? `${hours.toLocaleString('en')} h` : `${hours.toLocaleString('en')} h ${rest} min`;
+    return rest === 0 ? `${grouped(hours)} h` : `${grouped(hours)} h ${rest} min`;
   }
   const minutes = Math.floor(seconds / 60);
   const rest = (Math.floor((seconds - minutes * 60) * 10) / 10).toFixed(1).padStart(4, '0');
@@ -37,7 +45,7 @@ export function left(leftMs) {
  * @param {string} [many]
  */
 export function count(count, one, many = `${one}s`) {
-  return `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
+  return `${grouped(count)} ${count === 1 ? one : many}`;
 }
 
 /**

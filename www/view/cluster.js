@@ -358,7 +358,9 @@ export function hasRoom(dart, darts, nodes) {
     Math.abs(other.x - dart.x) > width || Math.abs(other.y - (dart.y + NAME_BELOW)) > height;
   return (
     darts.every(
-      (other) => other === dart || isApart({ x: other.x, y: other.y + NAME_BELOW }, (nameWidth + widthOf(other)) / 2, NAME_HEIGHT),
+      (other) =>
+        other === dart ||
+        isApart({ x: other.x, y: other.y + NAME_BELOW }, (nameWidth + widthOf(other)) / 2, NAME_HEIGHT),
     ) && nodes.every((node) => isApart(node, (NODE_WIDTH + nameWidth) / 2, (NODE_HEIGHT + NAME_HEIGHT) / 2))
   );
 }
