@@ -964,6 +964,10 @@ export type Message = {
    */
   kind: string;
   /**
+   * A word or two for its arrow: `"vote?"`.
+   */
+  label: string;
+  /**
    * What it says.
    */
   words: string;
