@@ -128,7 +128,8 @@ export async function targetFolder() {
 
 /** The native command line, compiled if it is not there as it should be. */
 export async function commandLine() {
-  const build = ['build', '--quiet', '--features', 'cli', '--bin', 'consensus-lab'];
+  // With an example cargo gives dependencies the features that they have in tests: so the core is compiled once.
+  const build = ['build', '--quiet', '--features', 'cli', '--bin', 'consensus-lab', '--example', 'raft_step'];
   await must('Compiling the command line', 'cargo', build, { mode: 'quiet' });
   return path.join(await targetFolder(), 'debug', 'consensus-lab');
 }

@@ -287,7 +287,7 @@ export function keep({ broken }) {
 /** The part of the tests. */
 export async function swarmTests() {
   const began = Date.now();
-  const result = await swarm({ from: await seedOfCommit(), runs: RUNS });
+  const result = await swarm({ from: await seedOfCommit(), runs: RUNS, jobs: os.availableParallelism() });
   keep(result);
   const wrong = await changedHarms(await commandLine(), knownHarms());
   for (const words of wrong) say(`${words}. If it is meant to: node xtask/swarm.mjs --harm --record`);

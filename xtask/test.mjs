@@ -1,6 +1,6 @@
 // `npm test`: sets up what is missing, runs every part, adds up. With words behind it, only the parts they name.
 //
-//   node xtask/test.mjs [lint] [audit] [rust] [swarm] [fuzz] [handbook] [types] [unit] [wasm] [e2e]
+//   node xtask/test.mjs [lint] [audit] [rust] [swarm] [fuzz] [wasm] [handbook] [modules] [types] [unit] [e2e]
 //   node xtask/test.mjs hosts     the element in other people's pages; fetches their frameworks, so only when named
 
 import { mkdtempSync, readFileSync, readdirSync, rmSync, existsSync } from 'node:fs';
@@ -19,31 +19,33 @@ import { countResults, wasmTests } from './wasm-tests.mjs';
 /** @typedef {import('./wasm-tests.mjs').Count} Count */
 
 /**
- * What the parts wait for. Both come over the network and leave the processor to the compiler meanwhile.
+ * What the parts wait for. What comes over the network leaves the processor to the compiler meanwhile.
  * @typedef {object} Ground
+ * @property {Promise<void>} rust  the compiler, with its target
  * @property {Promise<void>} packages  node_modules
  * @property {Promise<import('./browsers.mjs').BrowserPaths>} browsers
  */
 
 /**
  * `isAside`: it runs only where it is named.
- * @type {Record<string, {title: string, needs: (keyof Ground | 'rust' | 'core' | 'bundle')[], run: () =>
+ * @type {Record<string, {title: string, needs: (keyof Ground | 'core' | 'bundle')[], run: () =>
  *   Promise<Count>, isAside?: boolean}>}
  */
 const PARTS = {
   lint: { title: 'Form: Biome, rustfmt, clippy, rustdoc', needs: ['rust', 'packages'], run: lint },
   audit: { title: 'Licences and known weaknesses', needs: ['rust'], run: audit },
-  rust: { title: 'The core, natively', needs: ['rust'], run: rust },
+  rust: { title: 'The core, natively', needs: ['rust'], run: native },
   swarm: { title: 'Random runs from this commit’s seeds', needs: ['rust'], run: swarmTests },
   fuzz: { title: 'Fresh input for the fuzz targets', needs: ['rust'], run: () => fuzz() },
+  wasm: { title: 'The core in Chromium and Firefox', needs: ['rust', 'packages', 'browsers'], run: wasmTests },
   handbook: {
     title: 'The handbook, with each of its figures',
     needs: ['rust', 'packages'],
-    run: async () => ({ passed: await buildHandbook(), failed: 0 }),
+    run: handbook,
   },
+  modules: { title: 'The modules, without warnings', needs: ['core'], run: modules },
   types: { title: 'Types of the JavaScript', needs: ['core', 'packages'], run: types },
   unit: { title: 'The page’s modules', needs: ['core', 'packages'], run: () => nodeTests('tests/unit') },
-  wasm: { title: 'The core in Chromium and Firefox', needs: ['rust', 'packages', 'browsers'], run: wasmTests },
   e2e: {
     title: 'The page in Chromium and Firefox',
     needs: ['rust', 'core', 'packages', 'bundle', 'browsers'],
@@ -97,7 +99,8 @@ await command(async () => {
   }
   // Form, licences, types and what this machine has no tools for pass without a count; a run of tests that ran none is
   // no success.
-  const ranNothing = total.passed === 0 && names.some((name) => !['lint', 'audit', 'fuzz', 'types'].includes(name));
+  const ranNothing =
+    total.passed === 0 && names.some((name) => !['lint', 'audit', 'fuzz', 'modules', 'types'].includes(name));
   if (ranNothing && total.failed === 0) say('No test ran at all: that counts as a failure.');
   process.stdout.write(`\n${total.passed} passed, ${total.failed} failed\n`);
   return total.failed > 0 || ranNothing ? 1 : 0;
@@ -112,10 +115,18 @@ function prepare(names) {
   const wanted = new Set(names.flatMap((name) => PARTS[name]?.needs ?? []));
   const packages = wanted.has('packages') ? ensureNodeModules() : Promise.resolve();
   const browsers = wanted.has('browsers') ? ensureBrowsers() : Promise.resolve({ chromium: '', firefox: '' });
+  const needsTarget = wanted.has('core') || names.includes('lint');
+  const rust = ensureRust().then(() => (needsTarget ? ensureWasmTarget() : undefined));
   // Whoever needs it meets the failure; until then it must not end the process.
-  packages.catch(() => {});
-  browsers.catch(() => {});
-  return { packages, browsers };
+  for (const one of [rust, packages, browsers]) one.catch(() => {});
+  // Linters and tests often use one processor alone: the modules are compiled beside them.
+  if (wanted.has('core')) {
+    core = rust.then(buildWasm);
+    core.catch(() => {});
+    if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(buildPackage);
+    bundle?.catch(() => {});
+  }
+  return { rust, packages, browsers };
 }
 
 /**
@@ -126,10 +137,10 @@ function prepare(names) {
  */
 async function outcomeOf(part, ground) {
   try {
-    if (part.needs.includes('rust')) await ensureRust();
+    if (part.needs.includes('rust')) await ground.rust;
     if (part.needs.includes('packages')) await ground.packages;
-    if (part.needs.includes('core')) await (core ??= buildWasm());
-    if (part.needs.includes('bundle')) await (bundle ??= buildPackage());
+    if (part.needs.includes('core')) await core;
+    if (part.needs.includes('bundle')) await bundle;
     if (part.needs.includes('browsers')) {
       const { chromium, firefox } = await ground.browsers;
       Object.assign(process.env, { CHROME_BIN: chromium, FIREFOX_BIN: firefox });
@@ -145,7 +156,6 @@ async function outcomeOf(part, ground) {
 
 /** @returns {Promise<Count>} */
 async function lint() {
-  await ensureWasmTarget();
   let failed = 0;
   const biome = path.join(ROOT, 'node_modules', '@biomejs', 'biome', 'bin', 'biome');
   if ((await run(process.execPath, [biome, 'check', '--error-on-warnings'])).status !== 0) {
@@ -187,23 +197,46 @@ async function lint() {
   }
   const docs = ['doc', '--no-deps', '--features', 'cli', '--lib'];
   if ((await run('cargo', docs, { env: { RUSTDOCFLAGS: '-D warnings' } })).status !== 0) failed += 1;
-  // Each module has one protocol over one transport: what only another one uses is dead code there, which no lint of
-  // the whole sees.
-  await (core ??= buildWasm());
-  const warned = await moduleWarnings();
-  for (const text of warned) say(`In the module ${text}`);
-  failed += warned.length;
   return { passed: 0, failed };
 }
 
+/**
+ * Each module has one protocol over one transport: what only another one uses is dead code there, which no lint of the
+ * whole sees.
+ * @returns {Promise<Count>}
+ */
+async function modules() {
+  const warned = await moduleWarnings();
+  for (const text of warned) say(`In the module ${text}`);
+  return { passed: 0, failed: warned.length };
+}
+
 /** @returns {Promise<Count>} */
-async function rust() {
-  const { status, output } = await run('cargo', ['test', '--features', 'cli', '--no-fail-fast'], { mode: 'tee' });
+async function native() {
+  const test = ['test', '--features', 'cli', '--no-fail-fast'];
+  const runs = [
+    // The library is compiled once more for its own tests, which are short: to optimise it takes longer than they do.
+    [...test, '--lib', '--config', 'profile.dev.package.consensus-lab.opt-level=0'],
+    [...test, '--bins', '--examples', '--test', '*'],
+    [...test, '--doc'],
+    ['test', '--manifest-path', 'xtask/mutants/Cargo.toml', '--target-dir', 'target/mutants/tool'],
+  ];
+  const total = { passed: 0, failed: 0 };
+  for (const args of runs) {
+    const { status, output } = await run('cargo', args, { mode: 'tee' });
+    const { passed, failed } = countResults(output, status);
+    total.passed += passed;
+    total.failed += failed;
+  }
   hasRunNatively = true;
-  const tools = ['test', '--manifest-path', 'xtask/mutants/Cargo.toml', '--target-dir', 'target/mutants/tool'];
-  const ofTools = await run('cargo', tools, { mode: 'tee' });
-  const [core, rest] = [countResults(output, status), countResults(ofTools.output, ofTools.status)];
-  return { passed: core.passed + rest.passed, failed: core.failed + rest.failed };
+  return total;
+}
+
+/** @returns {Promise<Count>} */
+async function handbook() {
+  // Both write to pkg/.
+  await bundle?.catch(() => {});
+  return { passed: await buildHandbook(), failed: 0 };
 }
 
 /** @returns {Promise<Count>} */

@@ -64,6 +64,10 @@ async function compile() {
     // These few run for a second, so that compiling them is what takes time.
     '--config',
     'profile.dev.package.consensus-lab.opt-level=0',
+    // They try the wall, which is the same for all protocols, with this one.
+    '--no-default-features',
+    '--features',
+    'watercraft',
     '--target',
     WASM_TARGET,
     '--test',

@@ -130,7 +130,8 @@ async function play(browserName, body, allowed, signal) {
 
 /** @param {BrowserName} name */
 async function started(name) {
-  const browser = await launch(name);
+  // Without a graphics card each picture is the processor's work, and nobody watches these.
+  const browser = await launch(name, { 'layout.frame_rate': 20 });
   browsers.push(browser);
   return browser;
 }
