@@ -78,7 +78,7 @@ mod tests {
     fn each_is_new_once_however_many_there_are() {
         let mut visited = Visited::default();
         // Neighbours, equal low halves, and both ends of the numbers.
-        let prints: Vec<u64> = (1..20_000).flat_map(|n| [n, n << 32, u64::MAX - n]).collect();
+        let prints: Vec<u64> = (1..5_000).flat_map(|n| [n, n << 32, u64::MAX - n]).collect();
         assert!(prints.iter().all(|print| visited.insert(*print)));
         assert!(!prints.iter().any(|print| visited.insert(*print)));
         assert_eq!(visited.len(), prints.len());

@@ -7,6 +7,7 @@ mod runs;
 
 mod diagnostics;
 mod faults;
+mod hindrances;
 mod judgements;
 mod openings;
 mod round_trips;
