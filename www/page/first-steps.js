@@ -17,7 +17,8 @@ const EVENTS_MAX = 10_000;
 
 /**
  * `untilMs`: up to where it plays just now; `isStopping`: it has come there, and the run has been told to pause.
- * @typedef {{element: ConsensusLab, untilMs: number | null, isStopping: boolean} & ReturnType<typeof partsOf>} Guide
+ * @typedef {{element: ConsensusLab, untilMs: number | null, isStopping: boolean, onDone: (at: number) => void} &
+ *   ReturnType<typeof partsOf>} Guide
  */
 
 function partsOf() {
@@ -39,11 +40,12 @@ function partsOf() {
 
 /**
  * @param {ConsensusLab} element - that opens with the story
- * @param {{onNext: () => void, onLibrary: () => void}} page - the next tour is wanted, or another
+ * @param {{onNext: () => void, onLibrary: () => void, onDone: (at: number) => void}} page - the next tour is wanted, or
+ *   another; a step was taken
  */
-export function createFirstSteps(element, { onNext, onLibrary }) {
+export function createFirstSteps(element, { onNext, onLibrary, onDone }) {
   /** @type {Guide} */
-  const guide = { element, untilMs: null, isStopping: false, ...partsOf() };
+  const guide = { element, untilMs: null, isStopping: false, onDone, ...partsOf() };
   guide.go.addEventListener('click', () => void next(guide));
   guide.on.addEventListener('click', onNext);
   guide.more.addEventListener('click', onLibrary);
@@ -92,6 +94,7 @@ async function next(guide) {
   const { at, step } = placeOf(guide);
   if (!step) return;
   guide.untilMs = step.untilMs;
+  guide.onDone(at);
   if (at === STEPS.length - 1) {
     await element.seek(/** @type {Lab} */ (element.lab).frameAt(CHANGE.atMs, 'all'));
     await element.act(CHANGE.line);

@@ -4,21 +4,23 @@
  */
 
 import '../element.js';
+import { createChecking } from './checking.js';
 import { createEditor } from './editor.js';
 import { createKeep } from './kept-run.js';
 import { isRecord } from '../element/scene.js';
-import { CATALOGUE_SEED, loadEngine } from '../run/open.js';
-import { missionEntry, scenarioEntry, tourEntry } from './library.js';
-import { createLooks, createSheet, placeSheet } from './looks.js';
+import { CATALOGUE_SEED } from '../run/open.js';
+import { guideFirstSteps, startHere, takeMission, takeTour } from './guides.js';
+import { createLooks, createSheet } from './looks.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createPicker } from './picker.js';
 import { createRuns } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
-import { createFirstSteps } from './first-steps.js';
+import { createSharing } from './sharing.js';
+import { AGAIN, FILE, emptyShelves, fetchScenarios, fetchTours, groupsOf } from './shelves.js';
 import { STORY } from '../text/first-steps.js';
-import { clock, count } from '../text/words.js';
+import { count } from '../text/words.js';
 
-/** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../run/open.js').Scenario} Scenario */
 
 /** @template {HTMLElement} E @param {string} id @returns {E} */
 const byId = (id) => /** @type {E} */ (document.getElementById(id));
@@ -60,6 +62,24 @@ const editor = createEditor({
 /** The shown element. */
 const shown = () => runs.shown().element;
 
+const shelves = emptyShelves();
+// Asked for at once, so that the menu is whole when the first run is there.
+fetchScenarios(shelves, say);
+/** @type {import('./guides.js').Page} */
+const guided = { shelves, shown, run, library: () => scenarioMenu.open(), onDone: () => void listScenarios() };
+const sharing = createSharing(
+  { link: byId('share'), more: byId('share-more'), menu: byId('share-menu'), setUp: byId('set-up') },
+  { shown, scenario: plainScenario, say },
+);
+const checking = createChecking({
+  room: byId('checker'),
+  opener: byId('find'),
+  shown,
+  run: (script) => run(script, { isEdited: true, scenario: OWN }),
+  copyLink: sharing.copyLink,
+  say,
+});
+
 /** An address may name a scenario, or the live cluster: `#raft/fig-8`, `#live`. */
 const named = /^#(live|[a-z]+\/[\w-]+)$/.exec(location.hash)?.[1];
 if (named !== undefined) {
@@ -86,7 +106,7 @@ const past = createKeep({
   say: (words) => say(words),
 }).past();
 shown().past = past;
-if (location.hash === '' && past === null) guide();
+if (location.hash === '' && past === null) guideFirstSteps(guided);
 
 /** Names for more nodes than a script names. */
 const MORE_NAMES = ['Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
@@ -96,36 +116,8 @@ const NAMES_MAX = 2_000;
 const ONE_BY_ONE_MAX = 50;
 /** The nodes of a live cluster that nobody has chosen otherwise. */
 const LIVE_NAMES = ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé'];
-/** Where this browser keeps how far one has come. */
-const TOURS_DONE = 'consensus-lab.tours';
-/** What whoever has taken the first steps may want next. */
-const AFTER_FIRST_STEPS = 'raft/2-build-raft-card-by-card';
 /** The menu's entry for a run that is neither the live cluster nor one of the scenarios. */
 const OWN = 'own';
-
-/** @typedef {import('../run/open.js').Scenario & {group?: string}} Scenario */
-const NO_LIST = 'The list of scenarios could not be loaded.';
-/** The menu's entry that asks for the list again. */
-const AGAIN = 'again';
-/** The menu's entry that opens a file. */
-const FILE = 'file';
-/** Why there is no list of scenarios. */
-let whyNoList = '';
-/** Asked for at once, so that the menu is whole when the first run is there. */
-let listing = fetchList();
-
-/** @returns {Promise<Scenario[]>}  none where it could not be had: the menu says so then */
-async function fetchList() {
-  whyNoList = '';
-  try {
-    const { listScenarios } = await loadEngine();
-    return (await listScenarios?.()) ?? [];
-  } catch (error) {
-    say(NO_LIST);
-    whyNoList = error instanceof Error && 'details' in error ? String(error.details) : String(error);
-    return [];
-  }
-}
 
 /** Of a live cluster that nobody touched, less than this was a first look at it. */
 const LOOK_MS = 10_000;
@@ -142,7 +134,7 @@ function say(words) {
 
 /** The head tells of the run that is shown, all of it at once. */
 async function showRun() {
-  const scenarios = await listing;
+  const scenarios = await shelves.listing;
   const { element, draft } = runs.shown();
   const setup = element.lab?.setup;
   if (!setup) return;
@@ -166,121 +158,11 @@ async function showRun() {
   byId('transport-tool').hidden = transports.length < 2;
   transportMenu.replaceChildren(...transports.map((word) => new Option(word, word, false, word === setup.transport)));
   document.title = `${setup.title} – Consensus Lab`;
-  nameShare();
+  sharing.nameLink();
   enable();
-  fillChecker().catch(forgetChecker);
-  if (id === STORY) guide();
-  await fetchTours();
-}
-
-/**
- * The tours, once the first run is there: its picture waits for nothing else.
- * @type {import('../engine/messages.js').Tour[]}
- */
-let tours = [];
-/** @type {import('../engine/messages.js').Mission[]} */
-let missions = [];
-
-async function fetchTours() {
-  if (tours.length > 0) return;
-  try {
-    const answers = await Promise.all([
-      fetch(new URL('../../pkg/tours.json', import.meta.url)),
-      fetch(new URL('../../pkg/missions.json', import.meta.url)),
-    ]);
-    if (answers.some((answer) => !answer.ok) || tours.length > 0) return;
-    [tours, missions] = await Promise.all(answers.map((answer) => answer.json()));
-    await listScenarios();
-  } catch {
-    // Without its tours the library has its scenarios still.
-  }
-}
-
-/** How many chapters of a tour this browser has seen, or the stars of a mission. @param {string} id */
-function doneOf(id) {
-  try {
-    return Number(JSON.parse(localStorage.getItem(TOURS_DONE) ?? '{}')[id] ?? 0);
-  } catch {
-    return 0;
-  }
-}
-
-/** @param {string} id @param {number} chapters */
-function noteDone(id, chapters) {
-  try {
-    const all = JSON.parse(localStorage.getItem(TOURS_DONE) ?? '{}');
-    localStorage.setItem(TOURS_DONE, JSON.stringify({ ...all, [id]: Math.max(chapters, doneOf(id)) }));
-    void listScenarios();
-  } catch {
-    // Where nothing may be remembered, nothing is.
-  }
-}
-
-/** Begins a tour; the first is the story that the page opens with. @param {string} id */
-async function takeTour(id) {
-  await fetchTours();
-  const tour = tours.find((one) => one.id === id);
-  if (!tour || tour.chapters[0]?.scenario === STORY) return startHere();
-  const guides = await import('./tours.js');
-  await guides.takeTour(tour, {
-    open: openChapter,
-    take: (next) => void takeTour(next),
-    library: () => scenarioMenu.open(),
-    done: noteDone,
-    titleOf: (next) => tours.find((one) => one.id === next)?.title ?? next,
-  });
-}
-
-/** Shows the run of a chapter at its moment. @param {import('../engine/messages.js').Chapter} chapter */
-async function openChapter({ scenario, rules, at }) {
-  const found = (await listing).find((one) => one.id === scenario);
-  if (!found) throw new Error(`There is no scenario ${scenario}.`);
-  const { scriptOf } = await import('../run/tour.js');
-  return openGuided(scriptOf(found.text, { rules }), scenario, at);
-}
-
-/** Begins a mission. @param {string} id */
-async function takeMission(id) {
-  await fetchTours();
-  const place = missions.findIndex((one) => one.id === id);
-  const mission = missions[place];
-  if (!mission) return;
-  const panels = await import('./missions.js');
-  await panels.takeMission(mission, {
-    open: (script, at) => openGuided(script, `mission ${id}`, at),
-    done: (stars) => noteDone(`mission ${id}`, stars),
-    next: () => void takeMission(missions[(place + 1) % missions.length]?.id ?? ''),
-    library: () => scenarioMenu.open(),
-  });
-}
-
-/**
- * Shows a run at a moment, with room beside it for who guides the reader.
- * @param {string} script
- * @param {string} scenario - what the library calls it
- * @param {string} at
- */
-function openGuided(script, scenario, at) {
-  run(script, { scenario, seed: CATALOGUE_SEED });
-  const element = shown();
-  element.removeAttribute('autoplay');
-  element.setAttribute('start-at', at);
-  element.setAttribute('data-guided', '');
-  return element;
-}
-
-/** Beside the story that newcomers see stands what to press. */
-function guide() {
-  const element = shown();
-  // Whoever has put it away explores this run alone.
-  if (element.hasAttribute('data-guided')) return;
-  element.setAttribute('data-guided', '');
-  const firstSteps = createFirstSteps(element, {
-    onNext: () => void takeTour(AFTER_FIRST_STEPS),
-    onLibrary: () => scenarioMenu.open(),
-  });
-  // Who presses before all is loaded is not forgotten.
-  element.querySelector('.opening button')?.addEventListener('click', () => void firstSteps.next());
+  checking.fill();
+  if (id === STORY) guideFirstSteps(guided);
+  if (await fetchTours(shelves)) await listScenarios();
 }
 
 /** @param {import('../engine/messages.js').Setup} setup @param {string} id - of the scenario */
@@ -309,63 +191,12 @@ function scenarioOf(scenarios, setup) {
   return element.isFree && !isEdited ? '' : OWN;
 }
 
-/** Fills the menu: the runs that are open, the live cluster, all scenarios. */
+/** Fills the menu. */
 async function listScenarios() {
-  const listed = await listing;
+  await shelves.listing;
   const setup = shown().lab?.setup;
-  if (!setup) return;
-  // What belongs to the shown protocol comes first, and of each its stories.
-  const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
-    (protocol === setup.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
-  const scenarios = listed.toSorted((one, other) => rankOf(one) - rankOf(other));
-  for (const rule of setup.rules) ruleTitles.set(rule.id, rule.title);
-  const titleOf = (/** @type {Scenario} */ { protocol, group }) =>
-    `${setup.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
-  const open = runs.others().map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
-  scenarioMenu.fill([
-    ...(open.length === 0 ? [] : [{ title: 'Open runs', entries: open }]),
-    {
-      title: '',
-      entries: [
-        { id: '', words: 'Live cluster', search: '' },
-        { id: FILE, words: 'Open a file …', search: 'trace import itf quint apalache tla tlc etcd log script' },
-      ],
-    },
-    ...(whyNoList === ''
-      ? []
-      : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
-    ...[...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
-      title: `Tours: ${setup.protocols.find((one) => one.key === key)?.title ?? key}`,
-      entries: tours.filter(({ id }) => id.startsWith(`${key}/`)).map((tour) => tourEntry(tour, doneOf(tour.id))),
-    })),
-    ...(missions.length === 0
-      ? []
-      : [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, doneOf(`mission ${one.id}`))) }]),
-    ...[...new Set(scenarios.map(titleOf))].map((title) => ({
-      title,
-      entries: scenarios
-        .filter((one) => titleOf(one) === title)
-        .map((scenario) => scenarioEntry(scenario, ruleTitles, tours)),
-    })),
-  ]);
+  if (setup) scenarioMenu.fill(groupsOf(shelves, setup, runs.others()));
 }
-
-/** An open run that is not shown, and what it holds. @param {import('./runs.js').Run} run */
-function wordsOf({ element, draft }) {
-  const status = element.lab?.status();
-  const holds = [
-    `paused at ${clock(status?.timeMs ?? 0)}`,
-    ...((status?.branches.length ?? 1) > 1 ? [count(status?.branches.length ?? 1, 'branch', 'branches')] : []),
-    ...(draft === null ? [] : ['your unsaved script']),
-  ];
-  return `${element.lab?.setup.title ?? 'A run'} · ${holds.join(', ')}`;
-}
-
-/**
- * The titles of rules by their ids, of the protocols that were shown so far: a scenario is found by them too.
- * @type {Map<string, string>}
- */
-const ruleTitles = new Map();
 
 /** Nothing in the head can be used, and nothing is said there, before it is known what runs. */
 function enable() {
@@ -436,96 +267,7 @@ async function openFile(text) {
 /** What changes a run is put away where a record is shown. */
 function closePanels() {
   editor.open(false);
-  if (!byId('checker').hidden) openChecker();
-}
-
-/** The panel that looks for a failure. Loaded when somebody first opens it.
- * @type {Promise<ReturnType<typeof import('./checker.js').createChecker>> | null} */
-let checker = null;
-const NO_CHECKER = 'The checker could not be loaded. Check the connection and try again.';
-
-/** The open panel offers the rules of the shown run. */
-async function fillChecker() {
-  const { lab } = shown();
-  if (byId('checker').hidden || !lab) return;
-  checker ??= import('./checker.js').then(({ createChecker }) =>
-    createChecker({
-      room: byId('checker'),
-      play: playFound,
-      compare: (script, rules) => void compareFound(script, rules).catch(tellFailure),
-      share: (script) => void shareFound(script).catch(tellFailure),
-    }),
-  );
-  (await checker).show({ setup: lab.setup, standing: lab.frame().rules, moment: shownMoment });
-}
-
-/** Where the shown run stands, as the checker is told. */
-function shownMoment() {
-  const { script, frame, status } = shown();
-  return { script, moment: { frame, timeMs: Math.floor(status?.timeMs ?? 0) } };
-}
-
-/** Puts “Who knows what” into the shown run. It is loaded when somebody unfolds it. */
-function offerKnowledge() {
-  const element = shown();
-  if (element.querySelector('.knowledge')) return;
-  const room = Object.assign(document.createElement('details'), { className: 'knowledge', slot: 'relations' });
-  room.append(Object.assign(document.createElement('summary'), { textContent: 'Who knows what' }));
-  room.addEventListener('toggle', () => {
-    import('./knowledge.js')
-      .then(({ followKnowledge }) => room.children.length === 1 && followKnowledge(room, element, shownMoment))
-      .catch(() => say(NO_CHECKER));
-  });
-  element.append(room);
-}
-
-/** The run is to be seen; what was found still stands there when the panel is opened again. @param {string} script */
-function playFound(script) {
-  if (!byId('checker').hidden) openChecker();
-  run(script, { isEdited: true, scenario: OWN });
-}
-
-/**
- * What breaks without a rule is played as it is, then with the rule on, and opened where the two part.
- * @param {string} script
- * @param {string[]} rules - their ids
- */
-async function compareFound(script, rules) {
-  playFound(script);
-  const element = shown();
-  element.removeAttribute('autoplay');
-  const lab = await element.ready;
-  await lab.finish();
-  await element.seek(0);
-  for (const rule of rules) await element.act(`rule ${rule} on`);
-  const { branch } = await lab.finish();
-  const difference = await element.compare(0, branch);
-  if (difference?.conduct) await element.show(branch, difference.conduct[1]);
-}
-
-/** What was found is played, so that its link is that of the shown run. @param {string} script */
-async function shareFound(script) {
-  playFound(script);
-  await shown().ready;
-  await share();
-}
-
-function openChecker() {
-  const room = byId('checker');
-  room.hidden = !room.hidden;
-  byId('find').setAttribute('aria-expanded', String(!room.hidden));
-  if (room.hidden) checker?.then((panel) => panel.stop(), forgetChecker);
-  fillChecker().catch(forgetChecker);
-}
-
-function forgetChecker() {
-  checker = null;
-  say(NO_CHECKER);
-}
-
-/** @param {unknown} error */
-function tellFailure(error) {
-  say(`That could not be done: ${error instanceof Error ? error.message : error}`);
+  checking.open(false);
 }
 
 /**
@@ -636,25 +378,15 @@ async function choose(id) {
     return;
   }
   if (id === AGAIN) {
-    listing = fetchList();
+    fetchScenarios(shelves, say);
     await showRun();
     return scenarioMenu.open();
   }
-  if (id === STORY) return startHere();
-  if (id.startsWith('tour ')) return takeTour(id.slice('tour '.length));
-  if (id.startsWith('mission ')) return takeMission(id.slice('mission '.length));
-  const found = (await listing).find((one) => one.id === id);
+  if (id === STORY) return startHere(guided);
+  if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));
+  if (id.startsWith('mission ')) return takeMission(guided, id.slice('mission '.length));
+  const found = (await shelves.listing).find((one) => one.id === id);
   run(found?.text ?? liveCluster(), { scenario: id, seed: found ? CATALOGUE_SEED : null });
-}
-
-/** The story that newcomers see, from its start. */
-async function startHere() {
-  const found = (await listing).find((one) => one.id === STORY);
-  if (!found) return;
-  run(found.text, { scenario: STORY });
-  shown().removeAttribute('autoplay');
-  shown().setAttribute('start-at', '0s');
-  guide();
 }
 
 /** The live cluster of the protocol that is shown; empty for what the lab opens with. */
@@ -671,41 +403,6 @@ function liveCluster() {
       );
 }
 
-/** What the link will carry is said before it is copied. */
-function nameShare() {
-  const isOneOfMany = (shown().status?.branches.length ?? 1) > 1;
-  byId('share').textContent = isOneOfMany ? 'Copy link to this branch' : 'Copy link';
-  byId('share').title = isOneOfMany
-    ? 'The link carries the shown branch, as it was played; the others stay here'
-    : 'The link leads to this moment';
-}
-
-async function share() {
-  const url = await shown().toURL();
-  const others = (shown().status?.branches.length ?? 1) - 1;
-  const rest =
-    others === 0
-      ? ''
-      : ` It carries the shown branch only: ${others === 1 ? 'the other branch stays' : `the other ${others} branches stay`} here.`;
-  if (await copy(url)) {
-    say(`Copied: the link to this moment is in the clipboard.${rest}`);
-  } else {
-    history.replaceState(history.state, '', url);
-    say(`Not copied, the browser does not allow it: the link to this moment stands in the address bar.${rest}`);
-  }
-}
-
-/** Opens the menu of all else that can be carried away; it is loaded when it is first wanted. */
-async function shareMore() {
-  const menu = byId('share-menu');
-  if (menu.matches(':popover-open')) return menu.hidePopover();
-  const { fillShare } = await import('./share.js');
-  fillShare(menu, { shown, scenario: plainScenario, copy, say, present: () => void presentRun() });
-  menu.showPopover();
-  placeSheet(menu, byId('share-more').checkVisibility() ? byId('share-more') : byId('set-up'));
-  /** @type {HTMLElement | null} */ (menu.querySelector('button'))?.focus();
-}
-
 /** The id of the shown scenario, where nothing was done to it. */
 function plainScenario() {
   const { scenario, isEdited, element } = runs.shown();
@@ -713,39 +410,8 @@ function plainScenario() {
   return isPlain ? (scenario ?? '') : '';
 }
 
-async function presentRun() {
-  const { present } = await import('./present.js');
-  if (present(shown(), say)) say('Esc ends it, b blanks the screen, n opens your notes in a window of their own.');
-}
-
-/**
- * @param {string} text
- * @returns {Promise<boolean>} whether it is in the clipboard
- */
-async function copy(text) {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    // Without a secure address there is no clipboard but this one.
-    const field = document.createElement('textarea');
-    field.value = text;
-    field.style.cssText = 'position: fixed; opacity: 0';
-    const focused = /** @type {HTMLElement | null} */ (document.activeElement);
-    document.body.append(field);
-    field.select();
-    const isCopied = document.execCommand('copy');
-    field.remove();
-    focused?.focus();
-    return isCopied;
-  }
-}
-
 document.addEventListener('lab-ready', (event) => {
   if (event.target === shown()) void showRun();
-});
-document.addEventListener('lab-branch', (event) => {
-  if (event.target === shown()) nameShare();
 });
 document.addEventListener('lab-error', (event) => {
   if (event.target !== shown() || shown().lab) return;
@@ -763,7 +429,7 @@ protocolMenu.addEventListener('change', () => {
 });
 transportMenu.addEventListener('change', () => void setTransport());
 byId('reroll').addEventListener('click', reroll);
-byId('start-here').addEventListener('click', () => void startHere());
+byId('start-here').addEventListener('click', () => void startHere(guided));
 for (const [id, by] of /** @type {const} */ ([
   ['previous', -1],
   ['next', 1],
@@ -783,11 +449,9 @@ document.addEventListener('lab-open', (event) => {
   // The run that is shown stays open, too.
   event.preventDefault();
   const { scenario, script } = /** @type {CustomEvent} */ (event).detail;
-  if (scenario === null) playFound(script);
+  if (scenario === null) checking.play(script);
   else void choose(scenario);
 });
-document.addEventListener('lab-ready', offerKnowledge);
-byId('find').addEventListener('click', openChecker);
 byId('edit').addEventListener('click', () => editor.open(!editor.isOpen()));
 for (const change of ['lab-ready', 'lab-framechange', 'lab-branch', 'lab-pause'])
   document.addEventListener(change, ({ target }) => target === shown() && editor.follow());
@@ -800,18 +464,6 @@ byId('recorded').addEventListener('click', () => editor.put(shown().script));
 byId('editor').addEventListener('keydown', (event) => {
   if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
   void tryRun(editor.text(), { isEdited: true, isUpToCaret: event.shiftKey });
-});
-byId('share').addEventListener('click', () => void share().catch((error) => say(error.message)));
-byId('share-more').addEventListener('click', () => void shareMore());
-document.addEventListener('keydown', (event) => {
-  const isFree = event.target === document.body || event.target === shown();
-  if (event.key === 'p' && isFree && !event.ctrlKey && !event.metaKey && !event.altKey) void presentRun();
-});
-// A link to a moment is too long to be typed from paper; that to a scenario is not.
-window.addEventListener('beforeprint', () => {
-  const id = plainScenario();
-  const address = `${location.origin}${location.pathname}${id && `#${id}`}`;
-  document.documentElement.style.setProperty('--address', JSON.stringify(address));
 });
 createLooks({ theme: byId('theme'), size: byId('size') }, shown);
 createSheet({ opener: byId('set-up'), sheet: byId('more-tools'), ends: byId('ends') });

@@ -12,24 +12,27 @@ import { h, setText, show } from '../view/dom.js';
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
+/** @typedef {import('../view/dom.js').Tab} Tab */
 
 /** How fast it plays to the end of a scenario: there is more to wait for than to follow. */
 const TO_THE_END = 4;
 const ALIVE = new AbortController().signal;
 
+/** A chapter by its place, and the button that has the focus. @typedef {{at: number, focus: Button | null}} Place */
+/** @typedef {(typeof BUTTONS)[number]} Button */
+const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
+
 /**
- * What the page does for a tour. `open`: shows the run of a chapter at its moment; `done`: so many chapters are behind
- * the reader.
- * @typedef {object} Page
- * @property {(chapter: Chapter) => Promise<ConsensusLab>} open
- * @property {(tour: string) => void} take
- * @property {() => void} library
- * @property {(tour: string, chapters: number) => void} done
- * @property {(tour: string) => string} titleOf
+ * What is done for a card by whoever shows it: the lab's page, or an element.
+ * @typedef {object} Owner
+ * @property {Tour[]} tours
+ * @property {(tour: string, place: Place) => void} turn - shows the run of another chapter, with a card of its own
+ * @property {(at: number) => void} [done] - this chapter was tried
+ * @property {() => void} [library] - opens it; without one the card cannot be put away, for nothing would bring it back
  */
 
 /**
- * @typedef {{tour: Tour, at: number, page: Page, element: ConsensusLab | null, isBusy: boolean, hasSeen: boolean} &
+ * @typedef {{tour: Tour, at: number, owner: Owner, element: ConsensusLab, isBusy: boolean, hasSeen: boolean} &
  *   ReturnType<typeof partsOf>} Card
  */
 
@@ -53,54 +56,56 @@ function partsOf() {
 }
 
 /**
+ * @param {ConsensusLab} element - that opens with the chapter's run
  * @param {Tour} tour
- * @param {Page} page
+ * @param {Place} place
+ * @param {Owner} owner
  */
-export async function takeTour(tour, page) {
+export function createTourCard(element, tour, { at, focus }, owner) {
   /** @type {Card} */
-  const card = { tour, at: 0, page, element: null, isBusy: false, hasSeen: false, ...partsOf() };
+  const card = { tour, at, owner, element, isBusy: true, hasSeen: false, ...partsOf() };
   card.go.addEventListener('click', () => void press(card));
-  card.back.addEventListener('click', () => void turnTo(card, card.at - 1));
-  card.skip.addEventListener('click', () => void turnTo(card, card.at + 1));
-  card.more.addEventListener('click', page.library);
+  card.back.addEventListener('click', () => turnTo(card, card.at - 1));
+  card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
+  card.more.addEventListener('click', () => owner.library?.());
   card.end.addEventListener('click', () => card.room.remove());
-  await turnTo(card, 0);
-}
-
-/** Opens a chapter. @param {Card} card @param {number} at */
-async function turnTo(card, at) {
-  const chapter = card.tour.chapters[at];
-  if (!chapter || card.isBusy) return;
-  // The card moves to another run, and would lose the focus on the way.
-  const focused = [card.go, card.back, card.skip].find((button) => button === document.activeElement);
-  Object.assign(card, { at, hasSeen: false, isBusy: true });
-  const element = await card.page.open(chapter);
-  card.element = element;
-  element.setAttribute('data-guided', '');
-  element.querySelector('[slot="guide"]')?.remove();
-  element.append(card.room);
+  show(card.end, owner.library !== undefined);
   draw(card);
-  const lab = await element.ready;
-  card.isBusy = false;
-  draw(card, lab);
-  focused?.focus({ preventScroll: true });
+  const begin = () => {
+    card.isBusy = false;
+    draw(card);
+    if (focus) card[focus].focus({ preventScroll: true });
+  };
+  // The element itself tells of a run that does not open.
+  element.ready.then(begin, () => {});
+  return card.room;
 }
 
-/** @param {Card} card @param {Lab | null} [lab] */
-function draw(card, lab = card.element?.lab ?? null) {
-  const { tour, at, page, count, text, go, more, isBusy, hasSeen } = card;
+/** Opens a chapter. @param {Card} card @param {number} at @param {string} [tour] */
+function turnTo(card, at, tour = card.tour.id) {
+  if (!card.tour.chapters[at] || card.isBusy) return;
+  const { activeElement } = /** @type {Document | ShadowRoot} */ (card.room.getRootNode());
+  card.isBusy = true;
+  draw(card);
+  card.owner.turn(tour, { at, focus: BUTTONS.find((name) => card[name] === activeElement) ?? null });
+}
+
+/** @param {Card} card */
+function draw(card) {
+  const { tour, at, owner, element, count, text, go, more, isBusy, hasSeen } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
   setText(count, `${tour.title} · ${at + 1} of ${tour.chapters.length}`);
   setText(text, hasSeen ? chapter.say : chapter.text);
-  const next = isLast ? (tour.next === '' ? '' : `Next tour: ${page.titleOf(tour.next)}`) : 'Next';
-  setText(go, hasSeen ? next : buttonOf(chapter, lab));
+  const following = owner.tours.find(({ id }) => id === tour.next);
+  const next = isLast ? (following ? `Next tour: ${following.title}` : '') : 'Next';
+  setText(go, hasSeen ? next : buttonOf(chapter, element.lab));
   go.toggleAttribute('data-playing', isBusy);
   go.setAttribute('aria-disabled', String(isBusy));
   show(go, go.textContent !== '');
   card.back.setAttribute('aria-disabled', String(isBusy || at === 0));
   card.skip.setAttribute('aria-disabled', String(isBusy || isLast));
-  show(more, hasSeen && isLast);
+  show(more, hasSeen && isLast && owner.library !== undefined);
 }
 
 /**
@@ -120,20 +125,22 @@ function buttonOf({ button, tries }, lab) {
 
 /** @param {Card} card */
 async function press(card) {
-  const { tour, at, page, element, isBusy, hasSeen } = card;
+  const { tour, at, owner, element, isBusy, hasSeen } = card;
   const chapter = tour.chapters[at];
-  if (isBusy || !element || !chapter) return;
+  if (isBusy || !chapter) return;
   if (hasSeen) {
-    if (at === tour.chapters.length - 1) page.take(tour.next);
-    else await turnTo(card, at + 1);
+    if (at === tour.chapters.length - 1) turnTo(card, 0, tour.next);
+    else turnTo(card, at + 1);
     return;
   }
   card.isBusy = true;
   draw(card);
   try {
     await tryIt(element, chapter);
-    card.hasSeen = true;
-    page.done(tour.id, at + 1);
+    owner.done?.(at);
+    // A chapter with nothing to say has played up to the next, which says it.
+    if (chapter.say === '') card.at += 1;
+    else card.hasSeen = true;
   } finally {
     card.isBusy = false;
     draw(card);
@@ -149,7 +156,7 @@ async function tryIt(element, { tries, see }) {
     if (turn.do === 'act') await element.act(turn.line);
     else if (turn.do === 'replay')
       await sendCommand(element, { do: 'replay-with', lines: turn.lines, name: turn.name });
-    else if (turn.do === 'view') element.setAttribute('view', turn.view);
+    else if (turn.do === 'view') await sendCommand(element, { do: 'tab', tab: /** @type {Tab} */ (turn.view) });
     else if (turn.do === 'play') await playUntil(element, lab, turn.until);
     else await jump(element, lab, () => toMoment(lab, turn.at, ALIVE));
   }
@@ -164,7 +171,7 @@ async function tryIt(element, { tries, see }) {
  * @param {import('../view/dom.js').PageCommand} command
  */
 async function sendCommand(element, command) {
-  /** @type {import('../element/listen.js').Asked} */
+  /** @type {import('./listen.js').Asked} */
   const detail = { command };
   element.dispatchEvent(new CustomEvent('lab-command', { detail }));
   await detail.done;

@@ -1,0 +1,114 @@
+/**
+ * Who guides the reader on the lab's page: the first steps, a tour or a mission is wanted, and its run goes out with a
+ * card beside it.
+ */
+
+import { noteChapter, noteStars } from './done.js';
+import { createFirstSteps } from './first-steps.js';
+import { fetchTours } from './shelves.js';
+import { CATALOGUE_SEED } from '../run/open.js';
+import { STORY } from '../text/first-steps.js';
+
+/**
+ * @typedef {object} Page
+ * @property {import('./shelves.js').Shelves} shelves
+ * @property {() => import('../element.js').ConsensusLab} shown
+ * @property {(script: string, options: {scenario: string, seed?: string, startAt: string}) => void} run
+ * @property {() => void} library - opens it
+ * @property {() => void} onDone - the library has something new to say
+ */
+
+const FIRST_STEPS = 'raft/1-first-steps';
+/** What whoever has taken the first steps may want next. */
+const AFTER_FIRST_STEPS = 'raft/2-build-raft-card-by-card';
+
+/** The story that newcomers see, from its start. @param {Page} page */
+export async function startHere(page) {
+  const found = (await page.shelves.listing).find((one) => one.id === STORY);
+  if (!found) return;
+  page.run(found.text, { scenario: STORY, startAt: '0s' });
+  guideFirstSteps(page);
+}
+
+/** Beside the story that newcomers see stands what to press. @param {Page} page */
+export function guideFirstSteps(page) {
+  const element = page.shown();
+  // Whoever has put it away explores this run alone.
+  if (element.hasAttribute('data-guided')) return;
+  element.setAttribute('data-guided', '');
+  const firstSteps = createFirstSteps(element, {
+    onNext: () => void takeTour(page, AFTER_FIRST_STEPS),
+    onLibrary: page.library,
+    onDone: (at) => {
+      noteChapter(FIRST_STEPS, at);
+      page.onDone();
+    },
+  });
+  // Who presses before all is loaded is not forgotten.
+  element.querySelector('.opening button')?.addEventListener('click', () => void firstSteps.next());
+}
+
+/**
+ * Shows a chapter of a tour; the first tour is the story that the page opens with.
+ * @param {Page} page
+ * @param {string} id
+ * @param {import('../element/tour-card.js').Place} [place]
+ */
+export async function takeTour(page, id, place = { at: 0, focus: null }) {
+  const { shelves, library } = page;
+  if (await fetchTours(shelves)) page.onDone();
+  const { tours } = shelves;
+  const tour = tours.find((one) => one.id === id);
+  const chapter = tour?.chapters[place.at];
+  if (!tour || !chapter || id === FIRST_STEPS) return startHere(page);
+  const found = (await shelves.listing).find((one) => one.id === chapter.scenario);
+  if (!found) throw new Error(`There is no scenario ${chapter.scenario}.`);
+  const [{ createTourCard }, { scriptOf }] = await Promise.all([
+    import('../element/tour-card.js'),
+    import('../run/tour.js'),
+  ]);
+  const element = openGuided(page, scriptOf(found.text, chapter), found.id, chapter.at);
+  const card = createTourCard(element, tour, place, {
+    tours,
+    library,
+    turn: (next, to) => void takeTour(page, next, to).then(() => card.remove()),
+    done: (at) => {
+      noteChapter(id, at);
+      page.onDone();
+    },
+  });
+  element.append(card);
+}
+
+/** Begins a mission. @param {Page} page @param {string} id */
+export async function takeMission(page, id) {
+  const { missions } = page.shelves;
+  const place = missions.findIndex((one) => one.id === id);
+  const mission = missions[place];
+  if (!mission) return;
+  const panels = await import('./missions.js');
+  await panels.takeMission(mission, {
+    open: (script, at) => openGuided(page, script, `mission ${id}`, at),
+    done: (stars) => {
+      noteStars(id, stars);
+      page.onDone();
+    },
+    next: () => void takeMission(page, missions[(place + 1) % missions.length]?.id ?? ''),
+    library: page.library,
+  });
+}
+
+/**
+ * Shows a run at a moment, with room beside it for who guides the reader.
+ * @param {Page} page
+ * @param {string} script
+ * @param {string} scenario - what the library calls it
+ * @param {string} startAt
+ */
+function openGuided({ run, shown }, script, scenario, startAt) {
+  run(script, { scenario, seed: CATALOGUE_SEED, startAt });
+  const element = shown();
+  element.removeAttribute('autoplay');
+  element.setAttribute('data-guided', '');
+  return element;
+}

@@ -1,0 +1,92 @@
+/**
+ * The buttons that share a run: the shown run comes in, its link goes to the clipboard; the menu of all else, and the
+ * presenter, are loaded when they are wanted.
+ */
+
+import { placeSheet } from './looks.js';
+
+/**
+ * @param {Record<'link' | 'more' | 'menu' | 'setUp', HTMLElement>} parts - `setUp`: the menu opens below it where the
+ *   head has no room for `more`
+ * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'say'>} page
+ */
+export function createSharing({ link, more, menu, setUp }, { shown, scenario, say }) {
+  /** What the link will carry is said before it is copied. */
+  function nameLink() {
+    const isOneOfMany = (shown().status?.branches.length ?? 1) > 1;
+    link.textContent = isOneOfMany ? 'Copy link to this branch' : 'Copy link';
+    link.title = isOneOfMany
+      ? 'The link carries the shown branch, as it was played; the others stay here'
+      : 'The link leads to this moment';
+  }
+
+  async function copyLink() {
+    const url = await shown().toURL();
+    const others = (shown().status?.branches.length ?? 1) - 1;
+    const rest =
+      others === 0
+        ? ''
+        : ` It carries the shown branch only: ${others === 1 ? 'the other branch stays' : `the other ${others} branches stay`} here.`;
+    if (await copy(url)) {
+      say(`Copied: the link to this moment is in the clipboard.${rest}`);
+    } else {
+      history.replaceState(history.state, '', url);
+      say(`Not copied, the browser does not allow it: the link to this moment stands in the address bar.${rest}`);
+    }
+  }
+
+  /** Opens the menu of all else that can be carried away; it is loaded when it is first wanted. */
+  async function shareMore() {
+    if (menu.matches(':popover-open')) return menu.hidePopover();
+    const { fillShare } = await import('./share.js');
+    fillShare(menu, { shown, scenario, copy, say, present: () => void presentRun() });
+    menu.showPopover();
+    placeSheet(menu, more.checkVisibility() ? more : setUp);
+    menu.querySelector('button')?.focus();
+  }
+
+  async function presentRun() {
+    const { present } = await import('./present.js');
+    if (present(shown(), say)) say('Esc ends it, b blanks the screen, n opens your notes in a window of their own.');
+  }
+
+  document.addEventListener('lab-branch', (event) => {
+    if (event.target === shown()) nameLink();
+  });
+  link.addEventListener('click', () => void copyLink().catch((error) => say(error.message)));
+  more.addEventListener('click', () => void shareMore());
+  document.addEventListener('keydown', (event) => {
+    const isFree = event.target === document.body || event.target === shown();
+    if (event.key === 'p' && isFree && !event.ctrlKey && !event.metaKey && !event.altKey) void presentRun();
+  });
+  // A link to a moment is too long to be typed from paper; that to a scenario is not.
+  window.addEventListener('beforeprint', () => {
+    const id = scenario();
+    const address = `${location.origin}${location.pathname}${id && `#${id}`}`;
+    document.documentElement.style.setProperty('--address', JSON.stringify(address));
+  });
+  return { nameLink, copyLink };
+}
+
+/**
+ * @param {string} text
+ * @returns {Promise<boolean>} whether it is in the clipboard
+ */
+async function copy(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    // Without a secure address there is no clipboard but this one.
+    const field = document.createElement('textarea');
+    field.value = text;
+    field.style.cssText = 'position: fixed; opacity: 0';
+    const focused = /** @type {HTMLElement | null} */ (document.activeElement);
+    document.body.append(field);
+    field.select();
+    const isCopied = document.execCommand('copy');
+    field.remove();
+    focused?.focus();
+    return isCopied;
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * What the library holds: the lists of scenarios, tours and missions are fetched, and go out as the groups of its menu.
+ */
+
+import { chaptersDone, starsWon } from './done.js';
+import { missionEntry, scenarioEntry, tourEntry } from './library.js';
+import { loadEngine } from '../run/open.js';
+import { clock, count } from '../text/words.js';
+
+/** @typedef {import('../run/open.js').Scenario & {group?: string}} Scenario */
+
+/**
+ * @typedef {object} Shelves
+ * @property {Promise<Scenario[]>} listing - none where the list could not be had: the menu says so then
+ * @property {Scenario[]} listed - the same, once it has come
+ * @property {string} whyNoList
+ * @property {import('../engine/messages.js').Tour[]} tours
+ * @property {import('../engine/messages.js').Mission[]} missions
+ * @property {Map<string, string>} ruleTitles - by their ids, of the protocols that were shown so far: a scenario is
+ *   found by them too
+ */
+
+const NO_LIST = 'The list of scenarios could not be loaded.';
+/** The menu's entry that asks for the list again. */
+export const AGAIN = 'again';
+/** The menu's entry that opens a file. */
+export const FILE = 'file';
+
+/** @returns {Shelves} */
+export function emptyShelves() {
+  return { listing: Promise.resolve([]), listed: [], whyNoList: '', tours: [], missions: [], ruleTitles: new Map() };
+}
+
+/** @param {Shelves} shelves @param {(words: string) => void} say */
+export function fetchScenarios(shelves, say) {
+  shelves.whyNoList = '';
+  shelves.listing = loadEngine()
+    .then(async ({ listScenarios }) => {
+      shelves.listed = (await listScenarios?.()) ?? [];
+      return shelves.listed;
+    })
+    .catch((error) => {
+      say(NO_LIST);
+      shelves.whyNoList = error instanceof Error && 'details' in error ? String(error.details) : String(error);
+      return [];
+    });
+}
+
+/**
+ * Tours and missions, once the first run is there: its picture waits for nothing else.
+ * @param {Shelves} shelves
+ * @returns {Promise<boolean>} whether they have come just now
+ */
+export async function fetchTours(shelves) {
+  if (shelves.tours.length > 0) return false;
+  try {
+    const answers = await Promise.all([
+      fetch(new URL('../../pkg/tours.json', import.meta.url)),
+      fetch(new URL('../../pkg/missions.json', import.meta.url)),
+    ]);
+    if (answers.some((answer) => !answer.ok) || shelves.tours.length > 0) return false;
+    [shelves.tours, shelves.missions] = await Promise.all(answers.map((answer) => answer.json()));
+    return true;
+  } catch {
+    // Without its tours the library has its scenarios still.
+    return false;
+  }
+}
+
+/**
+ * The menu: the runs that are open, the live cluster, tours, missions, all scenarios.
+ * @param {Shelves} shelves
+ * @param {import('../engine/messages.js').Setup} setup - of the shown run
+ * @param {import('./runs.js').Run[]} others
+ */
+export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others) {
+  // What belongs to the shown protocol comes first, and of each its stories.
+  const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
+    (protocol === setup.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
+  const scenarios = listed.toSorted((one, other) => rankOf(one) - rankOf(other));
+  for (const rule of setup.rules) ruleTitles.set(rule.id, rule.title);
+  const titleOf = (/** @type {Scenario} */ { protocol, group }) =>
+    `${setup.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
+  const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
+  return [
+    ...(open.length === 0 ? [] : [{ title: 'Open runs', entries: open }]),
+    {
+      title: '',
+      entries: [
+        { id: '', words: 'Live cluster', search: '' },
+        { id: FILE, words: 'Open a file …', search: 'trace import itf quint apalache tla tlc etcd log script' },
+      ],
+    },
+    ...(whyNoList === ''
+      ? []
+      : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
+    ...[...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
+      title: `Tours: ${setup.protocols.find((one) => one.key === key)?.title ?? key}`,
+      entries: tours
+        .filter(({ id }) => id.startsWith(`${key}/`))
+        .map((tour) => tourEntry(tour, chaptersDone(tour.id).length)),
+    })),
+    ...(missions.length === 0
+      ? []
+      : [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) }]),
+    ...[...new Set(scenarios.map(titleOf))].map((title) => ({
+      title,
+      entries: scenarios
+        .filter((one) => titleOf(one) === title)
+        .map((scenario) => scenarioEntry(scenario, ruleTitles, tours)),
+    })),
+  ];
+}
+
+/** An open run that is not shown, and what it holds. @param {import('./runs.js').Run} run */
+function wordsOf({ element, draft }) {
+  const status = element.lab?.status();
+  const holds = [
+    `paused at ${clock(status?.timeMs ?? 0)}`,
+    ...((status?.branches.length ?? 1) > 1 ? [count(status?.branches.length ?? 1, 'branch', 'branches')] : []),
+    ...(draft === null ? [] : ['your unsaved script']),
+  ];
+  return `${element.lab?.setup.title ?? 'A run'} · ${holds.join(', ')}`;
+}
