@@ -250,7 +250,7 @@ export class ConsensusLab extends withProperties(Base) {
     const { scenario } = this;
     const text = this.#text();
     // A link, a kept run and a file name their cores when they are read.
-    const isKnown = this.hash !== 'own' && !this.#past && !this.src;
+    const isKnown = this.hash !== 'own' && !this.#past && !this.src && !this.tour;
     if (isKnown && text === null && scenario) {
       void loadScenario(scenario);
       Promise.all([import('./element/preview.js'), loadScenario(scenario, `previews/${scenario}.json`)])
@@ -376,6 +376,9 @@ export class ConsensusLab extends withProperties(Base) {
         watcher: this.#watcher(),
       },
       onBroken: (broken, record) => this.#offerFreshCore(broken, record),
+      tour: this.tour,
+      frames: this.frames,
+      renew: () => this.#renew(),
       autoplay: this.autoplay,
       ownsHash,
     };

@@ -88,7 +88,7 @@ const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
 const GATHERED = {
   run: ['engine/lab.js', 'element/stage.js', 'text/missions.js'],
   extras: [
-    'element/find.js',
+    'element/extras.js',
     'element/tour-card.js',
     'page/checker.js',
     'page/knowledge.js',
@@ -406,8 +406,8 @@ export async function buildPackage() {
   const scripts = ['build', 'element-api', 'element-docs', 'extras', 'single'].map((name) =>
     path.join(ROOT, 'xtask', `${name}.mjs`),
   );
-  const others = ['package-lock.json', 'CHANGELOG.md', 'pkg/harms.json', 'pkg/checker/core.js'].map((name) =>
-    path.join(ROOT, name),
+  const others = ['package-lock.json', 'CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json', 'pkg/checker/core.js'].map(
+    (name) => path.join(ROOT, name),
   );
   if (newest([...sources, ...scripts, LIST, GLUE, SCENARIOS, ...others]) < oldest(outputs)) return;
   await ensureNodeModules();

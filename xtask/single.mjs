@@ -17,9 +17,11 @@ export function filesInside({ pkg, modules }) {
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, () => {
         const cores = modules.map((key) => [`${key}.wasm`, read('wasm', key, 'core_bg.wasm')]);
-        const files = [...cores, ['list.json', read('scenarios.json')], ['harms.json', read('harms.json')]].map(
-          ([name, bytes]) => [name, gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64')],
-        );
+        const files = [
+          ...cores,
+          ['list.json', read('scenarios.json')],
+          ...['harms.json', 'tours.json'].map((name) => [name, read(name)]),
+        ].map(([name, bytes]) => [name, gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64')]);
         const given = `const FILES = ${JSON.stringify(Object.fromEntries(files))};\n`;
         const worker = `const WORKER_CODE = ${JSON.stringify(read('worker.js').toString())};\n`;
         return { contents: given + worker + FETCHING, loader: 'js' };
@@ -43,6 +45,7 @@ const FETCHING = `
 export const WORKER = URL.createObjectURL(new Blob([WORKER_CODE], { type: 'text/javascript' }));
 export const WORKER_TYPE = 'classic';
 export const SCENARIOS = new URL('inside:list.json');
+export const TOURS = new URL('inside:tours.json');
 export const HARMS = new URL('inside:harms.json');
 export async function fetchFile(url, options) {
   const [, name, type] = /^inside:(.+\\.(\\w+))$/.exec(String(url)) ?? [];

@@ -11,6 +11,7 @@
 export const ATTRIBUTES = /** @type {const} */ ({
   scenario: { changes: 'run' },
   src: { changes: 'run' },
+  tour: { changes: 'run' },
   rules: { changes: 'run' },
   seed: { changes: 'run' },
   transport: { changes: 'run' },
@@ -18,6 +19,7 @@ export const ATTRIBUTES = /** @type {const} */ ({
   hash: { changes: 'run' },
   'start-at': { changes: 'run', property: 'startAt' },
   frame: { changes: 'look' },
+  frames: { changes: 'run' },
   autoplay: { changes: 'look', isFlag: true },
   speed: { changes: 'look' },
   view: { changes: 'look' },
@@ -105,6 +107,11 @@ export const WORDS = {
       'The id of a scenario that comes with the lab, like `raft/fig-8`. A child `<script type="text/consensus-lab">` has one that stands in the page. Without any, a cluster runs freely.',
   },
   src: { values: 'string', words: 'The address of a scenario’s text.' },
+  tour: {
+    values: 'string',
+    words:
+      'A guided tour that comes with the lab, like `1-first-steps` or `raft/4-one-vote-each`. Its chapters choose the scenario, the rules and the moment.',
+  },
   rules: { values: 'string', words: 'Switches rules before the first moment: `vote_once:off persist:on`.' },
   seed: {
     values: 'string | number',
@@ -125,6 +132,11 @@ export const WORDS = {
       'Where to open: `first-failure`, `end`, or a time like `4s`. Without it and without `frame`: where all nodes run and one leads.',
   },
   frame: { values: 'string | number', words: 'The frame to open at. As a property, the shown frame.' },
+  frames: {
+    values: 'string',
+    words:
+      'Frames to show like slides: `3,7,9`. Buttons, arrow keys and clickers go from one to the next. Each is compared with the one before it, and all are printed.',
+  },
   autoplay: { values: 'boolean', words: 'Plays once it is in view, unless the reader wants reduced motion.' },
   speed: {
     values: "string | number | 'top' | 'follow'",

@@ -83,7 +83,7 @@ function compute({ lab, shown }, conditions) {
 /**
  * A column is shown from when it first holds something, and then stays: a table whose columns come and go cannot be
  * read.
- * @param {Pick<Scene, 'model' | 'shown'>} scene
+ * @param {Pick<Scene, 'shown'> & {model: Pick<Scene['model'], 'frame'>}} scene
  */
 export function noteUsedColumns({ model, shown }) {
   for (const row of model.frame.rows) {
@@ -97,7 +97,7 @@ export function noteUsedColumns({ model, shown }) {
 /**
  * The places of the columns that are shown. A detail is left out until somebody wants it, the scenario asks for it, or
  * it proves a failure.
- * @param {Pick<Scene, 'lab' | 'model' | 'shown'>} scene
+ * @param {Pick<Scene, 'lab' | 'shown'> & {model: Pick<Scene['model'], 'frame'>}} scene
  */
 export function shownColumns({ lab: { setup }, model, shown }) {
   const expected = setup.script

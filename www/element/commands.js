@@ -10,6 +10,7 @@ import { note } from './parts.js';
 import { nameOf } from './scene.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
+import { nextStop, stopsOf, withinStops } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
 import { nextSpeed } from '../text/words.js';
 import { show } from '../view/dom.js';
@@ -135,7 +136,7 @@ export const COMMANDS = {
 };
 
 /** The search and what shakes a run are loaded when somebody first wants them. */
-const findings = () => import('./find.js');
+const findings = () => import('./extras.js');
 
 /**
  * A branch that is deleted is shown no more, and can be taken back while that is said.
@@ -164,7 +165,10 @@ export async function carryOut(parts, command) {
     parts.menus.hideMenu();
     await parts.actions.act(command);
   } else {
-    await COMMANDS[command.do](parts, /** @type {never} */ (command));
+    const status = parts.lab.status();
+    const frame = withinStops(command, stopsOf(parts.shown, status), status.frame);
+    if (frame === null) await COMMANDS[command.do](parts, /** @type {never} */ (command));
+    else await parts.walk.seek(frame);
   }
 }
 
@@ -176,7 +180,15 @@ function chooseSpeed({ playback, shown }, speed) {
 
 /** Plays on, up to where somebody wants it to pause. @param {Parts} parts */
 async function playOn(parts) {
-  if (parts.shown.pauseOn) await aim(parts, parts.shown.pauseOn);
+  const status = parts.lab.status();
+  const stops = stopsOf(parts.shown, status);
+  if (parts.shown.pauseOn) {
+    await aim(parts, parts.shown.pauseOn);
+  } else if (stops.length > 0) {
+    // Behind the last of them it begins again.
+    if (nextStop(stops, status.frame, 1) <= status.frame) return parts.walk.seek(stops[0]?.frame ?? 0);
+    parts.playback.aim({ hits: stops, untilMs: Infinity });
+  }
   play(parts);
 }
 

@@ -23,6 +23,7 @@ import {
 } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
 import { FOLLOW } from '../run/playback.js';
+import { stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
 import { MARKS, SPEEDS, clock, count, rateWords, speedWords } from '../text/words.js';
 import { button, h, icon, keep, once, setAttribute, setText, show } from '../view/dom.js';
@@ -147,7 +148,7 @@ function drawStory(scene) {
     {
       told,
       when: whenOf(model),
-      smaller: smallerOf(model),
+      smaller: stopsOf(shown, model.status).length > 0 ? '' : smallerOf(model),
       look: lookOf(told.mark),
       suggestions: suggestionsOf(scene),
       struck: isBrief ? null : (shown.struck.get(model.status.branch) ?? null),
@@ -218,20 +219,23 @@ function drawBar(scene) {
   const { status, marks, nowMs, speed } = model;
   show(layout.bar, shown.controls !== 'none' || shown.notice !== null);
   if (shown.controls === 'none') return;
+  const stops = stopsOf(shown, status);
+  const slide = stops.findLastIndex(({ frame }) => frame <= status.frame) + 1;
   renderPlayer(
     layout.player,
     {
       isPlaying: model.isPlaying,
       isLive: model.isLive,
       frame: status.frame,
-      frames: status.frames,
+      first: stops[0]?.frame ?? 0,
+      frames: stops.at(-1)?.frame ?? status.frames,
       unit: shown.unit,
       speed,
       speeds: speedsWith(speed).map((value) => ({ value, words: speedWords(value) })),
       pace: speed === FOLLOW && model.isPlaying ? rateWords(model.rate) : '',
       place: frameOf(scene),
-      time: clock(nowMs),
-      isToRun: model.isToRun && !shown.isFree,
+      time: `${slide > 0 ? `${slide} of ${stops.length} · ` : ''}${clock(nowMs)}`,
+      isToRun: model.isToRun && !shown.isFree && stops.length === 0,
       isFull: shown.controls === 'full',
       isInvited: !shown.hasPlayed && !shown.isGuided,
       isStill: isStill(),
@@ -246,7 +250,7 @@ function drawBar(scene) {
       recordedMs: status.endMs,
       words: `${placeOf(scene)}, ${clock(nowMs)}: ${model.told.sentence}`,
       marks,
-      hits: shown.found?.branch === status.branch ? shown.found.hits : [],
+      hits: shown.found?.branch === status.branch ? shown.found.hits : stops,
       looks: MARKS,
       width: shown.timelineWidth,
       branches: branchesOf(scene),

@@ -3,6 +3,7 @@
  */
 
 import { keepClear } from './focus.js';
+import { drawHandout } from './handout.js';
 import { commandFor, controlOf, keepKeys } from './keys.js';
 import { watchEdges } from './edges.js';
 import { note } from './parts.js';
@@ -24,6 +25,9 @@ const WALL_EM = 54;
 /** In a window as high as this there is room below both. */
 const TALL_EM = 55;
 
+/** What a clicker sends, where frames are shown like slides. @type {Record<string, string>} */
+const CLICKER = { PageUp: 'ArrowLeft', PageDown: 'ArrowRight' };
+
 /** Until the parts' signal. @param {Parts} parts */
 export function listen(parts) {
   const { root, layout, playback, drawing, signal } = parts;
@@ -38,6 +42,7 @@ export function listen(parts) {
     note(parts.shown, 'Paused while you were away.', 'note', { words: 'Continue', command: { do: 'play' } });
   };
   document.addEventListener('visibilitychange', onHidden, { signal });
+  window.addEventListener('beforeprint', () => drawHandout(parts), { signal });
   const sizes = new ResizeObserver(() => {
     if (measure(parts)) drawing.request();
   });
@@ -93,10 +98,10 @@ export function measure({ host, lab, layout, shown }) {
   return isNew;
 }
 
-/** Whether the page has put a guide beside the run. @param {Pick<Parts, 'layout' | 'shown'>} parts */
+/** Whether a guide stands beside the run. @param {Pick<Parts, 'layout' | 'shown'>} parts */
 export function lookForGuide({ layout, shown }) {
   const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
-  shown.isGuided = slot.assignedElements().length > 0;
+  shown.isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
   layout.body.toggleAttribute('data-guided', shown.isGuided);
 }
 
@@ -104,7 +109,7 @@ export function lookForGuide({ layout, shown }) {
 function onKey({ root, shown, send }, event) {
   if (event.defaultPrevented || event.isComposing) return;
   const command = commandFor({
-    key: event.key,
+    key: (shown.stops.length > 0 && CLICKER[event.key]) || event.key,
     shift: event.shiftKey,
     isModified: event.ctrlKey || event.altKey || event.metaKey,
     on: controlOf(root.activeElement),

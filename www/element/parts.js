@@ -79,6 +79,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     notice: null,
     found: null,
     calls: null,
+    stops: [],
     pauseOn: '',
     isWatching: false,
     noticesMade: 0,

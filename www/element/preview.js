@@ -25,7 +25,7 @@ th, td { padding: .42em 1em .42em .2em; text-align: left; vertical-align: top; }
 `;
 
 /** They make another run of a scenario, or show another moment of it, than the build has seen. */
-const OTHERS = ['rules', 'seed', 'transport', 'frame'];
+const OTHERS = ['rules', 'seed', 'transport', 'frame', 'frames'];
 
 /** @param {string} tag @param {...(Node | string)} children */
 function make(tag, ...children) {

@@ -79,6 +79,7 @@ export function createDrawing(parts) {
 function eyeOf({ shown, playback }) {
   return {
     unit: shown.unit,
+    stops: shown.stops,
     isFollowing: shown.isFollowing,
     positionMs: playback.position(),
     ranMs: playback.ranMs(),

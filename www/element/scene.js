@@ -52,6 +52,7 @@ import { MARKS, clock } from '../text/words.js';
  *   found - what was looked for, and where it is
  * @property {{branch: number, frames: number, calls: import('../engine/messages.js').ClientCall[]} | null} calls - what
  *   clients asked, as it was last looked for
+ * @property {import('../run/stops.js').Stop[]} stops - the frames that the author wants shown like slides
  * @property {string} pauseOn - what playing pauses at, as a search has it; '' for nothing
  * @property {boolean} isWatching - the lab stops at what is looked for while it runs on
  * @property {number} noticesMade - how many there have been

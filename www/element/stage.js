@@ -14,12 +14,13 @@ import { createReflection } from './reflect.js';
 import { isRecord, isStill, nameOf } from './scene.js';
 import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
-import { BrokenCore } from '../engine/trouble.js';
+import { BrokenCore, inTime } from '../engine/trouble.js';
 import { writeLink } from '../run/link.js';
 import { diagnosticOf, openWanted, sentenceOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
 import { createPlayback } from '../run/playback.js';
 import { createQueue } from '../run/queue.js';
+import { readStops, recordStops } from '../run/stops.js';
 import { isDecided } from '../run/verdict.js';
 import { createWalk } from '../run/walk.js';
 import { withDescription } from '../text/about.js';
@@ -36,6 +37,9 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @property {import('../view/dom.js').Tab} tab
  * @property {'full' | 'mini' | 'none'} controls
  * @property {number} speed
+ * @property {string} tour - its name; '' for none
+ * @property {string} frames - those to show like slides: "3,7,9"
+ * @property {() => void} renew - has the element open its run anew
  * @property {boolean} autoplay
  * @property {boolean} ownsHash
  * @property {boolean} hasKeys
@@ -71,12 +75,17 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
 /**
  * @param {HTMLElement} host - the element
  * @param {ShadowRoot} root
- * @param {StageOptions} options
+ * @param {StageOptions} given
  * @param {AbortSignal} signal
  * @returns {Promise<Stage>}
  */
-export async function createStage(host, root, options, signal) {
-  const opened = await openWanted(options.wanted, signal);
+export async function createStage(host, root, given, signal) {
+  const extras = given.tour ? await inTime(import('./extras.js'), 'The tour could not be loaded.') : null;
+  const chapter = await extras?.openChapter(host, given, signal);
+  const options = chapter?.options ?? given;
+  const frames = readStops(options.frames);
+  const opened = await openWanted({ ...options.wanted, frame: options.wanted.frame ?? frames[0] ?? null }, signal);
+  const stops = await recordStops(opened.lab, frames, signal);
   const { lab, isFree } = opened;
   if (signal.aborted) {
     lab.dispose();
@@ -85,9 +94,12 @@ export async function createStage(host, root, options, signal) {
   const parts = assemble({ host, root, options, opened, signal });
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
+  shown.stops = stops;
+  if (stops.length < frames.length) note(shown, `This run ends before frame ${frames[stops.length]}.`, 'error');
   configure(parts, { speed: options.speed, label: options.label });
   adoptStyle(root);
   root.replaceChildren(layout.body);
+  chapter?.showCard(parts);
   lookForGuide(parts);
   measure(parts);
   drawing.draw();

@@ -886,6 +886,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 :host([data-present]) .rail { grid-column: 1 / 5; }
 :host([data-present]) :is(.force, .hold, .others, .node-name .icon) { display: none; }
 
+.handout { display: none; }
 /* On paper: what was expected and what came of it, the sentence, and the shown view in full. */
 @media print {
   :host(:not([controls])), :host([controls]) { height: auto !important; }
@@ -910,6 +911,11 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .link, .over-time .go, .logs .go { color: inherit; text-decoration: none; }
   .lab .pane { max-height: none !important; overflow: visible; }
   .state, .sheet { width: 100%; }
+  .lab:has(> .handout) :is(.main, .story) { display: none !important; }
+  .handout { display: block; }
+  .handout > li { break-inside: avoid; padding-top: 1.4em; }
+  .handout > li > p { font: 1.2em/1.35 var(--text-face); }
+  .handout th { min-width: 0 !important; }
   .state td { white-space: normal; max-width: none; }
   thead { display: table-header-group; }
   thead th, tbody th { position: static; }

@@ -12,6 +12,9 @@ export const WORKER_TYPE = 'module';
 /** The list of the scenarios that come with the lab. */
 export const SCENARIOS = new URL('../../pkg/scenarios.json', import.meta.url);
 
+/** The tours through them. */
+export const TOURS = new URL('../../pkg/tours.json', import.meta.url);
+
 /** What breaks without each rule. */
 export const HARMS = new URL('../../pkg/harms.json', import.meta.url);
 

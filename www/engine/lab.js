@@ -8,7 +8,7 @@ import { loadScenario } from './catalogue.js';
 import { cards, isTrace, loadCore, overTransport, renew, version } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
-import { HARMS, SCENARIOS, fetchFile } from './files.js';
+import { HARMS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { nodesOf } from './script-head.js';
 import { PATIENCE_MS, inTime } from './trouble.js';
 import { watched } from './watched.js';
@@ -44,6 +44,11 @@ export async function listScenarios(url = SCENARIOS) {
  */
 export async function listHarms(url = HARMS) {
   return inTime(listAt(url), 'What breaks without each rule could not be loaded.');
+}
+
+/** @returns {Promise<import('./messages.js').Tour[]>} */
+export async function listTours() {
+  return inTime(listAt(TOURS), 'The tour could not be loaded.');
 }
 
 /** @param {URL | string} url */

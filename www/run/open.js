@@ -19,7 +19,7 @@ import { isDecided } from './verdict.js';
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
  * @typedef {{openLab: OpenLab, listScenarios?: () => Promise<Scenario[]>,
- *   coreVersion?: () => Promise<string>,
+ *   coreVersion?: () => Promise<string>, listTours?: () => Promise<import('../engine/messages.js').Tour[]>,
  *   listHarms?: () => Promise<Record<string, Record<string, import('../engine/messages.js').Harm>>>}} Engine
  */
 
@@ -162,7 +162,7 @@ async function openKept(engine, wanted, kept, signal) {
  * @param {AbortSignal} signal
  */
 async function openPlain(engine, wanted, signal) {
-  const script = await scriptOf(engine, wanted, signal);
+  const script = await wantedScript(engine, wanted, signal);
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
@@ -239,7 +239,7 @@ function engineOptions({ engine, seed }, signal, isSeeded) {
  * @param {AbortSignal} signal
  * @returns {Promise<string>}
  */
-async function scriptOf(engine, { text, src, scenario, opener }, signal) {
+export async function wantedScript(engine, { text, src, scenario, opener }, signal) {
   if (text !== null) return text;
   if (src) {
     const text = fetch(src, { signal }).then((response) => {

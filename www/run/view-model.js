@@ -4,6 +4,7 @@
  */
 
 import { keysUpTo } from './marks.js';
+import { stopsOf } from './stops.js';
 import { isDecided } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -37,6 +38,7 @@ import { isDecided } from './verdict.js';
  * What a look depends on beside the lab.
  * @typedef {object} Eye
  * @property {'key' | 'all'} unit
+ * @property {import('./stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
  * @property {boolean} isFollowing - it plays, or has just stopped: then, in key frames, the last key frame is told and
  *   what has changed from it on stays marked until the next one
  * @property {number} positionMs - where the clock of the playing stands
@@ -78,7 +80,7 @@ export function createViewModel() {
       frame,
       told,
       last: end.properties,
-      sinceMs: sinceMs(frame, told, marks),
+      sinceMs: sinceMs(frame, told, marks, eye.stops),
       smaller: frame.frame - told.frame,
       nowMs: eye.isFollowing || frame.frame === status.frames ? Math.max(eye.positionMs, frame.timeMs) : frame.timeMs,
       isToRun: lab.setup.endMs !== null && eye.ranMs < lab.setup.endMs && !isDecided(status.outcome),
@@ -99,7 +101,10 @@ export function createViewModel() {
  * @param {Frame | null} toldBefore
  * @returns {Frames}
  */
-function takeFrames(lab, { unit, isFollowing, isOpening }, isKey, toldBefore) {
+function takeFrames(lab, { unit, isFollowing, isOpening, stops = [] }, isKey, toldBefore) {
+  const at =
+    stops.length === 0 ? -1 : stopsOf({ stops }, lab.status()).findIndex(({ frame }) => frame === lab.status().frame);
+  if (at >= 0) return same(at === 0 ? lab.frame() : lab.frame({ since: stops[at - 1]?.frame ?? 0 }));
   if (isOpening) return same(lab.frame({ since: lab.status().frame }));
   if (unit === 'all') return same(lab.frame());
   if (!isFollowing) return same(isKey ? lab.frame({ since: lab.neighbour(-1, 'key') }) : lab.frame());
@@ -126,9 +131,11 @@ function same(frame) {
  * @param {Frame} frame
  * @param {Frame} told
  * @param {Mark[]} marks - among them every key frame
+ * @param {import('./stops.js').Stop[]} [stops]
  */
-function sinceMs(frame, told, marks) {
+function sinceMs(frame, told, marks, stops = []) {
   if (told !== frame) return told.timeMs;
   if (frame.since >= frame.frame - 1) return null;
-  return marks.findLast((mark) => mark.frame === frame.since)?.timeMs ?? 0;
+  const isSince = (/** @type {{frame: number}} */ one) => one.frame === frame.since;
+  return (marks.findLast(isSince) ?? stops.find(isSince))?.timeMs ?? 0;
 }

@@ -12,6 +12,7 @@ import { button, h, icon, onPress, once, setAttribute, setText, show } from './d
  * @property {boolean} isPlaying
  * @property {boolean} isLive - it plays at the end of what is recorded
  * @property {number} frame
+ * @property {number} first - the frame to which the first button leads
  * @property {number} frames
  * @property {'key' | 'all'} unit
  * @property {number} speed
@@ -40,7 +41,7 @@ export function renderPlayer(host, data, send) {
   const noun = data.unit === 'key' ? 'key moment' : 'frame';
   setAttribute(back, 'aria-label', `previous ${noun}`);
   setAttribute(forward, 'aria-label', `next ${noun}`);
-  for (const element of [first, back]) setAttribute(element, 'aria-disabled', data.frame === 0 ? 'true' : null);
+  for (const element of [first, back]) setAttribute(element, 'aria-disabled', data.frame <= data.first ? 'true' : null);
   // Where the scenario's end is not reached, that is what lies at the end.
   setAttribute(last, 'aria-disabled', data.frame === data.frames && !data.isToRun ? 'true' : null);
   last.classList.toggle('finish', data.isToRun);

@@ -1,0 +1,28 @@
+/**
+ * The frames that an author has chosen, on paper: each goes out as its sentence and its table.
+ */
+
+import { noteUsedColumns, shownColumns } from './columns.js';
+import { isRecord } from './scene.js';
+import { stopsOf } from '../run/stops.js';
+import { clock } from '../text/words.js';
+import { h } from '../view/dom.js';
+import { renderState } from '../view/state.js';
+
+/** @param {import('./parts.js').Parts} parts */
+export function drawHandout({ lab, shown, layout, send }) {
+  layout.body.querySelector('.handout')?.remove();
+  const stops = stopsOf(shown, lab.status());
+  if (stops.length === 0) return;
+  const sheets = stops.map(({ frame: at }, index) => {
+    const frame = lab.frame({ frame: at, since: stops[index - 1]?.frame ?? Math.max(0, at - 1) });
+    const scene = { lab, shown, model: { frame } };
+    noteUsedColumns(scene);
+    const table = h('div');
+    const caption = `${index + 1} of ${stops.length} · frame ${at} · ${clock(frame.timeMs)}`;
+    const look = { isNarrow: false, isBeside: true, isInteractive: false, isRecord: isRecord(lab), aheadMs: 0 };
+    renderState(table, { setup: lab.setup, frame, columns: shownColumns(scene), hidden: [], caption, ...look }, send);
+    return h('li', {}, h('p', { text: frame.sentence }), table);
+  });
+  layout.body.append(h('ol', { class: 'handout' }, ...sheets));
+}
