@@ -406,7 +406,10 @@ function liveCluster() {
 /** The id of the shown scenario, where nothing was done to it. */
 function plainScenario() {
   const { scenario, isEdited, element } = runs.shown();
-  const isPlain = scenario?.includes('/') && !isEdited && !element.hasActions && element.branch === 0;
+  // Another seed, another transport or a tour's rules make another run of it.
+  const { script, seedWasDrawn } = element.lab?.setup ?? {};
+  const isListed = !seedWasDrawn && shelves.listed.some(({ id, text }) => id === scenario && text === script);
+  const isPlain = isListed && !isEdited && !element.hasActions && element.branch === 0;
   return isPlain ? (scenario ?? '') : '';
 }
 

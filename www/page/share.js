@@ -8,10 +8,11 @@ import { isRecord } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
-import { cellsOf, toCsv, toEmbed, toHtml, toMarkdown } from '../text/tables.js';
+import { cellsOf, toCsv, toHtml, toMarkdown } from '../text/tables.js';
 import { clock } from '../text/words.js';
 import { h } from '../view/dom.js';
 import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawings.js';
+import { openEmbed } from './embed.js';
 import { fillSlides } from './slides.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -135,19 +136,18 @@ async function itf(element) {
 }
 
 /** @param {Page} page */
-async function embed({ shown, scenario }) {
+async function embed({ shown, scenario, copy }) {
   const element = shown();
-  const { frame, title, cells } = await momentOf(element);
-  return toEmbed({
-    cells,
-    sentence: frame.sentence,
-    title,
-    link: await element.toURL(),
-    source: new URL('../element.js', location.href).href,
-    scenario: scenario(),
-    script: element.script,
-    frame: frame.frame,
-  });
+  await element.pause();
+  const lab = await element.ready;
+  const link = await element.toURL();
+  const source = new URL('../element.js', location.href).href;
+  const run = { title: lab.setup.title, link, source, scenario: scenario(), script: element.script };
+  const figureOf = (/** @type {number} */ at) => {
+    const frame = lab.frame({ frame: at });
+    return { frame: at, sentence: frame.sentence, cells: cellsOf(lab.setup, frame, columnsOf(lab, [frame])) };
+  };
+  openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
 }
 
 /** @param {ConsensusLab} element */
@@ -284,10 +284,7 @@ export function fillShare(room, page) {
         'Link',
         copied('the link to this moment', () => shown().toURL()),
       ),
-      entry(
-        'Snippet for a web page',
-        copied('the element with its table, to be pasted into a page', () => embed(page)),
-      ),
+      entry('Embed …', () => embed(page)),
       entry(
         'Markdown table',
         copied('the table as Markdown', () => markdown(shown())),

@@ -82,7 +82,8 @@ async function copy(text) {
     field.value = text;
     field.style.cssText = 'position: fixed; opacity: 0';
     const focused = /** @type {HTMLElement | null} */ (document.activeElement);
-    document.body.append(field);
+    // Nothing can be selected outside of a dialog that is open.
+    (document.querySelector('dialog[open]') ?? document.body).append(field);
     field.select();
     const isCopied = document.execCommand('copy');
     field.remove();

@@ -63,12 +63,15 @@ export function toHtml({ heads, rows }, indent = '') {
  * @param {string} moment.scenario - its id; '' where only the script has it
  * @param {string} moment.script - of a run that no scenario is
  * @param {number} moment.frame
+ * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */
-export function toEmbed({ cells, sentence, title, link, source, scenario, script, frame }) {
-  const what = scenario === '' ? '' : ` scenario="${escaped(scenario)}"`;
+export function toEmbed({ cells, sentence, title, link, source, scenario, script, frame }, look = {}) {
+  const attributes = Object.entries({ scenario, frame: look['frames'] ? '' : String(frame), controls: 'mini', ...look })
+    .filter(([, value]) => value !== '')
+    .map(([name, value]) => ` ${name}="${escaped(value)}"`);
   return [
     `<script type="module" src="${escaped(source)}"></script>`,
-    `<consensus-lab${what} frame="${frame}" controls="mini">`,
+    `<consensus-lab${attributes.join('')}>`,
     // A script's text ends with its tag: none stands in it.
     ...(scenario === ''
       ? [`  <script type="text/consensus-lab">\n${script.trim().replace(/<\/script/gi, '')}\n  </script>`]

@@ -1,0 +1,120 @@
+/**
+ * The dialog that makes a snippet for somebody's page: a run and a few choices come in, the snippet goes out, with the
+ * element as it will look.
+ */
+
+import { TABS } from '../element/layout.js';
+import { isOffered } from '../element/scene.js';
+import { sentenceOf } from '../run/open.js';
+import { readStops } from '../run/stops.js';
+import { worthMost } from '../text/slides.js';
+import { toEmbed } from '../text/tables.js';
+import { h, setAttribute, setText } from '../view/dom.js';
+
+/** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
+
+/**
+ * @typedef {object} Offer
+ * @property {import('../engine/messages.js').Lab} lab
+ * @property {string} tab - the shown view
+ * @property {Omit<Embedded, 'frame' | 'sentence' | 'cells'>} run
+ * @property {(frame: number) => Pick<Embedded, 'frame' | 'sentence' | 'cells'>} figureOf
+ * @property {(text: string) => Promise<boolean>} copy
+ */
+
+/** So many key moments are filled in for whoever asks for them. */
+const MOMENTS_MAX = 8;
+
+/** @param {string} name @param {Record<string, string>} choices - their words, and what they write into the snippet */
+function menuOf(name, choices) {
+  return h('select', { name }, ...Object.entries(choices).map(([text, value]) => h('option', { value, text })));
+}
+
+/** What can be chosen, by its label. @param {Offer} offer */
+function fieldsOf({ lab, tab }) {
+  const views = TABS.filter(({ id }) => isOffered(lab, id)).map(({ id, title }) => [title, id === 'state' ? '' : id]);
+  const fields = {
+    Width: menuOf('width', { 'as the page': '', '640 px': 'max-width: 640px', '360 px': 'max-width: 360px' }),
+    Height: menuOf('height', { default: '', low: '--lab-height: 24em', high: '--lab-height: 44em' }),
+    View: menuOf('view', Object.fromEntries(views)),
+    Controls: menuOf('controls', { 'play and step': 'mini', 'the whole lab': 'full', none: 'none' }),
+    Theme: menuOf('theme', { 'as the page': '', light: 'light', dark: 'dark', 'black on white': 'paper' }),
+    'Only these frames': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 16 }),
+  };
+  fields.View.value = tab === 'state' ? '' : tab;
+  return fields;
+}
+
+/**
+ * What the element is told; throws where a frame is none of the run.
+ * @param {ReturnType<typeof fieldsOf>} fields
+ * @param {import('../engine/messages.js').Status} status
+ */
+function choiceOf({ Width, Height, View, Controls, Theme, 'Only these frames': chosen }, status) {
+  const frames = readStops(chosen.value);
+  if (frames.some((frame) => frame > status.frames)) throw new Error(`This run has ${status.frames} frames so far.`);
+  return {
+    frame: frames[0] ?? status.frame,
+    style: [Width.value, Height.disabled ? '' : Height.value].filter((part) => part !== '').join('; '),
+    look: { frames: frames.join(), view: View.value, controls: Controls.value, theme: Theme.value },
+  };
+}
+
+/** @param {Offer} offer */
+export function openEmbed(offer) {
+  const { lab, run, figureOf, copy } = offer;
+  const fields = fieldsOf(offer);
+  const frames = fields['Only these frames'];
+  const preview = /** @type {import('../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
+  Object.assign(preview, { label: 'Preview' }, run.scenario ? { scenario: run.scenario } : { script: run.script });
+  // What is opened in the preview stays in it.
+  preview.addEventListener('lab-open', (event) => event.stopPropagation());
+  const snippet = h('textarea', { readonly: true, rows: 3, wrap: 'off', 'aria-label': 'Snippet' });
+  const said = h('span', { role: 'status' });
+  const take = h('button', { type: 'button', class: 'main-button', text: 'Copy the snippet' });
+  const suggest = h('button', { type: 'button', text: 'Use key moments' });
+  const close = h('button', { type: 'button', text: 'Close' });
+  const labels = Object.entries(fields).map(([text, field]) => h('label', {}, h('span', { text }), field));
+  const choices = h('div', { class: 'embed-choices' }, ...labels, suggest);
+  const dialog = h(
+    'dialog',
+    { class: 'embed', 'aria-label': 'Embed this run' },
+    h('h2', { text: 'Embed this run' }),
+    choices,
+    snippet,
+    h('p', { class: 'embed-buttons' }, take, close, said),
+    preview,
+  );
+  const draw = () => {
+    // The whole lab is as high as it needs to be.
+    fields.Height.disabled = fields.Controls.value === 'full';
+    let mistake = '';
+    try {
+      const { frame, style, look } = choiceOf(fields, lab.status());
+      snippet.value = toEmbed({ ...run, ...figureOf(frame) }, { ...look, style });
+      for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
+      setAttribute(preview, 'frame', frame);
+      preview.style.cssText = style;
+    } catch (error) {
+      mistake = sentenceOf(error);
+    }
+    setText(said, mistake);
+    setAttribute(frames, 'aria-invalid', mistake !== '');
+    take.disabled = mistake !== '';
+  };
+  choices.addEventListener('change', draw);
+  suggest.addEventListener('click', () => {
+    frames.value = String(worthMost(lab.marks(0), MOMENTS_MAX).map(({ frame }) => frame));
+    draw();
+  });
+  take.addEventListener('click', async () => {
+    const isCopied = await copy(snippet.value);
+    if (!isCopied) snippet.select();
+    setText(said, isCopied ? 'Copied. Paste it into your page.' : 'Not copied. Copy the selected text yourself.');
+  });
+  close.addEventListener('click', () => dialog.close());
+  dialog.addEventListener('close', () => dialog.remove());
+  draw();
+  document.body.append(dialog);
+  dialog.showModal();
+}
