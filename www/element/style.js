@@ -825,6 +825,21 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .state .status { display: block; margin-left: 0; }
   .rail { height: 40px; }
 }
+/* Turned, three nodes are in sight beside the names of the fields, and no value makes its column wider. */
+.pane-state:has(.turned) { container-type: inline-size; }
+.state.turned { table-layout: fixed; width: max(100%, 4.8em + var(--nodes) * (100cqi - 4.8em) / 3); }
+.state.turned :is(th, td, td.timers-cell) { padding: .25em; white-space: normal; overflow-wrap: anywhere; }
+.state.turned thead th { padding-block: 0; font-size: 1em; color: var(--fg); vertical-align: baseline; }
+.state.turned tr > :first-child { width: 6em; font-size: .8em; font-weight: 600; color: var(--muted); }
+.state.turned tbody th { padding-top: .55em; }
+.state.turned .durable-sign { display: inline-block; margin-left: .3em; line-height: 1.2; }
+.state.turned caption span { display: inline-block; max-width: 100cqi; }
+.state.turned + .more-columns { position: sticky; left: 0; }
+.state.turned .timer { flex-wrap: wrap; gap: 0 .3em; }
+.state.turned .timer-title { flex-basis: 100%; white-space: normal; }
+.state.turned .timer-left { margin: 0; text-align: left; }
+.state.turned :is(.force, .others) { min-height: 24px; margin-left: 0; }
+@media print { .state.turned { width: 100%; } }
 /* Paper has room for all, and nothing to press. What cannot be unfolded is not folded. */
 @media screen {
   .about:not([data-unfolded]):has(.unfold:not([hidden])) .description {

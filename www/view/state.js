@@ -1,9 +1,9 @@
 /**
- * The State table: a frame comes in, one row a node goes out. Rows and cells are kept and changed only where their
- * value did, so a hundred nodes stay cheap and what has the focus keeps it.
+ * The State table: a frame comes in, one row a node goes out; on a phone one column a node. Rows and cells are kept and
+ * changed only where their value did, so a hundred nodes stay cheap and what has the focus keeps it.
  */
 
-import { button, h, icon, keep, onPress, setAttribute, setText, show, statusIcon } from './dom.js';
+import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from './dom.js';
 import { createInView } from './parts/in-view.js';
 import { renderTimers } from './parts/timers.js';
 import { valueParts } from './parts/values.js';
@@ -38,7 +38,8 @@ import { createWidths } from './parts/widths.js';
  * What is remembered of a host's table: its columns, what each cell shows by a short text that stands for it, and the
  * cells whose long lists are unfolded.
  * @typedef {{columns: string, drawn: WeakMap<Element, string>, unfolded: Set<string>, widths:
- *   import('./parts/widths.js').Widths, inView: import('./parts/in-view.js').InView, linesMax: number}} Memory
+ *   import('./parts/widths.js').Widths, inView: import('./parts/in-view.js').InView, linesMax: number, isTurned:
+ *   boolean}} Memory
  */
 /** @type {WeakMap<HTMLElement, Memory>} */
 const memories = new WeakMap();
@@ -47,6 +48,8 @@ const memories = new WeakMap();
 const COLUMNS_MANY = 5;
 /** So many timers stand in a row; the rest stands in the node's menu. */
 const TIMERS_MAX = 2;
+/** More nodes than this are better scrolled downwards, on a phone too. */
+const TURNED_NODES_MAX = 7;
 
 /**
  * @param {HTMLElement} host
@@ -54,7 +57,9 @@ const TIMERS_MAX = 2;
  * @param {Send} send
  */
 export function renderState(host, data, send) {
-  const memory = memories.get(host) ?? build(host, send);
+  const isTurned = data.isNarrow && !data.isRecord && data.frame.rows.length <= TURNED_NODES_MAX;
+  const known = memories.get(host);
+  const memory = known?.isTurned === isTurned ? known : build(host, send, isTurned);
   const places = placesOf(data);
   const isCrowded = data.isNarrow || data.columns.length > COLUMNS_MANY;
   const table = /** @type {HTMLTableElement} */ (host.querySelector('table'));
@@ -64,6 +69,16 @@ export function renderState(host, data, send) {
     memory.widths.forget();
   }
   setText(/** @type {Element} */ (table.caption?.firstElementChild), data.caption);
+  const { hidden } = data;
+  setText(
+    /** @type {Element} */ (host.querySelector('.more-columns span')),
+    hidden.length === 0 ? '' : `Hidden: ${hidden.join(', ')}.`,
+  );
+  if (isTurned) {
+    drawTurned(table, places, data, memory, send);
+    followNode(host, table, data);
+    return;
+  }
   const columns = places.map((place) => place.key).join();
   if (memory.columns !== columns) {
     memory.columns = columns;
@@ -85,22 +100,18 @@ export function renderState(host, data, send) {
       else draw();
     },
   );
-  const { hidden } = data;
-  setText(
-    /** @type {Element} */ (host.querySelector('.more-columns span')),
-    hidden.length === 0 ? '' : `Hidden: ${hidden.join(', ')}.`,
-  );
 }
 
 /**
  * @param {HTMLElement} host
  * @param {Send} send
+ * @param {boolean} isTurned
  * @returns {Memory}
  */
-function build(host, send) {
+function build(host, send, isTurned) {
   const table = h(
     'table',
-    { class: 'state', part: 'table' },
+    { class: isTurned ? 'state turned' : 'state', part: 'table' },
     h('caption', { part: 'caption' }, h('span')),
     h('thead', {}, h('tr', { part: 'row' })),
     h('tbody'),
@@ -123,14 +134,15 @@ function build(host, send) {
     widths: createWidths(host, table, () => memory.unfolded.size > 0),
     inView: createInView(host),
     linesMax: 1,
+    isTurned,
   };
   memories.set(host, memory);
   return memory;
 }
 
 /** How many timers stand in a row. @param {StateData} data */
-function timersMax({ isBeside }) {
-  return isBeside ? 1 : TIMERS_MAX;
+function timersMax({ isBeside, isNarrow }) {
+  return isBeside || isNarrow ? 1 : TIMERS_MAX;
 }
 
 /**
@@ -162,22 +174,85 @@ function drawHead(tr, places, setup, { widths }) {
     tr,
     places,
     (place) => place.key,
-    ({ key, index }) => {
-      const head = h('th', { scope: 'col' });
+    (place) => {
+      const head = headOf(place, setup, 'col');
       widths.watch(head);
-      if (index === null) {
-        head.append(key === 'node' ? 'Node' : h('span', { title: 'Timers and the time left.', text: 'Timers' }));
-        return head;
-      }
-      const column = setup.columns[index];
-      head.append(h('span', { title: column?.help ?? '', text: column?.title ?? '' }));
-      if (column?.isDurable) {
-        head.className = 'durable';
-        head.append(h('span', { class: 'durable-sign', title: 'Survives a crash: it is on disk.', text: 'disk' }));
-      }
       return head;
     },
   );
+}
+
+/** @param {Place} place @param {Setup} setup @param {'col' | 'row'} scope */
+function headOf({ key, index }, setup, scope) {
+  const head = h('th', { scope });
+  if (index === null) {
+    head.append(key === 'node' ? 'Node' : h('span', { title: 'Timers and the time left.', text: 'Timers' }));
+    return head;
+  }
+  const column = setup.columns[index];
+  head.append(h('span', { title: column?.help ?? '', text: column?.title ?? '' }));
+  if (column?.isDurable) {
+    head.className = 'durable';
+    head.append(h('span', { class: 'durable-sign', title: 'Survives a crash: it is on disk.', text: 'disk' }));
+  }
+  return head;
+}
+
+/**
+ * A row a field, a column a node.
+ * @param {HTMLTableElement} table
+ * @param {Place[]} places
+ * @param {StateData} data
+ * @param {Memory} memory
+ * @param {Send} send
+ */
+function drawTurned(table, places, data, memory, send) {
+  const { setup, frame } = data;
+  const nodeOf = (/** @type {Row} */ row) => row.node;
+  const names = /** @type {HTMLElement} */ (table.tHead?.rows[0]);
+  if (!names.firstChild) names.append(h('th', { scope: 'row', text: 'Node' }));
+  table.style.setProperty('--nodes', String(frame.rows.length));
+  keep(
+    names,
+    frame.rows,
+    nodeOf,
+    () => h('th', { scope: 'col' }),
+    (head, row) => drawNode(head, row, data, send),
+  );
+  keep(
+    /** @type {HTMLElement} */ (table.tBodies[0]),
+    places.slice(1),
+    (place) => place.key,
+    (place) => h('tr', { part: 'row' }, headOf(place, setup, 'row')),
+    (tr, { index }) =>
+      keep(
+        tr,
+        frame.rows,
+        nodeOf,
+        () => h('td', { part: 'cell', class: index === null ? 'timers-cell' : '' }),
+        (cell, row) =>
+          index === null ? drawTimers(cell, row, data, send) : drawValue(cell, row, index, setup, memory),
+      ),
+  );
+}
+
+/**
+ * Brings the node that has acted into sight, once a frame: the reader may scroll away. Nothing jumps while it plays.
+ * @param {HTMLElement} host
+ * @param {HTMLTableElement} table
+ * @param {StateData} data
+ */
+function followNode(host, table, { frame, isPlaying }) {
+  if (isPlaying || frame.since === frame.frame) return;
+  once(table, `${frame.branch}.${frame.frame}`, () => {
+    const head = table.querySelector('thead .acted') ?? table.querySelector('thead .changed');
+    const fields = table.querySelector('th');
+    if (!head || !fields) return;
+    const { left, right } = head.getBoundingClientRect();
+    const [start, end] = [fields.getBoundingClientRect().right, host.getBoundingClientRect().right];
+    if (left < start) host.scrollLeft -= start - left;
+    else if (right > end) host.scrollLeft += right - end;
+  });
 }
 
 /**
