@@ -1,12 +1,10 @@
 /**
- * What changes a run: lines of a script, strikes and comparisons come in, acts of the lab go out, and the page tells of
+ * What changes a run: lines of a script and strikes come in, acts of the lab go out, and the page tells of
  * the branches that they make.
  */
 
 import { nameOf } from './scene.js';
 import { replayWith as replay } from '../run/tour.js';
-import { renderCompare } from '../view/compare.js';
-import { show } from '../view/dom.js';
 import { clock } from '../text/words.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -30,8 +28,7 @@ export function branchName(what, when) {
 }
 
 /**
- * @param {Pick<import('./parts.js').Parts,
- *   'lab' | 'alone' | 'playback' | 'shown' | 'forks' | 'layout' | 'emit' | 'send'>} parts
+ * @param {Pick<import('./parts.js').Parts, 'lab' | 'alone' | 'playback' | 'shown' | 'forks' | 'emit'>} parts
  */
 export function createActions(parts) {
   const { lab, alone, playback, shown, forks, emit } = parts;
@@ -144,35 +141,7 @@ export function createActions(parts) {
     );
   }
 
-  const compare = (/** @type {number} */ a, /** @type {number} */ b) => compareBranches(parts, a, b);
-  return { act, atStart, replayWith, strike, compare };
-}
-
-/**
- * Shows where two branches part.
- * @param {Pick<import('./parts.js').Parts, 'lab' | 'alone' | 'playback' | 'layout' | 'send'>} parts
- * @param {number} a
- * @param {number} b
- */
-async function compareBranches({ lab, alone, playback, layout, send }, a, b) {
-  playback.pause();
-  await alone(async () => {
-    const { branch, frame, branches } = lab.status();
-    const found = await lab.compare(a, b);
-    const compared = [a, b].map((id) => branches.find((one) => one.id === id));
-    const timeMs = Math.min(...compared.map((one) => one?.endMs ?? 0));
-    const sides = compared.map((one, index) => {
-      lab.seek(found.conduct?.[index] ?? 0, one?.id ?? 0);
-      const first = found.conduct ? lab.frame() : null;
-      lab.seek(lab.frameAt(timeMs, 'all'));
-      return { id: one?.id ?? 0, name: one?.name ?? '', first, at: lab.frame() };
-    });
-    lab.seek(frame, branch);
-    const first = found.conduct ? clock(Math.min(...sides.map((side) => side.first?.timeMs ?? 0))) : null;
-    renderCompare(layout.compare, { ...found, first, sides, when: clock(timeMs), setup: lab.setup }, send);
-    show(layout.compare, true);
-  });
-  layout.compare.scrollIntoView({ block: 'nearest' });
+  return { act, atStart, replayWith, strike };
 }
 
 /**

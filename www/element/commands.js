@@ -64,7 +64,8 @@ export const COMMANDS = {
   },
   strike: ({ actions }, { frame, line }) => actions.strike(frame, line),
   rename: ({ lab, alone }, { branch, name }) => alone(() => lab.rename(branch, name)),
-  compare: ({ actions }, { a, b }) => actions.compare(a, b),
+  compare: async (parts, { a, b }) => (await extras()).compareBranches(parts, a, b),
+  'compare-at': async (parts, { at }) => (await extras()).compareAt(parts, at),
 
   // What is shown of it.
   unit: ({ shown }, { unit }) => set(shown, { unit }),
@@ -97,9 +98,9 @@ export const COMMANDS = {
     const { branch, frames } = lab.status();
     shown.calls = { branch, frames, calls: await alone(() => lab.clients()) };
   },
-  find: async (parts) => (await findings()).toggleFind(parts),
-  hit: async (parts, { by }) => (await findings()).toHit(parts, by),
-  shake: async (parts) => (await findings()).fillShake(parts),
+  find: async (parts) => (await extras()).toggleFind(parts),
+  hit: async (parts, { by }) => (await extras()).toHit(parts, by),
+  shake: async (parts) => (await extras()).fillShake(parts),
   harms: async ({ lab, shown }) => {
     shown.harms = {};
     const { listHarms } = await loadEngine();
@@ -135,8 +136,8 @@ export const COMMANDS = {
   },
 };
 
-/** The search and what shakes a run are loaded when somebody first wants them. */
-const findings = () => import('./extras.js');
+/** The search, the comparison and what shakes a run are loaded when somebody first wants them. */
+const extras = () => import('./extras.js');
 
 /**
  * A branch that is deleted is shown no more, and can be taken back while that is said.

@@ -3,5 +3,6 @@
  * what all readers load would fall into more pieces.
  */
 
+export { compareAt, compareBranches } from './compare.js';
 export { fillShake, toHit, toggleFind } from './find.js';
 export { openChapter } from './tour.js';

@@ -245,7 +245,6 @@ td.failed .value { color: var(--failed); font-weight: 600; }
 td.gone { background: repeating-linear-gradient(135deg, transparent 0 5px, var(--line) 5px 6px); opacity: .7; }
 del { color: var(--muted); text-decoration-thickness: 1px; }
 del.minus { text-decoration: none; }
-.differences { width: auto; min-width: 60%; }
 .list { display: inline-flex; flex-wrap: wrap; gap: 0 .3em; }
 ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .to { color: var(--muted); }
@@ -694,6 +693,25 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .mark-list { display: flex; flex-wrap: wrap; gap: .3em 1.2em; margin-top: .4em; }
 .mark-list .icon { margin-right: .4em; }
 .compare { margin-top: .9em; border: 1px solid var(--line-strong); border-radius: var(--radius); padding: .8em 1em; }
+.compare .buttons { align-items: center; gap: .3em; margin-top: .4em; }
+.compare .scroller { position: relative; max-height: 26em; }
+.differences { width: auto; min-width: 60%; font-size: .93em; }
+.differences tbody th { font-weight: 600; }
+.differences :is(td, tfoot th) { color: var(--muted); }
+.differences tfoot td > span { display: inline-block; margin-right: 1.4em; }
+.both { position: relative; display: inline-flex; gap: .1em .5em; color: var(--fg); font-weight: 400; }
+.both > :last-child { padding-left: .5em; border-left: 2px solid; color: var(--changed); font-weight: 600; }
+.contrasts { margin-top: .6em; }
+.contrasts li { display: grid; grid-template-columns: minmax(4.5em, auto) 1fr; align-items: baseline; padding: .2em; }
+.contrasts li[aria-current] { background: var(--soft); box-shadow: inset 2px 0 0 var(--fg); }
+.contrasts li > span { font-family: var(--text-face); }
+.contrasts .both > * { flex: 1; font-weight: 400; }
+@container lab (width < 700px) {
+  .compare { padding-inline: .5em; }
+  .differences .alike { display: none; }
+  :is(.differences tbody, .contrasts) .both { flex-direction: column; }
+}
+.lab:not([data-controls="full"]) .compare { overflow: auto; }
 .buttons { display: flex; flex-wrap: wrap; gap: .5em; margin-top: .7em; }
 .trouble { padding: .6em .9em; border-left: 3px solid var(--failed); background: var(--failed-bg); }
 

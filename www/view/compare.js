@@ -1,115 +1,178 @@
 /**
- * Two branches beside each other at one moment: both frames come in, a table with only what differs goes out: cells,
- * links, rules and parameters.
+ * Two branches at one moment: both frames come in, one table goes out, with both values in each cell that differs.
+ * Below it stands what happens in only one of them, over time.
  */
 
-import { button, h, icon } from './dom.js';
+import { button, h, icon, keep, onPress, setAttribute, setText } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
  * @typedef {object} CompareData
- * @property {string} words - "alike up to frame 6"
- * @property {number | null} frame - the first that differs in anything
- * @property {string | null} first - when what the nodes do first differs
- * @property {string} when - the last moment that both have recorded
- * @property {{id: number, name: string, first: Frame | null, at: Frame}[]} sides - two, at those moments
+ * @property {import('../engine/messages.js').Difference} found
+ * @property {{name: string, frame: Frame}[]} sides - two, at the shown moment
+ * @property {{timeMs: number, sentences: string[][]}[]} moments - with what happens in each side alone
+ * @property {number} at - the place of the shown moment
+ * @property {number[]} columns - those that are shown even where nothing differs in them
  * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'rules'>} setup
+ * @property {(timeMs: number) => string} clock
  */
+
+/** So many moments are listed around the shown one. */
+const MOMENTS = 4;
+/** So many sentences stand for one side of a moment, and so many settings of one kind; more are counted. */
+const [SENTENCES_MAX, SETTINGS_MAX] = [2, 8];
+
+const WALKS = /** @type {const} */ ([
+  ['first', 'first difference'],
+  ['back', 'previous difference'],
+  ['forward', 'next difference'],
+  ['last', 'last moment of both runs'],
+]);
 
 /**
  * @param {HTMLElement} host
  * @param {CompareData} data
  * @param {Send} send
  */
-export function renderCompare(host, { words, frame, first, when, sides, setup }, send) {
+export function renderCompare(host, data, send) {
+  const { found, sides, moments, at } = data;
   const [one, other] = sides;
   if (!one || !other) return;
-  const close = button(
-    send,
-    { do: 'compare-close' },
-    { class: 'quiet', 'aria-label': 'close the comparison' },
-    icon('cross'),
+  if (!host.firstChild) build(host, send);
+  const [head, words, buttons, room, list] = host.children;
+  if (!head || !words || !buttons || !room || !list) return;
+  head.firstElementChild?.replaceChildren(both(one.name, other.name));
+  setText(words, found.words);
+  const targets = [0, at - 1, at + 1, moments.length - 1];
+  for (const [index, to] of targets.entries()) {
+    const walk = onPress(/** @type {HTMLElement} */ (buttons.children[index]), send, { do: 'compare-at', at: to });
+    setAttribute(walk, 'aria-disabled', to === at || !moments[to]);
+  }
+  keep(
+    buttons,
+    sides,
+    (_, side) => side,
+    () => h('button', { type: 'button', class: 'quiet' }),
+    (go, { name, frame: { branch, frame } }) =>
+      setText(onPress(go, send, { do: 'seek', branch, frame }), `Frame ${frame} of “${name}”`),
+  );
+  room.replaceChildren(tableOf(one.frame, other.frame, data));
+  drawMoments(list, data, send);
+}
+
+/** @param {HTMLElement} host @param {Send} send */
+function build(host, send) {
+  const closing = { class: 'quiet', 'aria-label': 'close the comparison' };
+  const walks = WALKS.map(([sign, title]) =>
+    h('button', { type: 'button', class: 'walk', 'aria-label': title, title }, icon(sign)),
   );
   host.replaceChildren(
-    h('div', { class: 'menu-head' }, h('h3', { text: `“${one.name}” and “${other.name}”` }), close),
-    h('p', { text: words }),
+    h('div', { class: 'menu-head' }, h('h3'), button(send, { do: 'compare-close' }, closing, icon('cross'))),
+    h('p'),
+    h('p', { class: 'buttons' }, ...walks),
+    h('div', { class: 'scroller', role: 'region', 'aria-label': 'Both runs at this moment', tabindex: 0 }),
+    h('ol', { class: 'contrasts', 'aria-label': 'Differences over time' }),
   );
-  if (frame === null) return;
-  host.append(goButtons(sides, frame, send));
-  // All may happen within a moment: then the clock says nothing.
-  const isLater = [one, other].some((side) => side.first?.frame !== side.at.frame);
-  if (one.first && other.first && first !== null && isLater) {
-    host.append(
-      differenceTable(
-        { name: one.name, at: one.first },
-        { name: other.name, at: other.first },
-        `First difference, at ${first}`,
-        setup,
-      ),
-    );
-  }
-  host.append(differenceTable(one, other, `Differences at ${when}, the last moment both runs reach`, setup));
+}
+
+/** Of the first branch and of the second, each in the look that it has in the heading. @param {...string} texts */
+function both(...[here, there]) {
+  const between = h('span', { class: 'visually-hidden', text: ' versus ' });
+  return h('span', { class: 'both' }, h('span', { text: here || '–' }), between, h('span', { text: there || '–' }));
+}
+
+/** @param {Frame} one @param {Frame} other @param {CompareData} data */
+function tableOf(one, other, data) {
+  const { setup, columns } = data;
+  const names = [...new Set([...one.rows, ...other.rows].map((row) => row.name))];
+  const nodes = names.map((name) => [one, other].map(({ rows }) => rows.find((row) => row.name === name)));
+  const fields = [
+    { title: 'Status', isUsual: false, cells: nodes.map((rows) => rows.map((row) => row?.status ?? 'absent')) },
+    ...setup.columns.map(({ title }, index) => ({
+      title,
+      isUsual: columns.includes(index),
+      cells: nodes.map((rows) => rows.map((row) => row?.cells[index]?.text || '–')),
+    })),
+  ]
+    .map((field) => ({ ...field, isAlike: field.cells.every(([here, there]) => here === there) }))
+    .filter(({ isUsual, isAlike }) => isUsual || !isAlike);
+  const heads = fields.map(({ title, isAlike }) => h('th', { scope: 'col', class: isAlike && 'alike', text: title }));
+  const rows = names.map((name, node) => {
+    const values = fields.map(({ cells, isAlike }) => {
+      const [here = '', there = ''] = cells[node] ?? [];
+      if (here === there) return h('td', { class: isAlike && 'alike', text: here });
+      return h('td', { class: 'changed' }, both(here, there));
+    });
+    return h('tr', {}, h('th', { scope: 'row', text: name }), ...values);
+  });
+  const note = fields.every(({ isAlike }) => isAlike) ? '. No cell differs here.' : '';
+  return h(
+    'table',
+    { class: 'differences' },
+    h('caption', { text: captionOf(data) + note }),
+    h('thead', {}, h('tr', {}, h('th', { scope: 'col', text: 'Node' }), ...heads)),
+    h('tbody', {}, ...rows),
+    h('tfoot', {}, ...settingRows(one, other, setup, fields.length)),
+  );
+}
+
+/** @param {CompareData} data */
+function captionOf({ found, moments, at, clock }) {
+  const time = clock(moments[at]?.timeMs ?? 0);
+  if (at === 0 && found.conduct) return `First difference, at ${time}`;
+  return `Differences at ${time}${at === moments.length - 1 ? ', the last moment both runs reach' : ''}`;
 }
 
 /**
- * @param {{name: string, at: Frame}} one
- * @param {{name: string, at: Frame}} other
- * @param {string} caption
+ * What differs and belongs to no node, a row each kind.
+ * @param {Frame} one
+ * @param {Frame} other
  * @param {CompareData['setup']} setup
+ * @param {number} colspan
  */
-function differenceTable(one, other, caption, setup) {
-  const body = h('tbody');
-  /** @param {string} of @param {[string, string, string][]} differences */
-  const add = (of, differences) =>
-    body.append(
-      ...differences
-        .slice(0, DIFFERENCES_MAX)
-        .map(([title, left, right]) =>
-          h(
-            'tr',
-            {},
-            h('th', { scope: 'row', text: of }),
-            h('td', { text: title }),
-            h('td', { text: left }),
-            h('td', { class: 'changed' }, h('span', { class: 'value', text: right })),
-          ),
-        ),
-    );
-  for (const name of new Set([...one.at.rows, ...other.at.rows].map((row) => row.name)))
-    add(name, differencesOf(name, one.at, other.at, setup.columns));
-  add('links', linksOf(one.at, other.at));
-  add(
-    'rules',
-    setup.rules.flatMap(({ title }, index) =>
-      pairOf(title, one.at.rules[index] ? 'on' : 'off', other.at.rules[index] ? 'on' : 'off'),
+function settingRows(one, other, setup, colspan) {
+  const kinds = {
+    links: linksOf(one, other),
+    rules: setup.rules.flatMap(({ title }, index) =>
+      pairOf(title, one.rules[index] ? 'on' : 'off', other.rules[index] ? 'on' : 'off'),
     ),
-  );
-  add('parameters', paramsOf(one.at.params, other.at.params));
-  add('network', paramsOf(one.at.network, other.at.network));
-  add('in flight', pairOf('messages', String(one.at.inFlight), String(other.at.inFlight)));
-  if (!body.firstChild)
-    body.append(
-      h(
-        'tr',
-        {},
-        h('td', {
-          colspan: 4,
-          text: 'Tables, links, rules and parameters are the same here; what messages say, timers or disks differ.',
-        }),
-      ),
-    );
-  const head = h('tr', {}, ...['Node', 'Field', one.name, other.name].map((text) => h('th', { scope: 'col', text })));
-  return h(
-    'div',
-    { class: 'scroller', role: 'region', 'aria-label': caption, tabindex: 0 },
-    h('table', { class: 'differences' }, h('caption', { text: caption }), h('thead', {}, head), body),
-  );
+    parameters: paramsOf(one.params, other.params),
+    network: paramsOf(one.network, other.network),
+    'in flight': pairOf('messages', String(one.inFlight), String(other.inFlight)),
+  };
+  return Object.entries(kinds).flatMap(([kind, pairs]) => {
+    if (pairs.length === 0) return [];
+    const told = pairs.slice(0, SETTINGS_MAX).map(([what, ...texts]) => h('span', {}, `${what}: `, both(...texts)));
+    const cell = h('td', { colspan }, ...told, moreOf(pairs, SETTINGS_MAX));
+    return [h('tr', {}, h('th', { scope: 'row', text: kind }), cell)];
+  });
 }
 
-/** More differences of one kind than this are left out. */
-const DIFFERENCES_MAX = 30;
+/** @param {unknown[]} all @param {number} shown */
+function moreOf({ length }, shown) {
+  return length > shown ? ` (${length - shown} more)` : '';
+}
+
+/** @param {Element} list @param {CompareData} data @param {Send} send */
+function drawMoments(list, { moments, at, clock }, send) {
+  const from = Math.max(0, Math.min(at - 1, moments.length - MOMENTS));
+  keep(
+    list,
+    moments.slice(from, from + MOMENTS),
+    (_, index) => from + index,
+    () => h('li', {}, h('button', { type: 'button', class: 'link' }), h('span')),
+    (item, { timeMs, sentences }, index) => {
+      const go = /** @type {HTMLElement} */ (item.firstElementChild);
+      setText(onPress(go, send, { do: 'compare-at', at: from + index }), clock(timeMs));
+      setAttribute(item, 'aria-current', from + index === at);
+      const texts = sentences.map((own) => own.slice(0, SENTENCES_MAX).join(' ') + moreOf(own, SENTENCES_MAX));
+      const isEnd = sentences.flat().length === 0;
+      item.lastChild?.replaceWith(isEnd ? h('span', { text: 'The last moment both runs reach.' }) : both(...texts));
+    },
+  );
+}
 
 /** @param {string} what @param {string} here @param {string} there @returns {[string, string, string][]} */
 function pairOf(what, here, there) {
@@ -128,46 +191,5 @@ function linksOf(one, other) {
 function paramsOf(here, there) {
   return here.flatMap(({ id, title, value }) =>
     pairOf(title, value, there.find((one) => one.id === id)?.value ?? value),
-  );
-}
-
-/**
- * @param {string} name
- * @param {Frame} one
- * @param {Frame} other
- * @param {{title: string}[]} columns
- * @returns {[string, string, string][]} what, here, there
- */
-function differencesOf(name, one, other, columns) {
-  const [a, b] = [one, other].map((frame) => frame.rows.find((row) => row.name === name));
-  const status = [a, b].map((row) => row?.status ?? 'absent');
-  /** @type {[string, string, string][]} */
-  const found = status[0] === status[1] ? [] : [['status', status[0] ?? '', status[1] ?? '']];
-  // A node that shows nothing in one of them differs by its status alone.
-  if (!a?.cells.some((cell) => cell.text !== '') || !b?.cells.some((cell) => cell.text !== '')) return found;
-  for (const [index, { title }] of columns.entries()) {
-    const [left = '', right = ''] = [a, b].map((row) => row.cells[index]?.text || '–');
-    if (left !== right) found.push([title, left, right]);
-  }
-  return found;
-}
-
-/**
- * @param {CompareData['sides']} sides
- * @param {number} frame - where none is known at which what they do differs
- * @param {Send} send
- */
-function goButtons(sides, frame, send) {
-  return h(
-    'p',
-    { class: 'buttons' },
-    ...sides.map((side) => {
-      const at = side.first?.frame ?? frame;
-      return button(
-        send,
-        { do: 'seek', branch: side.id, frame: at },
-        { class: 'quiet', text: `Frame ${at} of “${side.name}”` },
-      );
-    }),
   );
 }

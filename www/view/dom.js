@@ -48,6 +48,7 @@
  *   | {do: 'compare', a: number, b: number}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}
  *   | {do: 'more-views'}
+ *   | {do: 'compare-at', at: number}
  *   | {do: 'compare-close'}
  *   | {do: 'dismiss', notice: number}
  *   | {do: 'fullscreen'}

@@ -1,0 +1,69 @@
+/**
+ * Two branches on one clock: a lab comes in, the moments at which they tell different things go out.
+ */
+
+/** @typedef {import('../engine/messages.js').Lab} Lab */
+
+/**
+ * A moment of both: the frame of each, and what happens in it and not in the other.
+ * @typedef {{timeMs: number, frames: number[], sentences: string[][]}} Contrast
+ */
+
+/**
+ * Asks the same of each branch; the shown moment stays.
+ * @template T
+ * @param {Lab} lab
+ * @param {number[]} branches
+ * @param {(side: number, status: import('../engine/messages.js').Status) => T} ask
+ */
+export function inEach(lab, branches, ask) {
+  const { branch, frame } = lab.status();
+  const answers = branches.map((id, side) => ask(side, lab.seek(0, id)));
+  lab.seek(frame, branch);
+  return answers;
+}
+
+/**
+ * The first difference, each later key moment that is not the same in both, and the last moment that both reach.
+ * @param {Lab} lab
+ * @param {number[]} branches - two
+ * @param {number[] | null} conduct - the frames at which what they do first differs
+ * @returns {Contrast[]}
+ */
+export function contrastsOf(lab, branches, conduct) {
+  const sides = inEach(lab, branches, (side, { frames, keys, endMs }) => {
+    const from = conduct?.[side] ?? Infinity;
+    const first = from <= frames ? lab.frame({ frame: from }) : null;
+    return { from, first, endMs, keys: lab.marks(0).slice(0, keys) };
+  });
+  const firstMs = Math.min(...sides.map(({ first }) => first?.timeMs ?? Infinity));
+  const endMs = Math.min(...sides.map((side) => side.endMs));
+  // Where one of them is earlier, the other has not taken its step yet.
+  const steps = sides.map(({ first }) => (first?.timeMs === firstMs ? first : null));
+  /** @type {Contrast} */
+  const parting = {
+    timeMs: firstMs,
+    frames: sides.map(({ from }, side) => (steps[side] ? from : from - 1)),
+    sentences: steps.map((step) => (step ? [step.sentence] : [])),
+  };
+  /** @type {Map<number, string[][]>} */
+  const told = new Map([[endMs, [[], []]]]);
+  for (const [side, { keys }] of sides.entries()) {
+    for (const { frame, timeMs, words } of keys) {
+      if (frame <= (parting.frames[side] ?? 0) || timeMs > endMs) continue;
+      if (!told.has(timeMs)) told.set(timeMs, [[], []]);
+      told.get(timeMs)?.[side]?.push(words);
+    }
+  }
+  const times = [...told]
+    .map(([timeMs, both]) => ({
+      timeMs,
+      sentences: both.map((own, side) => own.filter((words) => !both[1 - side]?.includes(words))),
+    }))
+    .filter(({ timeMs, sentences }) => timeMs === endMs || sentences.flat().length > 0)
+    .sort((one, other) => one.timeMs - other.timeMs);
+  const frames = inEach(lab, branches, () => times.map(({ timeMs }) => lab.frameAt(timeMs, 'all')));
+  const later = times.map((moment, at) => ({ ...moment, frames: frames.map((own) => own[at] ?? 0) }));
+  if (firstMs === Infinity) return later;
+  return [parting, ...later.filter((one) => one.frames.some((frame, side) => frame > (parting.frames[side] ?? 0)))];
+}
