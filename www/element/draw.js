@@ -33,6 +33,7 @@ import { renderHelp } from '../view/help.js';
 import { renderLadder } from '../view/ladder.js';
 import { renderNodeMenu } from '../view/node-menu.js';
 import { renderOutcome } from '../view/outcome.js';
+import { renderNetworkChip } from '../view/params.js';
 import { renderStory } from '../view/story.js';
 import { renderTimeline } from '../view/timeline.js';
 import { renderPlayer } from '../view/player.js';
@@ -93,7 +94,8 @@ function drawHead(scene) {
     send,
   );
   renderLadder(layout.ladder, ladderData(scene), send);
-  if (!layout.ladder.parentElement) layout.about.append(layout.ladder);
+  renderNetworkChip(layout.chip, shown.isFree && isInteractive(scene) ? frame.network : [], send);
+  if (!layout.ladder.parentElement) layout.about.append(layout.ladder, layout.chip);
 }
 
 /**

@@ -53,7 +53,8 @@ export function createLayout(send) {
   const order = [head.head, compare, guide, about, story, main.main, panels.panelRoom, bar.bar];
   const body = h('section', { class: 'lab', tabindex: -1 }, ...order, ...Object.values(menus), spoken);
   const ladder = h('div', { class: 'ladder' });
-  return { body, ...head, about, ladder, guide, compare, story, ...main, ...panels, ...bar, ...menus, spoken };
+  const chip = h('label', { class: 'network-chip' });
+  return { body, ...head, about, ladder, chip, guide, compare, story, ...main, ...panels, ...bar, ...menus, spoken };
 }
 
 /** @param {Send} send */

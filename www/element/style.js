@@ -103,6 +103,8 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .about .measured-word { color: var(--muted); font-weight: 400; }
 .about .outcome + .outcome .measured-word { display: none; }
 
+.network-chip { margin-top: .3em; color: var(--muted); font-size: .93em; }
+.network-chip select { margin-left: .3em; border-radius: 1em; color: var(--fg); }
 .ladder { display: flex; flex-wrap: wrap; gap: .35em .5em; align-items: center; margin-top: .35em; }
 .ladder-cards { display: inline-flex; flex-wrap: wrap; gap: .2em; }
 .card { display: inline-flex; gap: .3em; align-items: center; }
@@ -933,7 +935,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
     overflow: visible !important; clip-path: none !important; border: 0; white-space: normal !important;
   }
   .tabs, .panels, .suggestions, .help-button, .tiny, .notices, .strike, .unfold, .find-button, .more-columns, .ladder,
-  .finish-now, .player, .timeline, .pager, .darts .dart-kind {
+  .network-chip, .finish-now, .player, .timeline, .pager, .darts .dart-kind {
     display: none !important;
   }
   .bar { position: static !important; display: block !important; border: 0; padding: 0; }

@@ -53,6 +53,29 @@ export function renderParams(host, { params, word, isInteractive }, send) {
 }
 
 /**
+ * How slow the network is, and the others that can be chosen.
+ * @param {HTMLElement} host - a label
+ * @param {Param[]} network - its options
+ * @param {Send} send
+ */
+export function renderNetworkChip(host, network, send) {
+  const latency = network.find(({ id }) => id === 'latency')?.value ?? '';
+  show(host, latency !== '');
+  once(host, latency, () => {
+    const select = host.querySelector('select') ?? h('select');
+    if (!host.firstChild) {
+      select.addEventListener('change', () => send(`network latency=${select.value}`));
+      host.append('Network ', select);
+    }
+    const all = Object.values(NETWORKS).includes(latency) ? NETWORKS : { ...NETWORKS, custom: latency };
+    select.replaceChildren(
+      ...Object.entries(all).map(([name, value]) => h('option', { value, text: `${name} ${value}` })),
+    );
+    select.value = latency;
+  });
+}
+
+/**
  * @param {Param} param
  * @param {string} word
  * @param {Send} send
