@@ -15,9 +15,12 @@ import { BrokenCore } from './trouble.js';
 export function watched(make, onBreak) {
   /** @type {BrokenCore | null} */
   let broken = null;
+  let isFreed = false;
   /** @template T @param {() => T} call @returns {T} */
   const ask = (call) => {
     if (broken) throw broken;
+    // To ask a run that has ended breaks nothing: the others in the same memory go on.
+    if (isFreed) throw new DOMException('This run has ended.', 'AbortError');
     try {
       return call();
     } catch (thrown) {
@@ -31,7 +34,11 @@ export function watched(make, onBreak) {
     get(core, name) {
       const member = Reflect.get(core, name);
       if (typeof member !== 'function') return member;
-      return (/** @type {unknown[]} */ ...args) => ask(() => member.apply(core, args));
+      return (/** @type {unknown[]} */ ...args) =>
+        ask(() => {
+          isFreed = name === 'free';
+          return member.apply(core, args);
+        });
     },
   });
 }
