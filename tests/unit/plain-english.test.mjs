@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { descriptionOf } from '../../www/text/about.js';
 import { allMissions } from '../../xtask/missions.mjs';
 import { allTours } from '../../xtask/tours.mjs';
 
@@ -197,4 +198,10 @@ test('tours, missions and the README speak as the page does', () => {
   const isHard = (/** @type {string} */ one) =>
     one.split(' ').length > WORDS_MAX || BANNED.some((old) => one.includes(old));
   assert.deepEqual(sentences.filter(isHard), []);
+});
+
+test('no scenario is described by the number that it has in some list', () => {
+  const isCoded = (/** @type {string} */ file) =>
+    /\b([ABIP]-?S?\d+[a-z]?|README|Catalogue)\b/.test(descriptionOf(readFileSync(path.join(ROOT, file), 'utf8')));
+  assert.deepEqual(filesUnder('tests/scenarios', '.txt').filter(isCoded), []);
 });

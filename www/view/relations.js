@@ -1,5 +1,5 @@
 /**
- * Who knows whom: a node × node grid comes in, a table with a mark in each pair that holds goes out; and small
+ * Who sees whom: a node × node grid comes in, a table with a mark in each pair that holds goes out; and small
  * grids of the last moments beside it.
  */
 
@@ -113,7 +113,7 @@ function tableOf(grid, title, memory) {
   const head = h(
     'tr',
     {},
-    h('th', { scope: 'col', class: 'corner' }, h('span', { class: 'visually-hidden', text: 'row of column' })),
+    h('th', { scope: 'col', class: 'corner' }, h('span', { class: 'visually-hidden', text: 'Node' })),
     ...grid.nodes.map((node) =>
       h('th', { scope: 'col', class: node.status }, h('span', { class: 'turned-name', text: node.name })),
     ),
