@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { claimOf, descriptionOf, rulesOf, withDescription } from '../../www/text/about.js';
+import { claimOf, descriptionOf, rulesOf, withDescription, withPlainTitle } from '../../www/text/about.js';
 
 const rules = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ({
   id,
@@ -62,5 +62,13 @@ test('rules are told from what comes nearest', () => {
       rules.map(() => false),
     ),
     'Default rules without “A”, “B”, “C” and 2 more.',
+  );
+});
+
+test('what the checker finds is named by titles, and no other line changes', () => {
+  const setup = /** @type {any} */ ({ rules, properties: [{ id: 'one_host', title: 'One host' }] });
+  assert.equal(
+    withPlainTitle('title  Without a, b: one_host breaks\nrules -a -b\n', setup),
+    'title  Without “A” and “B”: “One host” breaks\nrules -a -b\n',
   );
 });

@@ -12,6 +12,7 @@ import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
 import { nextStop, stopsOf, withinStops } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
+import { withPlainTitle } from '../text/about.js';
 import { nextSpeed } from '../text/words.js';
 import { show } from '../view/dom.js';
 
@@ -56,7 +57,8 @@ export const COMMANDS = {
     play(parts);
   },
   'replay-with': ({ actions }, { lines, name }) => actions.replayWith(lines, name),
-  open: ({ host }, { scenario, script }) => {
+  open: ({ host, lab }, { scenario, script: found }) => {
+    const script = withPlainTitle(found, lab.setup);
     const options = { detail: { scenario, script }, bubbles: true, composed: true, cancelable: true };
     // A page that has room for more runs than one says so.
     if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;

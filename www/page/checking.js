@@ -3,6 +3,8 @@
  * are loaded when somebody first opens them.
  */
 
+import { withPlainTitle } from '../text/about.js';
+
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 
 /**
@@ -58,7 +60,8 @@ export function createChecking({ room, opener, shown, run, copyLink, say }) {
   /** The run is to be seen; what was found is still there when the panel is opened again. @param {string} script */
   function play(script) {
     open(false);
-    run(script);
+    const setup = shown().lab?.setup;
+    run(setup ? withPlainTitle(script, setup) : script);
     return shown();
   }
 

@@ -30,6 +30,22 @@ export function withDescription(script, from) {
   return head.length === 0 || headOf(script).length > 0 ? script : `${head.join('\n')}\n${script}`;
 }
 
+/**
+ * The checker names what it finds by the ids of rules and properties; a reader gets their titles.
+ * @param {string} script
+ * @param {Pick<Setup, 'rules' | 'properties'>} setup
+ */
+export function withPlainTitle(script, { rules, properties }) {
+  const named = (/** @type {{id: string, title: string}[]} */ cards, /** @type {string} */ id) => {
+    const card = cards.find((one) => one.id === id);
+    return card ? quoted(card.title) : id;
+  };
+  const ruleWords = (/** @type {string} */ ids) => list(ids.split(', ').map((id) => named(rules, id)));
+  return script
+    .replace(/^(title +Without )(\w+(?:, \w+)*):/m, (_, head, ids) => `${head}${ruleWords(ids)}:`)
+    .replace(/^(title .*: )(\w+) breaks$/m, (_, head, id) => `${head}${named(properties, id)} breaks`);
+}
+
 /** @param {string} script @returns {string[]} the lines of the comment at its head */
 function headOf(script) {
   const lines = script.split('\n');
