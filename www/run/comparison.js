@@ -2,12 +2,17 @@
  * Two branches on one clock: a lab comes in, the moments at which they tell different things go out.
  */
 
+import { keysUpTo } from './marks.js';
+
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
 /**
  * A moment of both: the frame of each, and what happens in it and not in the other.
  * @typedef {{timeMs: number, frames: number[], sentences: string[][]}} Contrast
  */
+
+/** So many key moments of each are looked at, from the first difference on. */
+const KEYS_MAX = 200;
 
 /**
  * Asks the same of each branch; the shown moment stays.
@@ -31,10 +36,11 @@ export function inEach(lab, branches, ask) {
  * @returns {Contrast[]}
  */
 export function contrastsOf(lab, branches, conduct) {
-  const sides = inEach(lab, branches, (side, { frames, keys, endMs }) => {
+  const sides = inEach(lab, branches, (side, status) => {
+    const { frames, endMs } = status;
     const from = conduct?.[side] ?? Infinity;
     const first = from <= frames ? lab.frame({ frame: from }) : null;
-    return { from, first, endMs, keys: lab.marks(0).slice(0, keys) };
+    return { from, first, endMs, keys: lab.overTime(keysUpTo({ marks: lab.marks(0), status }, from - 1), KEYS_MAX) };
   });
   const firstMs = Math.min(...sides.map(({ first }) => first?.timeMs ?? Infinity));
   const endMs = Math.min(...sides.map((side) => side.endMs));
@@ -46,13 +52,14 @@ export function contrastsOf(lab, branches, conduct) {
     frames: sides.map(({ from }, side) => (steps[side] ? from : from - 1)),
     sentences: steps.map((step) => (step ? [step.sentence] : [])),
   };
+  const unknownMs = Math.min(...sides.map(({ keys }) => keys[KEYS_MAX - 1]?.timeMs ?? Infinity));
   /** @type {Map<number, string[][]>} */
   const told = new Map([[endMs, [[], []]]]);
   for (const [side, { keys }] of sides.entries()) {
-    for (const { frame, timeMs, words } of keys) {
-      if (frame <= (parting.frames[side] ?? 0) || timeMs > endMs) continue;
+    for (const { frame, timeMs, sentence } of keys) {
+      if (frame <= (parting.frames[side] ?? 0) || timeMs > endMs || timeMs >= unknownMs) continue;
       if (!told.has(timeMs)) told.set(timeMs, [[], []]);
-      told.get(timeMs)?.[side]?.push(words);
+      told.get(timeMs)?.[side]?.push(sentence);
     }
   }
   const times = [...told]

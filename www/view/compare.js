@@ -88,16 +88,25 @@ function tableOf(one, other, data) {
   const { setup, columns } = data;
   const names = [...new Set([...one.rows, ...other.rows].map((row) => row.name))];
   const nodes = names.map((name) => [one, other].map(({ rows }) => rows.find((row) => row.name === name)));
-  const fields = [
-    { title: 'Status', isUsual: false, cells: nodes.map((rows) => rows.map((row) => row?.status ?? 'absent')) },
-    ...setup.columns.map(({ title }, index) => ({
+  const all = [
+    {
+      title: 'Status',
+      isUsual: false,
+      isDetail: false,
+      cells: nodes.map((rows) => rows.map((row) => row?.status ?? 'absent')),
+    },
+    ...setup.columns.map(({ title, isDetail }, index) => ({
       title,
+      isDetail,
       isUsual: columns.includes(index),
       cells: nodes.map((rows) => rows.map((row) => row?.cells[index]?.text || '–')),
     })),
-  ]
-    .map((field) => ({ ...field, isAlike: field.cells.every(([here, there]) => here === there) }))
-    .filter(({ isUsual, isAlike }) => isUsual || !isAlike);
+  ].map((field) => ({ ...field, isAlike: field.cells.every(([here, there]) => here === there) }));
+  // Details are shown where nothing else tells the two apart.
+  const isFine = all.every(({ isAlike, isDetail }) => isAlike || isDetail);
+  const fields = all.filter(({ isUsual, isAlike, isDetail }) => isUsual || (!isAlike && (isFine || !isDetail)));
+  const hidden = all.filter((field) => !field.isAlike && !fields.includes(field)).map(({ title }) => title);
+  const more = hidden.length === 0 ? '' : `. Hidden columns differ too: ${hidden.join(', ')}.`;
   const heads = fields.map(({ title, isAlike }) => h('th', { scope: 'col', class: isAlike && 'alike', text: title }));
   const rows = names.map((name, node) => {
     const values = fields.map(({ cells, isAlike }) => {
@@ -107,7 +116,7 @@ function tableOf(one, other, data) {
     });
     return h('tr', {}, h('th', { scope: 'row', text: name }), ...values);
   });
-  const note = fields.every(({ isAlike }) => isAlike) ? '. No cell differs here.' : '';
+  const note = fields.every(({ isAlike }) => isAlike) ? '. No cell differs here.' : more;
   return h(
     'table',
     { class: 'differences' },

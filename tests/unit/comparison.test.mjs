@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { contrastsOf } from '../../www/run/comparison.js';
+
+// What the lab fetches lies beside it here.
+Object.assign(globalThis, {
+  location: new URL('file:///page'),
+  fetch: async (/** @type {URL} */ url) =>
+    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
+});
+const { openLab } = await import('../../www/engine/lab.js');
+
+test('two branches are walked from where they part, by what happens in only one of them', async () => {
+  const script = readFileSync(new URL('../scenarios/raft/a-s12-late-node-wins.txt', import.meta.url), 'utf8');
+  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  await lab.finish();
+  lab.seek(0);
+  await lab.act('rule log_length_vote on');
+  await lab.finish();
+  const { conduct } = await lab.compare(0, 1);
+  const before = lab.seek(5);
+  const [first, second, ...later] = contrastsOf(lab, [0, 1], conduct);
+  assert.deepEqual(lab.status(), before, 'the shown moment stays');
+  assert.deepEqual([first?.timeMs, first?.frames], [10_010, conduct]);
+  assert.match(first?.sentences.join(' | ') ?? '', /votes for Aïcha.* \| .*refuses Aïcha/);
+  assert.match(second?.sentences[0]?.join() ?? '', /^Aïcha .*lead/);
+  assert.equal(later.at(-1)?.timeMs, Math.min(...before.branches.map(({ endMs }) => endMs)));
+  const alike = contrastsOf(lab, [0, 0], [1, 1]);
+  assert.deepEqual(
+    alike.slice(1).map(({ sentences }) => sentences.flat()),
+    [[]],
+    'what both do is left out',
+  );
+  lab.dispose();
+});
