@@ -710,7 +710,9 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .contrasts .both > * { flex: 1; font-weight: 400; }
 @container lab (width < 700px) {
   .compare { padding-inline: .5em; }
-  .differences .alike { display: none; }
+  .differences .alike, .compare .buttons .quiet { display: none; }
+  .differences { width: max-content; }
+  .differences td { max-width: 12em; }
   :is(.differences tbody, .contrasts) .both { flex-direction: column; }
 }
 .lab:not([data-controls="full"]) .compare { overflow: auto; }
@@ -776,7 +778,8 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .bar { position: sticky; padding: .2em 0; }
   .state caption { padding: 0; }
   .state thead th { padding-top: .2em; }
-  .lab:not([data-controls="full"]) .bar { position: sticky; }
+  .lab:not([data-controls="full"]) .bar { position: sticky; grid-template-columns: 0 0 minmax(0, 1fr) 10.5em; }
+  .bar > .tabs { grid-area: 5 / 4; }
   .lanes { max-height: 4.4em; }
   .story { margin: .4em 0; min-height: 0; }
   .tabs { gap: 0 1em; }
@@ -950,8 +953,10 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .handout { display: block; }
   .handout > li { break-inside: avoid; padding-top: 1.4em; }
   .handout > li > p { font: 1.2em/1.35 var(--text-face); }
-  .handout th { min-width: 0 !important; }
-  .state td { white-space: normal; max-width: none; }
+  .state td { white-space: normal; max-width: none; overflow-wrap: break-word; }
+  .is-crowded .state { font-size: .8em; }
+  .state .timer { flex-wrap: wrap; }
+  .state th { min-width: 0 !important; }
   thead { display: table-header-group; }
   thead th, tbody th { position: static; }
   tr, .cluster, .reasons li { break-inside: avoid; }

@@ -24,7 +24,7 @@ const STYLE = `
 .guide [aria-disabled="true"] { color: var(--muted); border-color: var(--line); cursor: default; }
 /* In a small element the card alone tells what happens, and stays where it is from chapter to chapter. */
 .lab:not([data-controls="full"]) .guide-room { display: block; order: 1; margin-top: auto; }
-.lab:not([data-controls="full"]) .story { display: none; }
+.lab:not([data-controls="full"]) :is(.story, .more-columns) { display: none; }
 .lab:not([data-controls="full"]) .bar { margin-top: 0; }
 @container lab (width < 480px) {
   .guide-text { font-size: 1em; }

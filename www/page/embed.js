@@ -39,7 +39,7 @@ function fieldsOf({ lab, tab }) {
     View: menuOf('view', Object.fromEntries(views)),
     Controls: menuOf('controls', { 'play and step': 'mini', 'the whole lab': 'full', none: 'none' }),
     Theme: menuOf('theme', { 'as the page': '', light: 'light', dark: 'dark', 'black on white': 'paper' }),
-    'Only these frames': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 16 }),
+    'Only these frames': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 18 }),
   };
   fields.View.value = tab === 'state' ? '' : tab;
   return fields;
@@ -104,7 +104,9 @@ export function openEmbed(offer) {
   };
   choices.addEventListener('change', draw);
   suggest.addEventListener('click', () => {
-    frames.value = String(worthMost(lab.marks(0), MOMENTS_MAX).map(({ frame }) => frame));
+    // The start of each node is a key moment, and makes a dull slide.
+    const marks = lab.marks(0).filter(({ frame }) => frame >= Math.min(lab.frame().rows.length, lab.status().frames));
+    frames.value = String(worthMost(marks, MOMENTS_MAX).map(({ frame }) => frame));
     draw();
   });
   take.addEventListener('click', async () => {

@@ -243,7 +243,8 @@ function drawTurned(table, places, data, memory, send) {
  * @param {StateData} data
  */
 function followNode(host, table, { frame, isPlaying }) {
-  if (isPlaying || frame.since === frame.frame) return;
+  // A cluster that only starts is seen from its first node.
+  if (isPlaying || frame.since === frame.frame || frame.rows.some((row) => row.statusWas === 'absent')) return;
   once(table, `${frame.branch}.${frame.frame}`, () => {
     const head = table.querySelector('thead .acted') ?? table.querySelector('thead .changed');
     const fields = table.querySelector('th');
