@@ -17,6 +17,7 @@ Object.assign(globalThis, {
 const { openLab } = await import('../../www/engine/lab.js');
 const { toMoment } = await import('../../www/run/moment.js');
 const { scriptOf, tryOut, turnOf } = await import('../../www/run/tour.js');
+const { tourNamed } = await import('../../www/element/tour.js');
 
 /** The dice of scenarios that name none, as in the page. */
 const SEED = '1';
@@ -82,4 +83,37 @@ test('a line that no tour has is refused, and a rule is switched by the fewest l
     lines: ['rule b off', 'rule c on'],
     name: 'A2: Second',
   });
+});
+
+test('every rule is switched in some tour, or it is written down why not', async () => {
+  const [rules, toured] = [new Set(), new Set()];
+  for (const chapter of tours.flatMap(({ chapters }) => chapters)) {
+    const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { engine: 'in-page', seed: SEED });
+    const { key } = lab.setup.protocol;
+    for (const { id } of lab.setup.rules) rules.add(`${key} ${id}`);
+    const turns = chapter.tries.map((line) => turnOf(line, lab.setup, lab.frame().rules));
+    for (const line of turns.flatMap((turn) => (turn.do === 'replay' ? turn.lines : [])))
+      toured.add(`${key} ${line.split(' ')[1]}`);
+    lab.dispose();
+  }
+  const reasons = readFileSync(new URL('../fixture/rules-without-tour.txt', import.meta.url), 'utf8');
+  const excused = [...reasons.matchAll(/^(\w+): \S.*\.\n((?: {2}.*\n)+)/gm)].flatMap(([, key, ids = '']) =>
+    ids
+      .trim()
+      .split(/\s+/)
+      .map((id) => `${key} ${id}`),
+  );
+  assert.deepEqual(excused.sort(), [...rules].filter((rule) => !toured.has(rule)).sort());
+});
+
+test('an element finds each tour with its protocol or without, and guesses at a misspelt one', () => {
+  for (const tour of tours)
+    for (const name of [tour.id, tour.id.replace(/^.*\//, '')]) assert.equal(tourNamed(tours, name), tour);
+  assert.throws(() => tourNamed(tours, '1-frist-steps'), /Did you mean “1-first-steps”/);
+});
+
+test('a chapter with nothing to say is followed by one in the same run', () => {
+  for (const { id, chapters } of tours)
+    for (const [at, { say, scenario }] of chapters.entries())
+      assert.ok(say !== '' || chapters[at + 1]?.scenario === scenario, `${id}, chapter ${at + 1}`);
 });
