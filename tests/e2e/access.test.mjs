@@ -209,7 +209,11 @@ function inView(page) {
       rows: [...root.querySelectorAll('.state tbody tr')].filter((row) => row.getBoundingClientRect().bottom <= end)
         .length,
       columns: [...root.querySelectorAll('.state thead th')]
-        .filter((head) => head.getBoundingClientRect().right <= innerWidth)
+        .filter((head) => {
+          // The names of the fields lie over the nodes that were scrolled away.
+          const { x, y, width, height } = head.getBoundingClientRect();
+          return head.contains(root.elementFromPoint(x + width / 2, y + height / 2));
+        })
         .map((head) => head.textContent),
       more: /** @type {HTMLElement | null} */ (root.querySelector('.pane-state')?.parentElement)?.dataset['more'],
       onBar: {
@@ -276,8 +280,12 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       // peers.
       await runOn(page, 3000);
       const { rows, columns, more, onBar } = await inView(page);
-      assert.ok(rows >= least.rows, `${rows} of five rows are in view`);
-      assert.deepEqual({ columns: columns.slice(0, 3), more }, { columns: ['Node', 'Role', 'Host'], more: 'right' });
+      assert.ok(rows >= least.rows, `${rows} fields are in view`);
+      assert.deepEqual(
+        { heads: columns.length, hasMore: Boolean(more) },
+        { heads: 1 + 3, hasMore: true },
+        `${columns}`,
+      );
       assert.equal(onBar.sentences.length, 1);
       assert.equal(onBar.suggestions.length, 2);
       await setStage(page);

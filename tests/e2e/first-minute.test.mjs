@@ -120,12 +120,27 @@ for (const [width, height] of [
         ...(width && height ? { width, height } : {}),
         before: (one) => one.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]),
       });
-      await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 5);
+      await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
       assert.equal(await textOf(page, '.play'), 'Next event');
       assert.doesNotMatch(await textOf(page, '.lab'), /frame 0 of 0/);
       await follow(page, 'Watch an election');
       assert.match((await row(page, 'Aïcha')).join(), /leader/);
       assert.ok(await ask(page, (element) => element.paused));
+      // Four questions leave at 1 s and take half a second: their arrows are there, and stay where they are.
+      const [sent, later] = await ask(page, async (element) => {
+        const darts = () => [...(element.shadowRoot?.querySelectorAll('.darts li') ?? [])];
+        const places = () => darts().map((dart) => dart.getAttribute('style'));
+        element.view = 'picture';
+        await element.seek(6);
+        const before = places();
+        const detail = { command: { do: 'play-until', until: '1.2s' } };
+        element.dispatchEvent(new CustomEvent('lab-command', { detail }));
+        await new Promise((done) => element.addEventListener('lab-pause', done));
+        await element.pause();
+        return [before, places()];
+      });
+      assert.equal(sent?.length, 4);
+      assert.deepEqual(later, sent);
     },
     { browsers: ['chromium'] },
   ); // only Chromium can be told so
@@ -166,7 +181,7 @@ for (const size of [
           });
         },
       });
-      await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 5);
+      await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
       await page.waitForSelector('#share:not([disabled])');
       await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
       const moved = await page.evaluate(() =>

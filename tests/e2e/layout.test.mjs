@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, press, until, untilLed } from './lab.mjs';
+import { ask, press, textsOf, until, untilLed, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /**
  * `above`: so many px lie above the table at most; `player`: so high is the row that plays; `rows`: so many nodes of
- * five are in sight, with the sentence.
+ * five are in sight, with the sentence; on a phone so many fields.
  * @typedef {{name: string, width: number, height: number, above: number, player: number, rows: number, isLarge?:
  *   boolean, scrolls?: boolean}} Budget
  */
@@ -20,7 +20,7 @@ const BUDGETS = [
   // A window of 1400 × 800 at a zoom of 200 %: head and views scroll away.
   { name: 'a zoom of 200 %', width: 700, height: 400, above: 44, player: 48, rows: 3, scrolls: true },
   { name: 'a hall, 1280 × 720', width: 1280, height: 720, above: 90, player: 56, rows: 5, isLarge: true },
-  { name: '360 × 740', width: 360, height: 740, above: 156, player: 112, rows: 3 },
+  { name: '360 × 740', width: 360, height: 740, above: 156, player: 112, rows: 5 },
 ];
 
 /** As wide as Verdana, on every machine. */
@@ -177,4 +177,37 @@ eachBrowser('on the lab’s own page keys work at once, and a branch can be dele
   await press(page, '.notice .link');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility());
   assert.equal(await lanes(), 2);
+});
+
+eachBrowser('a phone turns the table and follows who acts; a wide screen lists ten moments', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`, { width: 360, height: 740 });
+  await ask(page, (element) => element.seek(66));
+  assert.match((await textsOf(page, '.state thead th')).join(), /^Node,Aïcha.*,Jean.*,Michel.*,Noé.*,Zoé/);
+  const roles = await textsOf(page, '.state tbody tr:first-child > *');
+  assert.match(roles.join(), /^Role,,. follower,. follower,[^,]*leader,. follower$/);
+  const right = await ask(
+    page,
+    ({ shadowRoot }) => shadowRoot?.querySelector('th.acted')?.getBoundingClientRect().right,
+  );
+  assert.ok(Number(right) <= 360, `Noé's column ends at ${right} px`);
+  await page.setViewport({ width: 1920, height: 1080 });
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.state tbody .node-name').length === 5);
+  await view(page, 'over-time');
+  await until(page, ({ shadowRoot }) => !shadowRoot?.querySelector('[data-split]'));
+  const { moments, spare } = await ask(page, ({ shadowRoot }) => {
+    const pane = /** @type {Element} */ (shadowRoot?.querySelector('.pane-over-time'));
+    const room = pane.getBoundingClientRect();
+    const rows = [...pane.querySelectorAll('tbody tr')].map((row) => row.getBoundingClientRect());
+    const spareOf = (/** @type {Element} */ cell) => {
+      const text = document.createRange();
+      text.selectNodeContents(cell);
+      return cell.clientWidth - text.getBoundingClientRect().width;
+    };
+    return {
+      moments: rows.filter(({ top, bottom }) => top >= room.top && bottom <= room.bottom).length,
+      spare: Math.max(...[...pane.querySelectorAll('tr.is-shown > :not(.sentence)')].map(spareOf)),
+    };
+  });
+  assert.ok(moments >= 10, `${moments} moments are in sight`);
+  assert.ok(spare >= 0 && spare <= 45, `a column beside the sentences has ${spare} px to spare`);
 });

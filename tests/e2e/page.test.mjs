@@ -114,12 +114,20 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
     await element.act('network loss=5%');
     await element.compare(0, 1);
   });
-  const rows = await textsOf(page, '.compare tbody tr');
+  await press(page, '[aria-label="last moment of both runs"]');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:last-child[aria-current]'));
+  const rows = await textsOf(page, '.compare tfoot tr');
   for (const kind of ['links', 'rules', 'network'])
     assert.ok(
       rows.some((row) => row.startsWith(kind)),
       `${kind}: ${rows.join('\n')}`,
     );
+  // The chip of a live cluster sets its network, and tells of the branch that is shown.
+  const chip = await textOf(page, '.network-chip :checked');
+  await (await page.$('consensus-lab >>> .network-chip select'))?.select('1ms');
+  await until(page, (element) => element.script.includes('latency=1ms'));
+  await ask(page, (element) => element.show(0));
+  assert.equal(await textOf(page, '.network-chip :checked'), chip);
 });
 
 eachBrowser('an action that was struck out is gone in a branch of its own', async ({ open }) => {
@@ -463,9 +471,15 @@ eachBrowser(
     );
     assert.match(await textOf(page, '.compare caption'), /^First difference, at \d/);
     const [, frame = ''] = /at frame (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
-    await press(page, '.compare .buttons button');
+    assert.deepEqual(await textsOf(page, '.compare td.changed'), ['Aïcha versus –']);
+    await press(page, '.compare .buttons .quiet');
     await until(page, (element) => element.branch === 0);
     assert.equal(String(await ask(page, (element) => element.frame)), frame);
+    await press(page, '[aria-label="next difference"]');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:nth-child(2)[aria-current]'));
+    assert.match(await textOf(page, '.compare tbody tr:last-child td.changed'), /leader versus .*candidate/);
+    assert.equal(await ask(page, (element) => element.status?.timeMs), 10_020, 'the shown run goes along');
+    await assertAccessible(page);
     await ask(page, (element) => element.show(1));
     // A link carries the words too.
     const link = await ask(page, (element) => element.toURL());

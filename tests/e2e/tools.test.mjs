@@ -24,8 +24,8 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
   const page = await open(PAGE);
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
-  await page.waitForSelector('[role="option"][data-id^="tour "]');
-  await choose(page, 'one vote each');
+  // From a cold start the third press is inside a tour.
+  await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
   const go = '.guide[aria-label="Tour"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
   assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre run/);
@@ -41,6 +41,11 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
   assert.ok(await page.$eval(go, (button) => button === document.activeElement), 'Enter would go on');
   await page.locator('[aria-label="previous chapter"]').click();
   await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('1 of 4'));
+  await page.locator('#scenario').click();
+  assert.match(
+    await page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? ''),
+    /1 of 4 done/,
+  );
 });
 
 /** How the reader of a mission stands. @param {Page} page @param {string} words */
@@ -256,8 +261,23 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   await page.waitForSelector('#share-menu button');
   await assertAccessible(page);
   await page.locator('#share-menu button:nth-of-type(2)').click();
+  const chooseFrames = async (/** @type {string} */ frames) => {
+    await page.locator('.embed input').fill(frames);
+    await page.keyboard.press('Tab');
+  };
+  await chooseFrames('9,9999');
+  await page.waitForSelector('.embed .main-button:disabled');
+  await chooseFrames('11, 13');
+  await page.select('.embed [name="theme"]', 'dark');
+  await page.waitForSelector('.embed consensus-lab[ready][theme="dark"][frames="11,13"]');
+  await assertAccessible(page, '.embed');
+  await page.locator('.embed .main-button').click();
   await page.waitForFunction(() => /** @type {any} */ (window).copied.length === 1);
   const snippet = await page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).copied[0]));
+  assert.match(snippet, /<consensus-lab scenario="raft\/r-vote-once" controls="mini" frames="11,13" theme="dark">/);
+  await page.keyboard.press('Escape');
+  await page.waitForFunction(() => document.querySelector('.embed') === null);
+  assert.equal(await ask(page, (element) => element.frame), 13, 'the run stands where it stood');
   const other = await open('/tests/fixture/blank.html');
   const before = await other.evaluate((text) => {
     const parsed = new DOMParser().parseFromString(text, 'text/html');

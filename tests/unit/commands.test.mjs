@@ -25,6 +25,7 @@ async function parts({ isPlaying = false } = {}) {
     setSpeed: (/** @type {number} */ speed) => asked.push(['speed', speed]),
   };
   const shown = {
+    stops: [],
     unit: 'key',
     columnChoice: new Map([[2, false]]),
     computed: [],

@@ -1,0 +1,91 @@
+// What an author has an element lead through: a tour, or chosen frames.
+
+import assert from 'node:assert/strict';
+import { assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, focused, press, textOf, textsOf, until } from './lab.mjs';
+
+/**
+ * A page with nothing but the packaged element.
+ * @param {import('./harness.mjs').Scene['open']} open
+ * @param {Record<string, string>} properties
+ * @param {number} width
+ */
+async function openWith(open, properties, width) {
+  const page = await open('/tests/fixture/blank.html', { width, height: 740 });
+  await page.evaluate(
+    async (given, code) => {
+      await import(code);
+      document.body.append(Object.assign(document.createElement('consensus-lab'), { engine: 'in-page', ...given }));
+    },
+    properties,
+    '/pkg/element.js',
+  );
+  return page;
+}
+
+const GO = '.guide-go[aria-disabled="false"]';
+
+eachBrowser('an element leads through a tour and on to the next, on a phone too', async ({ open }) => {
+  const page = await openWith(open, { tour: '4-one-vote-each' }, 360);
+  const untilAt = (/** @type {string} */ words) =>
+    page.waitForFunction(
+      (wanted, go) => {
+        const root = document.querySelector('consensus-lab')?.shadowRoot;
+        return root?.querySelector(go) && root.querySelector('.guide')?.textContent?.includes(wanted);
+      },
+      {},
+      words,
+      GO,
+    );
+  await untilAt('Michel and Jean-Pierre run');
+  await assertAccessible(page, 'consensus-lab');
+  const isApart = await ask(page, ({ shadowRoot }) => {
+    const [walks, tabs] = ['.walks', '.tabs'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect());
+    return walks && tabs && walks.bottom <= tabs.top + 1;
+  });
+  assert.ok(isApart, 'the views cover no button of the player');
+  await press(page, GO);
+  await untilAt('She refuses the second');
+  assert.equal(await ask(page, (element) => element.branch), 1);
+  await press(page, GO);
+  await untilAt('2 of 4');
+  assert.match(await focused(page), /^button: Turn on/, 'Enter would go on');
+  for (const place of ['3 of 4', '4 of 4']) {
+    await press(page, '[aria-label="next chapter"]');
+    await untilAt(place);
+  }
+  await press(page, GO);
+  await untilAt('Next tour');
+  await press(page, GO);
+  await untilAt('1 of 4');
+  assert.equal(await ask(page, (element) => element.getAttribute('tour')), 'raft/5-yesterdays-leader');
+});
+
+eachBrowser('chosen frames are walked like slides, and all are printed', async ({ open, browserName }) => {
+  // As wide as what is printed on A4.
+  const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39', speed: 'top' }, 700);
+  assert.equal(await textOf(page, '.clock'), '1 of 3 · 0.00 s');
+  await press(page, '.play');
+  await until(page, (element) => element.frame > 5 && element.hasAttribute('paused'));
+  assert.match(await textOf(page, '.state caption'), /^frame 13 .*\(frame 5\)$/);
+  await page.keyboard.press('PageDown');
+  await until(page, (element) => element.frame !== 13);
+  assert.equal(await ask(page, (element) => element.frame), 39);
+  // Only Chromium can be told that it prints.
+  if (browserName !== 'chromium') return;
+  await ask(page, async (element) => {
+    element.frames = '5,6,12,20,30,39,59,60,66,90,108,130';
+    await element.ready;
+  });
+  const pdf = Buffer.from(await page.pdf({ format: 'A4' })).toString('latin1');
+  const pages = pdf.match(/\/Type \/Page\b/g)?.length ?? 0;
+  assert.ok(pages > 1 && pages <= 12, `${pages} pages`);
+  assert.equal((await textsOf(page, '.handout tbody tr')).length, 12 * 5);
+  await page.emulateMediaType('print');
+  const cut = await ask(page, ({ shadowRoot }) =>
+    [...(shadowRoot?.querySelectorAll('.handout td') ?? [])]
+      .filter((cell) => !cell.checkVisibility() || cell.getBoundingClientRect().right > innerWidth)
+      .map((cell) => cell.textContent),
+  );
+  assert.deepEqual(cut, []);
+});

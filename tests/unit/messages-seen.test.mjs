@@ -1,0 +1,52 @@
+// Whoever watches a live cluster sees its messages. The watcher's clock is made by hand, so no machine is too slow.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { createPace } from '../../www/run/pace.js';
+import { FOLLOW, createPlayback } from '../../www/run/playback.js';
+import { createQueue } from '../../www/run/queue.js';
+import { placeDarts, placeNodes } from '../../www/view/cluster.js';
+
+// What the lab fetches lies beside it here.
+Object.assign(globalThis, {
+  location: new URL('file:///page'),
+  fetch: async (/** @type {URL} */ url) =>
+    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
+});
+const { openLab } = await import('../../www/engine/lab.js');
+const { toOpening } = await import('../../www/run/open.js');
+
+const TICK_MS = 20;
+
+for (const protocol of ['raft', 'watercraft', 'itchain', 'pocket']) {
+  test(`of twenty looks at a live ${protocol} cluster in ten seconds, six show a message`, async (context) => {
+    const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n`;
+    const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+    await toOpening(lab, new AbortController().signal);
+    // Sockets are silent until somebody has something to say.
+    if (protocol === 'pocket') await lab.act('broadcast news at Michel');
+    let [nowMs, seen, tick] = [0, 0, () => {}];
+    const request = (/** @type {() => void} */ next) => {
+      tick = next;
+      return 1;
+    };
+    const ticker = { now: () => nowMs, request, cancel: () => {}, isHidden: () => false };
+    const alone = createQueue();
+    const hearers = { onShow: () => {}, onPause: () => {}, onError: assert.ifError };
+    const playback = createPlayback({ lab, alone, ticker, unit: () => 'key', pace: createPace(lab), ...hearers });
+    playback.setSpeed(FOLLOW);
+    playback.play();
+    for (nowMs = TICK_MS; nowMs <= 10_000; nowMs += TICK_MS) {
+      tick();
+      await alone(() => new Promise(setImmediate));
+      if (nowMs % 500 !== 0) continue;
+      const moment = { messages: lab.messages(80), atMs: playback.position(), frame: lab.frame() };
+      if (placeDarts(moment, placeNodes(moment.frame.rows.length, false).places).length > 0) seen += 1;
+    }
+    lab.dispose();
+    context.diagnostic(`${seen} of 20`);
+    assert.ok(seen >= 6, `${seen} of 20`);
+  });
+}
