@@ -10,7 +10,9 @@ import { note } from './parts.js';
 import { nameOf } from './scene.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
+import { nextStop, stopsOf, withinStops } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
+import { withPlainTitle } from '../text/about.js';
 import { nextSpeed } from '../text/words.js';
 import { show } from '../view/dom.js';
 
@@ -55,7 +57,8 @@ export const COMMANDS = {
     play(parts);
   },
   'replay-with': ({ actions }, { lines, name }) => actions.replayWith(lines, name),
-  open: ({ host }, { scenario, script }) => {
+  open: ({ host, lab }, { scenario, script: found }) => {
+    const script = withPlainTitle(found, lab.setup);
     const options = { detail: { scenario, script }, bubbles: true, composed: true, cancelable: true };
     // A page that has room for more runs than one says so.
     if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;
@@ -63,7 +66,8 @@ export const COMMANDS = {
   },
   strike: ({ actions }, { frame, line }) => actions.strike(frame, line),
   rename: ({ lab, alone }, { branch, name }) => alone(() => lab.rename(branch, name)),
-  compare: ({ actions }, { a, b }) => actions.compare(a, b),
+  compare: async (parts, { a, b }) => (await extras()).compareBranches(parts, a, b),
+  'compare-at': async (parts, { at }) => (await extras()).compareAt(parts, at),
 
   // What is shown of it.
   unit: ({ shown }, { unit }) => set(shown, { unit }),
@@ -96,9 +100,9 @@ export const COMMANDS = {
     const { branch, frames } = lab.status();
     shown.calls = { branch, frames, calls: await alone(() => lab.clients()) };
   },
-  find: async (parts) => (await findings()).toggleFind(parts),
-  hit: async (parts, { by }) => (await findings()).toHit(parts, by),
-  shake: async (parts) => (await findings()).fillShake(parts),
+  find: async (parts) => (await extras()).toggleFind(parts),
+  hit: async (parts, { by }) => (await extras()).toHit(parts, by),
+  shake: async (parts) => (await extras()).fillShake(parts),
   harms: async ({ lab, shown }) => {
     shown.harms = {};
     const { listHarms } = await loadEngine();
@@ -134,8 +138,8 @@ export const COMMANDS = {
   },
 };
 
-/** The search and what shakes a run are loaded when somebody first wants them. */
-const findings = () => import('./find.js');
+/** The search, the comparison and what shakes a run are loaded when somebody first wants them. */
+const extras = () => import('./extras.js');
 
 /**
  * A branch that is deleted is shown no more, and can be taken back while that is said.
@@ -164,7 +168,10 @@ export async function carryOut(parts, command) {
     parts.menus.hideMenu();
     await parts.actions.act(command);
   } else {
-    await COMMANDS[command.do](parts, /** @type {never} */ (command));
+    const status = parts.lab.status();
+    const frame = withinStops(command, stopsOf(parts.shown, status), status.frame);
+    if (frame === null) await COMMANDS[command.do](parts, /** @type {never} */ (command));
+    else await parts.walk.seek(frame);
   }
 }
 
@@ -176,7 +183,15 @@ function chooseSpeed({ playback, shown }, speed) {
 
 /** Plays on, up to where somebody wants it to pause. @param {Parts} parts */
 async function playOn(parts) {
-  if (parts.shown.pauseOn) await aim(parts, parts.shown.pauseOn);
+  const status = parts.lab.status();
+  const stops = stopsOf(parts.shown, status);
+  if (parts.shown.pauseOn) {
+    await aim(parts, parts.shown.pauseOn);
+  } else if (stops.length > 0) {
+    // Behind the last of them it begins again.
+    if (nextStop(stops, status.frame, 1) <= status.frame) return parts.walk.seek(stops[0]?.frame ?? 0);
+    parts.playback.aim({ hits: stops, untilMs: Infinity });
+  }
   play(parts);
 }
 

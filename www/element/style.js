@@ -103,6 +103,8 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .about .measured-word { color: var(--muted); font-weight: 400; }
 .about .outcome + .outcome .measured-word { display: none; }
 
+.network-chip { margin-top: .3em; color: var(--muted); font-size: .93em; }
+.network-chip select { margin-left: .3em; border-radius: 1em; color: var(--fg); }
 .ladder { display: flex; flex-wrap: wrap; gap: .35em .5em; align-items: center; margin-top: .35em; }
 .ladder-cards { display: inline-flex; flex-wrap: wrap; gap: .2em; }
 .card { display: inline-flex; gap: .3em; align-items: center; }
@@ -248,7 +250,6 @@ td.failed .value { color: var(--failed); font-weight: 600; }
 td.gone { background: repeating-linear-gradient(135deg, transparent 0 5px, var(--line) 5px 6px); opacity: .7; }
 del { color: var(--muted); text-decoration-thickness: 1px; }
 del.minus { text-decoration: none; }
-.differences { width: auto; min-width: 60%; }
 .list { display: inline-flex; flex-wrap: wrap; gap: 0 .3em; }
 ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .to { color: var(--muted); }
@@ -699,6 +700,27 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .mark-list { display: flex; flex-wrap: wrap; gap: .3em 1.2em; margin-top: .4em; }
 .mark-list .icon { margin-right: .4em; }
 .compare { margin-top: .9em; border: 1px solid var(--line-strong); border-radius: var(--radius); padding: .8em 1em; }
+.compare .buttons { align-items: center; gap: .3em; margin-top: .4em; }
+.compare .scroller { position: relative; max-height: 26em; }
+.differences { width: auto; min-width: 60%; font-size: .93em; }
+.differences tbody th { font-weight: 600; }
+.differences :is(td, tfoot th) { color: var(--muted); }
+.differences tfoot td > span { display: inline-block; margin-right: 1.4em; }
+.both { position: relative; display: inline-flex; gap: .1em .5em; color: var(--fg); font-weight: 400; }
+.both > :last-child { padding-left: .5em; border-left: 2px solid; color: var(--changed); font-weight: 600; }
+.contrasts { margin-top: .6em; }
+.contrasts li { display: grid; grid-template-columns: minmax(4.5em, auto) 1fr; align-items: baseline; padding: .2em; }
+.contrasts li[aria-current] { background: var(--soft); box-shadow: inset 2px 0 0 var(--fg); }
+.contrasts li > span { font-family: var(--text-face); }
+.contrasts .both > * { flex: 1; font-weight: 400; }
+@container lab (width < 700px) {
+  .compare { padding-inline: .5em; }
+  .differences .alike, .compare .buttons .quiet { display: none; }
+  .differences { width: max-content; }
+  .differences td { max-width: 12em; }
+  :is(.differences tbody, .contrasts) .both { flex-direction: column; }
+}
+.lab:not([data-controls="full"]) .compare { overflow: auto; }
 .buttons { display: flex; flex-wrap: wrap; gap: .5em; margin-top: .7em; }
 .trouble { padding: .6em .9em; border-left: 3px solid var(--failed); background: var(--failed-bg); }
 
@@ -761,7 +783,8 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .bar { position: sticky; padding: .2em 0; }
   .state caption { padding: 0; }
   .state thead th { padding-top: .2em; }
-  .lab:not([data-controls="full"]) .bar { position: sticky; }
+  .lab:not([data-controls="full"]) .bar { position: sticky; grid-template-columns: 0 0 minmax(0, 1fr) 10.5em; }
+  .bar > .tabs { grid-area: 5 / 4; }
   .lanes { max-height: 4.4em; }
   .story { margin: .4em 0; min-height: 0; }
   .tabs { gap: 0 1em; }
@@ -830,6 +853,21 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .state .status { display: block; margin-left: 0; }
   .rail { height: 40px; }
 }
+/* Turned, three nodes are in sight beside the names of the fields, and no value makes its column wider. */
+.pane-state:has(.turned) { container-type: inline-size; }
+.state.turned { table-layout: fixed; width: max(100%, 4.8em + var(--nodes) * (100cqi - 4.8em) / 3); }
+.state.turned :is(th, td, td.timers-cell) { padding: .25em; white-space: normal; overflow-wrap: anywhere; }
+.state.turned thead th { padding-block: 0; font-size: 1em; color: var(--fg); vertical-align: baseline; }
+.state.turned tr > :first-child { width: 6em; font-size: .8em; font-weight: 600; color: var(--muted); }
+.state.turned tbody th { padding-top: .55em; }
+.state.turned .durable-sign { display: inline-block; margin-left: .3em; line-height: 1.2; }
+.state.turned caption span { display: inline-block; max-width: 100cqi; }
+.state.turned + .more-columns { position: sticky; left: 0; }
+.state.turned .timer { flex-wrap: wrap; gap: 0 .3em; }
+.state.turned .timer-title { flex-basis: 100%; white-space: normal; }
+.state.turned .timer-left { margin: 0; text-align: left; }
+.state.turned :is(.force, .others) { min-height: 24px; margin-left: 0; }
+@media print { .state.turned { width: 100%; } }
 /* Paper has room for all, and nothing to press. What cannot be unfolded is not folded. */
 @media screen {
   .about:not([data-unfolded]):has(.unfold:not([hidden])) .description {
@@ -891,6 +929,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 :host([data-present]) .rail { grid-column: 1 / 5; }
 :host([data-present]) :is(.force, .hold, .others, .node-name .icon) { display: none; }
 
+.handout { display: none; }
 /* On paper: what was expected and what came of it, the sentence, and the shown view in full. */
 @media print {
   :host(:not([controls])), :host([controls]) { height: auto !important; }
@@ -904,7 +943,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
     overflow: visible !important; clip-path: none !important; border: 0; white-space: normal !important;
   }
   .tabs, .panels, .suggestions, .help-button, .tiny, .notices, .strike, .unfold, .find-button, .more-columns, .ladder,
-  .finish-now, .player, .timeline, .pager, .darts .dart-kind {
+  .network-chip, .finish-now, .player, .timeline, .pager, .darts .dart-kind {
     display: none !important;
   }
   .bar { position: static !important; display: block !important; border: 0; padding: 0; }
@@ -915,7 +954,14 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .link, .over-time .go, .logs .go { color: inherit; text-decoration: none; }
   .lab .pane { max-height: none !important; overflow: visible; }
   .state, .sheet { width: 100%; }
-  .state td { white-space: normal; max-width: none; }
+  .lab:has(> .handout) :is(.main, .story) { display: none !important; }
+  .handout { display: block; }
+  .handout > li { break-inside: avoid; padding-top: 1.4em; }
+  .handout > li > p { font: 1.2em/1.35 var(--text-face); }
+  .state td { white-space: normal; max-width: none; overflow-wrap: break-word; }
+  .is-crowded .state { font-size: .8em; }
+  .state .timer { flex-wrap: wrap; }
+  .state th { min-width: 0 !important; }
   thead { display: table-header-group; }
   thead th, tbody th { position: static; }
   tr, .cluster, .reasons li { break-inside: avoid; }
