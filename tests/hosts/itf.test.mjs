@@ -1,0 +1,45 @@
+// What the page writes as ITF keeps to the format's schema, and the schema tells right from wrong.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import Ajv from 'ajv/dist/2020.js';
+import { initSync, toItf } from '../../pkg/checker/core.js';
+
+/** Of each run; there is one of each group of scenarios. */
+const FRAMES = 200;
+
+const read = (/** @type {string} */ file) => readFileSync(new URL(file, import.meta.url));
+const isValid = new Ajv({ strictTypes: false }).compile(JSON.parse(read('itf.schema.json')));
+initSync({ module: read('../../pkg/checker/core_bg.wasm') });
+
+test('the schema takes what other tools have written', () => {
+  // Some were written while plain numbers were allowed.
+  const renew = (_, value) => (typeof value === 'number' ? { '#bigint': String(value) } : value);
+  for (const name of ['consensus', 'missionaries', 'sum-types']) {
+    assert.ok(
+      isValid(JSON.parse(read(`../traces/${name}.itf.json`), renew)),
+      `${name}: ${JSON.stringify(isValid.errors)}`,
+    );
+  }
+});
+
+test('the schema refuses what is no value, however deep it lies', () => {
+  const around = (value) => ({ vars: ['x'], states: [{ x: { '#map': [['a', { field: [value] }]] } }] });
+  assert.ok(isValid(around({ '#bigint': '-1' })));
+  const wrong = [1, null, { '#bigint': '1.5' }, { '#map': [['a']] }, { '#set': ['a', 'a'] }, { '#bag': [] }];
+  for (const value of [...wrong, { '#tup': [], field: 'a' }]) assert.ok(!isValid(around(value)), JSON.stringify(value));
+});
+
+const scenarios = JSON.parse(read('../../pkg/scenarios.json')).filter(({ text }) => !/^transport/m.test(text));
+const groups = new Map(scenarios.map((one) => [`${one.protocol}: ${one.group}`, one]));
+
+for (const { id, text } of groups.values()) {
+  test(`${id} as ITF keeps to the schema`, () => {
+    const trace = JSON.parse(toItf(text, FRAMES));
+    assert.ok(trace.states.length > 1);
+    assert.ok(isValid(trace), JSON.stringify(isValid.errors));
+    // No schema can say that each state has the variables that the trace names.
+    for (const state of trace.states) assert.deepEqual(Object.keys(state).sort(), ['#meta', ...trace.vars].sort());
+  });
+}
