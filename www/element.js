@@ -6,7 +6,7 @@
 import { ATTRIBUTES, observed, put, takeUpProperties, withProperties } from './element/attributes.js';
 import { listenForRefusals } from './element/refusals.js';
 import { troublePanel, wayPanel } from './element/way-out.js';
-import { loadScenario } from './engine/catalogue.js';
+import { askForCore } from './engine/ahead.js';
 import { Trouble, inTime } from './engine/trouble.js';
 
 /** @typedef {import('./element/stage.js').Stage} Stage */
@@ -41,7 +41,9 @@ const SHELL_STYLE =
 
 /** So near to the viewport a lab is opened. */
 const NEAR = '300px';
-/** One that has been farther away for so long gives its workers back. */
+/** From two screens away its files are fetched, and nothing is started. */
+const AHEAD = '200%';
+/** One that has not been near for so long gives its workers back. */
 const REST_MS = 20_000;
 
 /** @type {CSSStyleSheet | undefined} */
@@ -65,8 +67,11 @@ function showShell(root, ...parts) {
 /** Where there are no elements, on a server say, the class is of no use and does no harm. */
 const Base = globalThis.HTMLElement ?? /** @type {typeof HTMLElement} */ (/** @type {unknown} */ (class {}));
 
-/** A way to the wanted frame that takes longer than this is told of. */
-const LONG_WAY_MS = 1000;
+/** Whether a lab of this page has been drawn: the next one is too quick to need a table before it. */
+let hasDrawn = false;
+
+/** @template T @param {Promise<T>} code */
+const loaded = (code) => inTime(code, 'The lab could not be loaded.');
 
 /**
  * @template T
@@ -123,9 +128,14 @@ export class ConsensusLab extends withProperties(Base) {
     const watch = new IntersectionObserver((entries) => this.#see(entries.at(-1)?.isIntersecting ?? false), {
       rootMargin: NEAR,
     });
+    const ahead = new IntersectionObserver((entries) => entries.at(-1)?.isIntersecting && !this.#run && this.#load(), {
+      rootMargin: AHEAD,
+    });
     watch.observe(this);
+    ahead.observe(this);
     life.signal.addEventListener('abort', () => {
       watch.disconnect();
+      ahead.disconnect();
       clearTimeout(this.#away);
     });
     const onHash = () => {
@@ -222,11 +232,7 @@ export class ConsensusLab extends withProperties(Base) {
     this.#run = run;
     const refusals = listenForRefusals(run.signal);
     try {
-      // What fails here fails again where it is needed, and is told there.
-      if (!this.#opener) this.#askAhead(run.signal).catch(() => {});
-      const { createStage } = await inTime(import('./element/stage.js'), 'The lab could not be loaded.');
-      run.signal.throwIfAborted();
-      const stage = await createStage(this, /** @type {ShadowRoot} */ (this.shadowRoot), this.#options(), run.signal);
+      const stage = await this.#build(run.signal);
       run.signal.throwIfAborted();
       this.#stage = stage;
       this.setAttribute('ready', '');
@@ -242,23 +248,41 @@ export class ConsensusLab extends withProperties(Base) {
     }
   }
 
-  /**
-   * Asks at once for all that the run will need, so that a slow line is never idle; a table stands there meanwhile.
-   * @param {AbortSignal} signal
-   */
-  async #askAhead(signal) {
-    const { scenario } = this;
-    const text = this.#text();
-    // A link, a kept run and a file name their cores when they are read.
-    const isKnown = this.hash !== 'own' && !this.#past && !this.src;
-    if (isKnown && text === null && scenario) {
-      void loadScenario(scenario);
-      Promise.all([import('./element/preview.js'), loadScenario(scenario, `previews/${scenario}.json`)])
-        .then(([{ showPreview }, written]) => written && !signal.aborted && showPreview(this, written))
-        .catch(() => {});
-    }
-    const { prepare } = await import('./engine/lab.js');
-    if (isKnown && !signal.aborted) await prepare(text, scenario, this.transport);
+  /** @param {AbortSignal} signal */
+  async #build(signal) {
+    const [opening, staging] = this.#load();
+    const { openRun, showOpened, showWritten } = await loaded(opening);
+    signal.throwIfAborted();
+    const isPlain = this.#isPlain();
+    const options = this.#options();
+    if (isPlain) void showWritten(this, options.wanted, signal);
+    const opened = await openRun(options.wanted, (stop) => this.#showWay(stop), signal);
+    if (isPlain && !hasDrawn) await showOpened(this, opened.lab);
+    const { createStage } = await loaded(staging);
+    signal.throwIfAborted();
+    hasDrawn = true;
+    // What was set meanwhile counts.
+    const root = /** @type {ShadowRoot} */ (this.shadowRoot);
+    const stage = createStage(this, root, { ...options, ...this.#look(), autoplay: this.autoplay }, opened, signal);
+    const frame = readFrame(this.getAttribute('frame'));
+    if (frame !== null && frame !== options.wanted.frame) await stage.send({ do: 'seek', frame });
+    return stage;
+  }
+
+  /** Asks for all that the run will need. What draws it comes last: on a slow line a table stands there sooner. */
+  #load() {
+    const core = this.#isPlain() && askForCore(this.#text(), this);
+    const opening = import('./element/opening.js');
+    const engine = this.#opener ?? import('./engine/lab.js');
+    const staging = Promise.allSettled([core]).then(() => import('./element/stage.js'));
+    // What fails is told where it is needed.
+    void Promise.allSettled([opening, engine, staging]);
+    return /** @type {const} */ ([opening, staging]);
+  }
+
+  /** Whether the element itself says what runs: a link and a kept run do when they are read. */
+  #isPlain() {
+    return this.hash !== 'own' && !this.#past && !this.#opener;
   }
 
   /** The script that was set, or that stands in the page. */
@@ -314,28 +338,11 @@ export class ConsensusLab extends withProperties(Base) {
     ]);
   }
 
-  /**
-   * Who watches a long way to a wanted frame sees how far it has gone, and may stop it.
-   * @returns {import('./run/journal.js').Watcher}
-   */
-  #watcher() {
-    let isEnough = false;
-    const began = performance.now();
-    /** @type {ReturnType<typeof wayPanel> | null} */
-    let way = null;
-    return {
-      isEnough: () => isEnough,
-      tell: (frames, target) => {
-        if (performance.now() - began < LONG_WAY_MS) return;
-        if (!way) {
-          way = wayPanel(() => {
-            isEnough = true;
-          });
-          this.#showInstead(way.panel);
-        }
-        way.tell(frames, target);
-      },
-    };
+  /** @param {() => void} stop */
+  #showWay(stop) {
+    const way = wayPanel(stop);
+    this.#showInstead(way.panel);
+    return way;
   }
 
   #look() {
@@ -373,7 +380,6 @@ export class ConsensusLab extends withProperties(Base) {
         fragment: ownsHash && this.#script === null ? location.hash : '',
         past,
         opener: this.#opener,
-        watcher: this.#watcher(),
       },
       onBroken: (broken, record) => this.#offerFreshCore(broken, record),
       autoplay: this.autoplay,

@@ -17,7 +17,8 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { compress, writeTypes } from './extras.mjs';
+import { importAtOnce, withAddresses } from './addresses.mjs';
+import { compress, writeCores, writeTypes } from './extras.mjs';
 import { buildFonts } from './fonts.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHarms } from './harms.mjs';
@@ -86,7 +87,7 @@ const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
  * @type {Record<string, string[]>}  `run`: wanted by every run; `extras`: when somebody asks for one of them
  */
 const GATHERED = {
-  run: ['engine/lab.js', 'element/stage.js', 'text/missions.js'],
+  run: ['engine/lab.js', 'element/opening.js', 'element/stage.js', 'text/missions.js'],
   extras: [
     'element/find.js',
     'page/checker.js',
@@ -387,7 +388,6 @@ export const records: { key: string; glue: () => Promise<typeof import('./core.j
 export async function buildPackage() {
   const tables = [
     'xtask/previews.mjs',
-    'xtask/opening.mjs',
     'www/run/open.js',
     'www/run/verdict.js',
     'www/element/columns.js',
@@ -403,7 +403,7 @@ export async function buildPackage() {
     ...Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`)),
     path.join(PAGE, 'index.html'),
   ];
-  const scripts = ['build', 'element-api', 'element-docs', 'extras', 'single'].map((name) =>
+  const scripts = ['addresses', 'build', 'element-api', 'element-docs', 'extras', 'single'].map((name) =>
     path.join(ROOT, 'xtask', `${name}.mjs`),
   );
   const others = ['package-lock.json', 'CHANGELOG.md', 'pkg/harms.json', 'pkg/checker/core.js'].map((name) =>
@@ -442,14 +442,16 @@ async function bundle() {
     logLevel: 'warning',
   };
   // The element's shell stays small: what it imports lazily becomes files of its own, which share wasm's glue.
-  await build({
+  const { metafile } = await build({
     ...common,
+    metafile: true,
     entryPoints: [path.join(WWW, ELEMENT)],
     outdir: PKG,
     splitting: true,
     chunkNames: '[name]-[hash]',
-    plugins: [listInside(), moduleBesideIt({ glue: 'outside', pkg: './' })],
+    plugins: [listInside(), withAddresses(await moduleKeys()), moduleBesideIt({ glue: 'outside', pkg: './' })],
   });
+  importAtOnce(metafile, `pkg/${ELEMENT}`);
   // The worker has no imports at all: only so do all bundlers carry it along (see pkg/README.md).
   await build({
     ...common,
@@ -468,6 +470,7 @@ async function bundle() {
     ],
   });
   await writeTypes(PKG);
+  writeCores(PKG, [...(await moduleKeys()), TRACE_FEATURE]);
   for (const paper of ['LICENSE-MIT', 'LICENSE-APACHE', 'CHANGELOG.md']) {
     copyFileSync(path.join(ROOT, paper), path.join(PKG, paper));
   }

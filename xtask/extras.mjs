@@ -25,6 +25,21 @@ export async function writeTypes(folder) {
   copyFileSync(path.join(ROOT, 'www', 'engine', 'shapes.d.ts'), path.join(types, 'shapes.d.ts'));
 }
 
+/**
+ * What `consensus-lab/core/KEY` leads to: the one glue, and the address of that core.
+ * @param {string} folder - of the package
+ * @param {string[]} keys
+ */
+export function writeCores(folder, keys) {
+  rmSync(path.join(folder, 'core'), { recursive: true, force: true });
+  mkdirSync(path.join(folder, 'core'));
+  for (const key of keys) {
+    const beside = readFileSync(path.join(folder, 'wasm', key, 'core.js'), 'utf8');
+    const moved = beside.replace(/(?<=')\.\.?\/[\w.]+/g, (file) => path.posix.join('../wasm', key, file));
+    writeFileSync(path.join(folder, 'core', `${key}.js`), moved);
+  }
+}
+
 /** Smaller files are sent as fast as they are. */
 const BYTES_MIN = 1000;
 const COMPRESSED = /\.(js|css|json|wasm|html)$/;

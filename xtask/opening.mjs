@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from './shell.mjs';
-import { noteUsedColumns, shownColumns } from '../www/element/columns.js';
+import { columnsAt } from '../www/element/columns.js';
 import { STEPS, STORY } from '../www/text/first-steps.js';
 
 /** So many events the moment may take. */
@@ -23,21 +23,6 @@ export async function openingHtml(folder) {
   const core = new Core(script, undefined, false);
   core.run(STEPS[0]?.fromMs ?? 0, EVENTS_MAX);
   return pageOf(core.setup(), core.frame());
-}
-
-/**
- * The places of the columns that an element shows which opens at a frame.
- * @param {import('../www/engine/messages.js').Setup} setup
- * @param {import('../www/engine/messages.js').Frame} frame
- */
-export function columnsAt(setup, frame) {
-  const scene = /** @type {any} */ ({
-    lab: { setup },
-    model: { frame },
-    shown: { usedColumns: new Set(), columnChoice: new Map(), computed: [] },
-  });
-  noteUsedColumns(scene);
-  return shownColumns(scene);
 }
 
 /**

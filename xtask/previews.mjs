@@ -1,12 +1,13 @@
 // What an element shows of a scenario before its core has come: the cores that were built play each scenario, and a
-// small file each goes out to pkg/previews. It has the lab's values, without timers and marks of change.
+// small file each goes out to pkg/previews. It has the lab's values, without timers and marks of change, and the
+// script: so a bundler has one file a scenario to take along.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { columnsAt } from './opening.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT } from './shell.mjs';
+import { columnsAt } from '../www/element/columns.js';
 import { CATALOGUE_SEED } from '../www/run/open.js';
 import { firstFailure } from '../www/run/verdict.js';
 import { cellsOf } from '../www/text/tables.js';
@@ -15,6 +16,9 @@ export const PREVIEWS = path.join(ROOT, 'pkg', 'previews');
 
 /** Of a longer run only the opening is written down: to play them all would hold up every build. */
 const FRAMES_MAX = 2000;
+
+/** Vite would put smaller files into the code, all of them. The spaces that fill one up weigh nothing with gzip. */
+const BYTES_MIN = 4096;
 
 export async function writePreviews() {
   // It imports what the build has only just written.
@@ -29,7 +33,7 @@ export async function writePreviews() {
     initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
     try {
       const core = new Core(text, CATALOGUE_SEED, false);
-      files.set(id, JSON.stringify(previewsOf(core)));
+      files.set(id, JSON.stringify({ script: text, tables: previewsOf(core) }).padEnd(BYTES_MIN));
       core.free();
     } catch (thrown) {
       // A mistake in a script is no error: the element tells of it, and so do the tests.

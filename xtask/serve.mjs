@@ -96,10 +96,11 @@ function smallest(file, accepted) {
 
 /**
  * Serves the repository to this machine only.
- * @param {{root?: string, port?: number}} [options]  port 0 takes any free one
+ * @param {{root?: string, port?: number, cache?: string}} [options]  port 0 takes any free one; `cache`: what browsers
+ *   may keep
  * @returns {Promise<{url: string, close: () => Promise<void>}>}
  */
-export async function serve({ root = ROOT, port = 0 } = {}) {
+export async function serve({ root = ROOT, port = 0, cache = 'no-store' } = {}) {
   const server = createServer((request, response) => {
     if (!isOwnHost(request.headers.host, request.socket.localPort)) {
       response
@@ -125,7 +126,7 @@ export async function serve({ root = ROOT, port = 0 } = {}) {
         'Content-Type': TYPES[path.extname(answer.file)] ?? 'application/octet-stream',
         'Content-Length': bytes.length,
         ...(sent?.encoding ? { 'Content-Encoding': sent.encoding } : {}),
-        'Cache-Control': 'no-store',
+        'Cache-Control': cache,
         'X-Content-Type-Options': 'nosniff',
       });
       response.end(request.method === 'HEAD' ? undefined : bytes);

@@ -44,6 +44,7 @@ export const WORKER = URL.createObjectURL(new Blob([WORKER_CODE], { type: 'text/
 export const WORKER_TYPE = 'classic';
 export const SCENARIOS = new URL('inside:list.json');
 export const HARMS = new URL('inside:harms.json');
+export async function fetchAhead() {}
 export async function fetchFile(url, options) {
   const [, name, type] = /^inside:(.+\\.(\\w+))$/.exec(String(url)) ?? [];
   if (name === undefined) return fetch(url, options);

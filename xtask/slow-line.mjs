@@ -1,27 +1,56 @@
-// How long a reader on a slow line waits for an embed: a page of tests/fixture is scrolled to a lab, in Chromium with
+// How long a reader on a slow line waits for an embed: a page is scrolled to a lab of each kind, in Chromium with
 // nothing in its cache, and the times to the first table and to the live lab go out.
 //
-//   node xtask/slow-line.mjs [--files]     after a build; `--files` tells when each file came
+//   node xtask/slow-line.mjs [--files] [--loads 5] [--scroll] [--page PATH] [KIND…]     after a build
+//
+// The reader jumps to the lab, so nothing is fetched ahead; with `--scroll` the page glides there. `--files` tells when
+// each file came. `--page` is another page with the element's script, a bundled one, say.
 
+import { readFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { launch } from './browsers.mjs';
 import { serve } from './serve.mjs';
-import { command, isMain, say } from './shell.mjs';
+import { Stop, command, isMain, say } from './shell.mjs';
 
 /** 1.6 Mbit/s, in bytes a second, and 150 ms for each request: what Lighthouse calls slow 4G. */
 const LINE = { download: 200_000, upload: 93_750, latency: 150 };
 const CPU_SLOWER = 4;
 const LOADS = 5;
+const FAR = '/tests/fixture/far.html';
 export const TABLE_MAX_MS = 2000;
+
+/** In pixels a second: more than a screen, faster than anybody reads. */
+const SCROLL_SPEED = 1000;
+
+const scenario = 'raft/fig-8';
+const src = `/tests/scenarios/${scenario}.txt`;
+
+/** The properties of each kind of embed. @type {Record<string, Record<string, string>>} */
+const KINDS = {
+  scenario: { scenario },
+  script: { script: readFileSync(new URL(`..${src}`, import.meta.url), 'utf8') },
+  src: { src },
+  rules: { scenario, rules: 'vote_once:off' },
+  seed: { scenario, seed: '7' },
+  frame: { scenario, frame: '40' },
+  sockets: { scenario: 'raft/t-write-over-sockets', seed: '7' },
+};
 
 /**
  * Within the page.
- * @returns {Promise<{table_ms: number, live_ms: number, files: string[]}>} each until it is painted
+ * @param {Record<string, string>} properties - of the element
+ * @param {number} speed - in pixels a second; 0 to jump
+ * @returns {Promise<{table_ms: number, live_ms: number, files: string[]}>} each from when the element's edge is in view
+ *   until it is painted
  */
-async function scrollToLab() {
+async function scrollToLab(properties, speed) {
   await customElements.whenDefined('consensus-lab');
   const element = /** @type {HTMLElement} */ (document.querySelector('consensus-lab'));
+  Object.assign(element, { scenario: null, ...properties });
   const root = /** @type {ShadowRoot} */ (element.shadowRoot);
-  const began = performance.now();
+  const way = element.getBoundingClientRect().top - innerHeight;
+  const left = performance.now();
+  const began = left + (speed && (1000 * way) / speed);
   /** @param {string} selector @returns {Promise<number>} */
   const drawn = (selector) =>
     new Promise((done, fail) => {
@@ -33,10 +62,15 @@ async function scrollToLab() {
       });
       watch.observe(root, { childList: true, subtree: true });
     });
+  const both = Promise.all([drawn('tbody td'), drawn('.lab tbody td')]);
+  while (performance.now() < began) {
+    scrollTo(0, ((performance.now() - left) * speed) / 1000);
+    await new Promise(requestAnimationFrame);
+  }
   element.scrollIntoView();
-  const [table_ms, live_ms] = await Promise.all([drawn('tbody td'), drawn('.lab tbody td')]);
+  const [table_ms, live_ms] = await both;
   const files = /** @type {PerformanceResourceTiming[]} */ (performance.getEntriesByType('resource'))
-    .filter(({ startTime }) => startTime >= began)
+    .filter(({ startTime }) => startTime >= left)
     .map(({ name, startTime, responseEnd, encodedBodySize }) => {
       const [from, to] = [startTime, responseEnd].map((time) => (time - began).toFixed(0).padStart(5));
       return `${from} to ${to} ms ${String(encodedBodySize).padStart(7)} B ${new URL(name).pathname}`;
@@ -46,32 +80,36 @@ async function scrollToLab() {
 
 /**
  * @param {import('./browsers.mjs').Browser} browser - Chromium
- * @param {string} url - where the repository is served
+ * @param {string} url - of the page
+ * @param {{properties: Record<string, string>, speed: number, count: number}} how
  * @returns {ReturnType<typeof scrollToLab>} medians, and the files of the last load
  */
-async function measure(browser, url) {
+async function measure(browser, url, { properties, speed, count }) {
   /** @type {Awaited<ReturnType<typeof scrollToLab>>[]} */
   const loads = [];
-  while (loads.length < LOADS) {
+  while (loads.length < count) {
     const context = await browser.createBrowserContext();
     const page = await context.newPage();
-    await page.goto(`${url}/tests/fixture/far.html`, { waitUntil: 'networkidle0' });
+    await page.goto(url, { waitUntil: 'networkidle0' });
     await page.emulateNetworkConditions(LINE);
     await page.emulateCPUThrottling(CPU_SLOWER);
-    loads.push(await page.evaluate(scrollToLab));
+    loads.push(await page.evaluate(scrollToLab, properties, speed));
     await context.close();
   }
   const median = (/** @type {'table_ms' | 'live_ms'} */ figure) =>
-    loads.map((load) => load[figure]).sort((one, other) => one - other)[Math.floor(LOADS / 2)] ?? 0;
+    loads.map((load) => load[figure]).sort((one, other) => one - other)[Math.floor(count / 2)] ?? 0;
   return { table_ms: median('table_ms'), live_ms: median('live_ms'), files: loads.at(-1)?.files ?? [] };
 }
 
 /** Measures the package as it is built. */
-export async function onSlowLine() {
+export async function onSlowLine(kind = 'scenario', { page = FAR, speed = 0, count = LOADS } = {}) {
+  const properties = KINDS[kind];
+  if (!properties) throw new Stop(`“${kind}” is no kind of embed: write ${Object.keys(KINDS).join(', ')}.`);
   const browser = await launch('chromium');
-  const server = await serve();
+  // As GitHub Pages does. Otherwise each worker would fetch its script anew.
+  const server = await serve({ cache: 'max-age=600' });
   try {
-    return await measure(browser, server.url);
+    return await measure(browser, server.url + page, { properties, speed, count });
   } finally {
     await browser.close();
     await server.close();
@@ -80,9 +118,21 @@ export async function onSlowLine() {
 
 if (isMain(import.meta.url)) {
   await command(async () => {
-    const { table_ms, live_ms, files } = await onSlowLine();
-    if (process.argv.includes('--files')) for (const file of files) say(file);
-    say(`The table stands after ${table_ms.toFixed(0)} ms; its budget is ${TABLE_MAX_MS} ms.`);
-    say(`The lab is live after ${live_ms.toFixed(0)} ms.`);
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        files: { type: 'boolean' },
+        scroll: { type: 'boolean' },
+        loads: { type: 'string', default: String(LOADS) },
+        page: { type: 'string', default: FAR },
+      },
+    });
+    const how = { page: values.page, speed: values.scroll ? SCROLL_SPEED : 0, count: Number(values.loads) };
+    say(`The budget of a table is ${TABLE_MAX_MS} ms.`);
+    for (const kind of positionals.length > 0 ? positionals : Object.keys(KINDS)) {
+      const { table_ms, live_ms, files } = await onSlowLine(kind, how);
+      if (values.files) for (const file of files) say(file);
+      say(`${kind}: the table stands after ${table_ms.toFixed(0)} ms, the lab is live after ${live_ms.toFixed(0)} ms.`);
+    }
   });
 }

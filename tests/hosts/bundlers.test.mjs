@@ -1,5 +1,6 @@
 // The package in the real bundlers, with the lines that its README gives for each: the lab runs, in workers.
 
+import assert from 'node:assert/strict';
 import path from 'node:path';
 import { before } from 'node:test';
 import { eachBrowser } from '../e2e/harness.mjs';
@@ -60,6 +61,14 @@ for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
     isBuilt = true;
     const page = await open(`/tests/hosts/built/bundlers/${name}/dist/`);
     await assertLive(page);
+    if (imported === 'consensus-lab') {
+      const texts = await page.evaluate(() => {
+        const names = new Set(performance.getEntriesByType('resource').map(({ name }) => name));
+        return Promise.all([...names].map(async (name) => (await fetch(name)).text()));
+      });
+      assert.equal(texts.join().match(/"(script|text)":"/g)?.length, 1, 'one scenario is fetched');
+      assert.ok(!texts.join().includes('data:application/json'), 'no other stands in the code');
+    }
     assertCost(`${name} `, await fetched(page, '/tests/'));
   });
 }

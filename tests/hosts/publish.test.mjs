@@ -26,8 +26,7 @@ test('publint, npm and cargo warn of nothing', async () => {
 });
 
 test('no file is there twice', () => {
-  // Each core has the same few lines beside it, which say that it lies there. Two runs may look alike.
-  const files = filesUnder(PACKAGE).filter((file) => !/core\.js$|previews/.test(file));
+  const files = filesUnder(PACKAGE);
   const contents = files.map((file) => readFileSync(file, 'latin1'));
   assert.deepEqual(
     files.filter((_, place) => contents.indexOf(contents[place]) !== place),
@@ -40,6 +39,19 @@ test('a server imports it, also as one file, and nothing is defined', () => {
 console.log(typeof customElements, typeof HTMLElement);`;
   const { words } = succeed('node main.mjs', writeProject(path.join(FOLDER, 'server'), { 'main.mjs': main }));
   assert.equal(words, 'undefined undefined\n');
+});
+
+test('each core is imported by its key, and finds its own module', () => {
+  const main = `import { readFileSync } from 'node:fs';
+import { protocols } from 'consensus-lab/protocols';
+globalThis.fetch = async (url) => readFileSync(url);
+for (const { key } of protocols) {
+  const { default: init, Core } = await import('consensus-lab/core/' + key);
+  await init();
+  console.log(new Core('', '1', false).setup().module === key);
+}`;
+  const { words } = succeed('node main.mjs', writeProject(path.join(FOLDER, 'cores'), { 'main.mjs': main }));
+  assert.match(words, /^(true\n){7,}$/);
 });
 
 const cdn = createServer((request, response) => {

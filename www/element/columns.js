@@ -118,3 +118,18 @@ export function shownColumns({ lab: { setup }, model, shown }) {
   const isShown = (/** @type {number} */ index) => shown.columnChoice.get(index) ?? isUsual(index);
   return [...places.slice(own), ...places.slice(0, own).filter(isShown)];
 }
+
+/**
+ * The places of the columns that an element shows which opens at a frame.
+ * @param {import('../engine/messages.js').Setup} setup
+ * @param {import('../engine/messages.js').Frame} frame
+ */
+export function columnsAt(setup, frame) {
+  const scene = /** @type {any} */ ({
+    lab: { setup },
+    model: { frame },
+    shown: { usedColumns: new Set(), columnChoice: new Map(), computed: [] },
+  });
+  noteUsedColumns(scene);
+  return shownColumns(scene);
+}

@@ -1,6 +1,6 @@
 /**
- * The table of a scenario before its core has come: what the build has written down comes in, and stands in the
- * element until the lab takes its place. It imports nothing, so that it waits for nothing.
+ * The table of a run before the lab has come: its cells come in, and stand in the element until the lab takes their
+ * place.
  */
 
 /** @typedef {import('../text/tables.js').Cells & {title: string, sentence: string}} Preview */
@@ -24,9 +24,6 @@ strong, th, td { border-bottom: 1px solid light-dark(#dbdbd4, #34363b); }
 th, td { padding: .42em 1em .42em .2em; text-align: left; vertical-align: top; }
 `;
 
-/** They make another run of a scenario, or show another moment of it, than the build has seen. */
-const OTHERS = ['rules', 'seed', 'transport', 'frame'];
-
 /** @param {string} tag @param {...(Node | string)} children */
 function make(tag, ...children) {
   const made = document.createElement(tag);
@@ -35,18 +32,19 @@ function make(tag, ...children) {
 }
 
 /**
- * Shows the table with which an element will open, if that is known and nothing better stands there: a figure of its
- * author's, a message, or the lab.
+ * Whether an element will open with a table, and nothing better stands there: a figure of its author's, a message, or
+ * the lab.
  * @param {HTMLElement} host
- * @param {string} written - JSON: a preview for each value of `start-at` that has one
  */
-export function showPreview(host, written) {
-  const root = /** @type {ShadowRoot} */ (host.shadowRoot);
+export function wantsPreview(host) {
   const isTable = ['', 'table', 'state'].includes(host.getAttribute('view') ?? '');
-  const isFree = root.firstElementChild?.localName === 'slot' && !host.querySelector('table, svg, img');
-  /** @type {Preview | undefined} */
-  const preview = JSON.parse(written)[host.getAttribute('start-at') ?? ''];
-  if (!preview || !isTable || !isFree || OTHERS.some((name) => host.getAttribute(name))) return;
+  return isTable && host.shadowRoot?.firstElementChild?.localName === 'slot' && !host.querySelector('table, svg, img');
+}
+
+/** @param {HTMLElement} host @param {Preview} preview */
+export function showPreview(host, preview) {
+  if (!wantsPreview(host)) return;
+  const root = /** @type {ShadowRoot} */ (host.shadowRoot);
   const head = (/** @type {string} */ text, scope = 'col') => Object.assign(make('th', text), { scope });
   const rows = preview.rows.map(([name = '', ...cells]) =>
     make('tr', head(name, 'row'), ...cells.map((text) => make('td', text || '–'))),

@@ -1,5 +1,5 @@
 /**
- * Everything of the element that is not its shell: opens the lab that is wanted, puts the parts together, and carries
+ * Everything of the element that is not its shell: takes the lab that was opened, puts the parts together, and carries
  * out what views and keys ask for. Ends with its signal.
  */
 
@@ -16,7 +16,7 @@ import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCore } from '../engine/trouble.js';
 import { writeLink } from '../run/link.js';
-import { diagnosticOf, openWanted, sentenceOf } from '../run/open.js';
+import { diagnosticOf, sentenceOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
 import { createPlayback } from '../run/playback.js';
 import { createQueue } from '../run/queue.js';
@@ -72,16 +72,12 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @param {HTMLElement} host - the element
  * @param {ShadowRoot} root
  * @param {StageOptions} options
+ * @param {import('../run/open.js').Opened} opened
  * @param {AbortSignal} signal
- * @returns {Promise<Stage>}
+ * @returns {Stage}
  */
-export async function createStage(host, root, options, signal) {
-  const opened = await openWanted(options.wanted, signal);
+export function createStage(host, root, options, opened, signal) {
   const { lab, isFree } = opened;
-  if (signal.aborted) {
-    lab.dispose();
-    throw signal.reason;
-  }
   const parts = assemble({ host, root, options, opened, signal });
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);

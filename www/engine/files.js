@@ -16,10 +16,31 @@ export const SCENARIOS = new URL('../../pkg/scenarios.json', import.meta.url);
 export const HARMS = new URL('../../pkg/harms.json', import.meta.url);
 
 /**
+ * What has been asked for, with the answer while nobody has taken it.
+ * @type {Map<string, Promise<Response> | null>}
+ */
+const asked = new Map();
+
+/**
+ * Asks for a file that will be wanted, unless that has been done. The answer waits for `fetchFile`.
+ * @param {URL | string} url
+ * @returns {Promise<Response | undefined>} a copy of it
+ */
+export async function fetchAhead(url) {
+  const href = new Request(url).url;
+  if (!asked.has(href)) asked.set(href, fetch(url));
+  return (await asked.get(href))?.clone();
+}
+
+/**
  * @param {URL | string} url
  * @param {RequestInit} [options]
  * @returns {Promise<Response>}
  */
 export function fetchFile(url, options) {
-  return fetch(url, options);
+  const href = new Request(url).url;
+  const answer = asked.get(href);
+  asked.set(href, null);
+  // The line may be back since then.
+  return answer?.catch(() => fetch(url, options)) ?? fetch(url, options);
 }

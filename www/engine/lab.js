@@ -4,7 +4,6 @@
  */
 
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
-import { loadScenario } from './catalogue.js';
 import { cards, isTrace, loadCore, overTransport, renew, version } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
@@ -51,19 +50,6 @@ async function listAt(url) {
   const response = await fetchFile(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
   if (response.ok) return response.json();
   throw new Error(`${url} answered ${response.status}.`);
-}
-
-/**
- * Fetches what a script will need, while what shows it is still on its way.
- * @param {string | null} text
- * @param {string} scenario - its id, where there is no text
- * @param {string} transport - empty: as the script says
- */
-export async function prepare(text, scenario, transport) {
-  const script = text ?? (scenario && (await loadScenario(scenario)));
-  if (script === null) return;
-  const isOver = transport !== '' && script.trim() !== '' && !isTrace(script);
-  await loadCore(isOver ? overTransport(script, transport) : script, transport || undefined);
 }
 
 /** The same for the cores of all protocols. */

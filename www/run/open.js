@@ -6,6 +6,7 @@
 import { replay, runTo, withJournal } from './journal.js';
 import { isMoment, toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
+import { fetchFile } from '../engine/files.js';
 import { inTime } from '../engine/trouble.js';
 import { readLink } from './link.js';
 import { nearest } from './nearest.js';
@@ -242,7 +243,7 @@ function engineOptions({ engine, seed }, signal, isSeeded) {
 async function scriptOf(engine, { text, src, scenario, opener }, signal) {
   if (text !== null) return text;
   if (src) {
-    const text = fetch(src, { signal }).then((response) => {
+    const text = fetchFile(src, { signal }).then((response) => {
       if (response.ok) return response.text();
       throw new Error(`${src} answered ${response.status}.`);
     });

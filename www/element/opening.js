@@ -1,0 +1,86 @@
+/**
+ * Opens the run of an element, without the code that draws it: what is wanted comes in, a lab goes out. A plain table
+ * stands in the element as soon as one is known.
+ */
+
+import { columnsAt } from './columns.js';
+import { showPreview, wantsPreview } from './preview.js';
+import { loadWritten } from '../engine/catalogue.js';
+import { openWanted } from '../run/open.js';
+import { cellsOf } from '../text/tables.js';
+
+/** Puts the panel of a long way in the place of the lab. @typedef {typeof import('./way-out.js').wayPanel} ShowWay */
+
+/** A way to the wanted frame that takes longer than this is told of. */
+const LONG_WAY_MS = 1000;
+/** An iframe that nobody sees is not painted, however long one waits. */
+const PAINT_MAX_MS = 1000;
+
+/**
+ * @param {import('../run/open.js').Wanted} wanted
+ * @param {ShowWay} show
+ * @param {AbortSignal} signal
+ */
+export async function openRun(wanted, show, signal) {
+  const opened = await openWanted({ ...wanted, watcher: watcher(show) }, signal);
+  if (signal.aborted) opened.lab.dispose();
+  signal.throwIfAborted();
+  return opened;
+}
+
+/**
+ * Shows the table that the build has written down of a scenario: it needs no core.
+ * @param {HTMLElement} host
+ * @param {import('../run/open.js').Wanted} wanted
+ * @param {AbortSignal} signal
+ */
+export async function showWritten(host, { scenario, startAt, text, frame, src, rules, seed, transport }, signal) {
+  // The build has seen no other run of it, and no other moment.
+  if (!scenario || text !== null || frame !== null || src || rules || seed || transport) return;
+  const preview = (await loadWritten(scenario))?.tables[startAt];
+  if (preview && !signal.aborted) showPreview(host, /** @type {import('./preview.js').Preview} */ (preview));
+}
+
+/**
+ * Shows the table at which a lab stands, and lets it be painted: the first drawing of a stage takes much longer.
+ * @param {HTMLElement} host
+ * @param {import('../engine/messages.js').Lab} lab
+ */
+export async function showOpened(host, lab) {
+  if (document.hidden || !wantsPreview(host)) return;
+  const { setup } = lab;
+  const frame = lab.frame();
+  showPreview(host, {
+    title: setup.title,
+    sentence: frame.sentence,
+    ...cellsOf(setup, frame, columnsAt(setup, frame)),
+  });
+  await new Promise((painted) => {
+    requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(painted)));
+    setTimeout(painted, PAINT_MAX_MS);
+  });
+}
+
+/**
+ * Who watches a long way to a wanted frame sees how far it has gone, and may stop it.
+ * @param {ShowWay} show
+ * @returns {import('../run/journal.js').Watcher}
+ */
+function watcher(show) {
+  let isEnough = false;
+  /** The wait for the core is no part of the way. @type {number | undefined} */
+  let began;
+  /** @type {ReturnType<ShowWay> | null} */
+  let way = null;
+  return {
+    isEnough: () => isEnough,
+    tell: (frames, target) => {
+      began ??= performance.now();
+      if (performance.now() - began < LONG_WAY_MS) return;
+      way ??= show(() => {
+        isEnough = true;
+      });
+      way.tell(frames, target);
+    },
+  };
+}
