@@ -1,5 +1,5 @@
 /**
- * Everything of the element that is not its shell: opens the lab that is wanted, puts the parts together, and carries
+ * Everything of the element that is not its shell: takes the lab that was opened, puts the parts together, and carries
  * out what views and keys ask for. Ends with its signal.
  */
 
@@ -14,13 +14,12 @@ import { createReflection } from './reflect.js';
 import { isRecord, isStill, nameOf } from './scene.js';
 import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
-import { BrokenCore, inTime } from '../engine/trouble.js';
+import { BrokenCore } from '../engine/trouble.js';
 import { writeLink } from '../run/link.js';
-import { diagnosticOf, openWanted, sentenceOf } from '../run/open.js';
+import { diagnosticOf, sentenceOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
 import { createPlayback } from '../run/playback.js';
 import { createQueue } from '../run/queue.js';
-import { readStops, recordStops } from '../run/stops.js';
 import { isDecided } from '../run/verdict.js';
 import { createWalk } from '../run/walk.js';
 import { withDescription } from '../text/about.js';
@@ -75,31 +74,21 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
 /**
  * @param {HTMLElement} host - the element
  * @param {ShadowRoot} root
- * @param {StageOptions} given
+ * @param {StageOptions} options
+ * @param {Awaited<ReturnType<typeof import('./opening.js').openRun>>} opened
  * @param {AbortSignal} signal
- * @returns {Promise<Stage>}
+ * @returns {Stage}
  */
-export async function createStage(host, root, given, signal) {
-  const extras = given.tour ? await inTime(import('./extras.js'), 'The tour could not be loaded.') : null;
-  const chapter = await extras?.openChapter(host, given, signal);
-  const options = chapter?.options ?? given;
-  const frames = readStops(options.frames);
-  const opened = await openWanted({ ...options.wanted, frame: options.wanted.frame ?? frames[0] ?? null }, signal);
-  const stops = await recordStops(opened.lab, frames, signal);
+export function createStage(host, root, options, opened, signal) {
   const { lab, isFree } = opened;
-  if (signal.aborted) {
-    lab.dispose();
-    throw signal.reason;
-  }
-  const parts = assemble({ host, root, options, opened, signal });
+  const parts = assemble({ host, root, options: { ...options, wanted: opened.wanted }, opened, signal });
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
-  shown.stops = stops;
-  if (stops.length < frames.length) note(shown, `This run ends before frame ${frames[stops.length]}.`, 'error');
+  shown.stops = opened.stops;
   configure(parts, { speed: options.speed, label: options.label });
   adoptStyle(root);
   root.replaceChildren(layout.body);
-  chapter?.showCard(parts);
+  opened.chapter?.showCard(parts);
   lookForGuide(parts);
   measure(parts);
   drawing.draw();
