@@ -38,7 +38,8 @@ eachBrowser('an element out of sight asks for its shell only', async ({ open }) 
     'element/attributes.js',
     'element/refusals.js',
     'element/way-out.js',
-    'engine/catalogue.js',
+    'engine/addresses.js',
+    'engine/ahead.js',
     'engine/files.js',
     'engine/trouble.js',
   ];

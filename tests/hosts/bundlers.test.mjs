@@ -66,7 +66,7 @@ for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
         const names = new Set(performance.getEntriesByType('resource').map(({ name }) => name));
         return Promise.all([...names].map(async (name) => (await fetch(name)).text()));
       });
-      assert.equal(texts.join().match(/"(script|text)":"/g)?.length, 1, 'one scenario is fetched');
+      assert.equal(texts.join().match(/[{,]"(script|text)":"/g)?.length, 1, 'one scenario is fetched');
       assert.ok(!texts.join().includes('data:application/json'), 'no other stands in the code');
     }
     assertCost(`${name} `, await fetched(page, '/tests/'));

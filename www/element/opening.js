@@ -56,8 +56,12 @@ export async function showOpened(host, lab) {
     ...cellsOf(setup, frame, columnsAt(setup, frame)),
   });
   await new Promise((painted) => {
-    requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(painted)));
-    setTimeout(painted, PAINT_MAX_MS);
+    const late = setTimeout(painted, PAINT_MAX_MS);
+    const next = () => {
+      clearTimeout(late);
+      setTimeout(painted);
+    };
+    requestAnimationFrame(() => requestAnimationFrame(next));
   });
 }
 
