@@ -4,7 +4,7 @@
 //   node xtask/slow-line.mjs [--files] [--loads 5] [--scroll] [--page PATH] [KIND…]     after a build
 //
 // The reader jumps to the lab, so nothing is fetched ahead; with `--scroll` the page glides there. `--files` tells when
-// each file came. `--page` is another page with the element's script, a bundled one, say.
+// each file came. `--page` is another page with a lab, a bundled one, say.
 
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -35,6 +35,13 @@ const KINDS = {
   frame: { scenario, frame: '40' },
   sockets: { scenario: 'raft/t-write-over-sockets', seed: '7' },
 };
+
+/** Within the page: its lab begins far down, wherever its author has put it. */
+function keepFar() {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync('consensus-lab { position: absolute; inset: 4000px 8px auto }');
+  document.adoptedStyleSheets = [sheet];
+}
 
 /**
  * Within the page.
@@ -90,6 +97,7 @@ async function measure(browser, url, { properties, speed, count }) {
   while (loads.length < count) {
     const context = await browser.createBrowserContext();
     const page = await context.newPage();
+    await page.evaluateOnNewDocument(keepFar);
     await page.goto(url, { waitUntil: 'networkidle0' });
     await page.emulateNetworkConditions(LINE);
     await page.emulateCPUThrottling(CPU_SLOWER);
