@@ -255,8 +255,8 @@ export class ConsensusLab extends withProperties(Base) {
     signal.throwIfAborted();
     const isPlain = this.#isPlain();
     const options = this.#options();
-    if (isPlain) void showWritten(this, options.wanted, signal);
-    const opened = await openRun(options.wanted, (stop) => this.#showWay(stop), signal);
+    if (isPlain && !this.frames) void showWritten(this, options.wanted, signal);
+    const opened = await openRun(this, options, (stop) => this.#showWay(stop), signal);
     if (isPlain && !hasDrawn) await showOpened(this, opened.lab);
     const { createStage } = await loaded(staging);
     signal.throwIfAborted();
@@ -280,9 +280,9 @@ export class ConsensusLab extends withProperties(Base) {
     return /** @type {const} */ ([opening, staging]);
   }
 
-  /** Whether the element itself says what runs: a link and a kept run do when they are read. */
+  /** Whether the element itself says what runs: a link, a kept run and a tour do when they are read. */
   #isPlain() {
-    return this.hash !== 'own' && !this.#past && !this.#opener;
+    return this.hash !== 'own' && !this.#past && !this.#opener && !this.tour;
   }
 
   /** The script that was set, or that stands in the page. */
@@ -382,6 +382,9 @@ export class ConsensusLab extends withProperties(Base) {
         opener: this.#opener,
       },
       onBroken: (broken, record) => this.#offerFreshCore(broken, record),
+      tour: this.tour,
+      frames: this.frames,
+      renew: () => this.#renew(),
       autoplay: this.autoplay,
       ownsHash,
     };

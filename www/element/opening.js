@@ -6,7 +6,9 @@
 import { columnsAt } from './columns.js';
 import { showPreview, wantsPreview } from './preview.js';
 import { loadWritten } from '../engine/catalogue.js';
+import { inTime } from '../engine/trouble.js';
 import { openWanted } from '../run/open.js';
+import { readStops, recordStops } from '../run/stops.js';
 import { cellsOf } from '../text/tables.js';
 
 /** Puts the panel of a long way in the place of the lab. @typedef {typeof import('./way-out.js').wayPanel} ShowWay */
@@ -17,15 +19,24 @@ const LONG_WAY_MS = 1000;
 const PAINT_MAX_MS = 1000;
 
 /**
- * @param {import('../run/open.js').Wanted} wanted
+ * @param {HTMLElement} host
+ * @param {import('./stage.js').StageOptions} given
  * @param {ShowWay} show
  * @param {AbortSignal} signal
  */
-export async function openRun(wanted, show, signal) {
-  const opened = await openWanted({ ...wanted, watcher: watcher(show) }, signal);
+export async function openRun(host, given, show, signal) {
+  const extras = given.tour ? await inTime(import('./extras.js'), 'The tour could not be loaded.') : null;
+  const chapter = await extras?.openChapter(host, given, signal);
+  const { wanted, frames: chosen } = chapter?.options ?? given;
+  const frames = readStops(chosen);
+  const frame = wanted.frame ?? frames[0] ?? null;
+  const opened = await openWanted({ ...wanted, frame, watcher: watcher(show) }, signal);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
-  return opened;
+  const stops = await recordStops(opened.lab, frames, signal);
+  signal.throwIfAborted();
+  if (stops.length < frames.length) opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
+  return { ...opened, wanted, stops, chapter };
 }
 
 /**

@@ -36,6 +36,9 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @property {import('../view/dom.js').Tab} tab
  * @property {'full' | 'mini' | 'none'} controls
  * @property {number} speed
+ * @property {string} tour - its name; '' for none
+ * @property {string} frames - those to show like slides: "3,7,9"
+ * @property {() => void} renew - has the element open its run anew
  * @property {boolean} autoplay
  * @property {boolean} ownsHash
  * @property {boolean} hasKeys
@@ -72,18 +75,20 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @param {HTMLElement} host - the element
  * @param {ShadowRoot} root
  * @param {StageOptions} options
- * @param {import('../run/open.js').Opened} opened
+ * @param {Awaited<ReturnType<typeof import('./opening.js').openRun>>} opened
  * @param {AbortSignal} signal
  * @returns {Stage}
  */
 export function createStage(host, root, options, opened, signal) {
   const { lab, isFree } = opened;
-  const parts = assemble({ host, root, options, opened, signal });
+  const parts = assemble({ host, root, options: { ...options, wanted: opened.wanted }, opened, signal });
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
+  shown.stops = opened.stops;
   configure(parts, { speed: options.speed, label: options.label });
   adoptStyle(root);
   root.replaceChildren(layout.body);
+  opened.chapter?.showCard(parts);
   lookForGuide(parts);
   measure(parts);
   drawing.draw();
