@@ -53,6 +53,9 @@ const WRITTEN = [...[LIST, GLUE].flatMap((file) => [file, file.replace(/js$/, 'd
 /** The page itself, bundled: what `npm start` serves. With the rest of pkg/ it can be put on any server. */
 const PAGE = path.join(PKG, 'page');
 
+/** What a live cluster is asked at its start, where it would send nothing by itself. @type {Record<string, string>} */
+const FIRST_REQUESTS = { pocket: 'spacing 0ms\nat 500ms broadcast hello at {node}\n' };
+
 /** The core that plays what newcomers see. */
 const OPENING_CORE = 'raft';
 
@@ -362,8 +365,10 @@ async function cardOf(module) {
   const { initSync, Core } = await import(pathToFileURL(path.join(MODULES, module, 'core.js')).href);
   initSync({ module: readFileSync(moduleOf(module)) });
   try {
-    const { protocol, transport } = new Core('', '1', false).setup();
-    return { transport, card: { key: protocol.key, title: protocol.title, summary: protocol.summary } };
+    const { protocol, transport, script } = new Core('', '1', false).setup();
+    const settings = script.match(/^(?:network|params) .*\n/gm) ?? [];
+    const live = settings.join('').replace(/ +/g, ' ') + (FIRST_REQUESTS[protocol.key] ?? '');
+    return { transport, card: { key: protocol.key, title: protocol.title, summary: protocol.summary, live } };
   } catch (thrown) {
     const { message, line } = /** @type {{message: string, line: number}} */ (thrown);
     throw new Stop(`The script that ${module} opens with has a mistake in line ${line}: ${message}`);
@@ -377,7 +382,7 @@ export const protocols: {
   /** Of the module; what its NodeHost is made with. */
   key: string;
   transport: string;
-  card: { key: string; title: string; summary: string };
+  card: { key: string; title: string; summary: string; live: string };
   glue: () => Promise<typeof import('./core.js')>;
   module: URL;
 }[];

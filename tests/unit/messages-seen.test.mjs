@@ -16,17 +16,16 @@ Object.assign(globalThis, {
     new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
 });
 const { openLab } = await import('../../www/engine/lab.js');
+const { cards } = await import('../../www/engine/cores.js');
 const { toOpening } = await import('../../www/run/open.js');
 
 const TICK_MS = 20;
 
-for (const protocol of ['raft', 'watercraft', 'itchain', 'pocket']) {
+for (const { key: protocol, live } of cards) {
   test(`of twenty looks at a live ${protocol} cluster in ten seconds, six show a message`, async (context) => {
-    const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n`;
+    const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n${live.replace('{node}', 'Aïcha')}`;
     const lab = await openLab(script, { engine: 'in-page', seed: '1' });
     await toOpening(lab, new AbortController().signal);
-    // Sockets are silent until somebody has something to say.
-    if (protocol === 'pocket') await lab.act('broadcast news at Michel');
     let [nowMs, seen, tick] = [0, 0, () => {}];
     const request = (/** @type {() => void} */ next) => {
       tick = next;

@@ -45,8 +45,10 @@
 
 /**
  * What is fixed when a lab opens. `protocols`: all that there are, and what each can run over, the usual transport
- * first; the page's own to say, because a core knows its own.
- * @typedef {import('./shapes.js').Setup & {protocols: (import('./shapes.js').Card & {transports: string[]})[]}} Setup
+ * first; the page's own to say, because a core knows its own. `live`: the lines that make a live cluster of it slow
+ * enough to watch, with `{node}` for its first node.
+ * @typedef {import('./shapes.js').Setup & {protocols: ProtocolCard[]}} Setup
+ * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
  */
 
 /**

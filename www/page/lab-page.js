@@ -316,16 +316,24 @@ async function setNodes() {
 }
 
 /**
+ * A few nodes run on a slow network, where each message can be followed. A crowd starts at once, on a fast one.
+ * @param {string} protocol
+ * @param {string[]} names
+ */
+function liveScript(protocol, names) {
+  const slow = shown().lab?.setup.protocols.find(({ key }) => key === protocol)?.live ?? '';
+  const rest = names.length > ONE_BY_ONE_MAX ? 'spacing 0ms\n' : slow.replace('{node}', () => names[0] ?? '');
+  return `title A live cluster\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${rest}`;
+}
+
+/**
  * Opens a live cluster.
  * @param {string} protocol
  * @param {string[]} names
  * @param {(script: string) => string} [carried] - puts it on its transport
  */
 async function runLive(protocol, names, carried = (script) => script) {
-  const startsAtOnce = names.length > ONE_BY_ONE_MAX;
-  const text = carried(
-    `title A live cluster\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${startsAtOnce ? 'spacing 0ms\n' : ''}`,
-  );
+  const text = carried(liveScript(protocol, names));
   if (await editor.check(text)) run(text, { scenario: '' });
 }
 
@@ -394,13 +402,7 @@ function liveCluster() {
   const setup = shown().lab?.setup;
   if (!setup || isRecord({ setup })) return '';
   const isUsual = setup.protocol.key === setup.protocols[0]?.key && setup.transport === transportsOf(setup)[0];
-  return isUsual
-    ? ''
-    : over(
-        setup,
-        setup.transport,
-        `title A live cluster\nprotocol ${setup.protocol.key}\nnodes ${LIVE_NAMES.join(' ')}\n`,
-      );
+  return isUsual ? '' : over(setup, setup.transport, liveScript(setup.protocol.key, LIVE_NAMES));
 }
 
 /** The id of the shown scenario, where nothing was done to it. */
