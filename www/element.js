@@ -250,15 +250,14 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** @param {AbortSignal} signal */
   async #build(signal) {
-    const [opening, staging] = this.#load();
-    const { openRun, showOpened, showWritten } = await loaded(opening);
+    const { openRun, showOpened, showWritten } = await loaded(this.#load());
     signal.throwIfAborted();
     const isPlain = this.#isPlain();
     const options = this.#options();
     if (isPlain && !this.frames) void showWritten(this, options.wanted, signal);
     const opened = await openRun(this, options, (stop) => this.#showWay(stop), signal);
     if (isPlain && !hasDrawn) await showOpened(this, opened.lab);
-    const { createStage } = await loaded(staging);
+    const { createStage } = await loaded(import('./element/stage.js'));
     signal.throwIfAborted();
     hasDrawn = true;
     // What was set meanwhile counts.
@@ -277,7 +276,7 @@ export class ConsensusLab extends withProperties(Base) {
     const staging = Promise.allSettled([core]).then(() => import('./element/stage.js'));
     // What fails is told where it is needed.
     void Promise.allSettled([opening, engine, staging]);
-    return /** @type {const} */ ([opening, staging]);
+    return opening;
   }
 
   /** Whether the element itself says what runs: a link, a kept run and a tour do when they are read. */

@@ -325,8 +325,8 @@ function notIn(key, modules) {
  */
 async function listProtocols(version, modules, target) {
   const glues = modules.map((key) => glueOf(key, target));
-  const script = path.join(ROOT, 'xtask', 'build.mjs');
-  const isFresh = newest([script, ...glues, path.join(ROOT, 'Cargo.toml')]) < oldest(WRITTEN);
+  const scripts = ['build.mjs', 'glue.mjs'].map((name) => path.join(ROOT, 'xtask', name));
+  const isFresh = newest([...scripts, ...glues, path.join(ROOT, 'Cargo.toml')]) < oldest(WRITTEN);
   if (isFresh) return;
   const [glue = '', ...others] = glues.map((file) => readFileSync(file, 'utf8'));
   if (others.some((other) => other !== glue)) {
@@ -409,7 +409,7 @@ export async function buildPackage() {
     ...Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`)),
     path.join(PAGE, 'index.html'),
   ];
-  const scripts = ['addresses', 'build', 'element-api', 'element-docs', 'extras', 'single'].map((name) =>
+  const scripts = ['addresses', 'build', 'element-api', 'element-docs', 'extras', 'opening', 'single'].map((name) =>
     path.join(ROOT, 'xtask', `${name}.mjs`),
   );
   const others = ['package-lock.json', 'CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json', 'pkg/checker/core.js'].map(

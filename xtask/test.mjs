@@ -115,7 +115,7 @@ function prepare(names) {
   const wanted = new Set(names.flatMap((name) => PARTS[name]?.needs ?? []));
   const packages = wanted.has('packages') ? ensureNodeModules() : Promise.resolve();
   const browsers = wanted.has('browsers') ? ensureBrowsers() : Promise.resolve({ chromium: '', firefox: '' });
-  const needsTarget = wanted.has('core') || names.includes('lint');
+  const needsTarget = wanted.has('core') || names.includes('lint') || names.includes('wasm');
   const rust = ensureRust().then(() => (needsTarget ? ensureWasmTarget() : undefined));
   // Whoever needs it meets the failure; until then it must not end the process.
   for (const one of [rust, packages, browsers]) one.catch(() => {});

@@ -62,7 +62,7 @@ export const COMMANDS = {
     const options = { detail: { scenario, script }, bubbles: true, composed: true, cancelable: true };
     // A page that has room for more runs than one says so.
     if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;
-    Object.assign(host, scenario === null ? { script } : { scenario });
+    Object.assign(host, { tour: null, frames: null }, scenario === null ? { script } : { scenario });
   },
   strike: ({ actions }, { frame, line }) => actions.strike(frame, line),
   rename: ({ lab, alone }, { branch, name }) => alone(() => lab.rename(branch, name)),

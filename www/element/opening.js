@@ -30,12 +30,13 @@ export async function openRun(host, given, show, signal) {
   const { wanted, frames: chosen } = chapter?.options ?? given;
   const frames = readStops(chosen);
   const frame = wanted.frame ?? frames[0] ?? null;
-  const opened = await openWanted({ ...wanted, frame, watcher: watcher(show) }, signal);
+  const watcher = watcherOf(show);
+  const opened = await openWanted({ ...wanted, frame, watcher }, signal);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
-  const stops = await recordStops(opened.lab, frames, signal);
+  const stops = await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
-  if (stops.length < frames.length) opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
+  if (stops.length < frames.length && !watcher.isEnough()) opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };
 }
 
@@ -81,7 +82,7 @@ export async function showOpened(host, lab) {
  * @param {ShowWay} show
  * @returns {import('../run/journal.js').Watcher}
  */
-function watcher(show) {
+function watcherOf(show) {
   let isEnough = false;
   /** The wait for the core is no part of the way. @type {number | undefined} */
   let began;

@@ -63,7 +63,7 @@ function partsOf() {
  */
 export function createTourCard(element, tour, { at, focus }, owner) {
   /** @type {Card} */
-  const card = { tour, at, owner, element, isBusy: true, hasSeen: false, ...partsOf() };
+  const card = { tour, at, owner, element, isBusy: true, hasSeen: false, tried: 0, ...partsOf() };
   card.go.addEventListener('click', () => void press(card));
   card.back.addEventListener('click', () => turnTo(card, card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
@@ -125,7 +125,7 @@ function buttonOf({ button, tries }, lab) {
 
 /** @param {Card} card */
 async function press(card) {
-  const { tour, at, owner, element, isBusy, hasSeen } = card;
+  const { tour, at, owner, isBusy, hasSeen } = card;
   const chapter = tour.chapters[at];
   if (isBusy || !chapter) return;
   if (hasSeen) {
@@ -136,7 +136,8 @@ async function press(card) {
   card.isBusy = true;
   draw(card);
   try {
-    await tryIt(element, chapter);
+    if (!(await tryIt(card, chapter))) return;
+    card.tried = 0;
     owner.done?.(at);
     // A chapter with nothing to say has played up to the next, which says it.
     if (chapter.say === '') card.at += 1;
@@ -147,22 +148,30 @@ async function press(card) {
   }
 }
 
-/** Does what the button says, and plays until it can be seen. @param {ConsensusLab} element @param {Chapter} chapter */
-async function tryIt(element, { tries, see }) {
+/**
+ * Does what the button says, and plays until it can be seen.
+ * @param {Card} card
+ * @param {Chapter} chapter
+ * @returns {Promise<boolean>} false: it was paused on the way, and the next press goes on from there
+ */
+async function tryIt(card, { tries, see }) {
+  const { element } = card;
   const lab = await element.ready;
   const standing = lab.frame({ frame: 0 }).rules;
-  for (const line of tries) {
+  for (const line of tries.slice(card.tried)) {
     const turn = turnOf(line, lab.setup, standing);
     if (turn.do === 'act') await element.act(turn.line);
     else if (turn.do === 'replay')
       await sendCommand(element, { do: 'replay-with', lines: turn.lines, name: turn.name });
     else if (turn.do === 'view') await sendCommand(element, { do: 'tab', tab: /** @type {Tab} */ (turn.view) });
-    else if (turn.do === 'play') await playUntil(element, lab, turn.until);
-    else await jump(element, lab, () => toMoment(lab, turn.at, ALIVE));
+    else if (turn.do !== 'play') await jump(element, lab, () => toMoment(lab, turn.at, ALIVE));
+    else if (!(await playUntil(element, lab, turn.until))) return false;
+    card.tried += 1;
   }
   const atEnd = see.startsWith('end ');
   if (atEnd) await jump(element, lab, () => comesTrue(lab, see, ALIVE));
-  else if (!(await isSo(lab, see))) await playUntil(element, lab, see);
+  else if (!(await isSo(lab, see))) return playUntil(element, lab, see);
+  return true;
 }
 
 /**
@@ -184,15 +193,16 @@ async function jump(element, lab, go) {
   await element.seek(lab.status().frame);
 }
 
-/** @param {ConsensusLab} element @param {Lab} lab @param {string} until */
+/** Whether it has got there. @param {ConsensusLab} element @param {Lab} lab @param {string} until */
 async function playUntil(element, lab, until) {
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
     const isMoment = until === 'end' || readTime(until) !== null;
     await jump(element, lab, () => (isMoment ? toMoment(lab, until, ALIVE) : comesTrue(lab, until, ALIVE)));
-    return;
+    return true;
   }
   await sendCommand(element, { do: 'speed', speed: until === 'end' ? TO_THE_END : FOLLOW });
   const paused = new Promise((done) => element.addEventListener('lab-pause', done, { once: true }));
   await sendCommand(element, { do: 'play-until', until });
-  await paused;
+  const { detail } = await paused;
+  return element.lab === lab && ['found', 'ended', 'quiet'].includes(detail.cause);
 }

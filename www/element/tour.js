@@ -7,6 +7,7 @@ import { nearest } from '../run/nearest.js';
 import { CATALOGUE_SEED, loadEngine, wantedScript } from '../run/open.js';
 import { scriptOf } from '../run/tour.js';
 
+/** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 
 const STYLE = `
@@ -57,7 +58,7 @@ export function tourNamed(tours, name) {
  * @param {AbortSignal} signal
  */
 export async function openChapter(host, options, signal) {
-  const element = /** @type {import('../element.js').ConsensusLab} */ (host);
+  const element = /** @type {ConsensusLab} */ (host);
   const engine = await loadEngine();
   listed ??= (await engine.listTours?.()) ?? [];
   signal.throwIfAborted();

@@ -44,6 +44,7 @@ export function fetchFile(url, options) {
   const href = new Request(url).url;
   const answer = asked.get(href);
   asked.set(href, null);
-  // The line may be back since then.
-  return answer?.catch(() => fetch(url, options)) ?? fetch(url, options);
+  // The line or the server may be back since then.
+  const anew = () => fetch(url, options);
+  return answer?.then((early) => (early.status < 500 ? early : anew()), anew) ?? anew();
 }

@@ -103,6 +103,8 @@ export function openEmbed(offer) {
     take.disabled = mistake !== '';
   };
   choices.addEventListener('change', draw);
+  // A mistake is gone as soon as it is mended.
+  frames.addEventListener('input', () => take.disabled && draw());
   suggest.addEventListener('click', () => {
     // The start of each node is a key moment, and makes a dull slide.
     const marks = lab.marks(0).filter(({ frame }) => frame >= Math.min(lab.frame().rows.length, lab.status().frames));

@@ -22,12 +22,13 @@ export function readStops(text) {
  * @param {import('../engine/messages.js').Lab} lab
  * @param {number[]} frames
  * @param {AbortSignal} signal
+ * @param {import('./journal.js').Watcher} [watcher]
  * @returns {Promise<Stop[]>}
  */
-export async function recordStops(lab, frames, signal) {
+export async function recordStops(lab, frames, signal, watcher) {
   if (frames.length === 0) return [];
   const { frame: shown } = lab.status();
-  await runTo(lab, Math.max(...frames), signal);
+  await runTo(lab, Math.max(...frames), signal, watcher);
   const { frames: last } = lab.seek(shown);
   return frames.filter((frame) => frame <= last).map((frame) => ({ frame, timeMs: lab.frame({ frame }).timeMs }));
 }
