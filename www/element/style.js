@@ -179,7 +179,6 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 /* The drawing is as wide as its room. */
 .lab[data-split] .pane-frame:has(> .pane-picture) { container-type: inline-size; }
 .lab[data-split] .cluster { font-size: calc(100cqi / 21.3); margin-top: .5em; }
-.lab[data-split] :is(.force, .hold) { display: none; }
 .lab[data-controls="full"] .state .status { display: flex; margin: 0; }
 .lab[data-split] :is(.cluster-caption, .cluster-signs) { display: none; }
 .pane-frame::before, .pane-frame::after { content: ""; position: absolute; top: 0; bottom: 0; width: 1em; pointer-events: none; opacity: 0; z-index: 4; transition: opacity .12s; }

@@ -389,7 +389,7 @@ function drawTimers(element, row, data, send) {
   if (!list || !others) return;
   renderTimers(
     list,
-    { row, timersMax: timersMax(data), aheadMs: data.aheadMs, isInteractive: data.isInteractive },
+    { row, timersMax: timersMax(data), aheadMs: data.aheadMs, isInteractive: data.isInteractive && !data.isBeside },
     send,
   );
   const more = row.timers.length - timersMax(data);

@@ -19,7 +19,8 @@ export function renderTimers(list, { row, timersMax, aheadMs, isInteractive }, s
   keep(
     list,
     row.timers.slice(0, timersMax),
-    (timer) => timer.word,
+    // A button stays with its timer. A line without any is used again for the next one.
+    (timer, index) => (isInteractive ? timer.word : index),
     makeTimer,
     (item, timer) => {
       const [title, bar, left, force, hold] = /** @type {HTMLElement[]} */ ([...item.children]);
