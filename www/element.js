@@ -5,7 +5,7 @@
 
 import { ATTRIBUTES, observed, put, takeUpProperties, withProperties } from './element/attributes.js';
 import { listenForRefusals } from './element/refusals.js';
-import { troublePanel, wayPanel } from './element/way-out.js';
+import { panelOf, troublePanel } from './element/way-out.js';
 import { askForCore } from './engine/ahead.js';
 import { Trouble, inTime } from './engine/trouble.js';
 
@@ -13,27 +13,8 @@ import { Trouble, inTime } from './engine/trouble.js';
 /** @typedef {import('./view/dom.js').Command} Command */
 /** @typedef {import('./engine/messages.js').Lab} Lab */
 
-/**
- * Which part of the look an attribute sets. @type {Record<string, 'tab' | 'controls' | 'speed' | 'hasKeys' | 'label'>}
- */
-const LOOK_PARTS = { view: 'tab', controls: 'controls', speed: 'speed', nohotkeys: 'hasKeys', label: 'label' };
 /** They say which script is played, and so take the place of one that was set. */
 const SOURCES = ['scenario', 'src'];
-/** The views by the names that the `view` attribute knows. */
-/** @type {Record<string, import('./view/dom.js').Tab>} */
-const VIEWS = {
-  table: 'state',
-  state: 'state',
-  'over-time': 'over-time',
-  relations: 'relations',
-  'who-knows-whom': 'relations',
-  inside: 'inside',
-  messages: 'messages',
-  picture: 'picture',
-  'space-time': 'space-time',
-  clients: 'clients',
-  logs: 'logs',
-};
 
 /** Room is kept for the lab before it is there: what stands below does not move, and what is far away stays there. */
 const SHELL_STYLE =
@@ -191,9 +172,7 @@ export class ConsensusLab extends withProperties(Base) {
     } else if (name === 'autoplay') {
       if (after !== null && this.#stage && !wantsStill()) void this.play();
     } else {
-      // Only what was changed: the view that a person has chosen is not taken away by another speed.
-      const part = LOOK_PARTS[name];
-      if (part) this.#stage?.configure({ [part]: this.#look()[part] });
+      this.#stage?.configure(name);
     }
   }
 
@@ -262,7 +241,7 @@ export class ConsensusLab extends withProperties(Base) {
     hasDrawn = true;
     // What was set meanwhile counts.
     const root = /** @type {ShadowRoot} */ (this.shadowRoot);
-    const stage = createStage(this, root, { ...options, ...this.#look(), autoplay: this.autoplay }, opened, signal);
+    const stage = createStage(this, root, options, opened, signal);
     const frame = readFrame(this.getAttribute('frame'));
     if (frame !== null && frame !== options.wanted.frame) await stage.send({ do: 'seek', frame });
     return stage;
@@ -337,25 +316,11 @@ export class ConsensusLab extends withProperties(Base) {
     ]);
   }
 
-  /** @param {() => void} stop */
+  /** @param {import('./element/way-out.js').Way} stop */
   #showWay(stop) {
-    const way = wayPanel(stop);
-    this.#showInstead(way.panel);
-    return way;
-  }
-
-  #look() {
-    const { controls } = this;
-    return {
-      tab: VIEWS[this.view] ?? 'state',
-      controls: /** @type {'full' | 'mini' | 'none'} */ (
-        controls === 'full' || controls === 'none' ? controls : 'mini'
-      ),
-      speed: readSpeed(this.speed),
-      hasKeys: !this.nohotkeys,
-      hasPageKeys: this.keys === 'page',
-      label: this.label,
-    };
+    const panel = panelOf('status', '', [stop]);
+    this.#showInstead(panel);
+    return panel;
   }
 
   /** @returns {import('./element/stage.js').StageOptions} */
@@ -365,7 +330,6 @@ export class ConsensusLab extends withProperties(Base) {
     const past = this.#past;
     this.#past = null;
     return {
-      ...this.#look(),
       wanted: {
         text: this.#text(),
         scenario,
@@ -384,7 +348,6 @@ export class ConsensusLab extends withProperties(Base) {
       tour: this.tour,
       frames: this.frames,
       renew: () => this.#renew(),
-      autoplay: this.autoplay,
       ownsHash,
     };
   }
@@ -557,14 +520,6 @@ function readFrame(text) {
 
 function wantsStill() {
   return matchMedia('(prefers-reduced-motion: reduce)').matches;
-}
-
-/** @param {string | null} text */
-function readSpeed(text) {
-  if (text === 'top') return Infinity;
-  if (text === 'follow') return 0;
-  const speed = Number(text);
-  return Number.isFinite(speed) && speed > 0 ? Math.min(speed, 1000) : 1;
 }
 
 if (globalThis.customElements && !customElements.get('consensus-lab')) {

@@ -145,7 +145,8 @@ function sizes(keys) {
     const { gzip } = sizeOf(moduleOf(key));
     return row(`the module ${key}, gzip`, bytes(gzip), bytes(WASM_MAX_BYTES), gzip < WASM_MAX_BYTES);
   });
-  const shell = sizeOf(path.join(ROOT, 'pkg', 'element.js')).gzip;
+  const imported = readFileSync(path.join(ROOT, 'pkg', 'element.js'), 'utf8').match(/(?<=from"\.\/)[^"]+/g) ?? [];
+  const shell = ['element.js', ...imported].reduce((sum, name) => sum + sizeOf(path.join(ROOT, 'pkg', name)).gzip, 0);
   return [
     ...modules,
     row('an element out of sight, gzip', bytes(shell), bytes(SHELL_MAX_BYTES), shell < SHELL_MAX_BYTES),

@@ -11,7 +11,10 @@ import { openWanted } from '../run/open.js';
 import { readStops, recordStops } from '../run/stops.js';
 import { cellsOf } from '../text/tables.js';
 
-/** Puts the panel of a long way in the place of the lab. @typedef {typeof import('./way-out.js').wayPanel} ShowWay */
+/**
+ * Puts a panel in the place of the lab: room for a sentence, and this button.
+ * @typedef {(stop: import('./way-out.js').Way) => HTMLElement} ShowWay
+ */
 
 /** A way to the wanted frame that takes longer than this is told of. */
 const LONG_WAY_MS = 1000;
@@ -36,7 +39,8 @@ export async function openRun(host, given, show, signal) {
   signal.throwIfAborted();
   const stops = await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
-  if (stops.length < frames.length && !watcher.isEnough()) opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
+  if (stops.length < frames.length && !watcher.isEnough())
+    opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };
 }
 
@@ -93,10 +97,11 @@ function watcherOf(show) {
     tell: (frames, target) => {
       began ??= performance.now();
       if (performance.now() - began < LONG_WAY_MS) return;
-      way ??= show(() => {
+      const go = () => {
         isEnough = true;
-      });
-      way.tell(frames, target);
+      };
+      way ??= show({ words: 'Stop here', go });
+      way.firstElementChild?.replaceChildren(`The run is played up to frame ${target}: frame ${frames} is reached.`);
     },
   };
 }

@@ -38,7 +38,7 @@ import { claimOf, descriptionOf, rulesOf } from '../text/about.js';
 /**
  * What is shown at first.
  * @param {import('../run/open.js').Opened} opened
- * @param {Pick<import('./stage.js').StageOptions, 'tab' | 'controls' | 'hasKeys' | 'wanted'>} options
+ * @param {import('./look.js').Look & Pick<import('./stage.js').StageOptions, 'wanted'>} options
  * @returns {Shown}
  */
 export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces }, options) {

@@ -8,6 +8,7 @@ import { createActions } from './actions.js';
 import { createDrawing } from './redraw.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
+import { readLook, readPart } from './look.js';
 import { createMenus } from './menus.js';
 import { createShown, note, tabOf } from './parts.js';
 import { createReflection } from './reflect.js';
@@ -33,24 +34,17 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
 /**
  * @typedef {object} StageOptions
  * @property {import('../run/open.js').Wanted} wanted
- * @property {import('../view/dom.js').Tab} tab
- * @property {'full' | 'mini' | 'none'} controls
- * @property {number} speed
  * @property {string} tour - its name; '' for none
  * @property {string} frames - those to show like slides: "3,7,9"
  * @property {() => void} renew - has the element open its run anew
- * @property {boolean} autoplay
  * @property {boolean} ownsHash
- * @property {boolean} hasKeys
- * @property {boolean} hasPageKeys - keys count while nothing in the page has the focus, too
- * @property {string} label
  * @property {(broken: BrokenCore, run: import('../run/record.js').Record) => void} onBroken - the core is of no use any
  *   more; with the run as it was last seen
  */
 
 /**
  * What of them can change while the lab is open.
- * @typedef {Pick<StageOptions, 'tab' | 'controls' | 'speed' | 'hasKeys' | 'label'>} Look
+ * @typedef {import('./look.js').Look} Look
  */
 
 /**
@@ -68,20 +62,21 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  *   which branches were deleted
  * @property {() => boolean} hasActions - something was done by hand, or the link that was opened may hold such actions
  * @property {() => Promise<string>} link - the fragment that leads to the shown moment
- * @property {(changed: Partial<Look>) => void} configure
+ * @property {(attribute: string) => void} configure - takes up what this attribute says now
  */
 
 /**
- * @param {HTMLElement} host - the element
+ * @param {import('./look.js').ConsensusLab} host
  * @param {ShadowRoot} root
- * @param {StageOptions} options
+ * @param {StageOptions} given
  * @param {Awaited<ReturnType<typeof import('./opening.js').openRun>>} opened
  * @param {AbortSignal} signal
  * @returns {Stage}
  */
-export function createStage(host, root, options, opened, signal) {
+export function createStage(host, root, given, opened, signal) {
+  const options = { ...given, ...readLook(host), wanted: opened.wanted };
   const { lab, isFree } = opened;
-  const parts = assemble({ host, root, options: { ...options, wanted: opened.wanted }, opened, signal });
+  const parts = assemble({ host, root, options, opened, signal });
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
   shown.stops = opened.stops;
@@ -96,15 +91,15 @@ export function createStage(host, root, options, opened, signal) {
   if (measure(parts)) drawing.draw();
   listen(parts);
   if (options.hasPageKeys) listenToPage(parts);
-  if (options.autoplay && !opened.isPlaced && !isStill()) play(parts);
+  if (host.autoplay && !opened.isPlaced && !isStill()) play(parts);
   return {
     lab,
     isFree,
     send: (command) => send(parts, command),
     ...sleeper(parts),
     link: () => linkOf(parts),
-    configure: (changed) => {
-      configure(parts, changed);
+    configure: (attribute) => {
+      configure(parts, readPart(host, attribute));
       drawing.request();
     },
     shownView: () => ({ tab: shown.tab, unit: shown.unit, removed: [...shown.removed] }),
@@ -116,8 +111,8 @@ export function createStage(host, root, options, opened, signal) {
 
 /**
  * Makes the parts. They know each other through the one object that holds them all, and use it when all are there.
- * @param {{host: HTMLElement, root: ShadowRoot, options: StageOptions, opened: import('../run/open.js').Opened, signal:
- *   AbortSignal}} given
+ * @param {{host: HTMLElement, root: ShadowRoot, options: StageOptions & Look, opened: import('../run/open.js').Opened,
+ *   signal: AbortSignal}} given
  * @returns {Parts}
  */
 function assemble({ host, root, options, opened, signal }) {

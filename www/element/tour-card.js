@@ -32,8 +32,9 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  */
 
 /**
+ * `tried`: so many lines of the chapter's `try` are done.
  * @typedef {{tour: Tour, at: number, owner: Owner, element: ConsensusLab, isBusy: boolean, hasSeen: boolean} &
- *   ReturnType<typeof partsOf>} Card
+ *   {tried: number} & ReturnType<typeof partsOf>} Card
  */
 
 function partsOf() {

@@ -30,24 +30,8 @@ export function troublePanel(error, ways) {
   return { panel, words };
 }
 
-/**
- * A panel that tells how far a long way has gone.
- * @param {() => void} stop
- */
-export function wayPanel(stop) {
-  const panel = panelOf('status', '', [{ words: 'Stop here', go: stop }]);
-  const [words] = panel.children;
-  return {
-    panel,
-    /** @param {number} frames @param {number} target */
-    tell(frames, target) {
-      if (words) words.textContent = `The run is played up to frame ${target}: frame ${frames} is reached.`;
-    },
-  };
-}
-
 /** @param {'alert' | 'status'} role @param {string} words @param {Way[]} ways */
-function panelOf(role, words, ways) {
+export function panelOf(role, words, ways) {
   const panel = document.createElement('div');
   panel.className = 'trouble';
   const sentence = document.createElement('p');

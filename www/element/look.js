@@ -1,0 +1,58 @@
+/**
+ * How an element wants its lab to look: its properties come in, as their author wrote them; settings go out.
+ */
+
+/** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {ReturnType<typeof readLook>} Look */
+
+/**
+ * Which part of the look an attribute sets. @type {Record<string, 'tab' | 'controls' | 'speed' | 'hasKeys' | 'label'>}
+ */
+const LOOK_PARTS = { view: 'tab', controls: 'controls', speed: 'speed', nohotkeys: 'hasKeys', label: 'label' };
+/** The views by the names that the `view` attribute knows. */
+/** @type {Record<string, import('../view/dom.js').Tab>} */
+const VIEWS = {
+  table: 'state',
+  state: 'state',
+  'over-time': 'over-time',
+  relations: 'relations',
+  'who-knows-whom': 'relations',
+  inside: 'inside',
+  messages: 'messages',
+  picture: 'picture',
+  'space-time': 'space-time',
+  clients: 'clients',
+  logs: 'logs',
+};
+
+/** @param {ConsensusLab} element */
+export function readLook(element) {
+  const { controls } = element;
+  return {
+    tab: VIEWS[element.view] ?? 'state',
+    controls: /** @type {'full' | 'mini' | 'none'} */ (controls === 'full' || controls === 'none' ? controls : 'mini'),
+    speed: readSpeed(element.speed),
+    hasKeys: !element.nohotkeys,
+    hasPageKeys: element.keys === 'page',
+    label: element.label,
+  };
+}
+
+/**
+ * Only what an attribute sets: the view that a person has chosen is not taken away by another speed.
+ * @param {ConsensusLab} element
+ * @param {string} attribute
+ * @returns {Partial<Look>}
+ */
+export function readPart(element, attribute) {
+  const part = LOOK_PARTS[attribute];
+  return part ? { [part]: readLook(element)[part] } : {};
+}
+
+/** @param {string | null} text */
+function readSpeed(text) {
+  if (text === 'top') return Infinity;
+  if (text === 'follow') return 0;
+  const speed = Number(text);
+  return Number.isFinite(speed) && speed > 0 ? Math.min(speed, 1000) : 1;
+}
