@@ -34,7 +34,9 @@ async function follow(page, name) {
   const { text } = await guide(page);
   await page.locator('[slot="guide"] .guide-go').click();
   await page.waitForFunction(
-    (before) => document.querySelector('[slot="guide"] .guide-text')?.textContent !== before,
+    (before) =>
+      document.querySelector('[slot="guide"] .guide-text')?.textContent !== before &&
+      !document.querySelector('[slot="guide"] [data-playing]'),
     {},
     text,
   );
@@ -192,3 +194,14 @@ for (const size of [
     { browsers: ['chromium'] },
   ); // only Chromium measures it
 }
+
+eachBrowser('the story is not told of a run that the reader has changed', async ({ open }) => {
+  const page = await open(PAGE);
+  await ask(page, async (element) => {
+    await element.act('partition Aïcha Jean | Michel Noé Zoé');
+    await element.seek('100%');
+  });
+  assert.match((await guide(page)).text, /^This is your own story/);
+  const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.head .outcome')?.textContent);
+  assert.match(verdict ?? '', /the original script works/);
+});

@@ -22,6 +22,7 @@ import {
   titleOf,
 } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
+import { unscripted } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
 import { stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
@@ -81,7 +82,7 @@ function drawHead(scene) {
     now: frame.properties,
     last,
     isFree: shown.isFree,
-    isScript: status.branch === 0,
+    isScript: status.branch === 0 && !(shown.hasActions && unscripted(model.marks).length > 0),
   });
   shown.verdicts.set(status.branch, verdict.standing);
   renderOutcome(layout.outcome, verdict, send);

@@ -4,7 +4,8 @@
  * moment worth a look. Whoever moves the slider gets the sentence of that moment.
  */
 
-import { CHANGE, END, STEPS } from '../text/first-steps.js';
+import { unscripted } from '../run/marks.js';
+import { CHANGE, END, OWN, STEPS } from '../text/first-steps.js';
 import { h, setText, show } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -64,20 +65,22 @@ export function createFirstSteps(element, { onNext, onLibrary, onDone }) {
 /** Which step the shown moment belongs to. @param {Guide} guide */
 function placeOf({ element }) {
   const { branch, timeMs } = element.status ?? { branch: 0, timeMs: 0 };
-  const isOver = branch !== 0;
+  const [first, ...later] = unscripted(element.lab?.marks(0) ?? []);
+  const isOver = branch !== 0 || first !== undefined;
+  const isAsTold = branch !== 0 && first?.words === CHANGE.line && later.length === 0;
   const at = isOver ? STEPS.length : STEPS.findLastIndex(({ fromMs }) => fromMs <= timeMs);
-  return { isOver, at, step: STEPS[at] };
+  return { isOver, at, step: STEPS[at], end: isAsTold ? END : OWN };
 }
 
 /** @param {Guide} guide */
 function draw(guide) {
   const { count, text, go, on, more } = guide;
-  const { isOver, at, step } = placeOf(guide);
+  const { isOver, at, step, end } = placeOf(guide);
   const isPlaying = guide.untilMs !== null;
   setText(count, `First steps · ${at + 1} of ${STEPS.length + 1}`);
   // What is read while it plays does not change before it stops.
   if (!isPlaying) {
-    setText(text, step?.text ?? END);
+    setText(text, step?.text ?? end);
     setText(go, step?.button ?? '');
   }
   go.toggleAttribute('data-playing', isPlaying);
@@ -103,6 +106,7 @@ async function next(guide) {
     await jump(guide, step.untilMs);
     return;
   }
+  setText(guide.text, step.watch);
   draw(guide);
   keepPace(guide);
   await element.play();

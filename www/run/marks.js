@@ -71,3 +71,8 @@ export function keysUpTo({ marks, status }, frame) {
   }
   return low;
 }
+
+/** What was done from outside, and by no line of the script. @param {Mark[]} marks */
+export function unscripted(marks) {
+  return marks.filter(({ kind, scriptLine }) => scriptLine === null && ['fault', 'repair', 'action'].includes(kind));
+}
