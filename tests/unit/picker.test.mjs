@@ -25,3 +25,8 @@ test('an entry fits that has each word, in whatever form', () => {
 test('a whole id is that entry alone', () => {
   assert.equal(found('one/a-1'), ': one/a-1');
 });
+
+test('a scenario that is found names its protocol', () => {
+  const groups = [{ title: 'Raft: Elections', entries: [{ ...entry('raft/a', 'Two win'), about: 'Both lead.' }] }];
+  assert.equal(filterGroups(groups, 'win')[0]?.entries[0]?.about, 'Raft · Both lead.');
+});

@@ -23,6 +23,8 @@ export function branchName(what, when) {
   const [, seed] = /^chaos seed=(\d+)/.exec(what) ?? [];
   const plain = seed === undefined ? what : `faults from seed ${seed}`;
   const short = id === '' ? plain : `${without}${id.replaceAll('_', ' ')} ${state}`;
+  // A rule that is switched before anything happens holds for the whole run.
+  if (id !== '' && when === clock(0)) return short;
   const room = BRANCH_NAME_MAX - when.length - 2;
   return `${short.length > room ? `${short.slice(0, room - 1).trimEnd()}…` : short}, ${when}`;
 }

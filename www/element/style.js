@@ -706,7 +706,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .differences :is(td, tfoot th) { color: var(--muted); }
 .differences tfoot td > span { display: inline-block; margin-right: 1.4em; }
 .both { position: relative; display: inline-flex; gap: .1em .5em; color: var(--fg); font-weight: 400; }
-.both > :last-child { padding-left: .5em; border-left: 2px solid; color: var(--changed); font-weight: 600; }
+.both > :last-child { padding-left: .5em; border-left: 1px dotted; color: var(--changed); font-weight: 600; }
 .contrasts { margin-top: .6em; }
 .contrasts li { display: grid; grid-template-columns: minmax(4.5em, auto) 1fr; align-items: baseline; padding: .2em; }
 .contrasts li[aria-current] { background: var(--soft); box-shadow: inset 2px 0 0 var(--fg); }

@@ -85,7 +85,7 @@ function rankOf({ id, words: shown, search: rest, rules = '' }, text, words) {
   const fits = {
     id: key === text || name === text || name.startsWith(`${text} `),
     start: title.startsWith(text),
-    title: has(title) || has(name),
+    title: has(title) || has(id.includes(' ') ? name : key),
     tour: id.startsWith('tour ') && has(`${title} ${plain(rest)} tour`),
     rule: has(rule),
     text: has(`${key} ${title} ${rule} ${plain(rest)}`),

@@ -28,7 +28,12 @@ const PAGE = 10;
 export function filterGroups(groups, wanted) {
   if (plain(wanted) === '') return groups;
   const all = groups.flatMap(({ title, entries }) =>
-    entries.map((entry) => ({ ...entry, search: `${entry.search} ${title}` })),
+    entries.map((entry) => ({
+      ...entry,
+      search: `${entry.search} ${title}`,
+      // Hits stand in one list, without the titles of their groups.
+      ...(entry.about === undefined ? {} : { about: [title.split(':')[0], entry.about].filter(Boolean).join(' · ') }),
+    })),
   );
   const found = search(all, wanted);
   const exact = found.filter(({ id }) => id !== '' && id === wanted.trim());

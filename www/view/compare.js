@@ -15,7 +15,7 @@ import { button, h, icon, keep, onPress, setAttribute, setText } from './dom.js'
  * @property {{timeMs: number, sentences: string[][]}[]} moments - with what happens in each side alone
  * @property {number} at - the place of the shown moment
  * @property {number[]} columns - those that are shown even where nothing differs in them
- * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'rules'>} setup
+ * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'rules' | 'properties'>} setup
  * @property {(timeMs: number) => string} clock
  */
 
@@ -143,6 +143,9 @@ function captionOf({ found, moments, at, clock }) {
  */
 function settingRows(one, other, setup, colspan) {
   const kinds = {
+    'must stay true': setup.properties.flatMap(({ title }, index) =>
+      pairOf(title, harmOf(one, index), harmOf(other, index)),
+    ),
     links: linksOf(one, other),
     rules: setup.rules.flatMap(({ title }, index) =>
       pairOf(title, one.rules[index] ? 'on' : 'off', other.rules[index] ? 'on' : 'off'),
@@ -157,6 +160,12 @@ function settingRows(one, other, setup, colspan) {
     const cell = h('td', { colspan }, ...told, moreOf(pairs, SETTINGS_MAX));
     return [h('tr', {}, h('th', { scope: 'row', text: kind }), cell)];
   });
+}
+
+/** @param {Frame} frame @param {number} property - by its place */
+function harmOf({ properties }, property) {
+  const { standing, words } = properties[property] ?? {};
+  return standing === 'broken' ? `✗ ${words || 'broken'}` : 'not broken';
 }
 
 /** @param {unknown[]} all @param {number} shown */
