@@ -925,6 +925,8 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 :host([data-present]) .lab[data-split] { column-gap: 0; }
 :host([data-present]) .lab[data-split] .main { grid-template-columns: minmax(0, 1fr) 27cqw; gap: 0 .6em; }
 :host([data-present]) .lab[data-split] .is-crowded .state { font-size: min(.97em, 1.45cqw); }
+:host([data-present]) .lab[data-controls] .pane-picture { max-height: calc(100dvh - 5.5em); }
+:host([data-present]) :is(.cluster-caption, .cluster-signs) { display: none; }
 :host([data-present]) .rail { grid-column: 1 / 5; }
 :host([data-present]) :is(.force, .hold, .others, .node-name .icon) { display: none; }
 

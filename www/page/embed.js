@@ -24,6 +24,8 @@ import { h, setAttribute, setText } from '../view/dom.js';
 
 /** So many key moments are filled in for whoever asks for them. */
 const MOMENTS_MAX = 8;
+/** The snippet follows what is typed after a pause of this length. */
+const TYPING_MS = 400;
 
 /** @param {string} name @param {Record<string, string>} choices - their words, and what they write into the snippet */
 function menuOf(name, choices) {
@@ -103,8 +105,12 @@ export function openEmbed(offer) {
     take.disabled = mistake !== '';
   };
   choices.addEventListener('change', draw);
-  // A mistake is gone as soon as it is mended.
-  frames.addEventListener('input', () => take.disabled && draw());
+  let typing = 0;
+  choices.addEventListener('input', () => {
+    clearTimeout(typing);
+    typing = window.setTimeout(draw, TYPING_MS);
+  });
+  choices.addEventListener('change', () => clearTimeout(typing));
   suggest.addEventListener('click', () => {
     // The start of each node is a key moment, and makes a dull slide.
     const marks = lab.marks(0).filter(({ frame }) => frame >= Math.min(lab.frame().rows.length, lab.status().frames));

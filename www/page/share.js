@@ -15,6 +15,9 @@ import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawi
 import { openEmbed } from './embed.js';
 import { fillSlides } from './slides.js';
 
+/** Up to this frame a scenario is recorded for whoever chooses among its moments. */
+const AHEAD_MAX = 300;
+
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
@@ -229,9 +232,8 @@ function slidesEntry(room, { shown, say }) {
   const opener = h('button', { type: 'button', text: 'Slides …' });
   opener.addEventListener('click', async () => {
     const element = shown();
-    await element.pause();
-    const lab = await element.ready;
-    fillSlides(room, lab.marks(0), async (frames) => {
+    const lab = await recordAhead(element);
+    fillSlides(room, lab, async (frames) => {
       room.hidePopover();
       try {
         const text = await slides(element, frames);
@@ -284,7 +286,7 @@ export function fillShare(room, page) {
         'Link',
         copied('the link to this moment', () => shown().toURL()),
       ),
-      entry('Embed …', () => embed(page)),
+      entry('Embed …', () => recordAhead(shown()).then(() => embed(page))),
       entry(
         'Markdown table',
         copied('the table as Markdown', () => markdown(shown())),
@@ -293,6 +295,12 @@ export function fillShare(room, page) {
         'HTML table',
         copied('the table as HTML', async () => toHtml((await momentOf(shown())).cells)),
       ),
+    ),
+    group(
+      'Show it',
+      slidesEntry(room, page),
+      entry('Print', () => window.print()),
+      entry('Present (p)', page.present),
     ),
     group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
     group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),
@@ -315,11 +323,19 @@ export function fillShare(room, page) {
       entry('Log for ShiViz', text('shiviz.log', shiViz)),
       entry('Sequence diagram (Mermaid)', text('mmd', mermaid)),
     ),
-    group(
-      'Show it',
-      slidesEntry(room, page),
-      entry('Print', () => window.print()),
-      entry('Present (p)', page.present),
-    ),
   );
+}
+
+/**
+ * Records what a scenario still has to show, so that its moments can be chosen. The shown frame stays.
+ * @param {ConsensusLab} element
+ */
+async function recordAhead(element) {
+  await element.pause();
+  const lab = await element.ready;
+  const { frame, frames } = lab.status();
+  if (element.isFree || isRecord(lab) || lab.setup.endMs === null || frames >= AHEAD_MAX) return lab;
+  await lab.advance({ untilMs: lab.setup.endMs, eventsMax: AHEAD_MAX - frames });
+  await element.seek(frame);
+  return lab;
 }

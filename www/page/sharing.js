@@ -3,6 +3,7 @@
  * presenter, are loaded when they are wanted.
  */
 
+import { controlOf } from '../element/keys.js';
 import { placeSheet } from './looks.js';
 
 /**
@@ -47,7 +48,7 @@ export function createSharing({ link, more, menu, setUp }, { shown, scenario, sa
 
   async function presentRun() {
     const { present } = await import('./present.js');
-    if (present(shown(), say)) say('Esc ends it, b blanks the screen, n opens your notes in a window of their own.');
+    if (present(shown(), say)) say('Page Down goes on, Esc ends, b blanks the screen, n opens your notes.');
   }
 
   document.addEventListener('lab-branch', (event) => {
@@ -56,7 +57,9 @@ export function createSharing({ link, more, menu, setUp }, { shown, scenario, sa
   link.addEventListener('click', () => void copyLink().catch((error) => say(error.message)));
   more.addEventListener('click', () => void shareMore());
   document.addEventListener('keydown', (event) => {
-    const isFree = event.target === document.body || event.target === shown();
+    const [target] = event.composedPath();
+    const isFree =
+      target instanceof Element && !['text', 'select'].includes(controlOf(target)) && !target.closest('dialog');
     if (event.key === 'p' && isFree && !event.ctrlKey && !event.metaKey && !event.altKey) void presentRun();
   });
   // A link to a moment is too long to be typed from paper; that to a scenario is not.

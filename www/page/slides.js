@@ -1,30 +1,29 @@
 /**
- * The choice of moments for slides: a run's marks come in, those that a person wants go out.
+ * The choice of moments for slides: a run comes in, the frames that a person wants go out.
  */
 
 import { worthMost } from '../text/slides.js';
 import { clock, count } from '../text/words.js';
 import { h, setText } from '../view/dom.js';
 
-/** @typedef {import('../engine/messages.js').Mark} Mark */
-
 /** So many moments are offered, and so many of them are chosen already. */
 const [OFFERED_MAX, CHOSEN_MAX] = [60, 20];
 
 /**
  * @param {HTMLElement} room
- * @param {Mark[]} marks
+ * @param {import('../engine/messages.js').Lab} lab
  * @param {(frames: number[]) => void} onChosen
  */
-export function fillSlides(room, marks, onChosen) {
-  const offered = worthMost(marks, OFFERED_MAX);
+export function fillSlides(room, lab, onChosen) {
+  const offered = worthMost(lab.marks(0), OFFERED_MAX);
   const chosen = new Set(worthMost(offered, CHOSEN_MAX).map(({ frame }) => frame));
   const save = h('button', { type: 'submit', class: 'main-button' });
   const tell = () => {
-    setText(save, `Save ${count(chosen.size, 'slide')}`);
+    setText(save, `Save ${count(chosen.size, 'slide')} as HTML`);
     save.toggleAttribute('disabled', chosen.size === 0);
   };
-  const items = offered.map(({ frame, timeMs, words }) => {
+  const items = offered.map(({ frame, timeMs }) => {
+    const words = lab.story(frame, 1)[0]?.sentence ?? '';
     const box = h('input', { type: 'checkbox' });
     /** @type {HTMLInputElement} */ (box).checked = chosen.has(frame);
     box.addEventListener('change', () => {

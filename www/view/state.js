@@ -44,6 +44,8 @@ import { createWidths } from './parts/widths.js';
 /** @type {WeakMap<HTMLElement, Memory>} */
 const memories = new WeakMap();
 
+/** So many nodes of a turned table fit a phone. */
+const TURNED_IN_SIGHT = 3;
 /** With more columns than this the timers do without their bars. */
 const COLUMNS_MANY = 5;
 /** So many timers stand in a row; the rest stands in the node's menu. */
@@ -68,7 +70,12 @@ export function renderState(host, data, send) {
     host.classList.toggle('is-crowded', isCrowded);
     memory.widths.forget();
   }
-  setText(/** @type {Element} */ (table.caption?.firstElementChild), data.caption);
+  setText(
+    /** @type {Element} */ (table.caption?.firstElementChild),
+    isTurned && data.frame.rows.length > TURNED_IN_SIGHT
+      ? `Swipe for all ${data.frame.rows.length} nodes · ${data.caption}`
+      : data.caption,
+  );
   const { hidden } = data;
   setText(
     /** @type {Element} */ (host.querySelector('.more-columns span')),
