@@ -21,6 +21,7 @@ export function createWidths(host, table, isUnfolded) {
   const heads = () => /** @type {HTMLElement[]} */ ([...(table.tHead?.rows[0]?.cells ?? [])]);
   const isTooWide = () => table.offsetWidth > host.clientWidth + 1;
   let isHeld = false;
+  let isForgotten = false;
   /** What was once so wide gives its room back where another column needs it, if all find room then. */
   const giveBack = () => {
     if (isHeld || !isTooWide()) return false;
@@ -33,6 +34,11 @@ export function createWidths(host, table, isUnfolded) {
   const hold = (/** @type {boolean} */ isPlaying) => {
     if (isHeld && !isPlaying) requestAnimationFrame(() => isUnfolded() || giveBack());
     isHeld = isPlaying;
+    if (!isHeld || !isForgotten || isUnfolded()) return;
+    // The observer has not told of those that stayed as they were.
+    isForgotten = false;
+    const found = heads().map((head) => Math.floor(head.getBoundingClientRect().width));
+    for (const [index, head] of heads().entries()) keepWidth(head, found[index] ?? 0);
   };
   const widths = new ResizeObserver((entries) => {
     if (isUnfolded() || giveBack()) return;
@@ -42,6 +48,7 @@ export function createWidths(host, table, isUnfolded) {
     }
   });
   const forget = () => {
+    isForgotten = true;
     for (const head of heads()) {
       delete head.dataset['width'];
       head.style.minWidth = '';
