@@ -22,6 +22,7 @@ const PLACES = [
 const message = (message) => ({
   id: 1,
   kind: 'PING',
+  label: 'ping',
   words: '',
   from: 'a',
   to: 'b',
@@ -70,6 +71,7 @@ test('a message stands so far on its way as its time has run, beside the line', 
     id: 1,
     look: 'under-way',
     kind: 'PING',
+    label: 'ping',
     frame: 11,
     words: 'PING a → b: arrives in 0.05 s',
     x: 10,
@@ -156,7 +158,7 @@ test('a message is named only where its name covers no node and no other message
 });
 
 test('a long name needs more room, and all are named below the picture', () => {
-  const at = (/** @type {string} */ kind) => hasRoom({ x: 7, y: 0, kind }, [], [{ x: 0, y: 0 }]);
+  const at = (/** @type {string} */ label) => hasRoom({ x: 7, y: 0, label }, [], [{ x: 0, y: 0 }]);
   assert.deepEqual([at('PING'), at('AppendEntriesResponse')], [true, false]);
   const looks = /** @type {const} */ (['under-way', 'lost', 'under-way']);
   assert.match(flightsInWords(looks.map((look) => ({ kind: 'PING', look }))), /^2\s×\sPING, 1\s×\sPING \(lost\)$/);

@@ -21,6 +21,15 @@ const { toOpening } = await import('../../www/run/open.js');
 
 const TICK_MS = 20;
 
+test('the arrows of an election say what is asked and answered', async () => {
+  const script = 'protocol raft\nnodes a b\nspacing 0ms\nrules ladder paper\nat 100ms force no_leader at a\n';
+  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  await lab.advance({ untilMs: 1000, eventsMax: 100 });
+  const labels = lab.messages(80).map(({ label }) => label);
+  assert.deepEqual(labels.slice(0, 4), ['vote?', 'yes', 'entry 1', 'ok']);
+  lab.dispose();
+});
+
 for (const { key: protocol, live } of cards) {
   test(`of twenty looks at a live ${protocol} cluster in ten seconds, six show a message`, async (context) => {
     const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n${live.replace('{node}', 'Aïcha')}`;

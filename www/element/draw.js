@@ -223,7 +223,7 @@ function drawBar(scene) {
   show(layout.bar, shown.controls !== 'none' || shown.notice !== null);
   if (shown.controls === 'none') return;
   const stops = stopsOf(shown, status);
-  const slide = stops.findLastIndex(({ frame }) => frame <= status.frame) + 1;
+  const slide = stops.findIndex(({ frame }) => frame === status.frame) + 1;
   renderPlayer(
     layout.player,
     {

@@ -428,9 +428,9 @@ function drawNode(element, row, isInteractive) {
 }
 
 /** @param {HTMLElement} element @param {Dart} dart */
-function drawDart(element, { look, turn, words }) {
+function drawDart(element, { look, turn, words, label }) {
   setAttribute(element, 'class', `dart ${look}`);
-  setAttribute(element, 'aria-label', words);
+  setAttribute(element, 'aria-label', `${words}, shown as ${label}`);
   setAttribute(element, 'title', words);
   const [arrow, cross] = /** @type {HTMLElement[]} */ ([...element.children]);
   if (!arrow || !cross) return;
