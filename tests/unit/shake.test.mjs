@@ -122,3 +122,10 @@ test('a cluster that bears a storm is said to have held', async () => {
   assert.match(unsettled, /\. Not settled yet: One host\.$/);
   lab.dispose();
 });
+
+test('an election is one change of leader, however many nodes hear of it', async () => {
+  const script = 'protocol raft\nnodes a b c d e\nspacing 0ms\nat 1s force no_leader at a\nat 5s crash a\n';
+  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  assert.equal((await ride(lab, 30_000, signal)).elections, 2);
+  lab.dispose();
+});

@@ -94,16 +94,25 @@ export async function ride(lab, forMs, signal, tell) {
     isOver ||= after.frames < frames + EVENTS;
   }
   const marks = lab.marks(0).filter(({ frame }) => frame > from && frame <= (failure?.frame ?? Infinity));
-  const count = (/** @type {Mark['kind']} */ kind) => marks.filter((mark) => mark.kind === kind).length;
+  const ofKind = (/** @type {Mark['kind']} */ kind) => marks.filter((mark) => mark.kind === kind);
   return {
     from,
     failure,
     open: failure ? [] : openOnes(),
-    faults: count('fault'),
-    elections: count('leader'),
+    faults: ofKind('fault').length,
+    elections: ofKind('leader').filter(({ frame }) => crownsSomebody(lab, frame)).length,
     passedMs: failure ? failure.timeMs - startMs : signal.aborted ? lab.status().endMs - startMs : forMs,
     isStopped: failure === null && signal.aborted,
   };
+}
+
+/**
+ * Whether a node begins to lead. A mark of the kind `leader` also stands where one only hears of a leader or a term.
+ * @param {Lab} lab
+ * @param {number} frame
+ */
+function crownsSomebody(lab, frame) {
+  return lab.frame({ frame }).rows.some(({ cells }) => cells.some(({ tone, was }) => tone === 'leader' && was));
 }
 
 /**
