@@ -56,7 +56,7 @@ for (const { key, transport, card, glue, module } of protocols) {
     const { Core, NodeHost } = await load();
     const { protocol, transport: carrier, module: made } = new Core('', '1', false).setup();
     assert.deepEqual(
-      [{ key: protocol.key, title: protocol.title, summary: protocol.summary }, carrier, made],
+      [{ key: protocol.key, title: protocol.title, summary: protocol.summary, live: card.live }, carrier, made],
       [card, transport, key],
     );
     assert.equal(new Core(`${head}nodes a b\n`, '1', false).setup().module, key);

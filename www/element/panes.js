@@ -21,7 +21,7 @@ import { signsOverTime } from '../view/parts/reigns.js';
 
 /** How many rows "Over time" holds at once. */
 const MOMENTS = 40;
-const MESSAGES = 60;
+const MESSAGES = 40;
 /** How many frames the logs hold at once. */
 const LOG_FRAMES = 60;
 /** While the run plays what is costly is drawn anew at most so often. */

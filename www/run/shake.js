@@ -79,6 +79,26 @@ function failureAfter(lab, from) {
  */
 export async function ride(lab, forMs, signal, tell) {
   const { frame: from, timeMs: startMs } = lab.status();
+  const { failure, open } = await runThrough(lab, forMs, signal, tell);
+  const marks = lab.marks(0).filter(({ frame }) => frame > from && frame <= (failure?.frame ?? Infinity));
+  const ofKind = (/** @type {Mark['kind']} */ kind) => marks.filter((mark) => mark.kind === kind);
+  return {
+    from,
+    failure,
+    open,
+    faults: ofKind('fault').length,
+    elections: ofKind('leader').filter(({ frame }) => crownsSomebody(lab, frame)).length,
+    passedMs: failure ? failure.timeMs - startMs : signal.aborted ? lab.status().endMs - startMs : forMs,
+    isStopped: failure === null && signal.aborted,
+  };
+}
+
+/**
+ * As `ride`, without counting what happened.
+ * @param {Parameters<typeof ride>} given
+ */
+async function runThrough(...[lab, forMs, signal, tell]) {
+  const { frame: from, timeMs: startMs } = lab.status();
   const untilMs = startMs + forMs;
   const standing = () => lab.frame({ frame: lab.status().frames }).properties;
   const openOnes = () => standing().flatMap(({ standing, id }) => (standing === 'open' ? [id] : []));
@@ -93,17 +113,7 @@ export async function ride(lab, forMs, signal, tell) {
     hasStopped = isOver && after.frames < frames + EVENTS;
     isOver ||= after.frames < frames + EVENTS;
   }
-  const marks = lab.marks(0).filter(({ frame }) => frame > from && frame <= (failure?.frame ?? Infinity));
-  const ofKind = (/** @type {Mark['kind']} */ kind) => marks.filter((mark) => mark.kind === kind);
-  return {
-    from,
-    failure,
-    open: failure ? [] : openOnes(),
-    faults: ofKind('fault').length,
-    elections: ofKind('leader').filter(({ frame }) => crownsSomebody(lab, frame)).length,
-    passedMs: failure ? failure.timeMs - startMs : signal.aborted ? lab.status().endMs - startMs : forMs,
-    isStopped: failure === null && signal.aborted,
-  };
+  return { failure, open: failure ? [] : openOnes() };
 }
 
 /**
@@ -140,12 +150,12 @@ export async function findSeed(open, { record, start }, storm, signal, tell) {
         lab.seek(start.frame, start.branch);
         const { network } = lab.frame();
         await lab.act(`network ${network[0]?.id}=${network[0]?.value}`, { timeMs: start.timeMs });
-        if ((await ride(lab, storm.forMs, signal)).failure) return { seed: null, isAnyway: true };
+        if ((await runThrough(lab, storm.forMs, signal)).failure) return { seed: null, isAnyway: true };
       }
       tell(seed);
       lab.seek(start.frame, start.branch);
       await lab.act(lineOfStorm({ ...storm, seed }), { timeMs: start.timeMs });
-      if ((await ride(lab, storm.forMs, signal)).failure) return { seed, isAnyway: false };
+      if ((await runThrough(lab, storm.forMs, signal)).failure) return { seed, isAnyway: false };
     }
     return { seed: null, isAnyway: false };
   } finally {
