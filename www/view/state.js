@@ -45,7 +45,7 @@ import { createWidths } from './parts/widths.js';
 const memories = new WeakMap();
 
 /** So many nodes of a turned table fit a phone. */
-const TURNED_IN_SIGHT = 3;
+const TURNED_IN_VIEW = 3;
 /** With more columns than this the timers do without their bars. */
 const COLUMNS_MANY = 5;
 /** So many timers stand in a row; the rest stands in the node's menu. */
@@ -72,7 +72,7 @@ export function renderState(host, data, send) {
   }
   setText(
     /** @type {Element} */ (table.caption?.firstElementChild),
-    isTurned && data.frame.rows.length > TURNED_IN_SIGHT
+    isTurned && data.frame.rows.length > TURNED_IN_VIEW
       ? `Swipe for all ${data.frame.rows.length} nodes · ${data.caption}`
       : data.caption,
   );
