@@ -47,17 +47,13 @@ async function assertSame({ open }, wanted, engine) {
 
 eachBrowser('every scenario runs as natively, nodes in-page', (scene) => assertSame(scene, runs, 'in-page'));
 
-// What a worker adds is the way there and back, and no protocol knows of that: the first protocol's scenarios go it in
-// both browsers; its mended ones, and those of the others, in one of them each.
+// What a worker adds is the way there and back, and no protocol knows of that: each scenario goes it in one browser.
 eachBrowser('scenarios run as natively, nodes workers', (scene) => {
-  const inBoth = runs.filter(({ name }) => /^(welcome$|watercraft\/)/.test(name));
-  const inTurns = runs.filter(
-    (run) => !inBoth.includes(run) && (run.name.startsWith(`${MENDED}watercraft/`) || !run.name.startsWith(MENDED)),
-  );
   const turn = BROWSER_NAMES.indexOf(scene.browserName);
+  const written = runs.filter(({ name }) => !name.startsWith(MENDED));
   return assertSame(
     scene,
-    [...inBoth, ...inTurns.filter((_, index) => index % BROWSER_NAMES.length === turn)],
+    written.filter((_, index) => index % BROWSER_NAMES.length === turn),
     'workers',
   );
 });
