@@ -141,8 +141,7 @@ async function itf(element) {
 /** @param {Page} page */
 async function embed({ shown, scenario, copy }) {
   const element = shown();
-  await element.pause();
-  const lab = await element.ready;
+  const lab = await recordAhead(element);
   const link = await element.toURL();
   const source = new URL('../element.js', location.href).href;
   const run = { title: lab.setup.title, link, source, scenario: scenario(), script: element.script };
@@ -286,7 +285,7 @@ export function fillShare(room, page) {
         'Link',
         copied('the link to this moment', () => shown().toURL()),
       ),
-      entry('Embed …', () => recordAhead(shown()).then(() => embed(page))),
+      entry('Embed …', () => embed(page)),
       entry(
         'Markdown table',
         copied('the table as Markdown', () => markdown(shown())),
