@@ -28,6 +28,8 @@ function namesOf(glue) {
  */
 export function factoryOf(glue) {
   if (!END.test(glue)) throw new Error('The glue of wasm-bindgen has another end than it had: see xtask/glue.mjs.');
+  if (!glue.includes(READS_STRING))
+    throw new Error('The glue of wasm-bindgen reads strings in another way: see xtask/glue.mjs.');
   const body = glue
     .replace(END, '\n')
     .replace(READS_STRING, `$&${SHORT_WORDS}`)
