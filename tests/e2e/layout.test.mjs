@@ -132,6 +132,53 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
   await assertAccessible(page);
 });
 
+eachBrowser('a button that is scrolled or tabbed to does not lie under the column that stays', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`, { width: 320, height: 700 });
+  await ask(page, async (element) => {
+    await element.pause();
+    await element.seek(39);
+  });
+  const tables = { '.state.turned': 320, '.state:not(.turned)': 540 };
+  for (const [table, width] of Object.entries(tables)) {
+    await page.setViewport({ width, height: 700 });
+    const shown = await page.waitForSelector(`consensus-lab >>> ${table}`);
+    const found = await shown?.evaluate(async (part) => {
+      const pane = /** @type {HTMLElement} */ (part.parentElement);
+      // With any font, each column can be scrolled out of view.
+      pane.append(Object.assign(document.createElement('hr'), { style: 'width: 300%' }));
+      pane.scrollLeft = pane.scrollWidth;
+      await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+      const buttons = [...part.querySelectorAll('tr > :not(:first-child) button')].filter((one) =>
+        one.checkVisibility(),
+      );
+      const covered = buttons.filter((one) => {
+        pane.scrollLeft = pane.scrollWidth;
+        one.scrollIntoView({ block: 'center', inline: 'nearest' });
+        const edge = part.querySelector('tbody th')?.getBoundingClientRect().right ?? Infinity;
+        return one.getBoundingClientRect().left < edge - 1;
+      });
+      return { hasButtons: buttons.length > 0, covered: covered.map((one) => one.textContent) };
+    });
+    assert.deepEqual(found, { hasButtons: true, covered: [] }, table);
+  }
+  await page.setViewport({ width: 320, height: 700 });
+  const name = await page.waitForSelector('consensus-lab >>> .turned .node-name');
+  await name?.evaluate(async (first) => {
+    first.parentElement?.nextElementSibling?.querySelector('button')?.focus();
+    /** @type {Element} */ (first.closest('.pane')).scrollLeft = 40;
+    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+  });
+  await page.keyboard.down('Shift');
+  await page.keyboard.press('Tab');
+  await page.keyboard.up('Shift');
+  const reached = await name?.evaluate((first) => {
+    const edge = first.closest('tr')?.firstElementChild?.getBoundingClientRect().right ?? Infinity;
+    const { activeElement } = /** @type {ShadowRoot} */ (first.getRootNode());
+    return { hasFocus: activeElement === first, isCovered: first.getBoundingClientRect().left < edge - 1 };
+  });
+  assert.deepEqual(reached, { hasFocus: true, isCovered: false });
+});
+
 eachBrowser('what a scenario claims does not widen a narrow window', async ({ open }) => {
   for (const scenario of ['raft/fig-8', 'raft/r-vote-once', 'itchain/r-terms']) {
     const page = await open(`${PAGE}#${scenario}`, { width: 360, height: 740 });

@@ -1,6 +1,6 @@
 /**
  * Shows where a part that scrolls goes on: hosts come in, and each says at its edges in `data-more` what lies beyond
- * them.
+ * them, and in `--sticky-left` and `--sticky-top` how much of it the heads of its table cover.
  */
 
 /**
@@ -13,6 +13,7 @@ export function watchEdges(scrollers, signal) {
     if (!frame || clientWidth === 0) return;
     const right = scrollWidth - clientWidth - scrollLeft > 1;
     const more = [scrollLeft > 1 ? 'left' : '', right ? 'right' : ''].join(' ').trim();
+    if (scrollLeft > 0 || scroller.scrollTop > 0) measureHeads(scroller);
     if (frame.dataset['more'] !== more) frame.dataset['more'] = more;
   };
   const sizes = new ResizeObserver((entries) => {
@@ -27,6 +28,7 @@ export function watchEdges(scrollers, signal) {
   });
   for (const scroller of scrollers) {
     scroller.addEventListener('scroll', () => look(scroller), { signal, passive: true });
+    scroller.addEventListener('keyup', uncoverFocus, { signal });
     sizes.observe(scroller);
     contents.observe(scroller, { childList: true });
   }
@@ -34,4 +36,17 @@ export function watchEdges(scrollers, signal) {
     sizes.disconnect();
     contents.disconnect();
   });
+}
+
+/** The corner of a table is as wide and as high as the heads that stay in view. @param {HTMLElement} scroller */
+function measureHeads(scroller) {
+  const { width = 0, height = 0 } = scroller.querySelector('thead th')?.getBoundingClientRect() ?? {};
+  scroller.style.setProperty('--sticky-left', `${Math.ceil(width)}px`);
+  scroller.style.setProperty('--sticky-top', `${Math.ceil(height)}px`);
+}
+
+/** Browsers take a button under a head for visible, and leave it there. @param {KeyboardEvent} event */
+function uncoverFocus({ key, target }) {
+  if (key === 'Tab' && target instanceof Element && target.matches('table button'))
+    target.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 }
