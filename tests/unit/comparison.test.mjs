@@ -35,3 +35,17 @@ test('two branches are walked from where they part, by what happens in only one 
   );
   lab.dispose();
 });
+
+test('where two branches have too many key moments, the last moment tells from when on they are left out', async () => {
+  const faults = Array.from({ length: 120 }, (_, at) => `at ${2 * at + 1}s crash a\nat ${2 * at + 2}s restart a\n`);
+  const lab = await openLab(`protocol raft\nnodes a b c\n${faults.join('')}run 250s\n`, {
+    engine: 'in-page',
+    seed: '1',
+  });
+  await lab.advance({ untilMs: 20_000, eventsMax: 100_000 });
+  assert.equal(contrastsOf(lab, [0, 0], [1, 1]).at(-1)?.unlistedFromMs, undefined);
+  await lab.finish();
+  const { unlistedFromMs = 0 } = contrastsOf(lab, [0, 0], [1, 1]).at(-1) ?? {};
+  assert.ok(unlistedFromMs > 20_000 && unlistedFromMs <= 200_000, `${unlistedFromMs} ms`);
+  lab.dispose();
+});

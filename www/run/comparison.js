@@ -7,8 +7,9 @@ import { keysUpTo } from './marks.js';
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
 /**
- * A moment of both: the frame of each, and what happens in it and not in the other.
- * @typedef {{timeMs: number, frames: number[], sentences: string[][]}} Contrast
+ * A moment of both: the frame of each, and what happens in it and not in the other. `unlistedFromMs`: of the last
+ * one, where the key moments from then on were too many to be looked at.
+ * @typedef {{timeMs: number, frames: number[], sentences: string[][], unlistedFromMs?: number}} Contrast
  */
 
 /** So many key moments of each are looked at, from the first difference on. */
@@ -66,6 +67,7 @@ export function contrastsOf(lab, branches, conduct) {
     .map(([timeMs, both]) => ({
       timeMs,
       sentences: both.map((own, side) => own.filter((words) => !both[1 - side]?.includes(words))),
+      ...(timeMs > unknownMs ? { unlistedFromMs: unknownMs } : {}),
     }))
     .filter(({ timeMs, sentences }) => timeMs === endMs || sentences.flat().length > 0)
     .sort((one, other) => one.timeMs - other.timeMs);

@@ -12,7 +12,8 @@ import { button, h, icon, keep, onPress, setAttribute, setText } from './dom.js'
  * @typedef {object} CompareData
  * @property {import('../engine/messages.js').Difference} found
  * @property {{name: string, frame: Frame}[]} sides - two, at the shown moment
- * @property {{timeMs: number, sentences: string[][]}[]} moments - with what happens in each side alone
+ * @property {{timeMs: number, sentences: string[][], unlistedFromMs?: number}[]} moments - with what happens in each
+ *   side alone
  * @property {number} at - the place of the shown moment
  * @property {number[]} columns - those that are shown even where nothing differs in them
  * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'rules' | 'properties'>} setup
@@ -181,13 +182,16 @@ function drawMoments(list, { moments, at, clock }, send) {
     moments.slice(from, from + MOMENTS),
     (_, index) => from + index,
     () => h('li', {}, h('button', { type: 'button', class: 'link' }), h('span')),
-    (item, { timeMs, sentences }, index) => {
+    (item, { timeMs, sentences, unlistedFromMs }, index) => {
       const go = /** @type {HTMLElement} */ (item.firstElementChild);
       setText(onPress(go, send, { do: 'compare-at', at: from + index }), clock(timeMs));
       setAttribute(item, 'aria-current', from + index === at);
       const texts = sentences.map((own) => own.slice(0, SENTENCES_MAX).join(' ') + moreOf(own, SENTENCES_MAX));
       const isEnd = sentences.flat().length === 0;
-      item.lastChild?.replaceWith(isEnd ? h('span', { text: 'The last moment both runs reach.' }) : both(...texts));
+      const cut = unlistedFromMs === undefined ? '' : ` Differences from ${clock(unlistedFromMs)} on are not listed.`;
+      item.lastChild?.replaceWith(
+        isEnd ? h('span', { text: `The last moment both runs reach.${cut}` }) : both(...texts),
+      );
     },
   );
 }
