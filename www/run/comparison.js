@@ -67,7 +67,7 @@ export function contrastsOf(lab, branches, conduct) {
     .map(([timeMs, both]) => ({
       timeMs,
       sentences: both.map((own, side) => own.filter((words) => !both[1 - side]?.includes(words))),
-      ...(timeMs > unknownMs ? { unlistedFromMs: unknownMs } : {}),
+      ...(timeMs >= unknownMs ? { unlistedFromMs: unknownMs } : {}),
     }))
     .filter(({ timeMs, sentences }) => timeMs === endMs || sentences.flat().length > 0)
     .sort((one, other) => one.timeMs - other.timeMs);
