@@ -35,9 +35,17 @@ export async function until(page, question) {
   );
 }
 
-/** Waits until a node leads. @param {Page} page */
+/**
+ * Waits until a node leads and, in a run that plays, until the others have heard of it: on the slow network of the live
+ * cluster the host is alone from 1 s on, and the second node has joined by 2 s.
+ * @param {Page} page
+ */
 export async function untilLed(page) {
-  await until(page, (element) => element.shadowRoot?.querySelector('.state .tone-leader'));
+  await until(
+    page,
+    ({ shadowRoot, paused, status }) =>
+      shadowRoot?.querySelector('.state .tone-leader') && (paused || (status?.timeMs ?? 0) >= 2000),
+  );
 }
 
 /** Runs so much virtual time at once. @param {Page} page @param {number} byMs */

@@ -58,6 +58,8 @@ eachBrowser('the page opens with a live cluster of five named nodes in workers',
 eachBrowser('the host is removed with one press, and the page tells what follows', async ({ open }) => {
   const page = await open();
   await untilLed(page);
+  // While it plays, the sentence above the button moves it.
+  await runOn(page, 3000);
   const title = await textOf(page, '.try');
   assert.match(title, /^Crash \S+, the host$/);
   const host = title.split(/[ ,]+/)[1] ?? '';
@@ -206,6 +208,7 @@ eachBrowser('a script with a mistake is answered with line and column, and the r
 eachBrowser('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
   await untilLed(page);
+  await ask(page, (element) => element.pause());
   await press(page, '.try');
   await runOn(page, 2000);
   await ask(page, (element) => element.seek('70%'));
