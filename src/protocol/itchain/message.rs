@@ -64,6 +64,7 @@ pub struct PlTable {
 
 /// What is wrong with a table or a list of peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum TableError {
     Empty,
     TooLong,

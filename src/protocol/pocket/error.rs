@@ -30,6 +30,7 @@ pub enum Routine {
 
 /// What a byte stream that breaks looks like.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, Error)]
+#[non_exhaustive]
 pub enum StreamError {
     #[error("bytes are missing: byte {expected} comes next, and byte {got} came")]
     Gap { expected: u64, got: u64 },
@@ -55,6 +56,7 @@ pub enum StreamError {
 
 /// What goes wrong with a socket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, Error)]
+#[non_exhaustive]
 pub enum SocketError {
     #[error("A socket needs the address of its peer.")]
     MissingRequiredArg,

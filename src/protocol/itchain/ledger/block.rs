@@ -50,6 +50,7 @@ pub struct Block {
 
 /// What is wrong with a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum BlockError {
     /// It has no transactions.
     Empty,

@@ -19,6 +19,7 @@ pub const FAILURES_MAX: usize = 8;
 
 /// Why a transaction or a query fails. The block that has it is stored all the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum ContractError {
     NoSuchFunction,
     Arguments,

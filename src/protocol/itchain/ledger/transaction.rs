@@ -33,6 +33,7 @@ pub struct Call {
 
 /// Why a transaction is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum TransactionError {
     /// It has 0 bytes.
     Empty,

@@ -41,6 +41,7 @@ impl PeerId {
 
 /// What is wrong with a hello.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, Error)]
+#[non_exhaustive]
 pub enum HelloError {
     #[error("it is {0} bytes long and not {HELLO_BYTES}")]
     Length(u16),

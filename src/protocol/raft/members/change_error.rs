@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// Why the members are not changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum ChangeError {
     NoSuchNode,
     NothingCommitted,
