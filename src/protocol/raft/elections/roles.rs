@@ -41,7 +41,7 @@ pub enum TermSource {
 
 /// Adopts a higher term and becomes a follower in it (§5.1). Whether it did.
 pub fn update_term(ctx: &Ctx, state: &mut State, term: Term, source: TermSource, out: &mut Out) -> bool {
-    if !ctx.rules.counts_terms() || term <= state.current_term {
+    if !ctx.rules.is_later_term(term, state.current_term) {
         return false;
     }
     let yields = match (state.role, source) {
@@ -94,8 +94,10 @@ pub fn become_follower(ctx: &Ctx, state: &mut State, leader: Option<NodeId>, out
 
 /// Starts or restarts the patience of a follower that may stand for election.
 pub fn watch_leader(ctx: &Ctx, state: &State, out: &mut Out) {
-    if ctx.rules.watches_leader() && state.may_stand(ctx.me) {
-        out.set_timer(Timer::ElectionTimeout, waiting_time(ctx, ctx.params.no_leader_ms));
+    if state.may_stand(ctx.me)
+        && let Some(timeout) = ctx.rules.election_timeout(&ctx.params, place(ctx))
+    {
+        out.set_timer(Timer::ElectionTimeout, timeout);
     }
 }
 

@@ -71,7 +71,7 @@ fn change_error(ctx: &Ctx, state: &State, change: &Change) -> Option<ChangeError
         (is_so, ChangeError::IsMember),
         (matches!(change, Change::Remove(node) if !members.contains(*node)), ChangeError::NoMember),
         (loses_voter, ChangeError::LastVoter),
-        (matches!(change, Change::Learn(_)) && !ctx.rules.learns_first(), ChangeError::NoLearners),
+        (ctx.rules.refuses_learner(change), ChangeError::NoLearners),
         (state.log.len() as u64 >= LOG_ENTRIES_MAX, ChangeError::LogIsFull),
     ];
     change_errors.into_iter().find(|(stands, _)| *stands).map(|(_, change_error)| change_error)
@@ -151,16 +151,13 @@ fn next_members(ctx: &Ctx, state: &State) -> Option<(Membership, bool)> {
     if let Some(Change::Replace { learners, .. }) = change {
         next.learners.extend(learners.iter().copied());
     }
-    if ctx.rules.learns_first() {
-        let new: Vec<NodeId> = voters.iter().copied().filter(|node| !next.voters.contains(node)).collect();
-        if !new.iter().all(|node| next.learners.contains(node) && has_learned(ctx, state, *node)) {
-            if next.coming == voters {
-                return None;
-            }
-            next.learners.extend(new);
-            next.coming = voters;
-            return Some((next, false));
+    if let Some(new) = ctx.rules.who_learns_first(&next, &voters, |node| has_learned(ctx, state, node)) {
+        if next.coming == voters {
+            return None;
         }
+        next.learners.extend(new);
+        next.coming = voters;
+        return Some((next, false));
     }
     next.learners.retain(|node| !voters.contains(node));
     next.coming.clear();

@@ -6,6 +6,7 @@ use crate::protocol::raft::elections::roles::{hear_leader, watch_leader};
 use crate::protocol::raft::message::{AppendEntries, AppendEntriesResponse, Message};
 use crate::protocol::raft::note::Note;
 use crate::protocol::raft::numbers::{Index, Term};
+use crate::protocol::raft::rules::Truncation;
 use crate::protocol::raft::state::{Role, State};
 use crate::protocol::raft::storage::entry::Entry;
 use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
@@ -17,13 +18,15 @@ type Out = Effects<Raft>;
 
 /// A leader's entries, or its sign of life (§5.3).
 pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message: &AppendEntries, out: &mut Out) {
-    let refusal = |state: &State| AppendEntriesResponse {
-        term: state.current_term,
-        success: false,
-        prev_log_index: message.prev_log_index,
-        match_index: state.log.last_index(),
-        conflict: conflict(state, message.prev_log_index),
-        round: message.round,
+    let refusal = |state: &State| {
+        Message::AppendEntriesResponse(AppendEntriesResponse {
+            term: state.current_term,
+            success: false,
+            prev_log_index: message.prev_log_index,
+            match_index: state.log.last_index(),
+            conflict: conflict(state, message.prev_log_index),
+            round: message.round,
+        })
     };
     let was_follower = state.role == Role::Follower;
     let refuses_commit = ctx.rules.refuses_commit(state.commit_index, message.leader_commit);
@@ -53,19 +56,17 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
         out.note(Note::DoesNotFit { leader: from, prev: prev_log_index, last: state.log.last_index() });
         return acknowledge(ctx, from, refusal(state), out);
     }
-    let before = state.log.last_index();
     let could_stand = state.may_stand(ctx.me);
     let match_index = prev_log_index + entries.len() as u64;
-    let removed = take_entries(ctx, state, prev_log_index, entries, out);
+    let removal = take_entries(ctx, state, prev_log_index, entries, out);
     if !could_stand {
         // The entries may say that it votes from here on.
         watch_leader(ctx, state, out);
     }
-    if removed > 0 {
-        let is_conflict = ctx.rules.keeps_what_is_behind();
-        out.note(Note::Removes { count: removed, behind: before - removed, is_conflict });
+    if let Some(note) = removal {
+        out.note(note);
     }
-    follow_commit(ctx, state, message.leader_commit.min(match_index), out);
+    follow_commit(ctx, state, message.leader_commit, match_index, out);
     out.note(Note::HearsLeader { leader: from, entries: entries.len(), last: state.log.last_index() });
     let term = state.current_term;
     let response = AppendEntriesResponse {
@@ -76,12 +77,13 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
         conflict: None,
         round: message.round,
     };
-    acknowledge(ctx, from, response, out);
+    acknowledge(ctx, from, Message::AppendEntriesResponse(response), out);
 }
 
-fn acknowledge(ctx: &Ctx, to: NodeId, response: AppendEntriesResponse, out: &mut Out) {
+/// Answers a leader's entries or snapshot, where followers answer at all.
+pub fn acknowledge(ctx: &Ctx, to: NodeId, response: Message, out: &mut Out) {
     if ctx.rules.acknowledges() {
-        out.send(to, Message::AppendEntriesResponse(response));
+        out.send(to, response);
     }
 }
 
@@ -117,8 +119,8 @@ fn conflict(state: &State, index: Index) -> Option<(Term, Index)> {
     Some((term, low))
 }
 
-/// Takes entries into the log behind an index. How many others had to go.
-fn take_entries(ctx: &Ctx, state: &mut State, prev: Index, entries: &[Entry], out: &mut Out) -> u64 {
+/// Takes entries into the log behind an index. What there is to note if others had to go.
+fn take_entries(ctx: &Ctx, state: &mut State, prev: Index, entries: &[Entry], out: &mut Out) -> Option<Note> {
     let mut prev = prev;
     let mut rest = entries;
     while let Some((entry, others)) = rest.split_first() {
@@ -128,21 +130,23 @@ fn take_entries(ctx: &Ctx, state: &mut State, prev: Index, entries: &[Entry], ou
         (prev, rest) = (prev + 1, others);
     }
     let before = state.log.last_index();
-    if !rest.is_empty() || !ctx.rules.keeps_what_is_behind() {
+    let truncation = ctx.rules.truncation(!rest.is_empty());
+    if truncation.is_some() {
         state.truncate(ctx, prev, out);
     }
-    let removed = before - state.log.last_index();
+    let behind = state.log.last_index();
     for entry in rest {
         state.append(ctx, entry.clone(), out);
     }
-    removed
+    let is_conflict = truncation == Some(Truncation::Conflict);
+    (behind < before).then(|| Note::Removes { count: before - behind, behind, is_conflict })
 }
 
 /// A follower learns what is committed.
-fn follow_commit(ctx: &Ctx, state: &mut State, commit_index: Index, out: &mut Out) {
-    if !ctx.rules.commits() || commit_index <= state.commit_index {
+fn follow_commit(ctx: &Ctx, state: &mut State, leader_commit: Index, match_index: Index, out: &mut Out) {
+    let Some(commit_index) = ctx.rules.follower_commit_index(state.commit_index, leader_commit, match_index) else {
         return;
-    }
+    };
     state.commit_index = commit_index;
     out.note(Note::LearnsCommit(commit_index));
     apply(ctx, state, out);

@@ -15,6 +15,7 @@ use crate::protocol::raft::storage::log::Base;
 use crate::protocol::raft::storage::store::{PARTS_MAX, Part, Store};
 
 use super::commit::apply;
+use super::entries::acknowledge;
 
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
@@ -56,7 +57,7 @@ fn is_sound(ctx: &Ctx, message: &InstallSnapshot) -> bool {
     let is_whole_in_bounds = usize::try_from(message.offset)
         .is_ok_and(|offset| offset <= PARTS_MAX && message.parts.len() <= PARTS_MAX - offset);
     (1..=INDEX_MAX).contains(&last)
-        && (!ctx.rules.counts_terms() || message.last_included_term <= message.term)
+        && !ctx.rules.is_later_term(message.last_included_term, message.term)
         && message.membership.is_sound(ctx.roster.len())
         && is_whole_in_bounds
         && message.parts.iter().all(Part::is_sound)
@@ -106,16 +107,14 @@ fn answer(
     (received, done): (u32, bool),
     out: &mut Out,
 ) {
-    if ctx.rules.acknowledges() {
-        let response = InstallSnapshotResponse {
-            term: state.current_term,
-            last_included_index: message.last_included_index,
-            received,
-            done,
-            round: message.round,
-        };
-        out.send(to, Message::InstallSnapshotResponse(response));
-    }
+    let response = InstallSnapshotResponse {
+        term: state.current_term,
+        last_included_index: message.last_included_index,
+        received,
+        done,
+        round: message.round,
+    };
+    acknowledge(ctx, to, Message::InstallSnapshotResponse(response), out);
 }
 
 #[cfg(test)]

@@ -14,9 +14,15 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether followers acknowledge, and leaders count.
+    /// Whether entries are committed at all, so that a client's answer waits for it.
     pub fn commits(&self) -> bool {
         self.commit
+    }
+
+    /// Up to where a follower commits whose log is the leader's up to `match_index`; `None` if that is nothing new.
+    pub fn follower_commit_index(&self, own: Index, leader_commit: Index, match_index: Index) -> Option<Index> {
+        let commit_index = leader_commit.min(match_index);
+        (self.commit && commit_index > own).then_some(commit_index)
     }
 
     /// Whether a follower answers what a leader sends.

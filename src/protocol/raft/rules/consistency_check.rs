@@ -14,6 +14,15 @@ pub const CARD: RuleCard = RuleCard {
     default: true,
 };
 
+/// Why the end of a follower's log goes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Truncation {
+    /// The leader has other entries there.
+    Conflict,
+    /// The log is to end where the message does, whether anything contradicts it or not.
+    Replacement,
+}
+
 impl Rules {
     /// Whether entries fit behind a place where the own term is this; `None` where there is no entry.
     pub fn fits(&self, own: Option<Term>, prev_log_term: Term) -> bool {
@@ -29,9 +38,14 @@ impl Rules {
         if self.incremental { self.consistency_check && own.term == sent.term } else { own == sent }
     }
 
-    /// Whether entries behind those that were sent stay, as long as nothing contradicts them.
-    pub fn keeps_what_is_behind(&self) -> bool {
-        self.incremental && self.consistency_check
+    /// Why a follower removes what it has behind the last entry that it shares with a message; `None` if that stays.
+    /// `has_more` says that the message goes on behind that entry.
+    pub fn truncation(&self, has_more: bool) -> Option<Truncation> {
+        if self.incremental && self.consistency_check {
+            has_more.then_some(Truncation::Conflict)
+        } else {
+            Some(Truncation::Replacement)
+        }
     }
 }
 

@@ -1,8 +1,11 @@
 //! A new server learns the log before it votes.
 
-use crate::node::RuleCard;
+use crate::collections::SortedSet;
+use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
+use crate::protocol::raft::members::membership::Membership;
+use crate::protocol::raft::message::Change;
 use crate::protocol::raft::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
@@ -14,9 +17,21 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a new server first gets the log and does not vote.
-    pub fn learns_first(&self) -> bool {
-        self.learners
+    /// Whether a change asks for a learner where there are none.
+    pub fn refuses_learner(&self, change: &Change) -> bool {
+        !self.learners && matches!(change, Change::Learn(_))
+    }
+
+    /// The new ones among the coming voters, if they are to be learners for now: none votes before all have learned.
+    pub fn who_learns_first(
+        &self,
+        members: &Membership,
+        voters: &SortedSet<NodeId>,
+        has_learned: impl Fn(NodeId) -> bool,
+    ) -> Option<Vec<NodeId>> {
+        let new: Vec<NodeId> = voters.iter().copied().filter(|node| !members.voters.contains(node)).collect();
+        let is_ready = |node: &NodeId| members.learners.contains(node) && has_learned(*node);
+        (self.learners && !new.iter().all(is_ready)).then_some(new)
     }
 
     /// Whether a learner may vote now: it has answered, and what it lacks fits in one message.

@@ -25,6 +25,8 @@ const GROUPS: &[RuleGroup] = &[
     group("As the talk has it instead", "commit_guard"),
 ];
 
+pub use consistency_check::Truncation;
+
 rule_book! {
     presets: ladder::PRESETS;
     groups: GROUPS;

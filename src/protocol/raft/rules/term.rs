@@ -14,9 +14,9 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether messages carry terms and nodes heed them.
-    pub fn counts_terms(&self) -> bool {
-        self.term
+    /// Whether a term comes after another. Where terms are not counted none does.
+    pub fn is_later_term(&self, term: Term, than: Term) -> bool {
+        self.term && term > than
     }
 
     /// The term that a leader of this term puts on what it sends.
@@ -58,7 +58,7 @@ mod tests {
     fn without_terms_messages_carry_none_and_all_are_of_one_time() {
         let (rules, without) = (Rules::default(), Rules { term: false, ..Rules::default() });
         assert_eq!((rules.stamp(3), without.stamp(3)), (3, 0));
-        assert!(rules.counts_terms() && !without.counts_terms());
+        assert!(rules.is_later_term(3, 2) && !rules.is_later_term(3, 3) && !without.is_later_term(3, 2));
         assert!(rules.is_of_other_term(3, 2) && !rules.is_of_other_term(3, 3) && !without.is_of_other_term(3, 0));
         assert!(rules.is_no_election(0) && !rules.is_no_election(1) && !without.is_no_election(0));
     }

@@ -1,6 +1,7 @@
 //! A follower that hears no leader acts.
 
-use crate::node::RuleCard;
+use crate::node::{Delay, RuleCard};
+use crate::protocol::raft::params::Params;
 
 use super::Rules;
 
@@ -13,8 +14,13 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a follower waits for a leader with a timer.
+    /// Whether a follower acts when its wait ends: the timer may be from before the rule was switched off.
     pub fn watches_leader(&self) -> bool {
         self.timeout
+    }
+
+    /// How long the follower at this place waits for a leader; `None` if it waits for ever.
+    pub fn election_timeout(&self, params: &Params, place: usize) -> Option<Delay> {
+        self.timeout.then(|| self.waiting_time(params.no_leader_ms, params, place))
     }
 }
