@@ -193,19 +193,15 @@ fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
     for peer in disk.peers.iter().filter(|peer| gateway::exists(ctx, **peer)) {
         state.peers.insert(*peer);
     }
-    if ctx.rules.redials() {
-        state.gateway.wanted = disk.wanted.clone();
-    }
+    state.gateway.wanted = ctx.rules.wanted_at_start(disk);
     disk.chain.iter().for_each(|block| _ = state.ivm.execute(block));
-    if ctx.rules.keeps_pool() {
-        for transaction in disk.pool.values() {
-            let pooled = Pooled { transaction: transaction.clone(), sent_to: None, waits: 0 };
-            state.txpool.pool.insert(transaction.id, pooled);
-        }
+    for transaction in ctx.rules.pool_at_start(disk) {
+        let pooled = Pooled { transaction: transaction.clone(), sent_to: None, waits: 0 };
+        state.txpool.pool.insert(transaction.id, pooled);
     }
-    if ctx.rules.keeps_promises() {
-        state.peers.ballot = disk.ballot;
-        state.consensus.promise = disk.promise.clone();
+    if let Some((ballot, promise)) = ctx.rules.promises_at_start(disk) {
+        state.peers.ballot = ballot;
+        state.consensus.promise = promise;
     }
     state
 }

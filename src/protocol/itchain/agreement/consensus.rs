@@ -10,7 +10,7 @@ use crate::protocol::itchain::bus::topic::Topic;
 use crate::protocol::itchain::ledger::block::Block;
 use crate::protocol::itchain::ledger::disk::{Promise, Write};
 use crate::protocol::itchain::ledger::seal::Seal;
-use crate::protocol::itchain::message::{Lock, Message, Propose, Stage, StateId, TERM_MAX, Timer};
+use crate::protocol::itchain::message::{Message, Propose, Stage, StateId, TERM_MAX, Timer};
 use crate::protocol::itchain::note::Note;
 use crate::protocol::itchain::peers::gateway::exists;
 use crate::protocol::itchain::peers::known::others;
@@ -228,14 +228,12 @@ fn enter(ctx: &Context<ItChain>, state: &mut State, round: Round, bus: &mut Bus<
 
 /// Counts the votes of others for a block that the node cannot judge yet, so that it learns whether it is agreed on.
 fn listen(ctx: &Context<ItChain>, state: &mut State, proposal: &Propose, bus: &mut Bus<'_>) {
-    let is_later = |round: &Round| round.is_listening && round.id < proposal.id;
-    if !ctx.rules.stages() || !state.consensus.round.as_ref().is_none_or(is_later) {
+    let Some(round) = ctx.rules.round_to_listen_to(state.consensus.round.as_ref(), proposal) else {
         bus.note(Note::SyncsMeanwhile(proposal.id));
         return;
-    }
-    let round = Round::new(proposal.id, proposal.representatives.clone(), proposal.block.clone());
+    };
     bus.note(Note::Listens(proposal.id));
-    state.consensus.round = Some(Round { is_listening: true, ..round });
+    state.consensus.round = Some(round);
     take_all_early(ctx, state, bus);
     go_on(ctx, state, bus);
 }
@@ -336,9 +334,8 @@ fn go_on(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let seal = round.block.seal;
     if !round.is_prepared && !round.is_listening && count(&ctx.rules, &round.prevotes, seal) >= quorum {
         round.is_prepared = true;
-        let lock = Lock { term: round.id.term, block: round.block.clone() };
         bus.note(Note::IsPrepared { seal, votes: count(&ctx.rules, &round.prevotes, seal) });
-        if ctx.rules.changes_views() {
+        if let Some(lock) = ctx.rules.lock_on(round) {
             let promise = Promise { lock: Some(lock), ..Promise::clone(&state.consensus.promise) };
             set_promise(ctx, state, promise, bus);
         }

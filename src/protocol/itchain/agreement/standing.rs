@@ -32,11 +32,8 @@ pub fn leader_updated(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'
 /// These may have missed something: if nothing is heard of them they are asked.
 pub fn may_have_missed(ctx: &Context<ItChain>, state: &mut State, who: &[NodeId], bus: &mut Bus<'_>) {
     let standing = &mut state.consensus.standing;
-    if standing.leads_in.is_none() || !ctx.rules.asks_standing() {
-        return;
-    }
     let before = standing.unheard.len();
-    standing.unheard.extend(who.iter().copied());
+    standing.unheard.extend(ctx.rules.whom_to_ask(standing.leads_in, who.iter().copied()));
     if standing.unheard.len() > before {
         standing.in_vain = 0;
         ask_later(ctx, state, bus);
@@ -89,11 +86,11 @@ pub fn heard_enough(state: &mut State, node: NodeId, bus: &mut Bus<'_>) {
 /// It is time to ask those who were not heard.
 pub fn ask(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let standing = &mut state.consensus.standing;
-    if standing.leads_in.is_none() || standing.unheard.is_empty() || !ctx.rules.asks_standing() {
+    let unheard = ctx.rules.whom_to_ask(standing.leads_in, standing.unheard.iter().copied());
+    if unheard.is_empty() {
         return;
     }
     standing.in_vain = standing.in_vain.saturating_add(1);
-    let unheard: Vec<NodeId> = standing.unheard.iter().copied().collect();
     bus.note(Note::AsksStanding(u32::try_from(unheard.len()).unwrap_or(u32::MAX)));
     bus.deliver_all(&unheard, &said(state, true));
     ask_later(ctx, state, bus);

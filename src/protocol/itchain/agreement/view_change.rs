@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::collections::SortedMap;
-use crate::node::{Context, Delay, NodeId};
+use crate::node::{Context, NodeId};
 use crate::protocol::itchain::ItChain;
 use crate::protocol::itchain::bus::Bus;
 use crate::protocol::itchain::bus::topic::Topic;
@@ -19,9 +19,6 @@ use crate::protocol::itchain::peers::known::others;
 use crate::protocol::itchain::state::State;
 
 use super::consensus::{self, REPRESENTATIVES_MIN};
-
-/// The patience doubles with each leader that is given up on, at most so often.
-const DOUBLINGS_MAX: u8 = 4;
 
 /// A round has begun: it is to end in time.
 pub fn wait_for_block(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
@@ -170,10 +167,10 @@ fn has_sent(state: &State) -> bool {
 }
 
 fn wait(ctx: &Context<ItChain>, state: &mut State, is_anew: bool, bus: &mut Bus<'_>) {
-    if ctx.rules.changes_views() && (is_anew || !state.consensus.is_waiting) {
+    let Some(patience) = ctx.rules.patience(&ctx.params, state.consensus.in_vain) else { return };
+    if is_anew || !state.consensus.is_waiting {
         state.consensus.is_waiting = true;
-        let doublings = state.consensus.in_vain.saturating_sub(1).min(DOUBLINGS_MAX);
-        bus.out().set_timer(Timer::View, Delay::exactly(ctx.params.patience_ms.saturating_mul(1 << doublings)));
+        bus.out().set_timer(Timer::View, patience);
     }
 }
 

@@ -140,7 +140,7 @@ fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topi
         (Component::Blockchain, Topic::ConnectionCreated { peer, .. } | Topic::TablePushed(peer)) => {
             blockchain::tell_height(ctx, state, *peer, bus);
         }
-        (Component::Blockchain, Topic::PeerAhead(peer)) => blockchain::catch_up(ctx, state, *peer, bus),
+        (Component::Blockchain, Topic::PeerAhead(peer)) => blockchain::catch_up(ctx, state, Some(*peer), bus),
         (Component::Blockchain, Topic::FaultTamper { height, block }) => blockchain::tamper(state, *height, block, bus),
         (Component::Blockchain, Topic::ConnectionClosed { peer }) => blockchain::source_lost(ctx, state, *peer, bus),
         (Component::Blockchain, Topic::MessageReceive { from, message }) => {

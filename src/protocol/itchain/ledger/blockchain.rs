@@ -12,7 +12,7 @@ use crate::protocol::itchain::bus::topic::Topic;
 use crate::protocol::itchain::message::{Message, Timer};
 use crate::protocol::itchain::note::Note;
 use crate::protocol::itchain::params::Engine;
-use crate::protocol::itchain::state::{STAGED_MAX, Source, State, Sync};
+use crate::protocol::itchain::state::{Source, State, Sync};
 
 use super::block::{Block, Height};
 use super::chain::BLOCKS_MAX;
@@ -39,7 +39,7 @@ pub fn confirm(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bu
     let next = state.blockchain.chain.len();
     if state.blockchain.sync.is_none() && block.height <= next {
         commit(ctx, state, block, bus);
-    } else if ctx.rules.stages() && state.blockchain.staged.len() < STAGED_MAX && block.height >= next {
+    } else if ctx.rules.stages(block.height, next, state.blockchain.staged.len()) {
         state.blockchain.staged.insert(block.height, block.clone());
         bus.note(Note::Stages(block.height));
     } else {
@@ -73,10 +73,10 @@ pub fn network_joined(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'
     }
 }
 
-/// Somebody is ahead.
-pub fn catch_up(ctx: &Context<ItChain>, state: &mut State, from: NodeId, bus: &mut Bus<'_>) {
+/// The node is behind: it fetches what it lacks, from the one that is ahead if that is known.
+pub fn catch_up(ctx: &Context<ItChain>, state: &mut State, from: Option<NodeId>, bus: &mut Bus<'_>) {
     if ctx.rules.catches_up() && state.blockchain.sync.is_none() {
-        begin(ctx, state, Some(from), bus);
+        begin(ctx, state, from, bus);
     }
 }
 
@@ -126,7 +126,7 @@ pub fn receive(ctx: &Context<ItChain>, state: &mut State, from: NodeId, message:
                 bus.deliver(from, standing::said(state, false));
             }
             if *height > state.blockchain.chain.height() {
-                catch_up(ctx, state, from, bus);
+                catch_up(ctx, state, Some(from), bus);
             }
         }
         _ => {}
@@ -141,7 +141,7 @@ fn receive_height(ctx: &Context<ItChain>, state: &mut State, from: NodeId, heigh
     let Some(sync) = sync.filter(waits) else {
         if height > own && state.blockchain.sync.is_none() {
             bus.note(Note::HearsHeight { from, height });
-            catch_up(ctx, state, from, bus);
+            catch_up(ctx, state, Some(from), bus);
         } else {
             bus.note(Note::NotAsked(from));
         }
@@ -275,7 +275,7 @@ fn take_staged(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
             commit(ctx, state, &block, bus);
         }
     }
-    if !state.blockchain.staged.is_empty() && ctx.rules.catches_up() {
-        begin(ctx, state, None, bus);
+    if !state.blockchain.staged.is_empty() {
+        catch_up(ctx, state, None, bus);
     }
 }

@@ -159,14 +159,11 @@ pub fn rotate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     if state.leader() != Some(ctx.me) {
         return;
     }
-    if !ctx.rules.rotates() {
+    let Some(next) = ctx.rules.successor(&ctx.roster, state.peers.table(), ctx.me) else {
         bus.note(Note::StaysInOffice);
         rotate_later(ctx, bus);
         return;
-    }
-    let order = ctx.roster.in_order(state.peers.table().iter().copied().collect());
-    let place = order.iter().position(|node| *node == ctx.me).unwrap_or(0);
-    let next = order[(place + 1) % order.len()];
+    };
     let leader = Leader { term: ctx.rules.stamp(next_term(state)), node: next };
     bus.note(Note::HandsOn(next));
     install(ctx, state, leader, bus);

@@ -1,7 +1,7 @@
 //! The gateway: connections open and close, messages come in and go out over them. It alone knows what they travel
 //! over.
 
-use crate::node::{Connection, Context, Delay, NodeId};
+use crate::node::{Connection, Context, NodeId};
 use crate::protocol::itchain::ItChain;
 use crate::protocol::itchain::bus::Bus;
 use crate::protocol::itchain::bus::topic::Topic;
@@ -9,12 +9,8 @@ use crate::protocol::itchain::ledger::disk::Write;
 use crate::protocol::itchain::message::{Message, Timer};
 use crate::protocol::itchain::note::Note;
 use crate::protocol::itchain::params::Params;
+use crate::protocol::itchain::rules::{REDIAL_DOUBLINGS_MAX, REDIALS_OFTEN};
 use crate::protocol::itchain::state::{Gateway, Link, State};
-
-/// How often a node that does not answer is dialled at even times. Then its peer strikes it, and dials more seldom.
-pub const REDIALS_OFTEN: u8 = 5;
-/// From then on the time between two dials doubles, at most so often.
-const REDIAL_DOUBLINGS_MAX: u8 = 2;
 
 /// The longest time between two dials of a node.
 pub fn longest_redial_ms(params: &Params) -> u64 {
@@ -118,7 +114,9 @@ pub fn dial(ctx: &Context<ItChain>, state: &mut State, to: NodeId, bus: &mut Bus
         bus.note(Note::Dials(to));
         bus.out().connect(to);
         let tries = state.gateway.unreached.get(&to).copied().unwrap_or(0);
-        redial_later(ctx, to, tries, bus);
+        if let Some(delay) = ctx.rules.redial_delay(&ctx.params, tries) {
+            bus.out().set_timer(Timer::Redial(to), delay);
+        }
     }
 }
 
@@ -154,38 +152,30 @@ pub fn redial(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, bus: &mut
 /// A node that does not answer is dialled again. When that was in vain for a while it is no peer any more, and dialled
 /// more seldom.
 fn dial_later(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
-    if !ctx.rules.redials() || state.gateway.links.contains_key(&peer) {
+    if state.gateway.links.contains_key(&peer) {
         return;
     }
     let unreached = &mut state.gateway.unreached;
     let tries = unreached.get(&peer).copied().unwrap_or(0).saturating_add(1);
+    let Some(delay) = ctx.rules.redial_delay(&ctx.params, tries) else { return };
     unreached.insert(peer, tries);
     if tries == REDIALS_OFTEN + 1 {
         bus.note(Note::DialsMoreSeldom(peer));
         bus.publish(Topic::ConnectionClosed { peer });
     }
-    redial_later(ctx, peer, tries, bus);
+    bus.out().set_timer(Timer::Redial(peer), delay);
 }
 
-/// The connection with a peer ended, and this node did not end it: it is dialled again. Who had dialled does so first,
-/// so that the two do not dial each other.
+/// The connection with a peer ended, and this node did not end it: it is dialled again.
 fn dial_lost(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, has_dialled: bool, bus: &mut Bus<'_>) {
     let gateway = &mut state.gateway;
-    if !ctx.rules.redials() || !gateway.wanted.contains(&peer) || gateway.dialling.contains(&peer) {
+    if !gateway.wanted.contains(&peer) || gateway.dialling.contains(&peer) {
         return;
     }
+    let Some(delay) = ctx.rules.redial_delay_after_loss(&ctx.params, has_dialled) else { return };
     gateway.unreached.insert(peer, 0);
     bus.note(Note::DialsAgainLater(peer));
-    let wait_ms = ctx.params.redial_ms.saturating_mul(if has_dialled { 1 } else { 2 });
-    bus.out().set_timer(Timer::Redial(peer), Delay::exactly(wait_ms));
-}
-
-fn redial_later(ctx: &Context<ItChain>, peer: NodeId, tries: u8, bus: &mut Bus<'_>) {
-    if ctx.rules.redials() {
-        let doublings = tries.saturating_sub(REDIALS_OFTEN).min(REDIAL_DOUBLINGS_MAX);
-        let wait_ms = ctx.params.redial_ms.saturating_mul(1 << doublings);
-        bus.out().set_timer(Timer::Redial(peer), Delay::exactly(wait_ms));
-    }
+    bus.out().set_timer(Timer::Redial(peer), delay);
 }
 
 fn want(gateway: &mut Gateway, peer: NodeId, bus: &mut Bus<'_>) {

@@ -15,9 +15,6 @@ use super::election;
 use super::gateway::exists;
 use super::known::{others, table_of};
 
-/// To how many neighbours a table is pushed in gossip.
-const NEIGHBOURS: usize = 2;
-
 /// A connection is there: its other end becomes a peer.
 pub fn connection_created(
     ctx: &Context<ItChain>,
@@ -115,12 +112,11 @@ pub fn gossip(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     }
     // The timer runs whatever the rules say: who has them gossip in a quiet network is to see it.
     gossip_later(ctx, bus);
-    if !ctx.rules.gossips() {
+    let Some(neighbours) = ctx.rules.neighbours(&peers, state.peers.turn as usize) else {
         bus.note(Note::PushesNothing);
         return;
-    }
-    for step in 0..NEIGHBOURS.min(peers.len()) {
-        let to = peers[(state.peers.turn as usize + step) % peers.len()];
+    };
+    for to in neighbours {
         bus.deliver(to, Message::Table(table_of(state)));
         bus.publish(Topic::TablePushed(to));
         bus.note(Note::PushesTable(to));

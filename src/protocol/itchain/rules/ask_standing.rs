@@ -1,6 +1,7 @@
 //! The leader asks those from whom it has heard nothing.
 
-use crate::node::RuleCard;
+use crate::node::{NodeId, RuleCard};
+use crate::protocol::itchain::message::Term;
 
 use super::Rules;
 
@@ -13,8 +14,8 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a leader asks where those stand who may have missed something.
-    pub fn asks_standing(&self) -> bool {
-        self.ask_standing
+    /// Whom a node asks where they stand, of those who may have missed something. Only a leader asks.
+    pub fn whom_to_ask(&self, leads_in: Option<Term>, unheard: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+        if self.ask_standing && leads_in.is_some() { unheard.collect() } else { Vec::new() }
     }
 }

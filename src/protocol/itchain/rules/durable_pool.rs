@@ -1,6 +1,8 @@
 //! The pool is kept on disk.
 
 use crate::node::RuleCard;
+use crate::protocol::itchain::ledger::disk::Durable;
+use crate::protocol::itchain::ledger::transaction::Transaction;
 
 use super::Rules;
 
@@ -16,5 +18,10 @@ impl Rules {
     /// Whether the pool is written to the disk.
     pub fn keeps_pool(&self) -> bool {
         self.durable_pool
+    }
+
+    /// The transactions that a node takes from its disk into its pool when it starts.
+    pub fn pool_at_start<'a>(&self, disk: &'a Durable) -> Vec<&'a Transaction> {
+        if self.durable_pool { disk.pool.values().collect() } else { Vec::new() }
     }
 }

@@ -1,6 +1,6 @@
 //! Tables are pushed to neighbours, time and again.
 
-use crate::node::RuleCard;
+use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
 
@@ -12,9 +12,18 @@ pub const CARD: RuleCard = RuleCard {
     default: false,
 };
 
+/// To how many neighbours a table is pushed in gossip.
+const NEIGHBOURS: usize = 2;
+
 impl Rules {
     /// Whether tables are pushed to neighbours from time to time.
     pub fn gossips(&self) -> bool {
         self.gossip_tables
+    }
+
+    /// To which of its peers a node pushes its table in this turn; `None` if it does not gossip.
+    pub fn neighbours(&self, peers: &[NodeId], turn: usize) -> Option<Vec<NodeId>> {
+        let steps = 0..NEIGHBOURS.min(peers.len());
+        self.gossip_tables.then(|| steps.map(|step| peers[(turn + step) % peers.len()]).collect())
     }
 }

@@ -1,6 +1,9 @@
 //! A node remembers across a crash how it voted.
 
+use std::sync::Arc;
+
 use crate::node::RuleCard;
+use crate::protocol::itchain::ledger::disk::{Ballot, Durable, Promise};
 
 use super::Rules;
 
@@ -16,5 +19,10 @@ impl Rules {
     /// Whether votes and locks are written to the disk.
     pub fn keeps_promises(&self) -> bool {
         self.keep_promises
+    }
+
+    /// The vote and the promise that bind a node that starts from this disk.
+    pub fn promises_at_start(&self, disk: &Durable) -> Option<(Ballot, Arc<Promise>)> {
+        self.keep_promises.then(|| (disk.ballot, disk.promise.clone()))
     }
 }

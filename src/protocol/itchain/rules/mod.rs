@@ -21,6 +21,8 @@ const GROUPS: &[RuleGroup] = &[
     group("Fetching blocks", "sync_on_join"),
 ];
 
+pub use redial::{REDIAL_DOUBLINGS_MAX, REDIALS_OFTEN};
+
 rule_book! {
     presets: ladder::PRESETS;
     groups: GROUPS;

@@ -1,6 +1,9 @@
 //! Blocks agreed on meanwhile wait for those before them.
 
 use crate::node::RuleCard;
+use crate::protocol::itchain::ledger::block::Height;
+use crate::protocol::itchain::message::Propose;
+use crate::protocol::itchain::state::{Round, STAGED_MAX};
 
 use super::Rules;
 
@@ -13,8 +16,18 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether an agreed block waits while older ones are fetched.
-    pub fn stages(&self) -> bool {
-        self.stage_while_syncing
+    /// Whether an agreed block of this height waits, while the chain needs `next` and so many wait already.
+    pub fn stages(&self, height: Height, next: Height, staged: usize) -> bool {
+        self.stage_while_syncing && staged < STAGED_MAX && height >= next
+    }
+
+    /// The round in which a node counts the votes for a proposal that it cannot judge yet. It takes the place of no
+    /// other round than an earlier one of its kind.
+    pub fn round_to_listen_to(&self, current: Option<&Round>, proposal: &Propose) -> Option<Round> {
+        let is_free = current.is_none_or(|round| round.is_listening && round.id < proposal.id);
+        (self.stage_while_syncing && is_free).then(|| {
+            let round = Round::new(proposal.id, proposal.representatives.clone(), proposal.block.clone());
+            Round { is_listening: true, ..round }
+        })
     }
 }

@@ -1,8 +1,10 @@
 //! Who waits in vain votes for the next in line.
 
-use crate::node::RuleCard;
+use crate::node::{Delay, RuleCard};
 use crate::protocol::itchain::ledger::block::Block;
 use crate::protocol::itchain::message::{Lock, StateId, Term};
+use crate::protocol::itchain::params::Params;
+use crate::protocol::itchain::state::Round;
 
 use super::Rules;
 
@@ -14,10 +16,24 @@ pub const CARD: RuleCard = RuleCard {
     default: true,
 };
 
+/// The patience doubles with each leader that is given up on, at most so often.
+const DOUBLINGS_MAX: u8 = 4;
+
 impl Rules {
-    /// Whether nodes give up on a silent leader.
+    /// Whether a node gives up on a silent leader, hears others who do, and drops the old leader's round for a new one.
     pub fn changes_views(&self) -> bool {
         self.view_change
+    }
+
+    /// How long a node waits for a block after it gave up on so many leaders; `None` if it waits for ever.
+    pub fn patience(&self, params: &Params, in_vain: u8) -> Option<Delay> {
+        let doublings = in_vain.saturating_sub(1).min(DOUBLINGS_MAX);
+        self.view_change.then(|| Delay::exactly(params.patience_ms.saturating_mul(1 << doublings)))
+    }
+
+    /// What a node binds itself to, under later leaders too, when it sees a quorum of Prevotes in this round.
+    pub fn lock_on(&self, round: &Round) -> Option<Lock> {
+        self.view_change.then(|| Lock { term: round.id.term, block: round.block.clone() })
     }
 
     /// Whether a proposal takes the place of another one that is under way.
@@ -58,7 +74,7 @@ mod tests {
     fn only_a_later_term_takes_the_place_of_a_round() {
         let id = |term| StateId { height: 1, term, proposer: NodeId(0) };
         let with = Rules { view_change: true, ..Rules::default() };
-        assert!(with.changes_views() && with.replaces(id(1), id(2)) && !with.replaces(id(1), id(1)));
+        assert!(with.replaces(id(1), id(2)) && !with.replaces(id(1), id(1)));
         assert!(!Rules { view_change: false, ..Rules::default() }.replaces(id(1), id(2)));
     }
 }
