@@ -33,16 +33,9 @@ impl Net {
         let top = levels(ring.len());
         self.told.keep(Broadcast::new(id, text, top.saturating_add(1)));
         acts.push(Act::from(BroadcastNote::Broadcasts { id, nodes: ring.len() }));
-        if env.rules.sends_down_a_tree() {
-            self.pass_on(env, id, top.saturating_add(1), acts);
-            let first: Vec<NodeId> = places(ring.len(), top).filter_map(|place| ring.get(place).copied()).collect();
-            for to in env.rules.told_twice(first) {
-                self.send_copy(env, Sending { id, to, level: 0, is_second: false }, acts);
-            }
-        } else {
-            for &to in &ring[1..] {
-                self.send_copy(env, Sending { id, to, level: 0, is_second: false }, acts);
-            }
+        self.pass_on(env, id, top.saturating_add(1), acts);
+        for to in env.rules.told_directly(&ring) {
+            self.send_copy(env, Sending { id, to, level: 0, is_second: false }, acts);
         }
         self.plan_clean_up(env, id, acts);
         id
@@ -83,9 +76,7 @@ impl Net {
         if is_handed {
             acts.push(Act::HandText { from: id.source, text });
         }
-        if env.rules.sends_down_a_tree() {
-            self.pass_on(env, id, level, acts);
-        }
+        self.pass_on(env, id, level, acts);
         if is_new {
             self.plan_clean_up(env, id, acts);
         }
@@ -189,7 +180,7 @@ impl Net {
     /// Sends to all places of the levels below this one.
     fn pass_on(&mut self, env: &Env<'_>, id: BroadcastId, reached: u8, acts: &mut Acts) {
         // Most nodes are leaves, and need not know the ring.
-        if reached <= 1 {
+        if !env.rules.passes_on(reached) {
             return;
         }
         let ring = self.ring(env);

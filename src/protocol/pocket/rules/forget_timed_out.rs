@@ -1,6 +1,7 @@
 //! A request that timed out is forgotten.
 
 use crate::node::RuleCard;
+use crate::protocol::pocket::error::StreamError;
 
 use super::Rules;
 
@@ -13,8 +14,13 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a request leaves the list of those that wait when its time is up.
-    pub fn forgets_timed_out(&self) -> bool {
-        self.forget_timed_out
+    /// Whether a request without an answer stays in the list of those that wait.
+    pub fn keeps_request(&self, is_timed_out: bool) -> bool {
+        !(self.forget_timed_out && is_timed_out)
+    }
+
+    /// How the socket breaks at the answer to a request that timed out and is still listed; `None` if it is dropped.
+    pub fn late_answer_error(&self, nonce: u32) -> Option<StreamError> {
+        (!self.forget_timed_out).then_some(StreamError::LateAnswer(nonce))
     }
 }

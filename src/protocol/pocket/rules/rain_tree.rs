@@ -1,6 +1,7 @@
 //! A broadcast goes down a tree.
 
-use crate::node::RuleCard;
+use crate::node::{NodeId, RuleCard};
+use crate::protocol::pocket::broadcast::raintree::{levels, places};
 
 use super::Rules;
 
@@ -13,8 +14,18 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a broadcast is passed on level by level; otherwise who began it tells everybody.
-    pub fn sends_down_a_tree(&self) -> bool {
-        self.rain_tree
+    /// Whether a node passes on a broadcast that reached it at this level: a leaf does not.
+    pub fn passes_on(&self, reached: u8) -> bool {
+        self.rain_tree && reached > 1
+    }
+
+    /// Who gets a copy that is not to be passed on from the first of a ring, which begins a broadcast: without a tree
+    /// everybody else, with one those who are told twice.
+    pub fn told_directly(&self, ring: &[NodeId]) -> Vec<NodeId> {
+        if !self.rain_tree {
+            return ring.iter().skip(1).copied().collect();
+        }
+        let first = places(ring.len(), levels(ring.len())).filter_map(|place| ring.get(place).copied());
+        self.told_twice(first.collect())
     }
 }

@@ -13,9 +13,14 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether closing goes on that was stuck because of a writer.
+    /// Whether closing that was stuck because of a writer goes on when the socket is closed once more.
     pub fn resumes_closing(&self) -> bool {
         self.release_writer
+    }
+
+    /// Whether credit ends a closing: all is sent, and it was a flush that waited or a writer that lets go.
+    pub fn finishes_closing(&self, is_drained: bool, is_flushing: bool) -> bool {
+        is_drained && (is_flushing || self.release_writer)
     }
 
     /// Whether closing waits for ever while so many writers wait.

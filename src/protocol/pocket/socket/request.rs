@@ -1,6 +1,6 @@
 //! Requests: a nonce goes out; its answer, its deadline or the end of the socket comes in.
 
-use crate::protocol::pocket::error::{SocketError, StreamError};
+use crate::protocol::pocket::error::SocketError;
 use crate::protocol::pocket::socket::note::SocketNote;
 use crate::protocol::pocket::wire::chunk_reader::Packet;
 
@@ -11,7 +11,7 @@ impl Socket {
     pub fn expire(&mut self, nonce: u32, env: &Env<'_>, out: &mut Vec<Output>) {
         let Some(is_timed_out @ false) = self.requests.pending.get_mut(&nonce) else { return };
         *is_timed_out = true;
-        if env.rules.forgets_timed_out() {
+        if !env.rules.keeps_request(*is_timed_out) {
             self.requests.pending.remove(&nonce);
         }
         out.extend([Output::Note(SocketNote::TimesOut { nonce }), Output::TimedOut { nonce }]);
@@ -31,14 +31,14 @@ impl Socket {
                 ]);
                 None
             }
-            Some(true) if env.rules.forgets_timed_out() => {
-                self.requests.pending.remove(&nonce);
-                self.drop_late(nonce, out);
-                None
-            }
             Some(true) => {
-                self.counters.late += 1;
-                self.fail(StreamError::LateAnswer(nonce).into(), env, out);
+                if let Some(error) = env.rules.late_answer_error(nonce) {
+                    self.counters.late += 1;
+                    self.fail(error.into(), env, out);
+                } else {
+                    self.requests.pending.remove(&nonce);
+                    self.drop_late(nonce, out);
+                }
                 None
             }
             None if env.rules.is_late(&packet) => {
@@ -62,10 +62,8 @@ impl Socket {
     /// Begins a request, if that is what a payload is for. Its nonce.
     pub(super) fn ask(&mut self, within_ms: u32, env: &Env<'_>, out: &mut Vec<Output>) -> Result<u32, SocketError> {
         debug_assert_eq!(self.state(), SocketState::Open);
-        if env.rules.forgets_timed_out() {
-            // The rule may have been off when their time was up.
-            self.requests.pending.retain(|_, is_timed_out| !*is_timed_out);
-        }
+        // The rules may have been others when their time was up.
+        self.requests.pending.retain(|_, is_timed_out| env.rules.keeps_request(*is_timed_out));
         let nonce = self.requests.begin()?;
         out.push(Output::SetTimer(SocketTimer::Request(nonce), within_ms));
         out.push(Output::Note(SocketNote::Asks { nonce }));

@@ -169,8 +169,9 @@ impl Socket {
         if self.has_routines {
             self.send(env, out);
         }
-        let goes_on = self.writing.is_flushing || env.rules.resumes_closing();
-        if self.state() == SocketState::Closing && goes_on && self.writing.is_drained() {
+        if self.state() == SocketState::Closing
+            && env.rules.finishes_closing(self.writing.is_drained(), self.writing.is_flushing)
+        {
             self.finish_closing(env, out);
         }
     }
