@@ -18,7 +18,7 @@ pub const REDIALS_MAX: usize = 8;
 pub fn redial(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     let is_host = state.role(ctx.me) == Role::Host;
     let wanted = if is_host { state.addresses.len() } else { state.peers_len() };
-    if wanted <= state.open_len() || !ctx.rules.redials() {
+    if !ctx.rules.redials(wanted, state.open_len()) {
         state.ticks_since_redial = 0;
         return;
     }
@@ -51,10 +51,10 @@ pub fn redial(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wa
 
 /// A node that starts again with an address book dials whom it remembers, as a newcomer.
 pub fn come_back(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
-    if state.addresses.is_empty() || !ctx.rules.redials() {
+    let remembered = ctx.rules.dialled_at_start(state.addresses.iter().map(|(node, _)| node).take(REDIALS_MAX));
+    if remembered.is_empty() {
         return;
     }
-    let remembered: Vec<NodeId> = state.addresses.iter().map(|(node, _)| node).take(REDIALS_MAX).collect();
     state.phase = Phase::Joining;
     dial_all(state, &remembered, out);
     out.note(Note::ComesBack(remembered));

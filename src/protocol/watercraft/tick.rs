@@ -21,16 +21,17 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
         Role::Member => tick_as_member(ctx, state, out),
         Role::Host => tick_as_host(ctx, state, out),
     }
-    if ctx.rules.hears_both() {
-        show_connections(state, out);
-    }
+    show_connections(ctx, state, out);
     redial(ctx, state, out);
 }
 
 /// Of two connections with a peer one is soon closed. Where both are there at a tick, the peer may know only one.
 /// To speak over both shows them to the peer; or shows this node which has ended.
-fn show_connections(state: &State, out: &mut Effects<WaterCraft>) {
-    let both = |(id, used): (NodeId, Connection)| Some([(id, state.peer(id)?.second?), (id, used)]);
+fn show_connections(ctx: &Context<WaterCraft>, state: &State, out: &mut Effects<WaterCraft>) {
+    let both = |(id, used): (NodeId, Connection)| {
+        let shown = ctx.rules.connections_to_show(used, state.peer(id)?.second)?;
+        Some(shown.map(|over| (id, over)))
+    };
     let mut told = 0;
     for over in state.open().filter_map(both).flatten() {
         send_over(state, over, Message::Peers(state.list()), out);

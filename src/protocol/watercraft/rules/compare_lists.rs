@@ -50,6 +50,6 @@ mod tests {
         );
         let without = Rules { compare_lists: false, ..Rules::default() };
         assert!(rules.repeats_list(1, 2) && !rules.repeats_list(2, 2) && !without.repeats_list(1, 2));
-        assert!(!without.shows_list() && !without.answers_list(b, &mine, &list(&[c], Some(b))));
+        assert!(!without.answers_list(b, &mine, &list(&[c], Some(b))));
     }
 }

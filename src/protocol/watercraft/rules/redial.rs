@@ -1,6 +1,6 @@
 //! Nodes dial again those that they remember.
 
-use crate::node::RuleCard;
+use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
 
@@ -13,8 +13,13 @@ pub const CARD: RuleCard = RuleCard {
 };
 
 impl Rules {
-    /// Whether a node dials again those of whom it has lost sight.
-    pub fn redials(&self) -> bool {
-        self.redial
+    /// Whether rounds of redialling go on at a node that wants so many connections and has so many.
+    pub fn redials(&self, wanted: usize, open: usize) -> bool {
+        self.redial && open < wanted
+    }
+
+    /// Whom of those that it remembers a node dials when it starts again.
+    pub fn dialled_at_start(&self, remembered: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+        if self.redial { remembered.collect() } else { Vec::new() }
     }
 }

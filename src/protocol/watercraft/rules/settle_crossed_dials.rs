@@ -39,6 +39,11 @@ impl Rules {
     pub fn hears_both(&self) -> bool {
         self.settle_crossed_dials
     }
+
+    /// Over which connections a node speaks at a tick to show them to a peer, in this order: both, where it has two.
+    pub fn connections_to_show(&self, used: Connection, second: Option<Connection>) -> Option<[Connection; 2]> {
+        self.settle_crossed_dials.then_some([second?, used])
+    }
 }
 
 #[cfg(test)]
