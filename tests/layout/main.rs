@@ -8,6 +8,7 @@ mod glossary;
 mod map;
 mod page;
 mod rust;
+mod switches;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,6 +20,7 @@ use map::{
     PAGE, Room, folder_of, is_for_tests, reason_against, reason_against_script, reason_against_word, room_of_module,
 };
 use rust::{crate_paths, text, tokens};
+use switches::{outdated_exceptions, scattered_switches};
 
 /// The folders with Rust sources.
 const RUST: [&str; 6] = ["src", "tests", "benches", "fuzz", "examples", "xtask"];
@@ -104,6 +106,12 @@ fn no_comment_of_a_rust_source_is_too_long() {
 fn no_rust_files_import_each_other_in_a_circle() {
     let sources = read("src", "rs");
     report([circles(&sources), untied(&sources)].concat());
+}
+
+#[test]
+fn no_bare_switch_is_asked_in_two_places_of_a_step() {
+    let sources = read("src/protocol", "rs");
+    report([scattered_switches(&sources), outdated_exceptions(&sources)].concat());
 }
 
 #[test]
