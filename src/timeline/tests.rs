@@ -194,9 +194,10 @@ fn a_property_breaks_when_its_patience_ends_and_that_is_a_key_frame() {
 
 #[test]
 fn checkpoints_thin_out_and_frames_stay_the_same() {
-    let mut timeline = played(600_000);
+    let mut timeline = played(150_000);
     let last = timeline.branch().last();
     let checkpoints = timeline.branch().checkpoints.len();
+    assert!(timeline.branch().checkpoint_every > CHECKPOINT_EVERY, "{last} frames are too few");
     assert!(checkpoints * 3 <= CHECKPOINT_COPIES_MAX, "{last} frames");
     assert!(checkpoints * 3 * 3 > CHECKPOINT_COPIES_MAX, "{checkpoints} of {last} frames");
     let end = look(&timeline);
