@@ -1183,3 +1183,27 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelectorAll('.standing-faults li').length === 0);
   },
 );
+
+eachBrowser('a fast drag hides the timers, and they are right where it rests', async ({ open }) => {
+  const page = await open();
+  await runOn(page, 120_000);
+  const timers = '.state .timer-left';
+  const before = await textsOf(page, timers);
+  const dragged = await ask(page, async (element) => {
+    const part = (/** @type {string} */ selector) => /** @type {any} */ (element.shadowRoot?.querySelector(selector));
+    const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
+    Object.assign(part('.rail input'), { value: 1700 }).dispatchEvent(new Event('input'));
+    await drawn;
+    const { visibility } = getComputedStyle(part('.state .timers'));
+    return { visibility, caption: part('.state caption').textContent, frame: element.frame };
+  });
+  assert.equal(dragged.visibility, 'hidden');
+  assert.match(dragged.caption, new RegExp(`^frame ${dragged.frame} `));
+  await until(page, ({ shadowRoot }) =>
+    shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true }),
+  );
+  const rested = await textsOf(page, timers);
+  await ask(page, (element) => element.seek(element.frame));
+  assert.deepEqual(rested, await textsOf(page, timers));
+  assert.notDeepEqual(rested, before);
+});

@@ -23,7 +23,10 @@ import { show } from '../view/dom.js';
 export const COMMANDS = {
   // Where one stands in the run.
   seek: ({ walk }, { frame, branch }) => walk.seek(frame, branch),
-  'seek-time': ({ walk }, { timeMs, isFinal }) => walk.seekTime(timeMs, isFinal),
+  'seek-time': ({ walk, drawing }, { timeMs, isFinal }) => {
+    drawing.sliderMoved(!isFinal);
+    return walk.seekTime(timeMs, isFinal);
+  },
   'seek-time-of': ({ walk, lab }, { branch }) => walk.seekTime(lab.status().timeMs, true, branch),
   'seek-share': ({ walk }, { share }) => walk.seekShare(share),
   'seek-by': ({ walk, lab }, { share }) => {

@@ -48,6 +48,7 @@ import { renderPlayer } from '../view/player.js';
 export function drawScene(scene) {
   const { layout, model } = scene;
   for (const part of [layout.outcome, layout.story, layout.main, layout.bar]) part.dataset['moment'] = model.id;
+  setAttribute(layout.body, 'data-skimmed', scene.shown.isSkimmed);
   drawHead(scene);
   drawNotice(scene);
   drawStory(scene);
@@ -74,7 +75,7 @@ function drawHead(scene) {
   const { lab, layout, model, shown, send } = scene;
   setText(layout.title, lab.setup.title);
   setText(layout.protocol, whatRuns(lab.setup));
-  layout.protocol.title = lab.setup.protocol.summary;
+  setAttribute(layout.protocol, 'title', lab.setup.protocol.summary);
   const { status, frame, last } = model;
   const verdict = verdictOf({
     setup: lab.setup,
@@ -151,6 +152,7 @@ function drawStory(scene) {
     {
       told,
       when: whenOf(model),
+      isSkimmed: shown.isSkimmed,
       smaller: stopsOf(shown, model.status).length > 0 ? '' : smallerOf(model),
       look: lookOf(told.mark),
       suggestions: suggestionsOf(scene),

@@ -54,6 +54,7 @@ export const PANES = {
       scene.layout.panes.state,
       {
         isPlaying: scene.model.isPlaying,
+        isSkimmed: scene.shown.isSkimmed,
         setup: scene.lab.setup,
         frame,
         columns,
@@ -255,8 +256,8 @@ export const PANES = {
  * The last messages, among them all that the picture draws. To look far back costs more than the rest of a picture.
  * @param {Scene} scene
  */
-function picturedMessages({ lab, model: { frame, isPlaying } }) {
-  if (frame.rows.length > NODES_MAX) return [];
+function picturedMessages({ lab, shown, model: { frame, isPlaying } }) {
+  if (shown.isSkimmed || frame.rows.length > NODES_MAX) return [];
   // What was just lost may be old, and while it plays what has arrived is drawn, too.
   if (!isPlaying && !frame.isKey && frame.rows.some((row) => row.acted)) {
     const few = lab.messages(Math.min(PICTURE_MESSAGES, frame.inFlight + 2 * frame.rows.length));

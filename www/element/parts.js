@@ -63,6 +63,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isTall: false,
     tabsRoom: '',
     isCrowd: false,
+    isSkimmed: false,
     isSpeedChosen: false,
     hasPlayed: false,
     isGuided: false,

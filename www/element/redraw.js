@@ -9,6 +9,7 @@ import { note } from './parts.js';
 import { isPictured, isStill } from './scene.js';
 import { createMarks } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
+import { createSkim } from '../run/skim.js';
 import { createThrottle } from '../run/throttle.js';
 import { createViewModel } from '../run/view-model.js';
 import { createStoryLog } from '../run/story-log.js';
@@ -22,6 +23,7 @@ import { NODES_MAX, moveMessages } from '../view/cluster.js';
  * @property {() => void} request - with the browser's next picture
  * @property {() => void} inTime - one tick of the playing run, drawn if it is worth it; what is left out comes with a
  *   later one, and the last with the pause
+ * @property {import('../run/skim.js').Skim['moved']} sliderMoved
  * @property {() => void} dispose
  */
 
@@ -35,6 +37,7 @@ export function createDrawing(parts) {
   const storyLog = createStoryLog(lab);
   const marksOf = createMarks(lab, !shown.isFree);
   const throttle = createThrottle(() => performance.now());
+  const skim = createSkim(() => parts.drawing.request());
   let requested = 0;
   /** How many of the lab's own notices have been passed on. */
   let noticesSeen = 0;
@@ -47,6 +50,7 @@ export function createDrawing(parts) {
     const { status } = model;
     for (const words of status.notices.slice(noticesSeen)) note(shown, words);
     noticesSeen = status.notices.length;
+    shown.isSkimmed = skim.isSkimmed(status.frame);
     keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
     parts.reflection.reflect(model);
     throttle.drew(momentOf(status));
@@ -71,7 +75,11 @@ export function createDrawing(parts) {
       else if (!isAtTop && isPictured(shown) && !isStill())
         moveMessages(layout.panes.picture, parts.playback.position());
     },
-    dispose: () => cancelAnimationFrame(requested),
+    sliderMoved: skim.moved,
+    dispose: () => {
+      cancelAnimationFrame(requested);
+      skim.dispose();
+    },
   };
 }
 

@@ -263,6 +263,7 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .tone-bad { color: var(--failed); }
 .timers { display: inline-grid; align-content: start; vertical-align: top; }
 .state .timers { min-height: calc(var(--timer-lines, 1) * 1.45em); }
+.lab[data-skimmed] :is(.state .timers, .others, .reasons) { visibility: hidden; }
 .timer { display: flex; gap: .4em; align-items: center; }
 .others { vertical-align: top; margin-left: .3em; }
 .timer-title { color: var(--muted); font-size: .87em; }
@@ -620,22 +621,16 @@ details[open] > summary .icon { transform: rotate(90deg); }
   position: absolute; inset: 13px 0 auto; width: 100%; height: 20px; margin: 0; background: none; appearance: none;
   cursor: pointer;
 }
-.rail input::-webkit-slider-runnable-track {
-  height: 4px; border-radius: 2px;
-  background: linear-gradient(
-    to right, var(--fg) var(--played), var(--line-strong) var(--played) var(--recorded), var(--line) var(--recorded)
-  );
-}
+/* What is recorded and what is played, as two scaled bars: a gradient would style the slider anew each time. */
+.track { position: absolute; inset: 21px 0 auto; height: 4px; background: var(--line); }
+.track i { position: absolute; inset: 0; background: var(--line-strong); transform-origin: left; }
+.track i + i { background: var(--fg); }
+.rail input::-webkit-slider-runnable-track { height: 4px; }
 .rail input::-webkit-slider-thumb {
   appearance: none; width: 16px; height: 16px; margin-top: -6px; border-radius: 50%; background: var(--fg);
   border: 2px solid var(--bg);
 }
-.rail input::-moz-range-track {
-  height: 4px; border-radius: 2px;
-  background: linear-gradient(
-    to right, var(--fg) var(--played), var(--line-strong) var(--played) var(--recorded), var(--line) var(--recorded)
-  );
-}
+.rail input::-moz-range-track { height: 4px; background: none; }
 .rail input::-moz-range-thumb {
   width: 12px; height: 12px; border-radius: 50%; background: var(--fg); border: 2px solid var(--bg);
 }
@@ -912,6 +907,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .segment[aria-pressed="true"], .side[aria-pressed="true"], .tab[aria-pressed="true"] { background: Highlight; color: HighlightText; forced-color-adjust: none; }
   .timer-bar i, .lane-track i { background: CanvasText; forced-color-adjust: none; }
   .rail input { appearance: auto; }
+  .track { outline: 1px solid CanvasText; }
   .arrow path:not(.hit), .lane-line, .turn, .cut-line, .cut-sign { stroke: CanvasText; }
   .event { fill: CanvasText; }
   .cluster-node.acted .node-ring { outline: 2px solid CanvasText; outline-offset: 2px; }

@@ -22,6 +22,7 @@ import { createWidths } from './parts/widths.js';
  * @property {string[]} hidden - the titles of the others
  * @property {string} caption - "frame 37 of 112, 4.12 s, 4 cells changed"
  * @property {boolean} [isPlaying]
+ * @property {boolean} [isSkimmed] - the timers keep their room, unseen
  * @property {boolean} isNarrow
  * @property {boolean} isBeside - the picture stands beside it
  * @property {boolean} isInteractive
@@ -390,6 +391,7 @@ function drawValue(element, row, index, setup, memory) {
  * @param {Send} send
  */
 function drawTimers(element, row, data, send) {
+  if (data.isSkimmed) return;
   if (!element.firstChild)
     element.append(h('ul', { class: 'timers' }), h('button', { type: 'button', class: 'tiny others' }));
   const [list, others] = /** @type {HTMLElement[]} */ ([...element.children]);

@@ -22,6 +22,7 @@ const SHORT_MAX = 120;
  *   branch
  * @property {{line: string, name: string, branch: number, frame: number} | null} struck - what was struck out to make
  *   the shown branch
+ * @property {boolean} [isSkimmed] - the reasons keep their room, unseen
  * @property {boolean} isInteractive
  * @property {{words: string, frame: number}[]} failures - properties that are broken at the shown frame
  */
@@ -37,7 +38,7 @@ export function renderStory(host, data, send) {
   drawHead(parts.head, data);
   setText(parts.sentence, data.told.sentence);
   drawFailures(parts.failures, data, send);
-  drawReasons(parts.reasons, data, send);
+  if (!data.isSkimmed) drawReasons(parts.reasons, data, send);
   setText(parts.smaller, data.smaller);
   show(parts.smaller, data.smaller !== '');
   drawStrike(parts.strike, data, send);
@@ -104,7 +105,7 @@ function drawHead(host, data) {
     sign.replaceChildren();
     if (look) sign.append(icon(look.shape), h('span', { class: 'visually-hidden', text: `${look.word}: ` }));
   });
-  sign.className = `mark-sign mark-${told.mark || 'none'}`;
+  setAttribute(sign, 'class', `mark-sign mark-${told.mark || 'none'}`);
   setText(/** @type {Element} */ (heading.lastElementChild), data.when);
   const hasMore = smaller !== '' || isStrikable(data) || failures.length > 1 || told.sentence.length > SHORT_MAX;
   nameFold(why, told.reasons.length > 0 ? 'Why' : 'More');
@@ -157,11 +158,12 @@ function isStrikable({ isInteractive, told }) {
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
 function drawStrike(host, data, send) {
+  show(host, isStrikable(data));
+  if (host.hidden) return;
   const { frame, line } = data.told;
   const strike = /** @type {HTMLElement} */ (host.firstElementChild);
   onPress(strike, send, { do: 'strike', frame, line });
   strike.title = `Replay without “${line}”, as a new branch`;
-  show(host, isStrikable(data));
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */

@@ -47,8 +47,9 @@ export function renderTimeline(host, data, send) {
   const value = String(Math.round(data.positionMs));
   if (slider.value !== value) slider.value = value;
   setAttribute(slider, 'aria-valuetext', data.words);
-  rail.style.setProperty('--recorded', `${(Math.min(1, data.recordedMs / span) * 100).toFixed(2)}%`);
-  rail.style.setProperty('--played', `${(Math.min(1, data.positionMs / span) * 100).toFixed(2)}%`);
+  const [recorded, played] = /** @type {NodeListOf<HTMLElement>} */ (rail.querySelectorAll('.track i'));
+  if (recorded) recorded.style.scale = `${Math.min(1, data.recordedMs / span).toFixed(4)} 1`;
+  if (played) played.style.scale = `${Math.min(1, data.positionMs / span).toFixed(4)} 1`;
   const marks = /** @type {HTMLElement} */ (rail.querySelector('.marks'));
   once(
     marks,
@@ -74,8 +75,9 @@ function build(host, send) {
   });
   slider.addEventListener('input', () => send({ do: 'seek-time', timeMs: Number(slider.value), isFinal: false }));
   slider.addEventListener('change', () => send({ do: 'seek-time', timeMs: Number(slider.value), isFinal: true }));
+  const track = h('div', { class: 'track' }, h('i'), h('i'));
   host.replaceChildren(
-    h('div', { class: 'rail' }, h('div', { class: 'marks', 'aria-hidden': true }), slider),
+    h('div', { class: 'rail' }, track, h('div', { class: 'marks', 'aria-hidden': true }), slider),
     h('div', { class: 'lanes', role: 'group', 'aria-label': 'Branches' }),
   );
 }
