@@ -23,7 +23,7 @@ import { buildFonts } from './fonts.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHarms } from './harms.mjs';
 import { openingHtml } from './opening.mjs';
-import { PREVIEWS, writePreviews } from './previews.mjs';
+import { PREVIEWS, previewsOf, writePreviews } from './previews.mjs';
 import { ROOT, Stop, announced, command, heading, inParallel, isMain, must, say } from './shell.mjs';
 import { LIST as SCENARIOS, listScenarios } from './scenarios.mjs';
 import { WASM_TARGET, ensureNodeModules, ensureRust, ensureWasmTarget } from './setup.mjs';
@@ -342,10 +342,10 @@ async function listProtocols(version, modules, target) {
   copyFileSync(path.join(MODULES, modules[0] ?? '', 'core.d.ts'), CORE_TYPES);
   const entries = await Promise.all(
     modules.map(async (key) => {
-      const { transport, card } = await cardOf(key);
+      const { transport, card, heads } = await cardOf(key);
       const words = `key: '${key}', transport: '${transport}', card: ${JSON.stringify(card)}`;
       // Bundlers follow addresses that stand there whole.
-      return `  { ${words}, glue, module: new URL('./${key}/core_bg.wasm', import.meta.url) },\n`;
+      return `  { ${words}, heads: ${JSON.stringify(heads)}, glue, module: new URL('./${key}/core_bg.wasm', import.meta.url) },\n`;
     }),
   );
   const head = '// Written by xtask/build.mjs: the protocols that there are, and where the core of each is.\n';
@@ -365,10 +365,12 @@ async function cardOf(module) {
   const { initSync, Core } = await import(pathToFileURL(path.join(MODULES, module, 'core.js')).href);
   initSync({ module: readFileSync(moduleOf(module)) });
   try {
-    const { protocol, transport, script } = new Core('', '1', false).setup();
+    const core = new Core('', '1', false);
+    const { protocol, transport, script } = core.setup();
     const settings = script.match(/^(?:network|params) .*\n/gm) ?? [];
     const live = settings.join('').replace(/ +/g, ' ') + (FIRST_REQUESTS[protocol.key] ?? '');
-    return { transport, card: { key: protocol.key, title: protocol.title, summary: protocol.summary, live } };
+    const card = { key: protocol.key, title: protocol.title, summary: protocol.summary, live };
+    return { transport, card, heads: previewsOf(core)['']?.heads };
   } catch (thrown) {
     const { message, line } = /** @type {{message: string, line: number}} */ (thrown);
     throw new Stop(`The script that ${module} opens with has a mistake in line ${line}: ${message}`);
@@ -383,6 +385,8 @@ export const protocols: {
   key: string;
   transport: string;
   card: { key: string; title: string; summary: string; live: string };
+  /** Of the table that its live cluster opens with. */
+  heads: string[];
   glue: () => Promise<typeof import('./core.js')>;
   module: URL;
 }[];

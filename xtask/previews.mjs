@@ -51,7 +51,7 @@ export async function writePreviews() {
  * @param {import('../www/engine/drive.js').Core} core
  * @returns {Record<string, import('../www/element/preview.js').Preview>} by the values of `start-at`
  */
-function previewsOf(core) {
+export function previewsOf(core) {
   const setup = core.setup();
   const at = (/** @type {number} */ number) => {
     core.seek(number, undefined);

@@ -34,6 +34,8 @@ const KINDS = {
   seed: { scenario, seed: '7' },
   frame: { scenario, frame: '40' },
   sockets: { scenario: 'raft/t-write-over-sockets', seed: '7' },
+  tour: { tour: '1-first-steps' },
+  hash: { scenario, hash: 'own' },
 };
 
 /** Within the page: its lab begins far down, wherever its author has put it. */
@@ -47,8 +49,8 @@ function keepFar() {
  * Within the page.
  * @param {Record<string, string>} properties - of the element
  * @param {number} speed - in pixels a second; 0 to jump
- * @returns {Promise<{table_ms: number, live_ms: number, files: string[]}>} each from when the element's edge is in view
- *   until it is painted
+ * @returns {Promise<{head_ms: number, table_ms: number, live_ms: number, files: string[]}>} each from when the
+ *   element's edge is in view until it is painted: the table's head, its values, the lab
  */
 async function scrollToLab(properties, speed) {
   await customElements.whenDefined('consensus-lab');
@@ -69,20 +71,20 @@ async function scrollToLab(properties, speed) {
       });
       watch.observe(root, { childList: true, subtree: true });
     });
-  const both = Promise.all([drawn('tbody td'), drawn('.lab tbody td')]);
+  const all = Promise.all([drawn('thead th'), drawn('tbody td:not(.outline *)'), drawn('.lab tbody td')]);
   while (performance.now() < began) {
     scrollTo(0, ((performance.now() - left) * speed) / 1000);
     await new Promise(requestAnimationFrame);
   }
   element.scrollIntoView();
-  const [table_ms, live_ms] = await both;
+  const [head_ms, table_ms, live_ms] = await all;
   const files = /** @type {PerformanceResourceTiming[]} */ (performance.getEntriesByType('resource'))
     .filter(({ startTime }) => startTime >= left)
     .map(({ name, startTime, responseEnd, encodedBodySize }) => {
       const [from, to] = [startTime, responseEnd].map((time) => (time - began).toFixed(0).padStart(5));
       return `${from} to ${to} ms ${String(encodedBodySize).padStart(7)} B ${new URL(name).pathname}`;
     });
-  return { table_ms, live_ms, files };
+  return { head_ms, table_ms, live_ms, files };
 }
 
 /**
@@ -104,9 +106,14 @@ async function measure(browser, url, { properties, speed, count }) {
     loads.push(await page.evaluate(scrollToLab, properties, speed));
     await context.close();
   }
-  const median = (/** @type {'table_ms' | 'live_ms'} */ figure) =>
+  const median = (/** @type {'head_ms' | 'table_ms' | 'live_ms'} */ figure) =>
     loads.map((load) => load[figure]).sort((one, other) => one - other)[Math.floor(count / 2)] ?? 0;
-  return { table_ms: median('table_ms'), live_ms: median('live_ms'), files: loads.at(-1)?.files ?? [] };
+  return {
+    head_ms: median('head_ms'),
+    table_ms: median('table_ms'),
+    live_ms: median('live_ms'),
+    files: loads.at(-1)?.files ?? [],
+  };
 }
 
 /** Measures the package as it is built. */
@@ -136,11 +143,12 @@ if (isMain(import.meta.url)) {
       },
     });
     const how = { page: values.page, speed: values.scroll ? SCROLL_SPEED : 0, count: Number(values.loads) };
-    say(`The budget of a table is ${TABLE_MAX_MS} ms.`);
+    say(`The budget of a table’s head is ${TABLE_MAX_MS} ms.`);
     for (const kind of positionals.length > 0 ? positionals : Object.keys(KINDS)) {
-      const { table_ms, live_ms, files } = await onSlowLine(kind, how);
+      const { head_ms, table_ms, live_ms, files } = await onSlowLine(kind, how);
       if (values.files) for (const file of files) say(file);
-      say(`${kind}: the table stands after ${table_ms.toFixed(0)} ms, the lab is live after ${live_ms.toFixed(0)} ms.`);
+      const [head, table, live] = [head_ms, table_ms, live_ms].map((ms) => `${ms.toFixed(0)} ms`);
+      say(`${kind}: the table’s head stands after ${head}, its values after ${table}, the lab after ${live}.`);
     }
   });
 }

@@ -86,7 +86,7 @@ eachBrowser(
   'a scenario’s table stands before its core has come, and is the one that the lab opens with',
   async ({ open }) => {
     const page = await open('/tests/fixture/strict.html', { before: early(holdCores) });
-    await page.waitForSelector('consensus-lab >>> .preview td', { visible: true });
+    await page.waitForSelector('consensus-lab >>> .preview:not(.outline) td', { visible: true });
     const rows = await page.$$eval('consensus-lab >>> .preview tr', (all) =>
       all.map((row) => [...row.children].map((cell) => cell.textContent)),
     );
@@ -103,6 +103,23 @@ eachBrowser(
     assert.equal(await page.$('consensus-lab >>> .preview'), null);
   },
 );
+
+eachBrowser('any run has the head and the nodes of its table before its core has come', async ({ open }) => {
+  const page = await open('/tests/fixture/far.html', { before: early(holdCores) });
+  const outlineOf = async (/** @type {Record<string, string>} */ properties) => {
+    await page.$eval('consensus-lab', (element, all) => Object.assign(element, all).scrollIntoView(), properties);
+    await page.waitForSelector('consensus-lab >>> .outline th', { visible: true });
+    const named = 'consensus-lab >>> .outline :is(strong, thead th:nth-child(2), tbody th)';
+    return page.$$eval(named, (all) => all.map((part) => part.textContent));
+  };
+  const script = 'title <b>Mine</b> (new)\nprotocol raft\nnodes x y (z)';
+  assert.deepEqual(await outlineOf({ script }), ['<b>Mine</b> (new)', 'Role', 'x', 'y']);
+  const toured = await outlineOf({ tour: '1-first-steps' });
+  await page.evaluate(() => /** @type {any} */ (window).letCoresIn());
+  const live = await ask(page, ({ lab }) => [lab?.setup.title, 'Role', lab?.frame().rows.map(({ name }) => name)]);
+  assert.deepEqual(toured, live.flat());
+  assert.equal(await page.$('consensus-lab >>> .preview'), null);
+});
 
 eachBrowser('a lab is fetched ahead, and any run has its table before the code that draws it', async ({ open }) => {
   let letStageIn = () => {};
@@ -127,7 +144,7 @@ eachBrowser('a lab is fetched ahead, and any run has its table before the code t
   assert.deepEqual(cores, ['/pkg/wasm/raft-sockets/core_bg.wasm']);
 
   await page.$eval('consensus-lab', (element) => element.scrollIntoView());
-  const early = await page.waitForSelector('consensus-lab >>> .preview p', { visible: true });
+  const early = await page.waitForSelector('consensus-lab >>> .preview:not(.outline) p', { visible: true });
   const sentence = await early?.evaluate((part) => part.textContent);
   await page.$eval('consensus-lab', (element) => Object.assign(element, { frame: 12 }));
   letStageIn();

@@ -4,7 +4,7 @@
  */
 
 import { columnsAt } from './columns.js';
-import { showPreview, wantsPreview } from './preview.js';
+import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadWritten } from '../engine/catalogue.js';
 import { inTime } from '../engine/trouble.js';
 import { openWanted } from '../run/open.js';
@@ -18,6 +18,8 @@ import { cellsOf } from '../text/tables.js';
 
 /** A way to the wanted frame that takes longer than this is told of. */
 const LONG_WAY_MS = 1000;
+/** A run that opens sooner than this needs no outline: it would only flash. */
+const OUTLINE_AFTER_MS = 150;
 /** An iframe that nobody sees is not painted, however long one waits. */
 const PAINT_MAX_MS = 1000;
 
@@ -34,7 +36,8 @@ export async function openRun(host, given, show, signal) {
   const frames = readStops(chosen);
   const frame = wanted.frame ?? frames[0] ?? null;
   const watcher = watcherOf(show);
-  const opened = await openWanted({ ...wanted, frame, watcher }, signal);
+  const { onOutline, cancel } = outliner(host, signal);
+  const opened = await openWanted({ ...wanted, frame, watcher, onOutline }, signal).finally(cancel);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
   const stops = await recordStops(opened.lab, frames, signal, watcher);
@@ -42,6 +45,23 @@ export async function openRun(host, given, show, signal) {
   if (stops.length < frames.length && !watcher.isEnough())
     opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };
+}
+
+/**
+ * Shows the outline of a run that keeps its reader waiting.
+ * @param {HTMLElement} host
+ * @param {AbortSignal} signal
+ */
+function outliner(host, signal) {
+  let timer = 0;
+  const cancel = () => clearTimeout(timer);
+  const onOutline = (/** @type {import('../engine/cores.js').Outline} */ outline) => {
+    cancel();
+    // A page that is nothing but a lab says itself what it waits for.
+    if (host.matches('[hash="own"][controls="full"]')) return;
+    timer = window.setTimeout(() => signal.aborted || showOutline(host, outline), OUTLINE_AFTER_MS);
+  };
+  return { onOutline, cancel };
 }
 
 /**

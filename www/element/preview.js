@@ -5,6 +5,9 @@
 
 /** @typedef {import('../text/tables.js').Cells & {title: string, sentence: string}} Preview */
 
+/** No core has looked at the script of an outline: it may name any number of nodes. */
+const OUTLINE_ROWS_MAX = 25;
+
 const STYLE = `
 .preview {
   box-sizing: border-box; min-height: 100%; padding: 0 .8em;
@@ -38,11 +41,22 @@ function make(tag, ...children) {
  */
 export function wantsPreview(host) {
   const isTable = ['', 'table', 'state'].includes(host.getAttribute('view') ?? '');
-  return isTable && host.shadowRoot?.firstElementChild?.localName === 'slot' && !host.querySelector('table, svg, img');
+  const isFree = host.shadowRoot?.firstElementChild?.matches('slot, .outline') ?? false;
+  return isTable && isFree && !host.querySelector('table, svg, img');
 }
 
-/** @param {HTMLElement} host @param {Preview} preview */
-export function showPreview(host, preview) {
+/**
+ * Shows the heads and the nodes of a table whose cells nobody knows yet.
+ * @param {HTMLElement} host
+ * @param {import('../engine/cores.js').Outline} outline
+ */
+export function showOutline(host, { title, heads, nodes }) {
+  const rows = nodes.slice(0, OUTLINE_ROWS_MAX).map((name) => [name, ...heads.slice(1).map(() => '…')]);
+  showPreview(host, { title, heads, rows, sentence: '' }, true);
+}
+
+/** @param {HTMLElement} host @param {Preview} preview @param {boolean} [isOutline] */
+export function showPreview(host, preview, isOutline = false) {
   if (!wantsPreview(host)) return;
   const root = /** @type {ShadowRoot} */ (host.shadowRoot);
   const head = (/** @type {string} */ text, scope = 'col') => Object.assign(make('th', text), { scope });
@@ -51,12 +65,12 @@ export function showPreview(host, preview) {
   );
   const table = make(
     'table',
-    make('caption', 'The buttons are still loading …'),
+    make('caption', isOutline ? 'The cluster is starting …' : 'The buttons are still loading …'),
     make('thead', make('tr', ...preview.heads.map((text) => head(text)))),
     make('tbody', ...rows),
   );
   const body = make('div', make('strong', preview.title), table, make('p', preview.sentence));
-  body.className = 'preview';
+  body.className = isOutline ? 'preview outline' : 'preview';
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(STYLE);
   root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];

@@ -6,7 +6,7 @@
 
 import { protocols, records, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
-import { whatRuns, withTransport } from './script-head.js';
+import { nodesOf, scriptTitle, whatRuns, withTransport } from './script-head.js';
 import { PATIENCE_MS, inTime } from './trouble.js';
 
 export { version };
@@ -45,6 +45,21 @@ export function coreOf(script, over) {
   const { protocol, transport = over } = whatRuns(script);
   const [first, ...others] = coresOf([protocol, cards[0]?.key].find((key) => coresOf(key).length > 0));
   return (others.find((core) => core.transport === transport) ?? first)?.key ?? '';
+}
+
+/**
+ * What is known of a run's table without a core. `heads`: the columns that its protocol usually opens with.
+ * @typedef {{title: string, heads: string[], nodes: string[]}} Outline
+ */
+
+/** @param {string} script @returns {Outline | null} none of a trace */
+export function outlineOf(script) {
+  const key = coreOf(script);
+  const core = protocols.find((one) => one.key === key);
+  if (!core) return null;
+  // Those in parentheses start later.
+  const nodes = nodesOf(script.replace(/\([^()\n]*\)/g, ''));
+  return { title: scriptTitle(script) || core.card.title, heads: core.heads, nodes };
 }
 
 /**

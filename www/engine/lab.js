@@ -4,7 +4,7 @@
  */
 
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
-import { cards, isTrace, loadCore, overTransport, renew, version } from './cores.js';
+import { cards, isTrace, loadCore, outlineOf, overTransport, renew, version } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, TOURS, fetchFile } from './files.js';
@@ -25,6 +25,7 @@ export { LabError } from './error.js';
  * @property {string} [transport] - what it is to run over, whatever the script says
  * @property {AbortSignal} [signal]
  * @property {URL | string} [workerUrl]
+ * @property {(outline: import('./cores.js').Outline) => void} [onOutline] - hears it before the core is waited for
  */
 
 /**
@@ -89,6 +90,8 @@ export async function openLab(script, given = {}) {
  */
 async function openWith(script, options) {
   const text = options.transport && script.trim() !== '' ? overTransport(script, options.transport) : script;
+  const outline = outlineOf(text);
+  if (outline) options.onOutline?.(outline);
   const loaded = await loadCore(text, options.transport);
   /** @type {Drive | null} */
   let drive = null;

@@ -35,3 +35,8 @@ export function nodesOf(script) {
   const line = /^\s*nodes\s+([^#\n]*)/m.exec(script)?.[1] ?? '';
   return line.split(/[\s|()]+/).filter((name) => name !== '');
 }
+
+/** Empty where a script has none. @param {string} script */
+export function scriptTitle(script) {
+  return /^[^\S\n]*title[^\S\n](.*)/m.exec(script)?.[1]?.trim() ?? '';
+}

@@ -15,7 +15,7 @@ import { isDecided } from './verdict.js';
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /**
  * @typedef {(script: string, options?: {engine?: 'workers' | 'in-page', seed?: string, transport?: string, signal?:
- *   AbortSignal}) => Promise<Lab>} OpenLab
+ *   AbortSignal, onOutline?: Wanted['onOutline']}) => Promise<Lab>} OpenLab
  */
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
@@ -40,6 +40,8 @@ import { isDecided } from './verdict.js';
  * @property {Past | null} past - a run to be taken up again; wins over all
  * @property {Engine | null} opener - stands in for lab.js
  * @property {import('./journal.js').Watcher} [watcher] - of a long way to the wanted frame
+ * @property {(outline: import('../engine/cores.js').Outline) => void} [onOutline] - hears what is known of the run
+ *   before its core has come
  */
 
 /**
@@ -230,8 +232,13 @@ export async function toOpening(lab, signal) {
  * @param {AbortSignal} signal
  * @param {boolean} isSeeded
  */
-function engineOptions({ engine, seed }, signal, isSeeded) {
-  return { signal, ...(engine ? { engine } : {}), ...(isSeeded && seed ? { seed } : {}) };
+function engineOptions({ engine, seed, onOutline }, signal, isSeeded) {
+  return {
+    signal,
+    ...(onOutline ? { onOutline } : {}),
+    ...(engine ? { engine } : {}),
+    ...(isSeeded && seed ? { seed } : {}),
+  };
 }
 
 /**
