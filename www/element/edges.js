@@ -1,6 +1,6 @@
 /**
  * Shows where a part that scrolls goes on: hosts come in, and each says at its edges in `data-more` what lies beyond
- * them, and in `--sticky-left` and `--sticky-top` how much of it the heads of its table cover.
+ * them. What is scrolled into view stops clear of the heads of its table.
  */
 
 /**
@@ -41,8 +41,9 @@ export function watchEdges(scrollers, signal) {
 /** The corner of a table is as wide and as high as the heads that stay in view. @param {HTMLElement} scroller */
 function measureHeads(scroller) {
   const { width = 0, height = 0 } = scroller.querySelector('thead th')?.getBoundingClientRect() ?? {};
-  scroller.style.setProperty('--sticky-left', `${Math.ceil(width)}px`);
-  scroller.style.setProperty('--sticky-top', `${Math.ceil(height)}px`);
+  scroller.style.scrollPaddingTop = `${Math.ceil(height)}px`;
+  // All cells inherit this one, and are styled anew for it.
+  if (scroller.scrollLeft > 0) scroller.style.setProperty('--sticky-left', `${Math.ceil(width)}px`);
 }
 
 /** Browsers take a button under a head for visible, and leave it there. @param {KeyboardEvent} event */

@@ -50,7 +50,8 @@ export function createDrawing(parts) {
     const { status } = model;
     for (const words of status.notices.slice(noticesSeen)) note(shown, words);
     noticesSeen = status.notices.length;
-    shown.isSkimmed = skim.isSkimmed(status.frame);
+    const isRushing = shown.isCrowd && model.isPlaying && model.speed === Infinity;
+    shown.isSkimmed = skim.isSkimmed(status.frame) || isRushing;
     keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
     parts.reflection.reflect(model);
     throttle.drew(momentOf(status));

@@ -31,7 +31,8 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {boolean} isWide - there is room for the picture beside the table
  * @property {boolean} isTall - there is room for what happened over time below them
  * @property {string} tabsRoom - the room of the row of views and the size of its letters, as a short text
- * @property {boolean} isSkimmed - the slider is dragged fast: timers, reasons and arrows are left out
+ * @property {boolean} isSkimmed - the slider is dragged fast, or a crowd plays at top speed: timers, reasons and
+ *   arrows are left out
  * @property {boolean} isCrowd - there are, or once were, more nodes than the picture draws
  * @property {boolean} isSpeedChosen - by the reader or the page; until then it goes by the view
  * @property {boolean} hasPlayed

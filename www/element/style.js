@@ -207,7 +207,6 @@ tbody th { position: sticky; left: 0; background: var(--bg); z-index: 1; white-s
 thead th:first-child { left: 0; z-index: 3; }
 /* A button that is scrolled to stops beside the heads, not under them. */
 tr > :not(:first-child) button { scroll-margin-left: var(--sticky-left); }
-tbody button { scroll-margin-top: var(--sticky-top); }
 td { min-width: 2.5em; }
 .state { font-size: .97em; width: max-content; min-width: min(100%, 34em); }
 .state caption span { position: sticky; left: 0; }

@@ -391,7 +391,7 @@ function drawValue(element, row, index, setup, memory) {
  * @param {Send} send
  */
 function drawTimers(element, row, data, send) {
-  if (data.isSkimmed) return;
+  if (data.isSkimmed && element.firstChild) return;
   if (!element.firstChild)
     element.append(h('ul', { class: 'timers' }), h('button', { type: 'button', class: 'tiny others' }));
   const [list, others] = /** @type {HTMLElement[]} */ ([...element.children]);
