@@ -19,6 +19,7 @@ import {
 const SCREEN = { width: 1440, height: 900 };
 const FRAMES = 100_000;
 const DRAGS = 100;
+const SETTLE_MS = 2000;
 const VIEWS = ['over-time', 'relations', 'messages', 'picture', 'space-time', 'clients', 'logs', 'table'];
 /** 1.6 Mbit/s, in bytes a second. */
 const SLOW_NETWORK = { download: 200_000, upload: 94_000, latency: 150 };
@@ -101,6 +102,8 @@ async function spawning(page, url) {
 async function searching(page, url) {
   await visit(page, url, { nodes: 5, engine: 'in-page' });
   await page.evaluate(record, 10_000);
+  // To draw and to save what was just recorded is no part of a search.
+  await new Promise((settled) => setTimeout(settled, SETTLE_MS));
   const cost = await stopwatch(page);
   const rows = [];
   for (const words of ['role some is leader', 'votes for']) {

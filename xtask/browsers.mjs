@@ -149,10 +149,10 @@ async function installWithApt([program = 'apt-get', ...prefix], missing) {
 /**
  * Starts a browser without a window.
  * @param {BrowserName} name
- * @param {Record<string, unknown>} [firefoxPrefs]
+ * @param {import('puppeteer-core').LaunchOptions} [options]
  * @returns {Promise<Browser>}
  */
-export async function launch(name, firefoxPrefs = {}) {
+export async function launch(name, options = {}) {
   const { default: puppeteer } = await import('puppeteer-core');
   const executablePath = found(name);
   try {
@@ -160,7 +160,7 @@ export async function launch(name, firefoxPrefs = {}) {
       browser: name === 'firefox' ? 'firefox' : 'chrome',
       executablePath,
       headless: true,
-      extraPrefsFirefox: firefoxPrefs,
+      ...options,
       // A copy: puppeteer takes some out of the list that it is given.
       args: name === 'firefox' ? [] : [...CHROMIUM_FLAGS],
       // A page may be busy for minutes (a long test in wasm); its own limits decide, not the driver's.

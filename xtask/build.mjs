@@ -177,19 +177,29 @@ export function moduleOf(key) {
   return path.join(MODULES, key, 'core_bg.wasm');
 }
 
+/** @typedef {'xtask' | 'test-runner'} Tool  wasm-bindgen's glue writer, and its test runner */
+
+/** Those that this process has built. @type {Map<Tool, Promise<unknown>>} */
+const builtTools = new Map();
+
+/** Built together they share their dependencies, which differ in features otherwise. @param {Tool[]} tools */
+export function buildTools(tools) {
+  const what = `Building ${tools.join(' and ')}`;
+  const args = ['build', '--quiet', ...tools.flatMap((tool) => ['--package', tool])];
+  const built = announced(what, () => must(what, 'cargo', args));
+  for (const tool of tools) builtTools.set(tool, built);
+  return built;
+}
+
 /**
  * Builds one of our own tools and says where it is: calling it directly spares cargo's start and lets it be stopped
  * cleanly.
- * @param {'xtask' | 'test-runner'} tool
+ * @param {Tool} tool
  * @returns {Promise<string>}
  */
 export async function toolProgram(tool) {
-  const program = path.join(await targetFolder(), 'debug', process.platform === 'win32' ? `${tool}.exe` : tool);
-  const isThere = existsSync(program);
-  if (!isThere)
-    say(`Building ${tool === 'xtask' ? 'wasm-bindgen’s glue writer' : 'wasm-bindgen’s test runner'}, once …`);
-  await must(`Building ${tool}`, 'cargo', ['build', '--package', tool, ...(isThere ? ['--quiet'] : [])]);
-  return program;
+  await (builtTools.get(tool) ?? buildTools([tool]));
+  return path.join(await targetFolder(), 'debug', process.platform === 'win32' ? `${tool}.exe` : tool);
 }
 
 /**
@@ -271,7 +281,7 @@ async function buildModule(key, { target, lane, modules }, xtask) {
   ];
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
-    must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' } }),
+    must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground: true }),
   );
   process.stdout.write(output);
   const folder = folderOf(key);

@@ -95,13 +95,19 @@ function smallest(file, accepted) {
 }
 
 /**
+ * Sees each request before it is answered. It may take its time, and give another answer.
+ * @typedef {(pathname: string) => Reply | undefined | Promise<Reply | undefined>} Interceptor
+ * @typedef {{status: number, contentType?: string, body?: string}} Reply
+ */
+
+/**
  * Serves the repository to this machine only.
- * @param {{root?: string, port?: number, cache?: string}} [options]  port 0 takes any free one; `cache`: what browsers
- *   may keep
+ * @param {{root?: string, port?: number, cache?: string, intercept?: Interceptor}} [options]  port 0 takes any free
+ *   one; `cache`: what browsers may keep
  * @returns {Promise<{url: string, close: () => Promise<void>}>}
  */
-export async function serve({ root = ROOT, port = 0, cache = 'no-store' } = {}) {
-  const server = createServer((request, response) => {
+export async function serve({ root = ROOT, port = 0, cache = 'no-store', intercept } = {}) {
+  const server = createServer(async (request, response) => {
     if (!isOwnHost(request.headers.host, request.socket.localPort)) {
       response
         .writeHead(421, { 'Content-Type': 'text/plain; charset=utf-8' })
@@ -110,6 +116,12 @@ export async function serve({ root = ROOT, port = 0, cache = 'no-store' } = {}) 
     }
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       response.writeHead(405, { Allow: 'GET, HEAD' }).end();
+      return;
+    }
+    const other = await intercept?.((request.url ?? '/').replace(/\?.*/, ''));
+    if (other) {
+      const headers = { 'Content-Type': other.contentType ?? 'text/plain', 'Cache-Control': cache };
+      response.writeHead(other.status, headers).end(other.body);
       return;
     }
     const answer = resolve(root, request.url ?? '/');

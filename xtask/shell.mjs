@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { constants, setPriority } from 'node:os';
 import path from 'node:path';
 
 /** The top folder of the repository; every command runs there. */
@@ -33,18 +34,20 @@ export function locked([subcommand = '', ...args]) {
  * progress shows.
  * @param {string} program
  * @param {string[]} args
- * @param {{mode?: 'inherit' | 'capture' | 'tee' | 'quiet', env?: Record<string, string>, cwd?: string}} [options]
+ * @param {{mode?: 'inherit' | 'capture' | 'tee' | 'quiet', env?: Record<string, string>, cwd?: string,
+ *   isBackground?: boolean}} [options]
  *   `capture` keeps both streams to itself; `quiet` keeps stdout and shows stderr; `tee` shows stdout as it comes and
- *   keeps it too.
+ *   keeps it too. In the background it gets the processor time that others leave.
  * @returns {Promise<Outcome>}
  */
-export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT } = {}) {
+export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false } = {}) {
   return new Promise((resolve) => {
     const child = spawn(program, program === 'cargo' ? locked(args) : args, {
       cwd,
       env: { ...process.env, ...env },
       stdio: ['ignore', mode === 'inherit' ? 'inherit' : 'pipe', mode === 'capture' ? 'pipe' : 'inherit'],
     });
+    if (isBackground && child.pid) setPriority(child.pid, constants.priority.PRIORITY_LOW);
     let output = '';
     child.stdout?.setEncoding('utf8').on('data', (text) => {
       output += text;

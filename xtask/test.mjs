@@ -8,7 +8,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { ROOT, Stop, command, heading, must, run, say, seconds } from './shell.mjs';
 import { WASM_TARGET, ensureComponent, ensureNodeModules, ensureRust, ensureWasmTarget } from './setup.mjs';
-import { buildPackage, buildWasm, filesUnder, moduleWarnings } from './build.mjs';
+import { buildPackage, buildTools, buildWasm, filesUnder, moduleWarnings } from './build.mjs';
 import { ensureBrowsers } from './browsers.mjs';
 import { buildHandbook } from './handbook.mjs';
 import { audit } from './audit.mjs';
@@ -121,7 +121,8 @@ function prepare(names) {
   for (const one of [rust, packages, browsers]) one.catch(() => {});
   // Linters and tests often use one processor alone: the modules are compiled beside them.
   if (wanted.has('core')) {
-    core = rust.then(buildWasm);
+    const tools = rust.then(() => (names.includes('wasm') ? buildTools(['xtask', 'test-runner']) : undefined));
+    core = tools.then(buildWasm);
     core.catch(() => {});
     if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(buildPackage);
     bundle?.catch(() => {});
@@ -187,8 +188,10 @@ async function lint() {
       '-D',
       'warnings',
     ];
-    const all = ['clippy', '--target', WASM_TARGET, '--lib', '--', '-D', 'warnings'];
-    for (const args of [native, all]) {
+    // Only the wall differs there, and it is the same for all protocols.
+    const one = ['--no-default-features', '--features', 'watercraft'];
+    const wall = ['clippy', '--target', WASM_TARGET, '--lib', ...one, '--', '-D', 'warnings'];
+    for (const args of [native, wall]) {
       if ((await run('cargo', args)).status !== 0) failed += 1;
     }
   } else {
@@ -286,8 +289,10 @@ async function nodeTests(folder, entry) {
       '--test-reporter=tap',
       `--test-reporter-destination=${report}`,
     ];
+    // Node would leave one processor idle, of two as well.
+    const atOnce = `--test-concurrency=${os.availableParallelism()}`;
     const started = (entry ? [entry] : files).map((name) => path.join(absolute, name));
-    const { status } = await run(process.execPath, ['--test', ...reporters, ...started]);
+    const { status } = await run(process.execPath, ['--test', atOnce, ...reporters, ...started]);
     return countTap(existsSync(report) ? readFileSync(report, 'utf8') : '', status);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, focused, press, runOn, textOf, until, untilLed, view } from './lab.mjs';
+import { ask, choose, focused, pauseLed, press, runOn, textOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /** A page with something to see: the host is down, a link is cut, there is a branch. @param {Page} page */
 async function setStage(page) {
-  await untilLed(page);
+  await pauseLed(page);
   await ask(page, async (element) => {
     await element.pause();
     const lab = /** @type {import('../../www/engine/messages.js').Lab} */ (element.lab);
@@ -36,7 +36,11 @@ for (const scheme of ['light', 'dark']) {
       });
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'clients', 'logs']) {
         await view(page, tab);
-        await assertAccessible(page);
+        // The panels are the same beside each view, and most of the page.
+        await assertAccessible(
+          page,
+          tab === 'state' ? 'html' : { exclude: { fromShadowDom: ['consensus-lab', '.panels'] } },
+        );
       }
       await page.locator('#edit').click();
       await press(page, '.help-button');
@@ -53,8 +57,10 @@ for (const scheme of ['light', 'dark']) {
 
 eachBrowser('the cluster is played, walked and acted upon with the keyboard alone', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await ask(page, (element) => /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.lab'))?.focus());
+  await page.keyboard.press(' ');
+  await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
   const at = await ask(page, (element) => element.frame);
@@ -85,7 +91,7 @@ eachBrowser('the cluster is played, walked and acted upon with the keyboard alon
 
 eachBrowser('a node’s menu opens and closes with the keyboard', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await ask(page, async (element) => {
     await element.pause();
     /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.node-name'))?.focus();
@@ -101,7 +107,7 @@ eachBrowser('a node’s menu opens and closes with the keyboard', async ({ open 
 
 eachBrowser('what has the focus keeps it while the run goes on, and passes it on where it goes', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   const lost = await ask(page, async (element) => {
     const root = /** @type {ShadowRoot} */ (element.shadowRoot);
     element.setAttribute('speed', '16');
@@ -275,7 +281,7 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
     async ({ open }) => {
       const page = await open(LIVE, { width: 360, height: 740 });
       await prepare(page);
-      await untilLed(page);
+      await pauseLed(page);
       // To a moment at which nothing is told of what was and what is now: a row has as many lines then as the node has
       // peers.
       await runOn(page, 3000);
@@ -322,7 +328,7 @@ eachBrowser('at a text of 120 % and with a wide font nothing hangs out of any sc
     [640, 400],
   ]) {
     const page = await open(LIVE, { width, height });
-    await untilLed(page);
+    await pauseLed(page);
     for (const prepare of [TEXTS['a wide fallback font'], TEXTS['text of 120 %']]) {
       await prepare?.(page);
       const over = await page.evaluate(
@@ -385,7 +391,7 @@ eachBrowser(
  */
 async function openBroken(open) {
   const page = await open(LIVE, { width: 360, height: 640 });
-  await untilLed(page);
+  await pauseLed(page);
   await choose(page, 'raft/fig-8');
   await press(page, '.finish-now');
   await until(

@@ -121,27 +121,26 @@ eachBrowser('any run has the head and the nodes of its table before its core has
   assert.equal(await page.$('consensus-lab >>> .preview'), null);
 });
 
-eachBrowser('a lab is fetched ahead, and any run has its table before the code that draws it', async ({ open }) => {
+eachBrowser('a lab is fetched ahead, and any run has its table before the code that draws it', async (scene) => {
   let letStageIn = () => {};
   const allowed = new Promise((resolve) => {
     letStageIn = () => resolve(undefined);
   });
-  /** @type {string[]} */
-  const cores = [];
-  const page = await open('/tests/fixture/far.html');
-  await page.setRequestInterception(true);
-  page.on('request', (request) => {
-    if (request.url().endsWith('.wasm')) cores.push(new URL(request.url()).pathname);
-    const turn = request.url().includes('/stage-') ? allowed : Promise.resolve();
-    turn.then(() => request.continue()).catch(() => {});
-  });
-  const fetched = page.waitForRequest((request) => request.url().includes('/stage-'));
+  const cores = () => scene.asked.filter((pathname) => pathname.endsWith('.wasm'));
+  const page = await scene.open('/tests/fixture/far.html');
+  const fetched = new Promise((done) =>
+    scene.intercept((pathname) => {
+      if (!pathname.includes('/stage-')) return undefined;
+      done(undefined);
+      return allowed;
+    }),
+  );
   await page.$eval('consensus-lab', (element) => {
     Object.assign(element, { script: 'protocol raft\ntransport sockets\nnodes x y z', frame: 9, engine: 'in-page' });
     scrollBy(0, element.getBoundingClientRect().top - 2.5 * innerHeight);
   });
   await fetched;
-  assert.deepEqual(cores, ['/pkg/wasm/raft-sockets/core_bg.wasm']);
+  assert.deepEqual(cores(), ['/pkg/wasm/raft-sockets/core_bg.wasm']);
 
   await page.$eval('consensus-lab', (element) => element.scrollIntoView());
   const early = await page.waitForSelector('consensus-lab >>> .preview:not(.outline) p', { visible: true });
@@ -150,7 +149,7 @@ eachBrowser('a lab is fetched ahead, and any run has its table before the code t
   letStageIn();
   const live = await ask(page, ({ lab, frame }) => [lab?.frame({ frame: 9 }).sentence, frame]);
   assert.deepEqual(live, [sentence, 12], 'what is set while it loads counts');
-  assert.equal(cores.length, 1);
+  assert.equal(cores().length, 1);
 });
 
 eachBrowser('a strict policy is enough, and a dark page has a dark element', async ({ open }) => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { early, until, untilLed, write } from './lab.mjs';
+import { early, pauseLed, until, write } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -19,7 +19,7 @@ expect rol some is leader
 
 /** Opens the editor and waits for CodeMirror. @param {Page} page */
 async function openEditor(page) {
-  await untilLed(page);
+  await pauseLed(page);
   await page.locator('#edit').click();
   await page.waitForSelector('#code >>> .cm-content');
 }
@@ -104,7 +104,7 @@ eachBrowser('a finger gets a plain field, and what is wrong is told there, too',
       window.matchMedia = (query) => ask(query === '(pointer: coarse)' ? 'all' : query);
     }),
   });
-  await untilLed(page);
+  await pauseLed(page);
   await page.locator('#edit').click();
   await write(page, FIVE);
   await problems(page, 5);
@@ -118,7 +118,7 @@ eachBrowser('a finger gets a plain field, and what is wrong is told there, too',
 
 eachBrowser('a page that allows no styles but its own files has a whole editor', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await page.evaluate(() => {
     const policy = document.createElement('meta');
     policy.httpEquiv = 'Content-Security-Policy';

@@ -9,7 +9,8 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { BROWSER_NAMES, launch } from '../../xtask/browsers.mjs';
-import { serve } from '../../xtask/serve.mjs';
+import { resolve, serve } from '../../xtask/serve.mjs';
+import { ROOT } from '../../xtask/shell.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../xtask/browsers.mjs').BrowserName} BrowserName */
@@ -20,6 +21,8 @@ import { serve } from '../../xtask/serve.mjs';
  * @property {BrowserName} browserName
  * @property {Browser} browser
  * @property {string} url  where the repository is served, without a slash at its end
+ * @property {string[]} asked  the paths that the server was asked for, by pages and by workers
+ * @property {(interceptor: import('../../xtask/serve.mjs').Interceptor) => void} intercept
  * @property {(path?: string, options?: {width?: number, height?: number, before?: (page: Page) => Promise<void>}) =>
  *   Promise<Page>} open
  *   opens a new page (by default the lab's, with a live cluster) and watches it; `before` runs ahead of the navigation
@@ -60,12 +63,33 @@ const browsers = [];
  */
 const idle = { chromium: [], firefox: [] };
 
-/** @type {Promise<{url: string, close: () => Promise<void>}> | undefined} */
-let server;
+/**
+ * The tab that a browser's last test has left blank. To open a window and a process for it takes a quarter of what
+ * the lab's page does.
+ * @type {Map<Browser, Page>}
+ */
+const spare = new Map();
+
+/** What these do to a tab outlasts its page, so it serves no other test. */
+const LASTING = /** @type {const} */ ([
+  'close',
+  'createCDPSession',
+  'emulateMediaFeatures',
+  'emulateMediaType',
+  'evaluateOnNewDocument',
+  'exposeFunction',
+  'setJavaScriptEnabled',
+]);
+
+/** @type {WeakSet<Page>} */
+const altered = new WeakSet();
+
+/** They keep their ports to the end, so that no test has the origin of another. @type {(() => Promise<void>)[]} */
+const closers = [];
 
 after(async () => {
   for (const browser of browsers) await browser.close();
-  await (await server)?.close();
+  for (const close of closers) await close();
 });
 
 /**
@@ -89,23 +113,23 @@ export function eachBrowser(name, body, { allowed = [], browsers: names = BROWSE
  * @param {AbortSignal} signal  of a test whose time is up
  */
 async function play(browserName, body, allowed, signal) {
-  const { url } = await (server ??= serve());
   const browser = idle[browserName].pop() ?? (await started(browserName));
-  /** @type {import('puppeteer-core').BrowserContext[]} */
-  const contexts = [];
+  /** @type {Page[]} */
+  const pages = [];
   /** @type {string[]} */
   const errors = [];
-  const leave = () => Promise.allSettled(contexts.map((context) => context.close()));
+  const site = await newSite(errors);
+  const { url } = site;
+  const leave = () => Promise.allSettled(pages.map((page) => page.browserContext().close()));
   // Its pages would go on beside the tests that follow.
   signal.addEventListener('abort', leave);
 
   /** @type {Scene['open']} */
   const open = async (path = LIVE, { width = WIDTH, height = HEIGHT, before } = {}) => {
-    // Each has a profile of its own: what one page keeps in the browser is nothing to the next.
-    const context = await browser.createBrowserContext();
-    contexts.push(context);
-    const page = await context.newPage();
-    page.setDefaultTimeout(HANG_MS);
+    const left = spare.get(browser);
+    spare.delete(browser);
+    const page = left ?? (await newTab(browser));
+    pages.push(page);
     watch(page, errors);
     await page.setViewport({ width, height });
     await before?.(page);
@@ -114,7 +138,13 @@ async function play(browserName, body, allowed, signal) {
   };
 
   try {
-    await body({ browserName, browser, url, open });
+    await body({ browserName, browser, open, ...site });
+    const last = pages.at(-1);
+    if (last && !altered.has(last)) {
+      await blank(last, url);
+      spare.set(browser, last);
+      pages.pop();
+    }
   } catch (error) {
     // What the page complained of is mostly the cause of what the test then misses.
     if (errors.length > 0 && error instanceof Error) error.message += `\nThe page said:\n  ${errors.join('\n  ')}`;
@@ -128,10 +158,62 @@ async function play(browserName, body, allowed, signal) {
   assert.deepEqual(unexpected, [], `errors in the page (${browserName})`);
 }
 
+/**
+ * A server for one test, and so an origin: what the test keeps in the browser is nothing to the next.
+ * @param {string[]} errors  where the files are put that are missed
+ * @returns {Promise<Pick<Scene, 'url' | 'asked' | 'intercept'>>}
+ */
+async function newSite(errors) {
+  /** @type {string[]} */
+  const asked = [];
+  /** @type {Parameters<Scene['intercept']>[0] | undefined} */
+  let interceptor;
+  const { url, close } = await serve({
+    intercept(pathname) {
+      asked.push(pathname);
+      const answer = resolve(ROOT, pathname);
+      if ('status' in answer && !FAVICON.test(pathname)) errors.push(`${answer.status}: ${pathname}`);
+      return interceptor?.(pathname);
+    },
+  });
+  closers.push(close);
+  return {
+    url,
+    asked,
+    intercept(given) {
+      interceptor = given;
+    },
+  };
+}
+
+/** With a profile of its own, so that two pages of one test are two readers. @param {Browser} browser */
+async function newTab(browser) {
+  const page = await (await browser.createBrowserContext()).newPage();
+  page.setDefaultTimeout(HANG_MS);
+  for (const name of LASTING) {
+    const method = /** @type {(...args: unknown[]) => unknown} */ (page[name]);
+    Object.assign(page, {
+      [name]: (/** @type {unknown[]} */ ...args) => altered.add(page) && method.apply(page, args),
+    });
+  }
+  return page;
+}
+
+/** Ends what a tab shows, and what listens to it. @param {Page} page @param {string} url */
+async function blank(page, url) {
+  page.removeAllListeners('pageerror').removeAllListeners('console');
+  await page.goto(`${url}/tests/fixture/blank.html`);
+  await page.mouse.move(0, 0);
+}
+
 /** @param {BrowserName} name */
 async function started(name) {
-  // Without a graphics card each picture is the processor's work, and nobody watches these.
-  const browser = await launch(name, { 'layout.frame_rate': 20 });
+  const browser = await launch(name, {
+    // The server sees each request anyway. To be told by Firefox as well costs a fifth of a page.
+    networkEnabled: false,
+    // Without a graphics card each picture is the processor's work, and nobody watches these.
+    extraPrefsFirefox: { 'layout.frame_rate': 20 },
+  });
   browsers.push(browser);
   return browser;
 }
@@ -148,20 +230,16 @@ function watch(page, errors) {
     const text = `console.${message.type()}: ${message.text()} (${message.location().url ?? ''})`;
     if (message.type() === 'error' && !FAVICON.test(text)) errors.push(text);
   });
-  page.on('response', (response) => {
-    if (response.status() >= 400 && !FAVICON.test(response.url()))
-      errors.push(`${response.status()}: ${response.url()}`);
-  });
 }
 
 /**
  * Looks for what keeps people with a screen reader, a keyboard or weak eyes out, and fails with the findings.
  * @param {Page} page
- * @param {string} [selector]  the part that is looked at
+ * @param {string | {exclude: {fromShadowDom: string[]}}} [selector]  the part that is looked at
  */
 export async function assertAccessible(page, selector = 'html') {
   const { default: axe } = await import('axe-core');
-  await page.evaluate(axe.source);
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   const findings = await page.evaluate(async (part) => {
     // @ts-expect-error the line before has put `axe` there
     const { violations } = await window.axe.run(part, { resultTypes: ['violations'] });

@@ -27,12 +27,12 @@ function standing(page) {
 
 /** A live cluster in which a node was crashed by hand, and in its past another one. @param {Page} page */
 async function actByHand(page) {
-  await until(page, (element) => (element.status?.frames ?? 0) > 20);
   await ask(page, async (element) => {
     await element.pause();
     const lab = /** @type {import('../../www/engine/messages.js').Lab} */ (element.lab);
-    const [one, other] = lab.frame().rows.map((row) => row.name);
+    await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: 20 });
     await element.seek(Number.MAX_SAFE_INTEGER);
+    const [one, other] = lab.frame().rows.map((row) => row.name);
     await element.act(`crash ${one}`);
     await lab.advance({ untilMs: lab.status().endMs + 3000, eventsMax: 10_000 });
     await element.seek(15);

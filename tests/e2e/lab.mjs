@@ -1,10 +1,12 @@
 // What tests of the page ask the element for: small questions with plain answers.
 
+import { setTimeout as sleep } from 'node:timers/promises';
+
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../www/element.js').ConsensusLab} ConsensusLab */
 
 /**
- * Runs a function with the page's element (the first, or that of a selector) once its lab is open.
+ * Runs a function with the page's element (the first) once its lab is open.
  * @template T
  * @template {unknown[]} A
  * @param {Page} page
@@ -13,10 +15,18 @@
  * @returns {Promise<T>}
  */
 export async function ask(page, ask, ...args) {
-  await page.waitForSelector('consensus-lab[ready]');
-  const handle = await page.$('consensus-lab');
-  if (!handle) throw new Error('The page has no element.');
-  return /** @type {any} */ (await handle.evaluate(/** @type {any} */ (ask), ...args));
+  // One round trip where the lab is open: to wait for a selector and to hold a handle costs fifteen times as much.
+  const asking = `const element = document.querySelector('consensus-lab');
+    if (!element?.hasAttribute('ready')) return null;
+    return Promise.resolve((${ask})(element, ...args)).then((answer) => ({ answer }));`;
+  for (;;) {
+    const found = await page.evaluate(
+      /** @type {(...args: any[]) => any} */ (new Function('...args', asking)),
+      ...args,
+    );
+    if (found) return found.answer;
+    await until(page, (element) => element.hasAttribute('ready'));
+  }
 }
 
 /**
@@ -25,27 +35,54 @@ export async function ask(page, ask, ...args) {
  * @param {(element: ConsensusLab) => unknown} question
  */
 export async function until(page, question) {
-  await page.waitForFunction(
-    (text) => {
-      const element = document.querySelector('consensus-lab');
-      return element && new Function('element', `return (${text})(element)`)(element);
-    },
-    { polling: 50 },
-    question.toString(),
-  );
+  await poll(page, question);
 }
 
 /**
- * Waits until a node leads and, in a run that plays, until the others have heard of it: on the slow network of the live
- * cluster the host is alone from 1 s on, and the second node has joined by 2 s.
+ * The first true answer to a question, as plain data. The page itself asks again and again, for a second at a time.
+ * @param {Page} page
+ * @param {(element: ConsensusLab, word: string) => unknown} question
+ * @param {string} [word]
+ * @returns {Promise<any>}
+ */
+async function poll(page, question, word = '') {
+  const asking = `(async () => {
+    for (let turn = 0; turn < 20; turn += 1) {
+      const element = document.querySelector('consensus-lab');
+      const answer = element && (await (${question})(element, ${JSON.stringify(word)}));
+      if (answer) return answer.constructor === Object ? answer : true;
+      await new Promise((again) => setTimeout(again, 50));
+    }
+  })()`;
+  const endMs = Date.now() + page.getDefaultTimeout();
+  let cause;
+  while (Date.now() < endMs && !page.isClosed()) {
+    // The page may be on its way to another address, or not have yet what is asked about.
+    const answer = await page.evaluate(asking).catch((error) => {
+      cause = error;
+      return sleep(50);
+    });
+    if (answer) return answer;
+  }
+  throw new Error(`This never came true: ${word} ${question}`, { cause });
+}
+
+/** Waits until a node leads. @param {Page} page */
+export async function untilLed(page) {
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state .tone-leader'));
+}
+
+/**
+ * Pauses the live cluster, and takes it at once to where it has a host and a member: 2 s on its slow network.
  * @param {Page} page
  */
-export async function untilLed(page) {
-  await until(
-    page,
-    ({ shadowRoot, paused, status }) =>
-      shadowRoot?.querySelector('.state .tone-leader') && (paused || (status?.timeMs ?? 0) >= 2000),
-  );
+export async function pauseLed(page) {
+  await ask(page, async (element) => {
+    await element.pause();
+    await element.lab?.advance({ untilMs: 2000, eventsMax: 100_000 });
+    await element.seek(Number.MAX_SAFE_INTEGER);
+  });
+  await untilLed(page);
 }
 
 /** Runs so much virtual time at once. @param {Page} page @param {number} byMs */
@@ -96,10 +133,19 @@ export function textsOf(page, selector) {
 
 /** Presses a part of the element as a pointer does. @param {Page} page @param {string} selector */
 export async function press(page, selector) {
-  const part = await page.waitForSelector(`consensus-lab >>> ${selector}`, { visible: true });
+  const { x, y } = await poll(page, aimAt, selector);
+  await page.mouse.click(x, y);
+}
+
+/** Within the page: where a part can be hit, once it can. @param {ConsensusLab} element @param {string} selector */
+function aimAt(element, selector) {
+  const part = element.shadowRoot?.querySelector(selector) ?? element.querySelector(selector);
+  if (!part?.checkVisibility({ visibilityProperty: true })) return null;
   // To the middle of the window, where no bar that sticks to an edge lies over it.
-  await part?.evaluate((element) => element.scrollIntoView({ block: 'center', inline: 'nearest' }));
-  await part?.click();
+  part.scrollIntoView({ block: 'center', inline: 'nearest' });
+  const { left, top, width, height } = part.getClientRects()[0] ?? new DOMRect();
+  const [x, y] = [left + width / 2, top + height / 2];
+  return part.contains(element.shadowRoot?.elementFromPoint(x, y) ?? null) && { x, y };
 }
 
 /** Shows a view, which may stand behind "More". @param {Page} page @param {string} tab */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, press, textsOf, until, untilLed, view } from './lab.mjs';
+import { ask, pauseLed, press, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -97,7 +97,7 @@ eachBrowser('a small element has its room too', async ({ open }) => {
 
 eachBrowser('nothing that opens leaves the window, at any width', async ({ open }) => {
   const page = await open(LIVE);
-  await untilLed(page);
+  await pauseLed(page);
   await page.waitForSelector('#scenario:not([disabled])');
   await ask(page, (element) => element.pause());
   const isInside = (/** @type {string} */ selector) =>
@@ -190,7 +190,7 @@ eachBrowser('what a scenario claims does not widen a narrow window', async ({ op
 
 eachBrowser('ten refusals in a row take one line, and the next act puts it away', async ({ open }) => {
   const page = await open(LIVE);
-  await untilLed(page);
+  await pauseLed(page);
   await ask(page, async (element) => {
     await element.pause();
     for (let at = 0; at < 10; at += 1) await element.act(`crash nobody${at}`).catch(() => undefined);

@@ -4,14 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eachBrowser } from './harness.mjs';
 
-eachBrowser('the packaged element runs, and one out of sight loads nothing but its shell', async ({ open }) => {
-  /** @type {string[]} */
-  const asked = [];
-  const page = await open('/tests/fixture/package.html', {
-    before: async (fresh) => {
-      fresh.on('request', (request) => asked.push(new URL(request.url()).pathname));
-    },
-  });
+eachBrowser('the packaged element runs, and one out of sight loads nothing but its shell', async ({ open, asked }) => {
+  const page = await open('/tests/fixture/package.html');
   await page.waitForFunction(() => document.querySelector('#seen')?.hasAttribute('ready'));
   const rows = await page.evaluate(async () => {
     const element = /** @type {any} */ (document.querySelector('#seen'));
@@ -32,14 +26,8 @@ eachBrowser('the packaged element runs, and one out of sight loads nothing but i
   assert.equal(asked.filter((path) => path.endsWith('.wasm')).length, 1, 'the second element shares the module');
 });
 
-eachBrowser('a page with only out-of-sight elements loads the shell alone', async ({ open }) => {
-  /** @type {string[]} */
-  const asked = [];
-  const page = await open('/tests/fixture/blank.html', {
-    before: async (fresh) => {
-      fresh.on('request', (request) => asked.push(new URL(request.url()).pathname));
-    },
-  });
+eachBrowser('a page with only out-of-sight elements loads the shell alone', async ({ open, asked }) => {
+  const page = await open('/tests/fixture/blank.html');
   await page.evaluate(async () => {
     const far = document.createElement('div');
     far.style.height = '5000px';

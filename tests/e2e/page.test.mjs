@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, press, runOn, textOf, textsOf, until, untilLed, view, write } from './lab.mjs';
+import { ask, choose, pauseLed, press, runOn, textOf, textsOf, until, untilLed, view, write } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -57,8 +57,7 @@ eachBrowser('the page opens with a live cluster of five named nodes in workers',
 
 eachBrowser('the host is removed with one press, and the page tells what follows', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
-  // While it plays, the sentence above the button moves it.
+  await pauseLed(page);
   await runOn(page, 3000);
   const title = await textOf(page, '.try');
   assert.match(title, /^Crash \S+, the host$/);
@@ -79,7 +78,7 @@ eachBrowser('the host is removed with one press, and the page tells what follows
 
 eachBrowser('going back and acting makes a branch, and both can be compared', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await runOn(page, 3000);
   const before = await ask(page, (element) => ({
     frames: element.status?.frames ?? 0,
@@ -106,7 +105,7 @@ eachBrowser('going back and acting makes a branch, and both can be compared', as
 
 eachBrowser('what differs right after a branch is told: links, rules and parameters too', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await runOn(page, 1000);
   await ask(page, async (element) => {
     await element.seek('70%');
@@ -134,8 +133,7 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
 
 eachBrowser('an action that was struck out is gone in a branch of its own', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
-  await ask(page, (element) => element.pause());
+  await pauseLed(page);
   await press(page, '.try');
   await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
   const struck = await ask(page, (element) => ({ frame: element.frame, timeMs: element.status?.timeMs ?? 0 }));
@@ -165,7 +163,7 @@ eachBrowser('an action that was struck out is gone in a branch of its own', asyn
 
 eachBrowser('back and forward give the same pictures', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await runOn(page, 5000);
   const isSame = await ask(page, async (element) => {
     const picture = () =>
@@ -190,7 +188,7 @@ eachBrowser('back and forward give the same pictures', async ({ open }) => {
 
 eachBrowser('a script with a mistake is answered with line and column, and the run stays', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   const before = await ask(page, (element) => element.lab?.setup.seed);
   await page.locator('#edit').click();
   await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
@@ -207,8 +205,7 @@ eachBrowser('a script with a mistake is answered with line and column, and the r
 
 eachBrowser('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
-  await untilLed(page);
-  await ask(page, (element) => element.pause());
+  await pauseLed(page);
   await press(page, '.try');
   await runOn(page, 2000);
   await ask(page, (element) => element.seek('70%'));
@@ -282,7 +279,7 @@ eachBrowser(
   'a link that is cut, damaged or of another version is a sentence, and the page works',
   async ({ open, url }) => {
     const page = await open();
-    await untilLed(page);
+    await pauseLed(page);
     const link = (await ask(page, (element) => element.toURL())).slice(url.length);
     const made = await page.evaluate(async () => {
       const at = '/www/run/link.js';
@@ -338,7 +335,7 @@ eachBrowser('a hidden tab pauses', async ({ open }) => {
 
 eachBrowser('at top speed the page still answers at once', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   const { usual, seldom, unitMs, ranMs } = await playAtTop(page);
   assert.ok(usual < 10 && seldom < 40, `answers took ${usual} times ${unitMs} ms, and some ${seldom} times`);
   assert.ok(ranMs > 1000, `it ran ${ranMs} ms`);
@@ -377,7 +374,7 @@ eachBrowser(
   'a scenario is found by words of its title, its id or its rule, with the keyboard alone',
   async ({ open }) => {
     const page = await open();
-    await ask(page, () => undefined);
+    await pauseLed(page);
     await page.waitForSelector('#scenario:not([disabled])');
     await page.focus('#scenario');
     await page.keyboard.press('ArrowDown');
@@ -494,7 +491,7 @@ eachBrowser(
 
 eachBrowser('heading, table, sentence, cursor and clock are of one moment at every speed', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   for (const speed of ['0.5', '1', '8', '64', 'top']) {
     const { looks, frames } = await ask(
       page,
@@ -549,7 +546,7 @@ eachBrowser('heading, table, sentence, cursor and clock are of one moment at eve
 
 eachBrowser('who steps through key frames reads in both places from when on the marks tell', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await runOn(page, 5000);
   let spans = 0;
   for (let at = 0; at < 8; at += 1) {
@@ -573,7 +570,7 @@ eachBrowser(
   'another run loses nothing of the one before: Back and the list lead to it, as it was',
   async ({ open }) => {
     const page = await open();
-    await untilLed(page);
+    await pauseLed(page);
     await runOn(page, 3000);
     await ask(page, (element) => element.seek('50%'));
     await press(page, '.try');
@@ -814,7 +811,7 @@ eachBrowser(
   'while it plays no column of the table goes, and none becomes narrower, but once when there are too many',
   async ({ open }) => {
     const page = await open();
-    await untilLed(page);
+    await pauseLed(page);
     const found = await ask(page, async (element) => {
       const root = /** @type {ShadowRoot} */ (element.shadowRoot);
       element.setAttribute('speed', '8');
@@ -967,7 +964,7 @@ eachBrowser(
   'the space-time diagram draws every message of its frames with its fate, and leads to a frame by key and by press',
   async ({ open }) => {
     const page = await open();
-    await untilLed(page);
+    await pauseLed(page);
     await ask(page, async (element) => {
       await element.pause();
       const lab = /** @type {import('../../www/engine/messages.js').Lab} */ (element.lab);
@@ -1040,7 +1037,7 @@ eachBrowser(
 
 eachBrowser('the logs tell every step of each node in order, and lead to its frame', async ({ open }) => {
   const page = await open();
-  await untilLed(page);
+  await pauseLed(page);
   await runOn(page, 5000);
   await view(page, 'logs');
   const read = () =>
@@ -1131,7 +1128,7 @@ eachBrowser('the number of nodes can be chosen, and a senseless one is a sentenc
 eachBrowser('a long message is cut off in the list and unfolds, on a phone too', async ({ open }) => {
   const text = 'x'.repeat(190);
   const page = await open(LIVE, { width: 360, height: 740 });
-  await untilLed(page);
+  await pauseLed(page);
   await ask(
     page,
     async (element, words) => {

@@ -71,10 +71,12 @@ async function traces(runs, engine) {
   const AT_ONCE = 4;
   const at = '/www/engine/lab.js';
   const { openLab } = await import(at);
+  // Fetched once, and not for each of a thousand workers.
+  const workerUrl = URL.createObjectURL(await (await fetch('/pkg/worker.js')).blob());
   /** @type {string[]} */
   const lines = [];
   const trace = async (/** @type {Run} */ { name, script }) => {
-    const lab = await openLab(script, { engine, seed: SEED });
+    const lab = await openLab(script, { engine, seed: SEED, workerUrl });
     if (lab.engine !== engine) throw new Error(`The nodes run ${lab.engine}.`);
     await lab.advance({ untilMs: lab.setup.endMs ?? WITHOUT_END_MS, eventsMax: 1_000_000 });
     const { frames, endMs, outcome, notices } = lab.status();

@@ -49,7 +49,7 @@ eachBrowser('Raft’s laws are judged on a log of etcd’s raft', async ({ open 
   const log = await sample(page, 'etcd-raft.ndjson');
   // The first follower of the second term says that it leads it, too.
   await drop(page, log.replace(/("nid":"5","state":{"term":2.*?)StateFollower/, '$1StateLeader'));
-  await until(page, (element) => element.lab?.setup.properties[0]?.id === 'election_safety');
+  await until(page, (element) => element.lab?.setup.module === 'trace');
   await ask(page, async (element) => {
     await element.pause();
     await element.seek({ marker: 'failure' });

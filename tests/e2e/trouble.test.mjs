@@ -31,23 +31,15 @@ async function panelOf(page) {
 }
 
 /**
- * A file that is answered badly until `mend` is called.
+ * Has a file answered badly.
+ * @param {import('./harness.mjs').Scene['intercept']} intercept
  * @param {string} ending  of its address
- * @param {Partial<import('puppeteer-core').ResponseForRequest>} response
+ * @param {import('../../xtask/serve.mjs').Reply} reply
+ * @returns {() => void} mends it
  */
-function badly(ending, response) {
-  let isDown = true;
-  const before = async (/** @type {Page} */ page) => {
-    await page.setRequestInterception(true);
-    page.on('request', (request) => {
-      const isMeant = isDown && request.url().endsWith(ending);
-      void (isMeant ? request.respond(response) : request.continue()).catch(() => {});
-    });
-  };
-  const mend = () => {
-    isDown = false;
-  };
-  return { before, mend };
+function badly(intercept, ending, reply) {
+  intercept((pathname) => (pathname.endsWith(ending) ? reply : undefined));
+  return () => intercept(() => undefined);
 }
 
 for (const [what, response] of /** @type {[string, {status: number, contentType: string, body: string}][]} */ ([
@@ -57,9 +49,9 @@ for (const [what, response] of /** @type {[string, {status: number, contentType:
 ])) {
   eachBrowser(
     `a core ${what} is told in a sentence, and can be asked for again`,
-    async ({ open }) => {
-      const { before, mend } = badly('.wasm', response);
-      const page = await open(PLAIN, { before });
+    async ({ open, intercept }) => {
+      const mend = badly(intercept, '.wasm', response);
+      const page = await open(PLAIN);
       assert.match(await panelOf(page), /^The core of the lab could not be loaded\. ?Try again Details/);
       mend();
       await choose(page, 'Try again');
@@ -71,9 +63,9 @@ for (const [what, response] of /** @type {[string, {status: number, contentType:
 
 eachBrowser(
   'a page whose own script comes only in part says so',
-  async ({ open }) => {
-    const { before, mend } = badly('page/runs.js', { status: 404 });
-    const page = await open(PLAIN, { before });
+  async ({ open, intercept }) => {
+    const mend = badly(intercept, 'page/runs.js', { status: 404 });
+    const page = await open(PLAIN);
     const panel = await page.waitForSelector('#diagnostic', { visible: true });
     assert.equal(
       await panel?.evaluate((element) => element.textContent),
@@ -88,9 +80,9 @@ eachBrowser(
 
 eachBrowser(
   'a list of scenarios that is not there can be asked for again',
-  async ({ open }) => {
-    const { before, mend } = badly('scenarios.json', { status: 404 });
-    const page = await open(PLAIN, { before });
+  async ({ open, intercept }) => {
+    const mend = badly(intercept, 'scenarios.json', { status: 404 });
+    const page = await open(PLAIN);
     await page.waitForSelector('#scenario:not([disabled])');
     const options = async () => {
       await page.click('#scenario');
