@@ -137,15 +137,21 @@ export async function press(page, selector) {
   await page.mouse.click(x, y);
 }
 
-/** Within the page: where a part can be hit, once it can. @param {ConsensusLab} element @param {string} selector */
-function aimAt(element, selector) {
-  const part = element.shadowRoot?.querySelector(selector) ?? element.querySelector(selector);
+/**
+ * Within the page: where a part can be hit, once it is visible, stands still and is not covered.
+ * @param {ConsensusLab} element
+ * @param {string} selector
+ */
+async function aimAt({ shadowRoot }, selector) {
+  const part = shadowRoot?.querySelector(selector);
   if (!part?.checkVisibility({ visibilityProperty: true })) return null;
   // To the middle of the window, where no bar that sticks to an edge lies over it.
   part.scrollIntoView({ block: 'center', inline: 'nearest' });
   const { left, top, width, height } = part.getClientRects()[0] ?? new DOMRect();
   const [x, y] = [left + width / 2, top + height / 2];
-  return part.contains(element.shadowRoot?.elementFromPoint(x, y) ?? null) && { x, y };
+  // What an observer sees after one picture is drawn with the next.
+  await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(drawn))));
+  return part.contains(shadowRoot?.elementFromPoint(x, y) ?? null) && { x, y };
 }
 
 /** Shows a view, which may stand behind "More". @param {Page} page @param {string} tab */

@@ -258,3 +258,17 @@ eachBrowser('a phone turns the table and follows who acts; a wide screen lists t
   assert.ok(moments >= 10, `${moments} moments are in sight`);
   assert.ok(spare >= 0 && spare <= 45, `a column beside the sentences has ${spare} px to spare`);
 });
+
+eachBrowser('on a phone the name of a view gives way to what is broken', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`, { width: 320, height: 640 });
+  await ask(page, async (element) => {
+    await element.seek('100%');
+    element.view = 'relations';
+  });
+  await until(page, ({ shadowRoot }) => {
+    const [shown, more, broken] = ['[data-tab="relations"][aria-pressed="true"]', '.more-tabs', '.head .broken'].map(
+      (part) => shadowRoot?.querySelector(part)?.getBoundingClientRect(),
+    );
+    return shown && more && broken && shown.right <= more.left && more.right <= broken.left;
+  });
+});

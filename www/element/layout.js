@@ -179,12 +179,14 @@ export function fitTabs({ tabs, moreTabs, viewMenu }) {
     return last !== undefined && last.offsetLeft + last.offsetWidth > tabs.offsetLeft + tabs.clientWidth + 1;
   };
   show(moreTabs, false);
+  tabs.classList.remove('is-tight');
   if (isTooWide()) {
     show(moreTabs, true);
     for (const tab of all.toReversed()) {
       if (!isTooWide()) break;
       if (tab.getAttribute('aria-pressed') !== 'true') tab.classList.add('is-out');
     }
+    tabs.classList.toggle('is-tight', isTooWide());
   }
   for (const offer of /** @type {HTMLElement[]} */ ([...viewMenu.children])) {
     const tab = all.find((one) => one.dataset['tab'] === offer.dataset['view']);

@@ -161,6 +161,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
   border-bottom: 2px solid transparent;
 }
 .tab.is-out { display: none; }
+.is-tight .tab[aria-pressed="true"] { flex: initial; overflow: hidden; text-overflow: ellipsis; }
 .more-tabs { display: inline-flex; gap: .35em; align-items: center; }
 .more-tabs .icon { width: .7em; height: .7em; }
 .tab:hover { background: none !important; color: var(--fg); }

@@ -42,6 +42,16 @@ export function plain(text) {
     .trim();
 }
 
+/** The texts of entries as `plain` has made them: each key that is typed asks for all. @type {Map<string, string>} */
+const index = new Map();
+
+/** @param {string} text - of an entry */
+function indexed(text) {
+  const found = index.get(text) ?? plain(text);
+  index.set(text, found);
+  return found;
+}
+
 /**
  * What somebody looks for, in the words of the library.
  * @param {string} wanted
@@ -79,16 +89,16 @@ export function search(entries, wanted) {
  * @returns {number} the place among `RANKS`; -1 where it does not fit
  */
 function rankOf({ id, words: shown, search: rest, rules = '' }, text, words) {
-  const [key, title, rule] = [plain(id), plain(shown), plain(rules)];
+  const [key, title, rule] = [indexed(id), indexed(shown), indexed(rules)];
   const has = (/** @type {string} */ where) => words.every((word) => ` ${where}`.includes(` ${word}`));
-  const name = plain(id.split('/').at(-1) ?? id);
+  const name = indexed(id.split('/').at(-1) ?? id);
   const fits = {
     id: key === text || name === text || name.startsWith(`${text} `),
     start: title.startsWith(text),
     title: has(title) || has(id.includes(' ') ? name : key),
-    tour: id.startsWith('tour ') && has(`${title} ${plain(rest)} tour`),
+    tour: id.startsWith('tour ') && has(`${title} ${indexed(rest)} tour`),
     rule: has(rule),
-    text: has(`${key} ${title} ${rule} ${plain(rest)}`),
+    text: has(`${key} ${title} ${rule} ${indexed(rest)}`),
   };
   return RANKS.findIndex((rank) => fits[rank]);
 }
