@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, focused, pauseLed, press, runOn, textOf, until, view } from './lab.mjs';
+import { ask, choose, drawn, focused, pauseLed, press, runOn, settle, textOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -18,6 +18,7 @@ async function setStage(page) {
     await element.seek('60%');
     await element.act(`crash ${two}`);
   });
+  await drawn(page);
 }
 
 for (const scheme of ['light', 'dark']) {
@@ -34,6 +35,7 @@ for (const scheme of ['light', 'dark']) {
       await ask(page, (element) => {
         for (const panel of element.shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
       });
+      await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'clients', 'logs']) {
         await view(page, tab);
         // The panels are the same beside each view, and most of the page.
@@ -43,6 +45,7 @@ for (const scheme of ['light', 'dark']) {
         );
       }
       await page.locator('#edit').click();
+      await page.waitForSelector('#code >>> .cm-content');
       await press(page, '.help-button');
       await assertAccessible(page);
       // A phone has other headings in another order.
@@ -63,6 +66,7 @@ eachBrowser('the cluster is played, walked and acted upon with the keyboard alon
   await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
+  await settle(page);
   const at = await ask(page, (element) => element.frame);
   await page.keyboard.press('ArrowLeft');
   // It may have been stopped at a key frame already.
@@ -102,6 +106,7 @@ eachBrowser('a node’s menu opens and closes with the keyboard', async ({ open 
   assert.match(await focused(page), /Crash/);
   await page.keyboard.press('Escape');
   await until(page, (element) => !element.shadowRoot?.querySelector('.menu')?.matches(':popover-open'));
+  await until(page, (element) => element.shadowRoot?.activeElement?.matches('.node-name'));
   assert.equal(await focused(page), name);
 });
 
@@ -150,8 +155,9 @@ eachBrowser('keys outside the element are not its business', async ({ open }) =>
   await page.focus('#outside');
   await page.keyboard.type(' k.');
   await page.keyboard.press('ArrowRight');
-  assert.equal(await ask(page, (element) => element.frame), frame);
   assert.equal(await ask(page, (element) => element.paused), true);
+  await settle(page);
+  assert.equal(await ask(page, (element) => element.frame), frame);
   assert.equal(await page.$eval('#outside', (field) => /** @type {HTMLInputElement} */ (field).value), ' k.');
 });
 
@@ -200,7 +206,8 @@ eachBrowser('tables are tables: captions, and heads with a scope', async ({ open
  * What of the element can be seen above its bar, and what stands on it.
  * @param {Page} page
  */
-function inView(page) {
+async function inView(page) {
+  await drawn(page);
   return ask(page, (element) => {
     const root = /** @type {ShadowRoot} */ (element.shadowRoot);
     const bar = /** @type {HTMLElement} */ (root.querySelector('.bar'));
@@ -331,6 +338,7 @@ eachBrowser('at a text of 120 % and with a wide font nothing hangs out of any sc
     await pauseLed(page);
     for (const prepare of [TEXTS['a wide fallback font'], TEXTS['text of 120 %']]) {
       await prepare?.(page);
+      await drawn(page);
       const over = await page.evaluate(
         () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
       );
@@ -393,6 +401,8 @@ async function openBroken(open) {
   const page = await open(LIVE, { width: 360, height: 640 });
   await pauseLed(page);
   await choose(page, 'raft/fig-8');
+  await until(page, (element) => element.lab?.setup.endMs);
+  await settle(page);
   await press(page, '.finish-now');
   await until(
     page,

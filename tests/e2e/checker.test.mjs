@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, until, view } from './lab.mjs';
+import { ask, settle, until, view } from './lab.mjs';
 
 /**
  * The lab page with the panel open, and a rule turned off there.
@@ -44,6 +44,7 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
 
   await page.click('.checker-result .main-button');
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
+  await settle(page);
   const broken = await ask(page, async (element) => {
     const status = await /** @type {import('../../www/engine/messages.js').Lab} */ (element.lab).finish();
     return status.outcome.standing;
@@ -51,7 +52,7 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
   assert.equal(broken, 'broken');
 
   // Who knows what follows the frame: a has just won, then c has.
-  await ask(page, (element) => element.pause());
+  await settle(page);
   await view(page, 'relations');
   await page.locator('#lab .knowledge summary').click();
   for (const [frame, words] of /** @type {const} */ ([

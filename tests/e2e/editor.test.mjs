@@ -85,9 +85,9 @@ eachBrowser('what may follow is offered while one types, and all can be undone',
   await page.locator('#code >>> .cm-content').click();
   await chord(page, 'Control', 'End');
   await page.keyboard.type('at 4s cras');
-  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li');
+  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li', { visible: true });
   await page.keyboard.press('ArrowDown');
-  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li[aria-selected]');
+  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li[aria-selected]', { visible: true });
   await page.keyboard.press('Enter');
   assert.equal(await scriptOf(page), 'protocol raft\nnodes Jean Michel\nat 4s crash');
   await page.locator('#recorded').click();
@@ -146,14 +146,19 @@ eachBrowser('a line tells to which frame it led, and a run goes up to the line t
       return [timeMs, sentence];
     });
   assert.deepEqual(await where(), [2000, 'Jean crashes. Its memory is gone; its disk is intact.']);
-  const shownLine = () => page.$eval('#code >>> .cm-line.shown', (line) => line.textContent);
-  assert.equal(await shownLine(), 'at 2s crash Jean');
+  const untilShown = (/** @type {string} */ line) =>
+    page.waitForFunction(
+      (text) => document.querySelector('#code')?.shadowRoot?.querySelector('.cm-line.shown')?.textContent === text,
+      {},
+      line,
+    );
+  await untilShown('at 2s crash Jean');
   // A start of a node is a line's doing, too, and nothing is run beyond the line.
   const frames = () => page.$$eval('#code >>> .frames .cm-gutterElement span', (all) => all.length - 1);
   assert.equal(await frames(), 2);
   await page.locator('#code >>> .frames .cm-gutterElement:nth-of-type(2)').click();
   await until(page, (element) => element.frame === 1);
-  assert.equal(await shownLine(), 'nodes Jean Michel Zoé');
+  await untilShown('nodes Jean Michel Zoé');
   // Another text has not been run.
   await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
   await page.keyboard.type(' ');

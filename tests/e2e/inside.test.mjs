@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, press, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, press, settle, textOf, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -139,6 +139,7 @@ eachBrowser('its table is one for everybody, on a phone too', async ({ open }) =
 eachBrowser('a protocol that gives no sheet has no such tab, whatever is asked for', async ({ open }) => {
   const page = await open();
   await ask(page, (element) => element.setAttribute('view', 'inside'));
+  await settle(page);
   const tabs = await ask(page, (element) =>
     [...(element.shadowRoot?.querySelectorAll('.tab[data-tab]:not([hidden])') ?? [])].map((tab) => [
       tab.getAttribute('data-tab'),

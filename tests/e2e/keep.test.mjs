@@ -236,6 +236,7 @@ eachBrowser('a second tab is told that the first keeps its run, and takes nothin
   const before = await stored(first);
   const isTold = () => document.querySelector('#keep[disabled]')?.getAttribute('title')?.includes('is not kept');
   const second = await first.browserContext().newPage();
+  second.setDefaultTimeout(first.getDefaultTimeout());
   await second.goto(url + PAGE);
   await second.waitForFunction(isTold);
   await ask(second, (element) => element.act('merge'));

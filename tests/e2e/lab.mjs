@@ -67,6 +67,34 @@ async function poll(page, question, word = '') {
   throw new Error(`This never came true: ${word} ${question}`, { cause });
 }
 
+/** Waits until the lab's page has filled its head and put up its guide, for its first run. @param {Page} page */
+export async function untilHead(page) {
+  await until(page, () => document.querySelector('#scenario:not([disabled])'));
+}
+
+/** Pauses, and waits until what the lab is at is done and drawn: its status tells of it sooner. @param {Page} page */
+export async function settle(page) {
+  await ask(page, (element) => element.pause());
+}
+
+/** Waits for what follows from a size: one picture measures, the next draws, the third has it. @param {Page} page */
+export async function drawn(page) {
+  await page.evaluate(async () => {
+    for (let picture = 0; picture < 3; picture += 1) await new Promise(requestAnimationFrame);
+  });
+}
+
+/**
+ * Gives the window another size, and waits until it is drawn for that.
+ * @param {Page} page
+ * @param {{width: number, height: number}} size
+ */
+export async function resize(page, size) {
+  await page.setViewport(size);
+  await poll(page, (_, width) => innerWidth === Number(width), String(size.width));
+  await drawn(page);
+}
+
 /** Waits until a node leads. @param {Page} page */
 export async function untilLed(page) {
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state .tone-leader'));
@@ -138,13 +166,15 @@ export async function press(page, selector) {
 }
 
 /** Within the page: where a part can be hit, once it can. @param {ConsensusLab} element @param {string} selector */
-function aimAt(element, selector) {
+async function aimAt(element, selector) {
   const part = element.shadowRoot?.querySelector(selector) ?? element.querySelector(selector);
   if (!part?.checkVisibility({ visibilityProperty: true })) return null;
   // To the middle of the window, where no bar that sticks to an edge lies over it.
   part.scrollIntoView({ block: 'center', inline: 'nearest' });
   const { left, top, width, height } = part.getClientRects()[0] ?? new DOMRect();
   const [x, y] = [left + width / 2, top + height / 2];
+  // A drawing that was asked for may still move it.
+  await new Promise(requestAnimationFrame);
   return part.contains(element.shadowRoot?.elementFromPoint(x, y) ?? null) && { x, y };
 }
 
@@ -162,7 +192,7 @@ export async function view(page, tab) {
 
 /** Chooses a scenario in the page's head by its id, '' for the live cluster. @param {Page} page @param {string} id */
 export async function choose(page, id) {
-  await page.waitForSelector('#scenario:not([disabled])');
+  await untilHead(page);
   await page.$eval(
     '#scenario',
     (element, words) => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, pauseLed, press, textsOf, until, view } from './lab.mjs';
+import { ask, drawn, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -52,6 +52,7 @@ for (const budget of BUDGETS) {
   eachBrowser(`the table has its room: ${budget.name}`, async ({ open }) => {
     const { width, height, above, player, rows, isLarge = false, scrolls = false } = budget;
     const page = await open(`${PAGE}#raft/story-first-minute`, { width, height });
+    await untilHead(page);
     if (isLarge) await page.select('#size', 'large');
     // In the middle of the story, with everything in the table that it has.
     await ask(page, async (element) => {
@@ -61,6 +62,7 @@ for (const budget of BUDGETS) {
     });
     await page.evaluate(() => document.querySelector('[slot="guide"]')?.remove());
     await until(page, (element) => element.frame === 39 && !element.shadowRoot?.querySelector('[data-guided]'));
+    await drawn(page);
     if (scrolls)
       await ask(page, (element) =>
         scrollTo(0, element.shadowRoot?.querySelector('.main')?.getBoundingClientRect().top ?? 0),
@@ -82,6 +84,7 @@ for (const budget of BUDGETS) {
 eachBrowser('a small element has its room too', async ({ open }) => {
   const page = await open('/tests/fixture/embed.html', { width: 660, height: 700 });
   await ask(page, (element) => element.step(1));
+  await drawn(page);
   const found = await ask(page, (element) => {
     const root = /** @type {ShadowRoot} */ (element.shadowRoot);
     const box = (/** @type {string} */ selector) =>
@@ -110,7 +113,7 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
         : JSON.stringify({ left, right, top, bottom });
     }, selector);
   for (const width of [320, 360, 480, 600, 768, 900, 1024, 1280, 1366, 1536, 1920]) {
-    await page.setViewport({ width, height: 700 });
+    await resize(page, { width, height: 700 });
     await page.locator('#scenario').click();
     assert.equal(await isInside('#scenarios'), 'inside', `the list of scenarios at ${width} px`);
     await page.keyboard.press('Escape');
@@ -134,13 +137,14 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
 
 eachBrowser('a button that is scrolled or tabbed to does not lie under the column that stays', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`, { width: 320, height: 700 });
+  await untilHead(page);
   await ask(page, async (element) => {
     await element.pause();
     await element.seek(39);
   });
   const tables = { '.state.turned': 320, '.state:not(.turned)': 540 };
   for (const [table, width] of Object.entries(tables)) {
-    await page.setViewport({ width, height: 700 });
+    await resize(page, { width, height: 700 });
     const shown = await page.waitForSelector(`consensus-lab >>> ${table}`);
     const found = await shown?.evaluate(async (part) => {
       const pane = /** @type {HTMLElement} */ (part.parentElement);
@@ -161,8 +165,8 @@ eachBrowser('a button that is scrolled or tabbed to does not lie under the colum
     });
     assert.deepEqual(found, { hasButtons: true, covered: [] }, table);
   }
-  await page.setViewport({ width: 320, height: 700 });
-  const name = await page.waitForSelector('consensus-lab >>> .turned .node-name');
+  await resize(page, { width: 320, height: 700 });
+  const name = await page.waitForSelector('consensus-lab >>> .turned .node-name', { visible: true });
   await name?.evaluate(async (first) => {
     first.parentElement?.nextElementSibling?.querySelector('button')?.focus();
     /** @type {Element} */ (first.closest('.pane')).scrollLeft = 40;
@@ -211,6 +215,7 @@ eachBrowser('on the lab’s own page keys work at once, and a branch can be dele
   await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
+  await untilHead(page);
   await ask(page, async (element) => {
     await element.lab?.finish();
     await element.seek(20);
@@ -228,7 +233,9 @@ eachBrowser('on the lab’s own page keys work at once, and a branch can be dele
 
 eachBrowser('a phone turns the table and follows who acts; a wide screen lists ten moments', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`, { width: 360, height: 740 });
+  await untilHead(page);
   await ask(page, (element) => element.seek(66));
+  await drawn(page);
   assert.match((await textsOf(page, '.state thead th')).join(), /^Node,Aïcha.*,Jean.*,Michel.*,Noé.*,Zoé/);
   const roles = await textsOf(page, '.state tbody tr:first-child > *');
   assert.match(roles.join(), /^Role,,. follower,. follower,[^,]*leader,. follower$/);
@@ -237,10 +244,11 @@ eachBrowser('a phone turns the table and follows who acts; a wide screen lists t
     ({ shadowRoot }) => shadowRoot?.querySelector('th.acted')?.getBoundingClientRect().right,
   );
   assert.ok(Number(right) <= 360, `Noé's column ends at ${right} px`);
-  await page.setViewport({ width: 1920, height: 1080 });
+  await resize(page, { width: 1920, height: 1080 });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.state tbody .node-name').length === 5);
   await view(page, 'over-time');
   await until(page, ({ shadowRoot }) => !shadowRoot?.querySelector('[data-split]'));
+  await drawn(page);
   const { moments, spare } = await ask(page, ({ shadowRoot }) => {
     const pane = /** @type {Element} */ (shadowRoot?.querySelector('.pane-over-time'));
     const room = pane.getBoundingClientRect();

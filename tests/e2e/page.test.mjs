@@ -2,7 +2,23 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, pauseLed, press, runOn, textOf, textsOf, until, untilLed, view, write } from './lab.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  pauseLed,
+  press,
+  resize,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  until,
+  untilHead,
+  untilLed,
+  view,
+  write,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -87,6 +103,7 @@ eachBrowser('going back and acting makes a branch, and both can be compared', as
   await ask(page, (element) => element.seek('50%'));
   await press(page, '.try');
   await until(page, (element) => element.branch === 1);
+  await settle(page);
   assert.match(await textOf(page, '.branched'), /You changed the past, so this is a new branch.*“main” is unchanged/);
   assert.equal((await textsOf(page, '.lane')).length, 2);
   await runOn(page, 3000);
@@ -191,6 +208,7 @@ eachBrowser('a script with a mistake is answered with line and column, and the r
   await pauseLed(page);
   const before = await ask(page, (element) => element.lab?.setup.seed);
   await page.locator('#edit').click();
+  await page.waitForSelector('#code >>> .cm-content');
   await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
   await page.locator('#run').click();
   await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
@@ -349,6 +367,7 @@ eachBrowser('a scenario that breaks is marked where it breaks, and one press rep
   await ask(page, (element) => element.setAttribute('speed', 'top'));
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
+  await settle(page);
   assert.match(await textOf(page, '.outcome'), /fails at frame \d+, as intended/);
   assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
   const first = Number(/\d+/.exec(await textOf(page, '.outcome'))?.[0]);
@@ -367,6 +386,7 @@ eachBrowser('a scenario that breaks is marked where it breaks, and one press rep
   assert.match(await textOf(page, '.try'), /^Turn on “.*” and replay$/);
   await press(page, '.try');
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await settle(page);
   assert.equal(await textOf(page, '.outcome'), 'works now; the original script fails');
 });
 
@@ -378,6 +398,8 @@ eachBrowser(
     await page.waitForSelector('#scenario:not([disabled])');
     await page.focus('#scenario');
     await page.keyboard.press('ArrowDown');
+    // The tours come later, and the list is filled anew with them.
+    await page.waitForSelector('#scenarios [data-id^="tour "]');
     const look = () =>
       page.evaluate(() => {
         const field = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
@@ -438,6 +460,7 @@ eachBrowser(
     const page = await open();
     await choose(page, 'raft/a-s12-late-node-wins');
     await until(page, (element) => element.lab?.setup.endMs);
+    await settle(page);
     assert.match(await textOf(page, '.about .description'), /2 and 3 are with two of three nodes/);
     assert.match(
       await textOf(page, '.about .claim'),
@@ -455,7 +478,8 @@ eachBrowser(
     assert.match(await textOf(page, '.about .measured'), /^Result: fails at frame \d+, as intended$/);
     assert.equal(await textOf(page, '.place .clock'), '20.00 s');
     await press(page, '.try');
-    await until(page, (element) => element.branch === 1);
+    await until(page, (element) => element.branch === 1 && !element.paused);
+    await settle(page);
     await press(page, '.player .finish');
     await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
     assert.deepEqual(
@@ -577,6 +601,7 @@ eachBrowser(
     await until(page, (element) => element.branch === 1);
     await runOn(page, 1000);
     await page.locator('#edit').click();
+    await page.waitForSelector('#code >>> .cm-content');
     await write(page, 'title A draft\nprotocol watercraft\nnodes a b\n');
     const state = () =>
       ask(page, (element) => ({
@@ -619,7 +644,7 @@ eachBrowser(
   'the page loads the core of the protocol that is shown, and of another when that is chosen',
   async ({ open }) => {
     const page = await open();
-    await ask(page, () => undefined);
+    await untilHead(page);
     const { cards } = await page.evaluate(() => import(/** @type {string} */ ('/www/engine/cores.js')));
     const modules = () =>
       page.evaluate(() =>
@@ -667,6 +692,7 @@ eachBrowser(
         word,
       );
       return ask(page, async (element) => {
+        await element.pause();
         await element.lab?.finish();
         const { setup, engine } = element.lab ?? {};
         return {
@@ -722,6 +748,7 @@ eachBrowser(
 eachBrowser('the live cluster stays one on sockets', async ({ open }) => {
   const page = await open();
   await until(page, (element) => element.isFree && (element.status?.frames ?? 0) > 2);
+  await untilHead(page);
   await page.select('#transport', 'sockets');
   await until(page, (element) => element.lab?.setup.module === 'watercraft-sockets' && element.isFree);
   await page.waitForFunction(
@@ -741,6 +768,7 @@ eachBrowser(
       (element) => element.lab?.setup.module === 'watercraft-sockets' && (element.status?.frames ?? 0) > 5,
     );
     assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+    await untilHead(page);
     await page.select('#protocol', 'pocket');
     await until(page, (element) => element.lab?.setup.protocol.key === 'pocket');
     await page.waitForFunction(() => /** @type {HTMLElement} */ (document.querySelector('#transport-tool')).hidden);
@@ -764,6 +792,7 @@ eachBrowser('End leads to the end of time, also where nothing happens at last', 
   });
   const clock = () => textOf(page, '.place .clock');
   await until(page, (element) => element.paused && (element.status?.endMs ?? 0) > 900);
+  await settle(page);
   const end = await clock();
   assert.equal(end, '20.00 s');
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
@@ -867,6 +896,7 @@ eachBrowser(
           caption: pane.querySelector('caption')?.textContent ?? '',
         };
       });
+    await drawn(page);
     const usual = await look();
     assert.equal(usual.over, 0, 'five nodes of the wider protocol');
     assert.ok(usual.heads.includes('Voted for') && !usual.heads.includes('Length'), usual.heads.join());
@@ -902,7 +932,7 @@ eachBrowser(
       asked.heads.join(),
     );
     // Where it does not fit, the names of the nodes stay in sight.
-    await page.setViewport({ width: 600, height: 800 });
+    await resize(page, { width: 600, height: 800 });
     const moved = await ask(page, async (element) => {
       const pane = /** @type {HTMLElement} */ (element.shadowRoot?.querySelector('.pane-state'));
       const left = () => pane.querySelector('tbody th')?.getBoundingClientRect().left;

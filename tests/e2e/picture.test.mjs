@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, choose, focused, until, view } from './lab.mjs';
+import { ask, choose, focused, settle, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../www/engine/messages.js').Lab} Lab */
@@ -194,6 +194,7 @@ eachBrowser('a cluster too large for the picture is left to the table, and the p
     field.dispatchEvent(new Event('change'));
   });
   await until(page, (element) => element.lab?.frame().rows.length === 25);
+  await settle(page);
   await view(page, 'picture');
   await until(page, (element) =>
     element.shadowRoot?.querySelector('.cluster-caption')?.textContent?.includes('up to 24 nodes; here are 25'),

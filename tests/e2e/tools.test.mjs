@@ -3,12 +3,13 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, press, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, choose, drawn, press, settle, textOf, textsOf, until, untilHead, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /** Opens a scenario, played to its end and shown at a frame. @param {Page} page @param {number} frame */
 async function standAt(page, frame) {
+  await untilHead(page);
   await ask(
     page,
     async (element, at) => {
@@ -64,6 +65,8 @@ eachBrowser('a mission counts what is done, gives hints, and compares with par',
   await page.waitForSelector('[role="option"][data-id^="mission "]');
   await choose(page, 'two nodes lead in one term');
   await untilScore(page, '0 actions · par 6');
+  await settle(page);
+  await drawn(page);
   const pressIn = (/** @type {string} */ words) => page.locator(`.mission button::-p-text(${words})`).click();
   await pressIn('Hint');
   await pressIn('Next hint (2 of 3)');
@@ -89,6 +92,8 @@ eachBrowser('a mission counts what is done, gives hints, and compares with par',
   // The next one is played for who asks for it, and brings no star.
   await pressIn('Next mission');
   await untilScore(page, '0 actions · par 8');
+  await settle(page);
+  await drawn(page);
   await pressIn('Show me');
   await untilScore(page, '8 actions · par 8');
   await page.locator('#scenario').click();
@@ -101,6 +106,7 @@ eachBrowser('a mission counts what is done, gives hints, and compares with par',
 
 eachBrowser('a condition becomes a column that each node answers, then and now', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
+  await untilHead(page);
   await ask(page, (element) => element.pause());
   await press(page, '.more-columns button');
   await press(page, '.own-column input');
@@ -144,11 +150,12 @@ eachBrowser('whatever a script may expect can be looked for, run to, and paused 
   await until(page, (element) => element.shadowRoot?.querySelector('.find:popover-open'));
   await page.keyboard.type('role some is leader');
   await until(page, (element) => element.shadowRoot?.querySelector('.find-words')?.textContent === '2 matches');
-  assert.equal(await ask(page, (element) => element.shadowRoot?.querySelectorAll('.hit-line').length), 2);
+  await until(page, (element) => element.shadowRoot?.querySelectorAll('.hit-line').length === 2);
   await page.keyboard.press('Enter');
   await until(page, (element) => element.status?.timeMs === 2000);
   await press(page, '.find-row .quiet:not([aria-label])');
   await until(page, (element) => element.status?.timeMs === 14_613);
+  await until(page, (element) => element.shadowRoot?.querySelector('.notice')?.textContent?.startsWith('Found at'));
   await assertAccessible(page);
   // A second press stops the run on its way.
   await ask(page, ({ shadowRoot }) => {
@@ -329,6 +336,7 @@ eachBrowser('a cluster is shaken until it breaks, and few faults are found that 
   await page.waitForFunction(() =>
     /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.title.includes('broken by'),
   );
+  await settle(page);
   await ask(page, (element) => element.lab?.finish());
   assert.equal(await ask(page, (element) => element.lab?.status().outcome.standing), 'broken');
 });
@@ -417,4 +425,6 @@ eachBrowser('whoever presents has notes in a window of their own', async ({ open
   assert.ok(await page.$(':root[data-present]'));
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('iframe') === null);
+  // A window that may still be leaving the full screen serves no other test.
+  await page.close();
 });

@@ -95,7 +95,7 @@ eachBrowser(
     assert.equal(words, 'Try again');
     assert.match(why ?? '', /answered 404/);
     mend();
-    await page.click('#scenarios [data-id=again]');
+    await page.locator('#scenarios [data-id=again]').click();
     await page.waitForFunction(() => document.querySelectorAll('#scenarios [role=option]').length > 100);
     assert.equal(await page.$('#scenarios [data-id=again]'), null);
   },
