@@ -25,8 +25,8 @@ const REPLACED: [(&str, &str); 16] = [
     ("wish", "pending or parsed action"),
 ];
 
-/// Where a word has the meaning that it has in the field: a picture of messages has a lane for each node.
-const EXCEPT: [(&str, &str); 1] = [("lane", "src/bin/consensus-lab/render/")];
+/// Where a word has the meaning that it has in the field: a picture has a lane for each node, client or branch.
+const EXCEPT: [(&str, &str); 2] = [("lane", "src/bin/consensus-lab/render/"), ("lane", "www/")];
 
 /// The names in a source that are made with a replaced word, each with the right one.
 pub fn old_words(source: &Source) -> Vec<String> {
@@ -43,6 +43,16 @@ pub fn old_words(source: &Source) -> Vec<String> {
         }
     }
     found
+}
+
+/// A script of the page with nothing but the names that it declares, each in its line.
+pub fn declared_names(script: &Source) -> Source {
+    let names = |line: &str| {
+        let words: Vec<&str> = line.split(|c: char| !c.is_alphanumeric() && c != '_').collect();
+        let declared = words.windows(2).filter(|pair| ["const", "let", "function", "class"].contains(&pair[0]));
+        declared.map(|pair| pair[1]).collect::<Vec<_>>().join(" ")
+    };
+    Source::new(&script.path, &script.text.lines().map(names).collect::<Vec<_>>().join("\n"))
 }
 
 /// The words of a name in small letters: `BadParcel` and `bad_parcel` are both `bad` and `parcel`.

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use circles::{circles, untied};
 use form::{circle, dead_files, long_lines, undeclared_modules};
-use glossary::{old_words, shared_names};
+use glossary::{declared_names, old_words, shared_names};
 use map::{
     PAGE, Room, folder_of, is_for_tests, reason_against, reason_against_script, reason_against_word, room_of_module,
 };
@@ -123,6 +123,7 @@ fn every_rust_file_is_compiled() {
 #[test]
 fn no_name_has_a_word_that_the_glossary_replaced() {
     let sources = RUST.iter().flat_map(|folder| read(folder, "rs"));
+    let sources = sources.chain(read("www", "js").into_iter().map(|script| declared_names(&script)));
     report(sources.flat_map(|source| old_words(&source)).collect());
 }
 
@@ -510,6 +511,8 @@ mod the_checker {
     fn sees_a_word_that_was_replaced() {
         let words = |path: &str, text: &str| old_words(&Source::new(path, text)).len();
         assert_eq!(words("src/a.rs", "struct BadParcel;\nfn last_deeds() {}\nconst LANE: u8 = 0;"), 3);
+        let script = Source::new("www/a.js", "const lastDeed = 'a deed';\nfunction wishOf() {}");
+        assert_eq!(old_words(&declared_names(&script)).len(), 2);
         assert_eq!(words("src/a.rs", "// a deed\nconst A: &str = \"a deed\";\nstruct Indeed;"), 0);
         assert_eq!(words("src/bin/consensus-lab/render/svg.rs", "const LANE: u8 = 0;"), 0);
     }

@@ -31,7 +31,7 @@ import { claimOf, descriptionOf, rulesOf } from '../text/about.js';
  * @property {import('../view/dom.js').Send} send
  * @property {(command: import('../view/dom.js').Command) => Promise<void>} carryOut - the same, and tells when it is
  *   drawn
- * @property {(error: unknown) => void} complain - says what went wrong
+ * @property {(error: unknown) => void} showError - says what went wrong
  * @property {import('./stage.js').StageOptions['onBroken']} onBroken
  */
 

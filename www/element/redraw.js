@@ -63,7 +63,7 @@ export function createDrawing(parts) {
       if (requested !== 0) return;
       requested = requestAnimationFrame(() => {
         requested = 0;
-        alone(draw).catch(parts.complain);
+        alone(draw).catch(parts.showError);
       });
     },
     inTime: () => {

@@ -120,7 +120,7 @@ function assemble({ host, root, options, opened, signal }) {
   const shown = createShown(opened, options);
   const parts = /** @type {Parts} */ ({ host, root, signal, lab, shown, alone: createQueue() });
   parts.onBroken = options.onBroken;
-  parts.complain = (error) => complain(parts, error);
+  parts.showError = (error) => showError(parts, error);
   parts.forks = opened.traces?.forks ?? new Map();
   parts.emit = (name, detail = {}) =>
     host.dispatchEvent(new CustomEvent(name, { detail, bubbles: true, composed: true }));
@@ -134,7 +134,7 @@ function assemble({ host, root, options, opened, signal }) {
     unit: () => shown.unit,
     onShow: () => parts.drawing.inTime(),
     onPause: (cause) => paused(parts, cause),
-    onError: parts.complain,
+    onError: parts.showError,
     ticker: browserTicker,
     pace: createPace(lab),
   });
@@ -176,9 +176,9 @@ async function send(parts, command) {
     await carryOut(parts, command);
   } catch (error) {
     refused = error;
-    complain(parts, error);
+    showError(parts, error);
   }
-  if (!parts.signal.aborted) await parts.alone(parts.drawing.draw).catch(parts.complain);
+  if (!parts.signal.aborted) await parts.alone(parts.drawing.draw).catch(parts.showError);
   return refused;
 }
 
@@ -203,7 +203,7 @@ function sleeper(parts) {
 }
 
 /** @param {Parts} parts @param {unknown} error */
-function complain({ signal, lab, shown, emit, drawing, onBroken }, error) {
+function showError({ signal, lab, shown, emit, drawing, onBroken }, error) {
   if (signal.aborted) return;
   if (error instanceof BrokenCore) {
     const { isFree, tab, unit } = shown;

@@ -33,7 +33,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
   /** Loaded when somebody first writes. */
   async function loadProgress() {
     const { createProgress } = await import('./progress.js');
-    progress ??= createProgress({ script, lab, isShown, complain });
+    progress ??= createProgress({ script, lab, isShown, showError });
     return progress;
   }
 
@@ -61,14 +61,14 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
   }
 
   /** @param {{message: string, detail: import('../engine/messages.js').Diagnostic | null}} trouble */
-  function complain({ message, detail }) {
+  function showError({ message, detail }) {
     diagnostic.textContent = message;
     diagnostic.hidden = false;
     if (detail?.line && !room.hidden) problems.go(detail);
   }
 
   /**
-   * Tries a script that a person has made; one with a mistake is complained of.
+   * Tries a script that a person has made; one with a mistake gets a diagnostic.
    * @param {string} text
    * @returns {Promise<boolean>} whether it can be run
    */
@@ -82,7 +82,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
       const detail = diagnosticOf(error);
       const where = detail?.line ? `Line ${detail.line}${detail.column ? `, column ${detail.column}` : ''}: ` : '';
       // A place in a text says something only to whoever sees the text.
-      complain({ message: (room.hidden ? '' : where) + sentenceOf(error), detail });
+      showError({ message: (room.hidden ? '' : where) + sentenceOf(error), detail });
       return false;
     }
   }
@@ -100,7 +100,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
     draft: () => (script.text() === own ? null : script.text()),
     put: script.put,
     show,
-    complain,
+    showError,
     check,
     follow: () => progress?.follow(),
     upToCaret: async () => (await loadProgress()).upToCaret(),

@@ -256,7 +256,7 @@ function comeBack(id) {
 async function openFile(text) {
   const found = await examine(text);
   if ('mistake' in found) {
-    editor.complain({ message: found.mistake, detail: null });
+    editor.showError({ message: found.mistake, detail: null });
     return;
   }
   run(text, { isEdited: true, scenario: OWN });
@@ -301,7 +301,7 @@ async function setNodes() {
   if (!setup) return;
   const wanted = Number(nodesField.value);
   if (!Number.isInteger(wanted) || wanted < 1) {
-    editor.complain({
+    editor.showError({
       message: `The number of nodes is a whole number from 1 on, not “${nodesField.value}”.`,
       detail: null,
     });
@@ -420,13 +420,13 @@ document.addEventListener('lab-ready', (event) => {
 });
 document.addEventListener('lab-error', (event) => {
   if (event.target !== shown() || shown().lab) return;
-  editor.complain(/** @type {CustomEvent} */ (event).detail);
+  editor.showError(/** @type {CustomEvent} */ (event).detail);
   enable();
 });
 receiveFiles({
   field: byId('file'),
   onText: (text) => void openFile(text),
-  complain: (message) => editor.complain({ message, detail: null }),
+  showError: (message) => editor.showError({ message, detail: null }),
 });
 nodesField.addEventListener('change', () => void setNodes());
 protocolMenu.addEventListener('change', () => {

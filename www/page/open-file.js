@@ -13,21 +13,21 @@ const BYTES_MAX = 64 * 2 ** 20;
  * @param {object} options
  * @param {HTMLInputElement} options.field - which the browser lets people choose a file with
  * @param {(text: string) => void} options.onText
- * @param {(words: string) => void} options.complain
+ * @param {(words: string) => void} options.showError
  */
-export function receiveFiles({ field, onText, complain }) {
+export function receiveFiles({ field, onText, showError }) {
   /** @param {File | null | undefined} file */
   const read = async (file) => {
     if (!file) return;
     if (file.size > BYTES_MAX) {
-      complain(`${file.name} has ${Math.ceil(file.size / 2 ** 20)} MB, and 64 is the most that is opened.`);
+      showError(`${file.name} has ${Math.ceil(file.size / 2 ** 20)} MB, and 64 is the most that is opened.`);
       return;
     }
     try {
       // As every field of a page has its lines.
       onText((await file.text()).replace(/\r\n?/g, '\n'));
     } catch {
-      complain(`${file.name} cannot be read.`);
+      showError(`${file.name} cannot be read.`);
     }
   };
   const hasFile = (/** @type {DragEvent} */ event) => event.dataTransfer?.types.includes('Files') ?? false;

@@ -14,9 +14,9 @@ import { loadEngine } from '../run/open.js';
  * @param {import('./script-field.js').ScriptField} options.script
  * @param {() => Lab | null} options.lab - of the shown run
  * @param {() => boolean} options.isShown - whether somebody sees the text, and it is the one that runs
- * @param {(trouble: {message: string, detail: null}) => void} options.complain
+ * @param {(trouble: {message: string, detail: null}) => void} options.showError
  */
-export function createProgress({ script, lab, isShown, complain }) {
+export function createProgress({ script, lab, isShown, showError }) {
   /** @type {{lab: Lab, marksAt: ReturnType<typeof createMarks>} | null} */
   let followed = null;
 
@@ -53,7 +53,7 @@ export function createProgress({ script, lab, isShown, complain }) {
     const [{ frame }, { seed, seedWasDrawn }] = [trial.status(), trial.setup];
     trial.dispose();
     if (isDone) return { startAt: `frame ${frame}`, seed: seedWasDrawn ? seed : null };
-    complain({ message: `Line ${line} is never done in this run.`, detail: null });
+    showError({ message: `Line ${line} is never done in this run.`, detail: null });
     return null;
   }
 
