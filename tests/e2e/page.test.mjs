@@ -1234,3 +1234,29 @@ eachBrowser('a fast drag hides the timers, and they are right where it rests', a
   assert.deepEqual(rested, await textsOf(page, timers));
   assert.notDeepEqual(rested, before);
 });
+
+eachBrowser('25 nodes at top speed keep the focus and print whole; their history fits 1280 px', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await ask(page, async (element) => {
+    const names = Array.from({ length: 25 }, (_, index) => `n${index + 1}`);
+    const script = `protocol raft\nspacing 0ms\nseed 1\nnodes ${names.join(' ')}`;
+    Object.assign(element, { autoplay: false, engine: 'in-page', speed: 'top', script });
+    await element.ready;
+    /** @type {HTMLElement} */ (element.shadowRoot?.querySelector('.state .force')).focus();
+    await element.play();
+  });
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-skimmed] .pane:focus'));
+  const isPrinted = await ask(page, ({ shadowRoot }) => {
+    dispatchEvent(new Event('beforeprint'));
+    return shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true });
+  });
+  assert.equal(isPrinted, true);
+  await view(page, 'over-time');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.over-time .sign-head').length === 25);
+  const beyond = await ask(page, ({ shadowRoot }) => {
+    const pane = /** @type {Element} */ (shadowRoot?.querySelector('.pane-over-time'));
+    return pane.scrollWidth - pane.clientWidth;
+  });
+  assert.equal(beyond, 0);
+});

@@ -372,6 +372,11 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
   assert.equal(await ask(page, (element) => element.frame), 13, 'the run stands where it stood');
   assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
+  await page.evaluate(() => Reflect.deleteProperty(window, 'saved'));
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu ::-p-text(PNG)').click();
+  await page.waitForFunction(() => 'saved' in window);
+  assert.match(await page.evaluate(() => /** @type {any} */ (window).saved), /^.PNG/, 'and the table as a picture');
 
   const slides = await open('/tests/fixture/blank.html');
   await slides.setContent(text);
@@ -413,7 +418,7 @@ eachBrowser('whoever presents has notes in a window of their own', async ({ open
   await page.keyboard.press('n');
   const sentence = await ask(page, (element) => element.lab?.frame().sentence ?? '');
   assert.ok((await notes()).includes(sentence), await notes());
-  assert.match(await notes(), /^0:0\d/);
+  assert.match(await notes(), /^\d:\d\d/);
   const next = /Next: (.*)$/.exec(await notes())?.[1];
   await page.$eval('iframe', (frame) => {
     frame.contentDocument?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));

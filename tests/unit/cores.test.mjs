@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { cards, coreOf, overTransport, version } from '../../www/engine/cores.js';
+import { cards, coreOf, overTransport, version, outlineOf } from '../../www/engine/cores.js';
 import { protocols, records } from '../../pkg/wasm/protocols.js';
 
 const ROOT = new URL('../../', import.meta.url);
@@ -143,4 +143,11 @@ test('a name is one name, however its accents were typed', async () => {
   core.enqueue(`crash ${inParts}`, undefined);
   core.run(0, 0);
   assert.equal(core.frame(undefined).rows[0].status, 'crashed');
+});
+
+test('an outline has the title and the first nodes of a script, however it is padded', () => {
+  const script = `${'()\n'.repeat(500_000)}title No#1 (new) # why\nprotocol raft\n nodes a | b (c) # three`;
+  const { title, heads, nodes } = outlineOf(script) ?? {};
+  assert.deepEqual([title, heads?.slice(0, 2), nodes], ['No#1 (new)', ['Node', 'Role'], ['a', 'b']]);
+  assert.deepEqual(['protocol paxos\nnodes a', '{"vars": []}'].map(outlineOf), [null, null]);
 });

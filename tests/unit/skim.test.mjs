@@ -10,18 +10,18 @@ test('a fast drag skims until it rests or ends; a slow one and a jump never do',
   const skim = createSkim(onRest);
   const drag = (/** @type {number} */ frame) => {
     skim.moved(true);
-    return skim.isSkimmed(frame);
+    return skim.arrive(frame);
   };
-  assert.equal(skim.isSkimmed(5000), false, 'a jump');
+  assert.equal(skim.arrive(5000), false, 'a jump');
   assert.deepEqual([5080, 5160, 5240].map(drag), [false, false, false]);
   mock.timers.tick(1000);
   assert.equal(onRest.mock.callCount(), 0, 'nothing was left out');
 
   assert.deepEqual([900, 901].map(drag), [true, true]);
   mock.timers.tick(1000);
-  assert.deepEqual([onRest.mock.callCount(), skim.isSkimmed(901)], [1, false]);
+  assert.deepEqual([onRest.mock.callCount(), skim.arrive(901)], [1, false]);
 
   assert.equal(drag(9000), true);
   skim.moved(false);
-  assert.equal(skim.isSkimmed(100), false, 'it is let go');
+  assert.equal(skim.arrive(100), false, 'it is let go');
 });

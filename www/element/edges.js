@@ -41,8 +41,10 @@ export function watchEdges(scrollers, signal) {
 /** The corner of a table is as wide and as high as the heads that stay in view. @param {HTMLElement} scroller */
 function measureHeads(scroller) {
   const { width = 0, height = 0 } = scroller.querySelector('thead th')?.getBoundingClientRect() ?? {};
-  scroller.style.scrollPaddingTop = `${Math.ceil(height)}px`;
-  // All cells inherit this one, and are styled anew for it.
+  // Padding is cheap: all cells inherit a variable, and are styled anew. But no button of a head is ever clear of it.
+  const hasButtons = scroller.querySelector('thead button') !== null;
+  scroller.style.scrollPaddingTop = hasButtons ? '' : `${Math.ceil(height)}px`;
+  scroller.style.setProperty('--sticky-top', hasButtons ? `${Math.ceil(height)}px` : '');
   if (scroller.scrollLeft > 0) scroller.style.setProperty('--sticky-left', `${Math.ceil(width)}px`);
 }
 

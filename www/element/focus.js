@@ -6,6 +6,9 @@
 /** The parts of the element, from the inside out. */
 const PARTS = '.menu, .panel-body, .about, .notices, .compare, .story, .pane, .bar, .main';
 
+/** What cannot hold the focus. To ask for styles instead would make the browser compute them in every picture. */
+const UNSEEN = '[hidden], [data-skimmed] :is(.state .timers, .others, .reasons)';
+
 /**
  * @param {ShadowRoot} root
  * @param {HTMLElement} body - takes the focus where the part is gone too
@@ -18,7 +21,7 @@ export function keepFocus(root, body, draw) {
   // A press may have put the focus elsewhere on purpose.
   if (!active || (root.activeElement && root.activeElement !== active)) return;
   // What was moved with its part has lost the focus, too, and takes it again.
-  const heir = [active, part].find((one) => one?.isConnected && !one.closest('[hidden]')) ?? body;
+  const heir = [active, part].find((one) => one?.isConnected && !one.closest(UNSEEN)) ?? body;
   if (heir === root.activeElement) return;
   if (heir !== active && !heir.hasAttribute('tabindex')) heir.tabIndex = -1;
   heir.focus({ preventScroll: true });

@@ -16,7 +16,7 @@ const ladderOf = (id) => /^(\D+)\d+$/.exec(id)?.[1] ?? '';
  * @returns {import('../view/ladder.js').LadderData} without cards where the script names none, or there is no other
  */
 export function ladderData({ lab: { setup }, model: { status }, shown }) {
-  const named = /^\s*rules\s+ladder\s+(\S+)/m.exec(setup.script)?.[1] ?? '';
+  const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(setup.script)?.[1] ?? '';
   const steps = setup.presets.filter(({ id }) => ladderOf(id) === ladderOf(named));
   if (named === '' || steps.length < 2) return { cards: [], shown: '' };
   const before = setup.presets.find(({ id }) => id === named);

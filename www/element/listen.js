@@ -42,7 +42,15 @@ export function listen(parts) {
     note(parts.shown, 'Paused while you were away.', 'note', { words: 'Continue', command: { do: 'play' } });
   };
   document.addEventListener('visibilitychange', onHidden, { signal });
-  window.addEventListener('beforeprint', () => drawHandout(parts), { signal });
+  const onPrint = () => {
+    if (parts.shown.isSkimmed) {
+      playback.pause();
+      drawing.sliderMoved(false);
+      drawing.draw();
+    }
+    drawHandout(parts);
+  };
+  window.addEventListener('beforeprint', onPrint, { signal });
   const sizes = new ResizeObserver(() => {
     if (measure(parts)) drawing.request();
   });

@@ -10,7 +10,7 @@ const OUTLINE_ROWS_MAX = 25;
 
 const STYLE = `
 .preview {
-  box-sizing: border-box; min-height: 100%; padding: 0 .8em;
+  box-sizing: border-box; min-height: 100%; padding: 0 .8em; direction: ltr;
   font: var(--lab-size, 15px)/1.45 var(--lab-mono, Inter, "Segoe UI", Roboto, Arial, sans-serif);
   color: var(--lab-fg, light-dark(#1b1b19, #e8e7e1)); background: var(--lab-bg, light-dark(#fdfdfb, #16171a));
 }
@@ -42,7 +42,7 @@ function make(tag, ...children) {
 export function wantsPreview(host) {
   const isTable = ['', 'table', 'state'].includes(host.getAttribute('view') ?? '');
   const isFree = host.shadowRoot?.firstElementChild?.matches('slot, .outline') ?? false;
-  return isTable && isFree && !host.querySelector('table, svg, img');
+  return isTable && isFree && !host.querySelector('table, svg, img, video, :focus');
 }
 
 /**
@@ -52,11 +52,16 @@ export function wantsPreview(host) {
  */
 export function showOutline(host, { title, heads, nodes }) {
   const rows = nodes.slice(0, OUTLINE_ROWS_MAX).map((name) => [name, ...heads.slice(1).map(() => '…')]);
-  showPreview(host, { title, heads, rows, sentence: '' }, true);
+  show(host, { title, heads, rows, sentence: '' }, 'preview outline', 'The cluster is starting …');
 }
 
-/** @param {HTMLElement} host @param {Preview} preview @param {boolean} [isOutline] */
-export function showPreview(host, preview, isOutline = false) {
+/** @param {HTMLElement} host @param {Preview} preview */
+export function showPreview(host, preview) {
+  show(host, preview, 'preview', 'The buttons are still loading …');
+}
+
+/** @param {HTMLElement} host @param {Preview} preview @param {string} className @param {string} caption */
+function show(host, preview, className, caption) {
   if (!wantsPreview(host)) return;
   const root = /** @type {ShadowRoot} */ (host.shadowRoot);
   const head = (/** @type {string} */ text, scope = 'col') => Object.assign(make('th', text), { scope });
@@ -65,12 +70,12 @@ export function showPreview(host, preview, isOutline = false) {
   );
   const table = make(
     'table',
-    make('caption', isOutline ? 'The cluster is starting …' : 'The buttons are still loading …'),
+    make('caption', caption),
     make('thead', make('tr', ...preview.heads.map((text) => head(text)))),
     make('tbody', ...rows),
   );
   const body = make('div', make('strong', preview.title), table, make('p', preview.sentence));
-  body.className = isOutline ? 'preview outline' : 'preview';
+  body.className = className;
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(STYLE);
   root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];

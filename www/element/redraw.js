@@ -46,12 +46,13 @@ export function createDrawing(parts) {
     if (signal.aborted) return;
     if (!shown.isSpeedChosen) parts.playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const model = takeModel(lab, eyeOf(parts), marksOf);
-    shown.isCrowd ||= model.frame.rows.length > NODES_MAX;
+    const isCrowd = model.frame.rows.length > NODES_MAX;
+    shown.isCrowd ||= isCrowd;
     const { status } = model;
     for (const words of status.notices.slice(noticesSeen)) note(shown, words);
     noticesSeen = status.notices.length;
-    const isRushing = shown.isCrowd && model.isPlaying && model.speed === Infinity;
-    shown.isSkimmed = skim.isSkimmed(status.frame) || isRushing;
+    const isRushing = isCrowd && model.isPlaying && model.speed === Infinity;
+    shown.isSkimmed = skim.arrive(status.frame) || isRushing;
     keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
     parts.reflection.reflect(model);
     throttle.drew(momentOf(status));

@@ -45,7 +45,7 @@ const SHEET = `
 .lab {
   font: var(--size)/1.45 var(--table-face); font-variant-numeric: tabular-nums; color: var(--fg); background: var(--bg);
   display: grid; grid-template-columns: minmax(0, 1fr); align-content: start; min-height: var(--lab-min-height, 0);
-  gap: 0 2.2em; outline: none; accent-color: var(--accent);
+  gap: 0 2.2em; outline: none; accent-color: var(--accent); direction: ltr;
 }
 h2, h3, h4, p, ul, ol, dl, dd, fieldset { margin: 0; padding: 0; }
 h3 { font: inherit; font-size: .8em; letter-spacing: .04em; color: var(--muted); font-weight: 600; }
@@ -208,6 +208,7 @@ tbody th { position: sticky; left: 0; background: var(--bg); z-index: 1; white-s
 thead th:first-child { left: 0; z-index: 3; }
 /* A button that is scrolled to stops beside the heads, not under them. */
 tr > :not(:first-child) button { scroll-margin-left: var(--sticky-left); }
+tbody button { scroll-margin-top: var(--sticky-top); }
 td { min-width: 2.5em; }
 .state { font-size: .97em; width: max-content; min-width: min(100%, 34em); }
 .state caption span { position: sticky; left: 0; }

@@ -6,7 +6,7 @@
 
 import { protocols, records, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
-import { nodesOf, scriptTitle, whatRuns, withTransport } from './script-head.js';
+import { behind, nodesOf, whatRuns, withTransport } from './script-head.js';
 import { PATIENCE_MS, inTime } from './trouble.js';
 
 export { version };
@@ -52,14 +52,15 @@ export function coreOf(script, over) {
  * @typedef {{title: string, heads: string[], nodes: string[]}} Outline
  */
 
-/** @param {string} script @returns {Outline | null} none of a trace */
+/** @param {string} script @returns {Outline | null} none of a trace, or of a protocol that is not there */
 export function outlineOf(script) {
   const key = coreOf(script);
   const core = protocols.find((one) => one.key === key);
-  if (!core) return null;
+  const { protocol } = whatRuns(script);
+  if (!core || (protocol && protocol !== core.card.key)) return null;
   // Those in parentheses start later.
   const nodes = nodesOf(script.replace(/\([^()\n]*\)/g, ''));
-  return { title: scriptTitle(script) || core.card.title, heads: core.heads, nodes };
+  return { title: behind(script, 'title') || core.card.title, heads: core.heads, nodes };
 }
 
 /**

@@ -23,20 +23,27 @@ export function whatRuns(script) {
  */
 export function withTransport(script, word) {
   const line = `transport  ${word}`;
-  const there = /^[^\S\n]*transport(?!\S).*$/m;
-  if (word === '') return script.replace(/^[^\S\n]*transport(?!\S).*(\n|$)/m, '');
+  const there = /^[^\S\n\r\u2028\u2029]*transport(?!\S).*$/m;
+  if (word === '') return script.replace(/^[^\S\n\r\u2028\u2029]*transport(?!\S).*(\n|$)/m, '');
   if (there.test(script)) return script.replace(there, line);
-  const protocol = /^(\ufeff*[^\S\n]*protocol(?!\S).*)$/m;
+  const protocol = /^(\ufeff*[^\S\n\r\u2028\u2029]*protocol(?!\S).*)$/m;
   return protocol.test(script) ? script.replace(protocol, `$1\n${line}`) : `${line}\n${script}`;
 }
 
 /** The nodes that a script begins with. @param {string} script */
 export function nodesOf(script) {
-  const line = /^\s*nodes\s+([^#\n]*)/m.exec(script)?.[1] ?? '';
+  const line = behind(script, 'nodes') ?? '';
   return line.split(/[\s|()]+/).filter((name) => name !== '');
 }
 
-/** Empty where a script has none. @param {string} script */
-export function scriptTitle(script) {
-  return /^[^\S\n]*title[^\S\n](.*)/m.exec(script)?.[1]?.trim() ?? '';
+/**
+ * What stands behind a word in the first line that begins with it, without its comment. Line by line: a pattern for
+ * the whole script would take minutes where it has a million empty ones.
+ * @param {string} script
+ * @param {string} head
+ * @returns {string | undefined}
+ */
+export function behind(script, head) {
+  const line = script.split('\n').find((one) => one.trimStart().split(/\s/, 1)[0] === head);
+  return line?.trimStart().slice(head.length).split(/\s#/, 1)[0]?.trim();
 }

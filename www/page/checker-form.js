@@ -99,7 +99,7 @@ export function createForm() {
         option('a run in which …', REACH),
         option('what could happen next, and what still fails', ROADS),
       );
-      const node = /^\s*nodes\s+([^\s#|()]+)/m.exec(setup.script)?.[1] ?? 'a';
+      const node = /^[ \t]*nodes\s+([^\s#|()]+)/m.exec(setup.script)?.[1] ?? 'a';
       reach.placeholder = `${setup.columns[0]?.id ?? 'role'} ${node} is …`;
       offerReach();
     },

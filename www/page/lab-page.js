@@ -170,7 +170,7 @@ function showSeed({ seed, seedWasDrawn, script }, id) {
   const seedOutput = byId('seed');
   seedOutput.textContent = seed;
   if (seedWasDrawn) seedOutput.title = 'Drawn for this run';
-  else if (/^\s*seed\b/m.test(script)) seedOutput.title = 'The script says so';
+  else if (/^[ \t]*seed\b/m.test(script)) seedOutput.title = 'The script says so';
   else
     seedOutput.title =
       id === '' || id === OWN ? 'Given' : 'The same for whoever opens this scenario; “New seed” draws another';

@@ -11,7 +11,7 @@ const REST_MS = 150;
 /**
  * @typedef {object} Skim
  * @property {(isHeld: boolean) => void} moved - the slider was; `isHeld`: it has not been let go
- * @property {(frame: number) => boolean} isSkimmed - asked once for each picture
+ * @property {(frame: number) => boolean} arrive - a picture of this frame is due; whether it is skimmed
  * @property {() => void} dispose
  */
 
@@ -35,7 +35,7 @@ export function createSkim(onRest) {
       clearTimeout(timer);
       if (isHeld) timer = setTimeout(rest, REST_MS);
     },
-    isSkimmed(frame) {
+    arrive(frame) {
       isSkimming = isDragged && (isSkimming || Math.abs(frame - lastFrame) > STRIDE_FRAMES);
       lastFrame = frame;
       return isSkimming;

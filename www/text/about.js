@@ -77,7 +77,7 @@ export function claimOf({ verdict, rules }) {
  */
 export function rulesOf({ rules, presets, script }, standing) {
   const usual = { words: 'Default rules', rules: rules.flatMap((rule, index) => (rule.default ? [index] : [])) };
-  const named = /^\s*rules\s+ladder\s+(\S+)/m.exec(script)?.[1];
+  const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(script)?.[1];
   const steps = presets.map(({ id, title, rules: on }) => ({
     words: `Rule set ${id} (${quoted(title)})`,
     rules: on,
