@@ -205,8 +205,9 @@ export async function toolProgram(tool) {
 /**
  * Compiles the core once a protocol and transport, so that a page loads the one that it shows and no more, and writes
  * the modules and the list of them to pkg/wasm, and the list of scenarios beside it.
+ * @param {{isBackground?: boolean}} [how] - other work runs beside it, and goes first
  */
-export async function buildWasm() {
+export async function buildWasm({ isBackground = false } = {}) {
   listScenarios();
   listHarms();
   await ensureRust();
@@ -229,7 +230,7 @@ export async function buildWasm() {
     const count = Math.min(LANES_MAX, availableParallelism(), stale.length);
     await inParallel(stale, count, (key, number) => {
       const lane = number === 0 ? target : path.join(target, `lane-${number}`);
-      return buildModule(key, { target, lane, modules }, xtask);
+      return buildModule(key, { target, lane, modules, isBackground }, xtask);
     });
   }
   await listProtocols(version, modules, target);
@@ -260,12 +261,11 @@ function isFresh(key, modules, target) {
 
 /**
  * @param {string} key
- * @param {{target: string, lane: string, modules: string[]}} folders - `target`: where cargo builds to; `lane`: where
- * it
- *   builds this module to
+ * @param {{target: string, lane: string, modules: string[], isBackground: boolean}} how - `target`: where cargo builds
+ *   to; `lane`: where it builds this module to
  * @param {string} xtask - the program
  */
-async function buildModule(key, { target, lane, modules }, xtask) {
+async function buildModule(key, { target, lane, modules, isBackground }, xtask) {
   const chosen = [key, ...withWhich(key, modules)];
   const features = ['--no-default-features', '--features', chosen.join(), '--target-dir', lane];
   const args = [
@@ -281,7 +281,7 @@ async function buildModule(key, { target, lane, modules }, xtask) {
   ];
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
-    must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground: true }),
+    must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),
   );
   process.stdout.write(output);
   const folder = folderOf(key);
@@ -380,7 +380,7 @@ async function cardOf(module) {
     const settings = script.match(/^(?:network|params) .*\n/gm) ?? [];
     const live = settings.join('').replace(/ +/g, ' ') + (FIRST_REQUESTS[protocol.key] ?? '');
     const card = { key: protocol.key, title: protocol.title, summary: protocol.summary, live };
-    return { transport, card, heads: previewsOf(core)['']?.heads };
+    return { transport, card, heads: previewsOf(core)[''].heads };
   } catch (thrown) {
     const { message, line } = /** @type {{message: string, line: number}} */ (thrown);
     throw new Stop(`The script that ${module} opens with has a mistake in line ${line}: ${message}`);

@@ -12,6 +12,8 @@ import { CATALOGUE_SEED } from '../www/run/open.js';
 import { firstFailure } from '../www/run/verdict.js';
 import { cellsOf } from '../www/text/tables.js';
 
+/** @typedef {import('../www/element/preview.js').Preview} Preview */
+
 export const PREVIEWS = path.join(ROOT, 'pkg', 'previews');
 
 /** Of a longer run only the opening is written down: to play them all would hold up every build. */
@@ -49,7 +51,7 @@ export async function writePreviews() {
 
 /**
  * @param {import('../www/engine/drive.js').Core} core
- * @returns {Record<string, import('../www/element/preview.js').Preview>} by the values of `start-at`
+ * @returns {{'': Preview} & Record<string, Preview>} by the values of `start-at`
  */
 export function previewsOf(core) {
   const setup = core.setup();

@@ -47,7 +47,11 @@ export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isB
       env: { ...process.env, ...env },
       stdio: ['ignore', mode === 'inherit' ? 'inherit' : 'pipe', mode === 'capture' ? 'pipe' : 'inherit'],
     });
-    if (isBackground && child.pid) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+    try {
+      if (isBackground && child.pid) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+    } catch {
+      // It has ended already, or runs as any other.
+    }
     let output = '';
     child.stdout?.setEncoding('utf8').on('data', (text) => {
       output += text;

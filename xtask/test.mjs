@@ -122,7 +122,7 @@ function prepare(names) {
   // Linters and tests often use one processor alone: the modules are compiled beside them.
   if (wanted.has('core')) {
     const tools = rust.then(() => (names.includes('wasm') ? buildTools(['xtask', 'test-runner']) : undefined));
-    core = tools.then(buildWasm);
+    core = tools.then(() => buildWasm({ isBackground: true }));
     core.catch(() => {});
     if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(buildPackage);
     bundle?.catch(() => {});
