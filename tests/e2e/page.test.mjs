@@ -1243,7 +1243,7 @@ eachBrowser('25 nodes at top speed keep the focus and print whole; their history
     const script = `protocol raft\nspacing 0ms\nseed 1\nnodes ${names.join(' ')}`;
     Object.assign(element, { autoplay: false, engine: 'in-page', speed: 'top', script });
     await element.ready;
-    /** @type {HTMLElement} */ (element.shadowRoot?.querySelector('.state .force')).focus();
+    /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.state .force'))?.focus();
     await element.play();
   });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-skimmed] .pane:focus'));

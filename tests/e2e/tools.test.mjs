@@ -372,11 +372,9 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
   assert.equal(await ask(page, (element) => element.frame), 13, 'the run stands where it stood');
   assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
-  await page.evaluate(() => Reflect.deleteProperty(window, 'saved'));
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(PNG)').click();
-  await page.waitForFunction(() => 'saved' in window);
-  assert.match(await page.evaluate(() => /** @type {any} */ (window).saved), /^.PNG/, 'and the table as a picture');
+  await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
 
   const slides = await open('/tests/fixture/blank.html');
   await slides.setContent(text);
