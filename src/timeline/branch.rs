@@ -12,10 +12,10 @@ use crate::world::Action;
 /// Frames between two checkpoints, as long as there are few of them.
 pub(super) const CHECKPOINT_EVERY: usize = 64;
 /// The most copies of machines that the checkpoints of a branch hold together; beyond it every other checkpoint goes.
-/// With 50 nodes and 100,000 frames a seek replays 512 frames at most. Unit tests reach a lower bound sooner.
-pub(super) const CHECKPOINT_COPIES_MAX: usize = if cfg!(test) { 1_024 } else { 12_000 };
+/// With 50 nodes and 100,000 frames a seek replays 512 frames at most.
+pub(super) const CHECKPOINT_COPIES_MAX: usize = 12_000;
 /// So many messages under way count as a machine: checkpoints hold four million of them at most.
-pub(super) const ENVELOPES_A_MACHINE: usize = 333;
+pub(super) const ENVELOPES_A_MACHINE: usize = 4_000_000 / CHECKPOINT_COPIES_MAX;
 
 /// One action of the history.
 #[derive(Clone, Debug)]

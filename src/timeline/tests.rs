@@ -193,13 +193,9 @@ fn a_property_breaks_when_its_patience_ends_and_that_is_a_key_frame() {
 }
 
 #[test]
-fn checkpoints_thin_out_and_frames_stay_the_same() {
+fn a_frame_of_a_long_run_is_found_again_by_its_number_and_its_time() {
     let mut timeline = played(150_000);
     let last = timeline.branch().last();
-    let checkpoints = timeline.branch().checkpoints.len();
-    assert!(timeline.branch().checkpoint_every > CHECKPOINT_EVERY, "{last} frames are too few");
-    assert!(checkpoints * 3 <= CHECKPOINT_COPIES_MAX, "{last} frames");
-    assert!(checkpoints * 3 * 3 > CHECKPOINT_COPIES_MAX, "{checkpoints} of {last} frames");
     let end = look(&timeline);
     timeline.seek(last / 3);
     timeline.seek(last);
@@ -212,12 +208,17 @@ fn checkpoints_thin_out_and_frames_stay_the_same() {
 fn a_flood_of_messages_is_copied_into_few_checkpoints() {
     let mut timeline = played(1_000);
     let now_ms = timeline.world().now_ms();
-    while timeline.world().network().envelopes_len() < 20 * ENVELOPES_A_MACHINE {
+    while timeline.world().network().envelopes_len() < 60 * ENVELOPES_A_MACHINE {
         let envelope = timeline.world().network().envelopes().next().expect("somebody speaks").id;
         timeline.push(now_ms, Action::Duplicate { envelope }, None).expect("there is room");
     }
-    let copies = timeline.branch().checkpoints.len() * 20;
+    let copies = timeline.branch().checkpoints.len() * 60;
     assert!(copies <= CHECKPOINT_COPIES_MAX && copies * 4 > CHECKPOINT_COPIES_MAX, "{copies}");
+    assert!(timeline.branch().checkpoint_every > CHECKPOINT_EVERY, "they have thinned out");
+    let (last, end) = (timeline.branch().last(), look(&timeline));
+    timeline.seek(last / 3);
+    timeline.seek(last);
+    assert_eq!(look(&timeline), end);
 }
 
 /// The links on which the next two messages arrive that fall due at one millisecond; the first of them has arrived.

@@ -12,7 +12,7 @@ fn checkpoints_are_as_many_as_there_is_room_for_and_equally_far_apart() {
     let observed = timeline.here.observed.clone();
     let mut branch = Branch::new("main".to_owned(), None, Vec::new(), observed.clone());
     // With many machines a checkpoint holds as many copies as frames have passed since the one before, or all.
-    let after = [4_095, 4_096, 8_191, 8_192].map(|last| {
+    let after = [11_967, 11_968, 20_479, 20_480].map(|last| {
         let kept = branch.checkpoints.keys().last().copied().unwrap_or_default();
         (kept + 1..=last).for_each(|frame| branch.keep_checkpoint(frame, &observed));
         let frames: Vec<usize> = branch.checkpoints.keys().copied().collect();
@@ -20,7 +20,7 @@ fn checkpoints_are_as_many_as_there_is_room_for_and_equally_far_apart() {
         assert!(frames.iter().enumerate().all(|(place, frame)| *frame == place * apart), "{frames:?}");
         (frames.len(), apart)
     });
-    assert_eq!(after, [(64, 64), (9, 512), (16, 512), (9, 1_024)]);
+    assert_eq!(after, [(187, 64), (24, 512), (40, 512), (21, 1_024)]);
 }
 
 #[test]
