@@ -140,8 +140,8 @@ async function play(browserName, body, allowed, signal) {
   try {
     await body({ browserName, browser, open, ...site });
     const last = pages.at(-1);
-    if (last && !altered.has(last)) {
-      await blank(last, url);
+    // One that cannot be cleared is closed with the others.
+    if (last && !altered.has(last) && (await blank(last, url).catch(() => false))) {
       spare.set(browser, last);
       pages.pop();
     }
@@ -202,8 +202,9 @@ async function newTab(browser) {
 /** Ends what a tab shows, and what listens to it. @param {Page} page @param {string} url */
 async function blank(page, url) {
   page.removeAllListeners('pageerror').removeAllListeners('console');
-  await page.goto(`${url}/tests/fixture/blank.html`);
   await page.mouse.move(0, 0);
+  await page.goto(`${url}/tests/fixture/blank.html`);
+  return true;
 }
 
 /** @param {BrowserName} name */
