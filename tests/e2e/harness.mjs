@@ -63,33 +63,8 @@ const browsers = [];
  */
 const idle = { chromium: [], firefox: [] };
 
-/**
- * The tab that a browser's last test has left blank. To open a window and a process for it takes a quarter of what
- * the lab's page does.
- * @type {Map<Browser, Page>}
- */
-const spare = new Map();
-
-/** What these do to a tab outlasts its page, so it serves no other test. */
-const LASTING = /** @type {const} */ ([
-  'close',
-  'createCDPSession',
-  'emulateMediaFeatures',
-  'emulateMediaType',
-  'evaluateOnNewDocument',
-  'exposeFunction',
-  'setJavaScriptEnabled',
-]);
-
-/** @type {WeakSet<Page>} */
-const altered = new WeakSet();
-
-/** They keep their ports to the end, so that no test has the origin of another. @type {(() => Promise<void>)[]} */
-const closers = [];
-
 after(async () => {
   for (const browser of browsers) await browser.close();
-  for (const close of closers) await close();
 });
 
 /**
@@ -114,37 +89,31 @@ export function eachBrowser(name, body, { allowed = [], browsers: names = BROWSE
  */
 async function play(browserName, body, allowed, signal) {
   const browser = idle[browserName].pop() ?? (await started(browserName));
-  /** @type {Page[]} */
-  const pages = [];
+  /** @type {import('puppeteer-core').BrowserContext[]} */
+  const contexts = [];
   /** @type {string[]} */
   const errors = [];
-  const site = await newSite(errors);
-  const { url } = site;
-  const leave = () => Promise.allSettled(pages.map((page) => page.browserContext().close()));
+  const { close, ...site } = await newSite(errors);
+  const leave = () => Promise.allSettled(contexts.map((context) => context.close()));
   // Its pages would go on beside the tests that follow.
   signal.addEventListener('abort', leave);
 
   /** @type {Scene['open']} */
   const open = async (path = LIVE, { width = WIDTH, height = HEIGHT, before } = {}) => {
-    const left = spare.get(browser);
-    spare.delete(browser);
-    const page = left ?? (await newTab(browser));
-    pages.push(page);
+    // Each has a profile of its own: what one page keeps in the browser is nothing to the next.
+    const context = await browser.createBrowserContext();
+    contexts.push(context);
+    const page = await context.newPage();
+    page.setDefaultTimeout(HANG_MS);
     watch(page, errors);
     await page.setViewport({ width, height });
     await before?.(page);
-    await page.goto(url + path, { waitUntil: 'load' });
+    await page.goto(site.url + path, { waitUntil: 'load' });
     return page;
   };
 
   try {
     await body({ browserName, browser, open, ...site });
-    const last = pages.at(-1);
-    // One that cannot be cleared is closed with the others.
-    if (last && !altered.has(last) && (await blank(last, url).catch(() => false))) {
-      spare.set(browser, last);
-      pages.pop();
-    }
   } catch (error) {
     // What the page complained of is mostly the cause of what the test then misses.
     if (errors.length > 0 && error instanceof Error) error.message += `\nThe page said:\n  ${errors.join('\n  ')}`;
@@ -152,6 +121,7 @@ async function play(browserName, body, allowed, signal) {
   } finally {
     signal.removeEventListener('abort', leave);
     await leave();
+    await close();
     if (browser.connected) idle[browserName].push(browser);
   }
   const unexpected = errors.filter((error) => !allowed.some((pattern) => pattern.test(error)));
@@ -159,9 +129,9 @@ async function play(browserName, body, allowed, signal) {
 }
 
 /**
- * A server for one test, and so an origin: what the test keeps in the browser is nothing to the next.
+ * A server for one test: what it is asked for, that test has asked for.
  * @param {string[]} errors  where the files are put that are missed
- * @returns {Promise<Pick<Scene, 'url' | 'asked' | 'intercept'>>}
+ * @returns {Promise<Pick<Scene, 'url' | 'asked' | 'intercept'> & {close: () => Promise<void>}>}
  */
 async function newSite(errors) {
   /** @type {string[]} */
@@ -176,35 +146,14 @@ async function newSite(errors) {
       return interceptor?.(pathname);
     },
   });
-  closers.push(close);
   return {
     url,
     asked,
+    close,
     intercept(given) {
       interceptor = given;
     },
   };
-}
-
-/** With a profile of its own, so that two pages of one test are two readers. @param {Browser} browser */
-async function newTab(browser) {
-  const page = await (await browser.createBrowserContext()).newPage();
-  page.setDefaultTimeout(HANG_MS);
-  for (const name of LASTING) {
-    const method = /** @type {(...args: unknown[]) => unknown} */ (page[name]);
-    Object.assign(page, {
-      [name]: (/** @type {unknown[]} */ ...args) => altered.add(page) && method.apply(page, args),
-    });
-  }
-  return page;
-}
-
-/** Ends what a tab shows, and what listens to it. @param {Page} page @param {string} url */
-async function blank(page, url) {
-  page.removeAllListeners('pageerror').removeAllListeners('console');
-  await page.mouse.move(0, 0);
-  await page.goto(`${url}/tests/fixture/blank.html`);
-  return true;
 }
 
 /** @param {BrowserName} name */
