@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, textOf, until } from './lab.mjs';
+import { ask, drawn, press, textOf, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -204,4 +204,33 @@ eachBrowser('the story is not told of a run that the reader has changed', async 
   assert.match((await guide(page)).text, /^This is your own story/);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.head .outcome')?.textContent);
   assert.match(verdict ?? '', /the original script works/);
+});
+
+eachBrowser('on a phone the first button stays under the finger when the lab comes', async ({ open, intercept }) => {
+  let letCoreIn = () => {};
+  const allowed = new Promise((resolve) => {
+    letCoreIn = () => resolve(undefined);
+  });
+  intercept((pathname) => (pathname.endsWith('.wasm') ? allowed : undefined));
+  const page = await open(PAGE, { width: 360, height: 740 });
+  const bottomOf = (/** @type {string} */ part) => page.$eval(part, (button) => button.getBoundingClientRect().bottom);
+  const before = await bottomOf('.opening .guide-go');
+  letCoreIn();
+  await page.waitForSelector('[ready] [slot] .guide-go', { visible: true });
+  await drawn(page);
+  const after = await bottomOf('[slot] .guide-go');
+  assert.ok(Math.abs(after - before) < 16, `from ${before} to ${after} px`);
+});
+
+eachBrowser('a sentence of the history leads to its frame, and a menu opens at its node', async ({ open }) => {
+  const page = await open(PAGE, { width: 1440, height: 900 });
+  await untilHead(page);
+  await ask(page, (element) => element.seek(20));
+  await press(page, '.over-time td.sentence');
+  await until(page, (element) => element.frame < 20);
+  await press(page, '.cluster-node');
+  await until(page, ({ shadowRoot }) => {
+    const [menu, table] = ['.menu:popover-open', '.state'].map((part) => shadowRoot?.querySelector(part));
+    return menu && table && menu.getBoundingClientRect().left > table.getBoundingClientRect().right;
+  });
 });

@@ -428,6 +428,4 @@ eachBrowser('whoever presents has notes in a window of their own', async ({ open
   assert.ok(await page.$(':root[data-present]'));
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('iframe') === null);
-  // A window that may still be leaving the full screen serves no other test.
-  await page.close();
 });

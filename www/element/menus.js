@@ -15,7 +15,9 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   /** @param {number} node */
   function openMenu(node) {
     shown.menuNode = node;
-    const anchor = nodeButton(String(node));
+    // Beside the table the picture has a button for each node, too.
+    const pressed = /** @type {HTMLElement | null} */ (layout.main.querySelector(`[data-node="${node}"]:focus`));
+    const anchor = pressed ?? nodeButton(String(node));
     drawing.draw();
     layout.menu.showPopover();
     if (anchor) placeBeside(layout.menu, anchor);

@@ -316,7 +316,7 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .over-time tr.is-failure th { box-shadow: inset 3px 0 0 var(--failed); }
 .over-time tr.is-failure td:last-child { box-shadow: inset -3px 0 0 var(--failed); }
 .over-time tr.is-shown > * { background: var(--changed-bg); }
-.over-time .sentence { white-space: normal; min-width: 13em; font-family: var(--text-face); }
+.over-time .sentence { white-space: normal; min-width: 13em; font-family: var(--text-face); cursor: pointer; }
 .over-time .sentence .icon { margin-right: .4em; }
 .over-time td { line-height: 1.35; }
 .change { display: block; font-size: .93em; }

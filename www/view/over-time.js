@@ -158,6 +158,8 @@ function rowOf(moment, data, send) {
     look ? h('span', { class: 'visually-hidden', text: `, ${look.word}` }) : null,
   );
   const sentence = h('td', { class: 'sentence' }, isFailure ? icon('cross') : null, moment.sentence);
+  // A larger target for a pointer; who selects the words stays where they are.
+  sentence.addEventListener('click', () => String(getSelection()) === '' && go.click());
   const row = h('tr', { class: isFailure ? 'is-failure' : '' }, h('th', { scope: 'row' }, go), sentence);
   for (const { node, name } of data.nodes) {
     const cell = moment.cells.find((one) => one.node === node && (one.changes.length > 0 || one.status !== ''));
