@@ -131,7 +131,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .head, .about, .notices, .story, .panels, .compare, .menu { overflow-wrap: anywhere; }
 .panels table, .compare table, .menu table { overflow-wrap: normal; }
 .story { display: flex; flex-direction: column; gap: .55em; min-height: 12em; margin: .7em 0; }
-.story h3 { display: flex; gap: .45em; align-items: center; }
+.story h3 { display: flex; flex-wrap: wrap; gap: 0 .45em; align-items: center; }
 .story-head { display: flex; align-items: center; justify-content: space-between; }
 .unfold { display: none; }
 .story .when { font-weight: 400; }
