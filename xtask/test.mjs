@@ -59,6 +59,9 @@ const PARTS = {
   },
 };
 
+/** What tools write or download is not ours to format: some packages of the hosts bring Rust along. */
+const FOREIGN_FOLDERS = ['target', 'node_modules', 'built'];
+
 /** Whether the native tests were run, and have left behind what the browsers' runs are compared with. */
 let hasRunNatively = false;
 
@@ -166,8 +169,9 @@ async function lint() {
   if (await ensureComponent('rustfmt', 'fmt')) {
     // `cargo fmt` sees no module that a macro declares, and so no protocol and no rule.
     const files = ['src', 'tests', 'benches', 'xtask', 'fuzz'].flatMap((folder) => filesUnder(path.join(ROOT, folder)));
+    const foldersOf = (/** @type {string} */ file) => path.relative(ROOT, file).split(path.sep);
     const sources = files.filter(
-      (file) => file.endsWith('.rs') && !path.relative(ROOT, file).split(path.sep).includes('target'),
+      (file) => file.endsWith('.rs') && !foldersOf(file).some((folder) => FOREIGN_FOLDERS.includes(folder)),
     );
     if ((await run('rustfmt', ['--edition', '2024', '--check', ...sources])).status !== 0) failed += 1;
   } else {
