@@ -22,6 +22,8 @@ use super::words::{explain, mark_word};
 
 /// The words behind which a condition compares.
 const RELATIONS: [&str; 6] = ["is", "has", "lacks", "starts", ">", "<"];
+/// Room for what most frames say.
+const SAID_BYTES: usize = 512;
 /// The words of all marks.
 const MARKS: [&str; 9] =
     ["failure", "recovered", "fault", "repair", "action", "leader", "commit", "membership", "news"];
@@ -119,6 +121,7 @@ fn plain_words(text: &str) -> Vec<String> {
 fn said<P: Exhibit>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<String>>) -> String {
     let (Some(step), world) = (here.step(), here.world()) else { return String::new() };
     let (mut said, reasons) = explain(step, world);
+    said.reserve(SAID_BYTES);
     let mut add = |text: &str| {
         said.push('\n');
         said.push_str(text);
@@ -126,13 +129,15 @@ fn said<P: Exhibit>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<String>>
     reasons.iter().for_each(|reason| add(&reason.text));
     add_messages(step, world, &mut add);
     if let Some((node, showing)) = step.node.and_then(|node| Some((node, showing(world, node)?))) {
-        let before = cells.get_or_insert_with(node, Vec::new);
-        let now: Vec<String> = P::columns().iter().map(|column| (column.cell)(&showing).text).collect();
-        for (place, text) in now.iter().enumerate().filter(|(place, text)| before.get(*place) != Some(text)) {
-            add(P::columns()[place].title);
-            add(text);
+        let before = cells.get_or_insert_with(node, || vec![String::new(); P::columns().len()]);
+        for (column, was) in P::columns().iter().zip(before) {
+            let now = (column.cell)(&showing).text;
+            if now != *was {
+                add(column.title);
+                add(&now);
+                *was = now;
+            }
         }
-        *before = now;
     }
     said.make_ascii_lowercase();
     said
@@ -144,12 +149,9 @@ fn add_messages<P: Exhibit>(step: &Step<P>, world: &World<P>, add: &mut dyn FnMu
     let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
     let delivered = step.envelope.iter().filter(|_| matches!(step.action, Action::Deliver { .. }));
     for envelope in posted.chain(delivered) {
-        add(&format!(
-            "{} {} to {}",
-            envelope_kind::<P>(envelope),
-            roster.name(envelope.from),
-            roster.name(envelope.to)
-        ));
+        for word in [envelope_kind::<P>(envelope), roster.name(envelope.from), "to", roster.name(envelope.to)] {
+            add(word);
+        }
     }
 }
 

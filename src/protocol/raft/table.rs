@@ -5,7 +5,7 @@ use crate::node::NodeId;
 use crate::view::{Column, Content, FactForm, Opening, Pair, Relation, RequestForm, Showing};
 
 use super::Raft;
-use super::numbers::{Index, Term};
+use super::numbers::Index;
 use super::script::{word_of, write};
 use super::state::{Progress, Role};
 
@@ -13,6 +13,8 @@ type Node<'a> = Showing<'a, Raft>;
 
 /// The most entries that a cell shows: the last ones.
 const ENTRIES_SHOWN: u64 = 24;
+/// Room for a usual name with an index.
+const PROGRESS_BYTES: usize = 24;
 
 /// The columns of the State table.
 pub static COLUMNS: &[Column<Raft>] = &[
@@ -373,20 +375,24 @@ pub static REQUESTS: &[RequestForm] = &[
 
 fn log(node: &Node<'_>) -> Content {
     let log = &node.state.log;
-    let mut text = Vec::new();
+    let mut text = String::new();
     let mut values = Vec::new();
     let first_shown = (log.last_index() + 1).saturating_sub(ENTRIES_SHOWN).max(log.first_index());
     if first_shown > 1 {
-        text.push(format!("…{}", first_shown - 1));
+        text = format!("…{} ", first_shown - 1);
     }
     for (index, entry) in log.iter_from(first_shown) {
         if index == node.state.commit_index + 1 && node.rules.commits() {
-            text.push("┃".to_owned());
+            text.push_str("┃ ");
         }
-        text.push(format!("{}{}", word_of(&entry.command), subscript(entry.term)));
-        values.push(word_of(&entry.command));
+        let word = word_of(&entry.command);
+        text.push_str(&word);
+        push_digits(&mut text, entry.term, '₀');
+        text.push(' ');
+        values.push(word);
     }
-    Content::text(text.join(" "), values)
+    text.pop();
+    Content::text(text, values)
 }
 
 fn members(node: &Node<'_>) -> Content {
@@ -413,16 +419,24 @@ fn snapshot(node: &Node<'_>) -> Content {
     Content::text(text.join(" "), last.into_iter().collect())
 }
 
-/// A term in small digits.
-fn subscript(term: Term) -> String {
-    let small = |digit: char| char::from_u32('₀' as u32 + digit.to_digit(10).unwrap_or(0)).unwrap_or(digit);
-    term.to_string().chars().map(small).collect()
+/// Appends a number in the digits that begin with `zero`. A search writes each cell of each frame: `format!` is slow.
+fn push_digits(text: &mut String, number: u64, zero: char) {
+    if number >= 10 {
+        push_digits(text, number / 10, zero);
+    }
+    text.push(char::from_u32(u32::from(zero) + (number % 10) as u32).unwrap_or(zero));
 }
 
 fn progress(node: &Node<'_>, number: fn(&Progress) -> u64) -> Content {
     // A member that has not started yet has no name to be shown by.
     let known = node.state.progress.iter().filter(|(other, _)| other.index() < node.roster.len());
-    let word = |other: NodeId, number: u64| [node.roster.name(other), ":", &number.to_string()].concat();
+    let word = |other: NodeId, number: u64| {
+        let mut word = String::with_capacity(PROGRESS_BYTES);
+        word.push_str(node.roster.name(other));
+        word.push(':');
+        push_digits(&mut word, number, '0');
+        word
+    };
     Content::list(known.map(|(other, progress)| word(*other, number(progress))).collect(), "–")
 }
 
@@ -472,6 +486,15 @@ mod tests {
         let content = log(&showing(&bench));
         assert!(content.text.starts_with("…6 5₁ 6₁ "), "{}", content.text);
         assert_eq!(content.values.len() as u64, ENTRIES_SHOWN);
+    }
+
+    #[test]
+    fn numbers_are_written_in_small_digits_too() {
+        let mut text = String::new();
+        for (number, zero) in [(0, '0'), (10, '₀'), (u64::MAX, '0'), (907, '₀')] {
+            push_digits(&mut text, number, zero);
+        }
+        assert_eq!(text, "0₁₀18446744073709551615₉₀₇");
     }
 
     #[test]
