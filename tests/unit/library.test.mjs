@@ -60,3 +60,16 @@ test('twenty-two things that people look for, and the first hit of each', () => 
   const found = wanted.map(([query = '']) => [query, search(entries, query)[0]?.id]);
   assert.deepEqual(found, wanted);
 });
+
+test('the tour that shows the first hit is the second, and stands in the list once', () => {
+  for (const query of ['figure 8', 'crossed dials', 'double vote']) {
+    const ids = search(entries, query).map(({ id }) => id);
+    const tour = tours.find(({ id }) => `tour ${id}` === ids[1]);
+    assert.ok(
+      tour?.chapters.some(({ scenario }) => scenario === ids[0]),
+      `${query}: ${ids}`,
+    );
+    assert.equal(new Set(ids).size, ids.length);
+  }
+  assert.deepEqual(search(entries, 'xyzzy'), []);
+});

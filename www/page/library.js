@@ -62,7 +62,8 @@ function wordsOf(wanted) {
 }
 
 /**
- * The entries that have each of the words, the best first; of two that fit as well, the one that stands first.
+ * The entries that have each of the words, the best first; of two that fit as well, the one that stands first. The
+ * tours that show the best follow it, whatever their words.
  * @template {Entry} E
  * @param {readonly E[]} entries
  * @param {string} wanted
@@ -76,10 +77,12 @@ export function search(entries, wanted) {
     return rank < 0 ? [] : [{ entry, rank }];
   });
   // What a tour shows explains itself.
-  const shows = (/** @type {E} */ entry) => Number(entry.isToured === true);
+  const shows = (/** @type {E} */ entry) => Math.sign(entry.tours?.length ?? 0);
   const order = (/** @type {{entry: E, rank: number}} */ one, /** @type {{entry: E, rank: number}} */ other) =>
     one.rank - other.rank || shows(other.entry) - shows(one.entry);
-  return ranked.sort(order).map(({ entry }) => entry);
+  const found = ranked.sort(order).map(({ entry }) => entry);
+  const tours = entries.filter(({ id }) => found[0]?.tours?.includes(id));
+  return [...new Set([...found.slice(0, 1), ...tours, ...found])];
 }
 
 /**
@@ -157,6 +160,8 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
     search: `${descriptionOf(text)} ${verdict} ${rules}`,
     about: descriptionOf(text),
     rules: verdict.includes('fixed') ? repairs.join(' ') : '',
-    isToured: tours.some(({ chapters }) => chapters.some(({ scenario }) => scenario === id)),
+    tours: tours
+      .filter(({ chapters }) => chapters.some(({ scenario }) => scenario === id))
+      .map((tour) => `tour ${tour.id}`),
   };
 }

@@ -10,8 +10,8 @@ import { h, setText, show } from '../view/dom.js';
 
 /**
  * `search`: what else it is found by, `rules`: the rules that it is about; `isOpen`: a run that is open, which can be
- * discarded; `isToured`: a tour shows it; `about`: a line below its words.
- * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, isToured?: boolean,
+ * discarded; `tours`: the entries of those that show it; `about`: a line below its words.
+ * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, tours?: string[],
  *   hint?: string, about?: string}} Entry
  */
 /** @typedef {{title: string, entries: Entry[]}} Group  without a title: entries that stand by themselves */
