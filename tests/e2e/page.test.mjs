@@ -50,6 +50,9 @@ async function playAtTop(page) {
       workMs.push(performance.now() - before + (sum === 1 ? 1 : 0));
       await new Promise((done) => setTimeout(done, 0));
     }
+    // A slow machine is given the time that it needs.
+    while ((element.status?.timeMs ?? 0) - began <= 1000 && !element.paused)
+      await new Promise((done) => setTimeout(done, 10));
     await element.pause();
     for (const all of [answersMs, workMs]) all.sort((one, other) => one - other);
     const [usualMs = 0, seldomMs = 0, unitMs = 1] = [answersMs[30], answersMs[55], workMs[7]];
@@ -388,6 +391,23 @@ eachBrowser('a scenario that breaks is marked where it breaks, and one press rep
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await settle(page);
   assert.equal(await textOf(page, '.outcome'), 'works now; the original script fails');
+});
+
+eachBrowser('what is said of a scenario follows the shown branch', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await ask(page, (element) => element.seek('100%'));
+  const said = async () => {
+    await drawn(page);
+    return (await textsOf(page, '.about :is(.description, .ruled)')).join(' | ');
+  };
+  const before = await said();
+  assert.match(before, /^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
+  await press(page, '.try');
+  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await ask(page, (element) => element.seek('100%'));
+  assert.match(await said(), /^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  await ask(page, (element) => element.show(0));
+  assert.equal(await said(), before);
 });
 
 eachBrowser(

@@ -73,6 +73,15 @@ test('a branch in which it came otherwise than in the script is no mistake', () 
   assert.equal(verdict({ outcome: BROKEN }), 'broken 40: fails at frame 40 – the script promised it would work');
 });
 
+test('a story that somebody has spoilt is not told as a failure of the protocol', () => {
+  const missed = expectations.map((one) => ({ ...one, standing: /** @type {const} */ ('broken'), frame: 40 }));
+  const run = { outcome: { ...BROKEN, expectations: missed }, isScript: false };
+  assert.equal(verdict(run), 'broken 40: the script expected something else at frame 40');
+  assert.match(verdict({ ...run, last: brokenAt(50) }), /fails at frame 40/);
+  assert.match(verdict({ ...run, isScript: true }), /fails at frame 40/);
+  assert.match(verdict(run, 'broken'), /fails at frame 40, as intended/);
+});
+
 test('a cluster in which nobody leads is not said to be well', () => {
   /** @type {Standing[]} */
   const now = [...FINE, { id: 'available', standing: 'open', words: 'Nobody leads.', frame: 9 }];

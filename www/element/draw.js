@@ -26,6 +26,7 @@ import { unscripted } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
 import { stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
+import { rulesOf } from '../text/about.js';
 import { MARKS, SPEEDS, clock, count, rateWords, speedWords } from '../text/words.js';
 import { button, h, icon, keep, once, setAttribute, setText, show } from '../view/dom.js';
 import { renderAbout } from '../view/about.js';
@@ -92,12 +93,28 @@ function drawHead(scene) {
   const isToRun = model.isToRun && !shown.isFree;
   renderAbout(
     layout.about,
-    { ...shown.about, measured: isToRun || shown.isFree ? [] : measuredOf(status, shown, verdict), isToRun },
+    { ...aboutShown(scene), measured: isToRun || shown.isFree ? [] : measuredOf(status, shown, verdict), isToRun },
     send,
   );
   renderLadder(layout.ladder, ladderData(scene), send);
   renderNetworkChip(layout.chip, shown.isFree && isInteractive(scene) ? frame.network : [], send);
   if (!layout.ladder.parentElement) layout.about.append(layout.ladder, layout.chip);
+}
+
+/** The last sentence about a lab's rules: they seldom change. @type {WeakMap<Lab, {of: string, words: string}>} */
+const ruleWords = new WeakMap();
+
+/**
+ * The author's words are of the script's own run; the rules are those of the shown frame.
+ * @param {Scene} scene
+ */
+function aboutShown({ lab, model: { status, frame }, shown: { about, isFree } }) {
+  if (isFree || lab.setup.rules.length === 0) return { ...about, rules: '' };
+  const [known, of] = [ruleWords.get(lab), frame.rules.join()];
+  const words = known?.of === of ? known.words : rulesOf(lab.setup, frame.rules);
+  ruleWords.set(lab, { of, words });
+  const lead = status.branch === 0 || about.description === '' ? '' : 'In the original run: ';
+  return { ...about, description: lead + about.description, rules: words };
 }
 
 /**

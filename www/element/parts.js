@@ -6,7 +6,7 @@
 import { TABS } from './layout.js';
 import { choiceFor, computeAgain } from './columns.js';
 import { isOffered } from './scene.js';
-import { claimOf, descriptionOf, rulesOf } from '../text/about.js';
+import { claimOf, descriptionOf } from '../text/about.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Shown} Shown */
@@ -103,13 +103,9 @@ export function tabOf(lab, wanted) {
  * @param {Lab} lab
  * @param {boolean} isFree
  */
-function aboutOf({ setup, frame }, isFree) {
-  if (isFree) return { description: setup.protocol.summary, claim: '', rules: '' };
-  return {
-    description: descriptionOf(setup.script),
-    claim: claimOf(setup),
-    rules: setup.rules.length === 0 ? '' : rulesOf(setup, frame({ frame: 0 }).rules),
-  };
+function aboutOf({ setup }, isFree) {
+  if (isFree) return { description: setup.protocol.summary, claim: '' };
+  return { description: descriptionOf(setup.script), claim: claimOf(setup) };
 }
 
 /**

@@ -39,7 +39,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {boolean} isGuided - the page has put a guide beside the run, with a button of its own
  * @property {boolean} hasActions - something was done by hand, or the link that was opened may hold such actions
  * @property {boolean} isFree - no scenario was asked for: the cluster just runs, and nothing is expected of it
- * @property {{description: string, claim: string, rules: string}} about - what the scenario shows, in sentences
+ * @property {{description: string, claim: string}} about - what the scenario shows, in sentences
  * @property {'full' | 'mini' | 'none'} controls
  * @property {boolean} hasKeys - the element takes keys
  * @property {Map<number, 'open' | 'holds' | 'broken'>} verdicts - branch → how it stood when it was last seen

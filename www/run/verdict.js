@@ -45,6 +45,10 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
   const isMeasured = !isFree && (outcome.expectations.length > 0 || outcome.standing === 'broken');
   const frame = firstFailure(isMeasured ? outcome : { frame: null }, seen);
   if (isMeasured && outcome.standing === 'broken') {
+    // Whoever interferes with a story can spoil it without any fault of the protocol's.
+    const isSpoilt = !isScript && setup.verdict?.declared !== 'broken' && broken.length === 0;
+    if (isSpoilt && outcome.expectations.some((one) => one.standing === 'broken' && one.frame === frame))
+      return { standing: 'broken', words: `the script expected something else at frame ${frame}`, frame };
     return { standing: 'broken', words: `fails at frame ${frame}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
