@@ -85,17 +85,21 @@ eachBrowser('a small element has its room too', async ({ open }) => {
   const page = await open('/tests/fixture/embed.html', { width: 660, height: 700 });
   await ask(page, (element) => element.step(1));
   await drawn(page);
-  const found = await ask(page, (element) => {
-    const root = /** @type {ShadowRoot} */ (element.shadowRoot);
-    const box = (/** @type {string} */ selector) =>
-      root.querySelector(selector)?.getBoundingClientRect() ?? new DOMRect();
-    return {
-      above: Math.round(box('.state thead').top - element.getBoundingClientRect().top),
-      player: Math.round(box('.bar').height),
-    };
-  });
-  assert.ok(found.above <= 36, `${found.above} px above the table`);
-  assert.ok(found.player <= 48, `the player is ${found.player} px high`);
+  for (const look of ['light', 'dark', 'wide font']) {
+    if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
+    else await ask(page, (element, theme) => element.setAttribute('theme', theme), look);
+    const found = await ask(page, (element) => {
+      const root = /** @type {ShadowRoot} */ (element.shadowRoot);
+      const box = (/** @type {string} */ selector) =>
+        root.querySelector(selector)?.getBoundingClientRect() ?? new DOMRect();
+      return {
+        above: Math.round(box('.state thead').top - element.getBoundingClientRect().top),
+        player: Math.round(box('.bar').height),
+      };
+    });
+    assert.ok(found.above <= 36, `${look}: ${found.above} px above the table`);
+    assert.ok(found.player <= 48, `${look}: the player is ${found.player} px high`);
+  }
 });
 
 eachBrowser('nothing that opens leaves the window, at any width', async ({ open }) => {
