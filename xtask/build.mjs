@@ -355,7 +355,8 @@ async function listProtocols(version, modules, target) {
       const { transport, card, heads } = await cardOf(key);
       const words = `key: '${key}', transport: '${transport}', card: ${JSON.stringify(card)}`;
       // Bundlers follow addresses that stand there whole.
-      return `  { ${words}, heads: ${JSON.stringify(heads)}, glue, module: new URL('./${key}/core_bg.wasm', import.meta.url) },\n`;
+      const address = `new URL('./${key}/core_bg.wasm', import.meta.url)`;
+      return `  { ${words}, heads: ${JSON.stringify(heads)}, glue, module: ${address} },\n`;
     }),
   );
   const head = '// Written by xtask/build.mjs: the protocols that there are, and where the core of each is.\n';
