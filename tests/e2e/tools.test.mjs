@@ -272,6 +272,13 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
     await page.locator('.embed input').fill(frames);
     await page.keyboard.press('Tab');
   };
+  await page.waitForSelector('.embed consensus-lab[frame="13"]');
+  const [frame = '', sentence = ''] = await page.$eval('.embed [name="frame"] :nth-child(2)', ({ textContent }) =>
+    (/^Frame (\d+): (.*)/.exec(textContent ?? '') ?? []).slice(1),
+  );
+  await page.select('.embed [name="frame"]', frame);
+  const earlier = await page.$eval('.embed textarea', ({ value }) => value);
+  assert.ok(Number(frame) < 13 && earlier.includes(` frame="${frame}"`) && earlier.includes(sentence), earlier);
   await chooseFrames('9,9999');
   await page.waitForSelector('.embed .main-button:disabled');
   await chooseFrames('11, 13');
@@ -375,6 +382,15 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(PNG)').click();
   await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu [aria-label$="over time"] button').click();
+  await until(page, async () => /^<svg/.test(await /** @type {any} */ (window).saved));
+  const history = await page.evaluate(async () => {
+    const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
+    return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
+  });
+  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
+  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Key moments 1 to \d+.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/fixture/blank.html');
   await slides.setContent(text);
@@ -394,6 +410,16 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   await slides.keyboard.press('n');
   assert.ok(await slides.$eval('aside', (notes) => notes.checkVisibility()));
   await assertAccessible(slides);
+});
+
+eachBrowser('a talk begins with a button in the head, and the space bar then plays', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  await standAt(page, 13);
+  await page.locator('#present').click();
+  await page.waitForSelector('html[data-present]');
+  await drawn(page);
+  await page.keyboard.press(' ');
+  await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
 });
 
 eachBrowser('whoever presents has notes in a window of their own', async ({ open }) => {

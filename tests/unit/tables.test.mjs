@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tableSvg } from '../../www/page/drawings.js';
-import { pictureSvg, spaceTimeSvg } from '../../www/page/drawings.js';
+import { pictureSvg, spaceTimeSvg, tableSvg } from '../../www/page/drawings.js';
 import { cellsOf, toCsv, toEmbed, toHtml, toMarkdown } from '../../www/text/tables.js';
 import { rowsOf } from '../../www/view/clients.js';
 import { openLab } from '../fixture/lab.js';
@@ -55,7 +54,7 @@ test('a picture needs nothing else: no script, no font, and it has a title', asy
   const lab = await openLab('nodes a b c\nat 1s crash b');
   await lab.advance({ untilMs: 3000, eventsMax: 100 });
   const frame = lab.frame();
-  const moment = { title: 'A <run>', words: 'b crashes', frame, messages: lab.messages(50) };
+  const moment = { title: 'A <run>', address: '', words: 'b crashes', frame, messages: lab.messages(50) };
   for (const svg of [
     pictureSvg({ ...moment, atMs: frame.timeMs }),
     spaceTimeSvg({ ...moment, told: lab.story(1, frame.frame) }),
@@ -73,10 +72,32 @@ test('bars of clients that overlap stand in rows of their own', () => {
 
 test('the table as a picture has every cell in its column, a title, and no script', () => {
   const cells = { heads: ['Node', 'Log'], rows: [['Jean-Pierre', '<script>']] };
-  const svg = tableSvg({ title: 'A & B', words: '', cells });
+  const svg = tableSvg({ title: 'A & B', words: '', address: '', cells });
   const found = [...svg.matchAll(/<text x="(\d+)" y="\d+" font-weight="\d+">([^<]*)/g)].map(
     ([, x, text]) => `${x} ${text}`,
   );
   assert.deepEqual(found, ['0 Node', '123 Log', '0 Jean-Pierre', '123 &lt;script&gt;']);
   assert.match(svg, /<title>A &amp; B<\/title>/);
+});
+
+test('a picture loses no character of a long cell or sentence, and no line lies on another or outside', () => {
+  const long = `${'a word, '.repeat(30)}${'x'.repeat(200)} z`;
+  const cells = { heads: ['Log'], rows: [[long], ['end']] };
+  const svg = tableSvg({ title: '', words: long, address: 'https://example.org/', cells });
+  const linesOf = (/** @type {string} */ look) => [...svg.matchAll(new RegExp(`y="(\\d+)" ${look}>([^<]*)`, 'g'))];
+  const parts = { 'font-weight="600"': `Log${long}end`, 'fill="#444"': `${long}https://example.org/` };
+  for (const [look, whole] of Object.entries(parts)) {
+    const lines = linesOf(look);
+    assert.equal(
+      lines
+        .map(([, , text]) => text)
+        .join('')
+        .replaceAll(' ', ''),
+      whole.replaceAll(' ', ''),
+    );
+    assert.ok(
+      lines.every(([, y, text = ''], at) => text.length < 80 && Number(y) > Number(lines[at - 1]?.[1] ?? 0) + 14),
+    );
+    assert.ok(Number(lines.at(-1)?.[1]) < Number(/height="(\d+)"/.exec(svg)?.[1]));
+  }
 });

@@ -17,20 +17,35 @@ const LANE = 110;
 const ROW = 28;
 const CHAR_PX = 9;
 const LEFT = 380;
-/** A line of text has so many characters in a drawing that wide. */
-const CHARS_PER_PX = 0.15;
+const TITLE_CHAR_PX = 11;
+const LINE = 19;
+/** A cell with more characters goes on in the next line. */
+const CELL_CHARS = 72;
 const COLOURS = { leader: '#7a4b00', candidate: '#6a3fa0', joining: '#0d6a6a', lost: '#a81b12', line: '#0b5394' };
 
 /**
- * @param {string} title
- * @param {string} words - below the drawing
+ * What stands around a drawing: `title` above it, `words` and the `address` of the run below.
+ * @typedef {{title: string, words: string, address: string}} Margins
+ */
+
+/** Parts a text at spaces into lines of so many characters. @param {string} text @param {number} room */
+function linesOf(text, room) {
+  return text.match(new RegExp(`\\S(?:.{0,${room - 2}}\\S)?(?=\\s|$)|\\S{${room}}`, 'gu')) ?? [];
+}
+
+/**
+ * @param {Margins} margins
  * @param {{width: number, height: number}} size - of what is drawn
  * @param {string} body
  */
-function sheet(title, words, { width, height }, body) {
-  const [w, h] = [Math.ceil(width) + 2 * MARGIN, Math.ceil(height) + 5 * MARGIN];
-  const room = Math.floor(w * CHARS_PER_PX);
-  const short = words.length > room ? `${words.slice(0, room - 1)}…` : words;
+function sheet({ title, words, address }, { width, height }, body) {
+  const inner = Math.ceil(Math.max(width, TITLE_CHAR_PX * title.length, CHAR_PX * address.length, LEFT));
+  const lines = [...linesOf(words, Math.floor(inner / CHAR_PX)), address];
+  const top = Math.ceil(height) + 3.5 * MARGIN;
+  const [w, h] = [inner + 2 * MARGIN, top + lines.length * LINE];
+  const foot = lines.map(
+    (line, at) => `<text x="${MARGIN}" y="${top + at * LINE}" fill="#444">${escaped(line)}</text>`,
+  );
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${w}" height="${h}" viewBox="0 0 ${w} ${h}" font-family="system-ui, sans-serif" font-size="14">
 <title>${escaped(title)}</title>
 <rect width="100%" height="100%" fill="#fff"/>
@@ -38,18 +53,18 @@ function sheet(title, words, { width, height }, body) {
 <g transform="translate(${MARGIN} ${2.2 * MARGIN})">
 ${body}
 </g>
-<text x="${MARGIN}" y="${h - MARGIN}" fill="#444"><title>${escaped(words)}</title>${escaped(short)}</text>
+${foot.join('\n')}
 </svg>
 `;
 }
 
 /**
  * The nodes in a ring with the messages between them.
- * @param {{title: string, words: string, frame: Frame, messages: Message[], atMs: number}} moment
+ * @param {Margins & {frame: Frame, messages: Message[], atMs: number}} moment
  */
-export function pictureSvg({ title, words, ...moment }) {
+export function pictureSvg(moment) {
   const { body, ...size } = drawRing(moment);
-  return sheet(title, words, size, body);
+  return sheet(moment, size, body);
 }
 
 /** The same without any words around it, as wide as it is given room. @param {Parameters<typeof drawRing>[0]} moment */
@@ -84,32 +99,33 @@ function drawRing({ frame, messages, atMs }) {
 }
 
 /**
- * The table of the nodes. A character is given more room than most fonts need: the reader's fonts are not known.
- * @param {{title: string, words: string, cells: import('../text/tables.js').Cells}} moment
+ * A table. A character is given more room than most fonts need: the reader's fonts are not known.
+ * @param {Margins & {cells: import('../text/tables.js').Cells}} moment
  */
-export function tableSvg({ title, words, cells: { heads, rows } }) {
-  const all = [heads, ...rows];
-  const widths = heads.map((_, at) => MARGIN + CHAR_PX * Math.max(...all.map((row) => row[at]?.length ?? 0)));
+export function tableSvg({ cells: { heads, rows }, ...margins }) {
+  const all = [heads, ...rows].map((row) => row.map((text) => linesOf(text, CELL_CHARS)));
+  const longest = (/** @type {{length: number}[]} */ some) => Math.max(1, ...some.map(({ length }) => length));
+  const widths = heads.map((_, at) => MARGIN + CHAR_PX * longest(all.flatMap((row) => row[at] ?? [])));
   const leftOf = (/** @type {number} */ at) => widths.slice(0, at).reduce((sum, one) => sum + one, 0);
-  const width = Math.max(leftOf(heads.length), CHAR_PX * title.length);
-  const lines = all.map((row, index) => {
-    const y = (index + 1) * ROW;
-    const texts = row.map(
-      (text, at) =>
-        `<text x="${leftOf(at)}" y="${y - 9}" font-weight="${index === 0 || at === 0 ? 600 : 400}">${escaped(text)}</text>`,
-    );
-    return `${texts.join('')}<path d="M0 ${y}H${width}" stroke="${index === 0 ? '#333' : '#ccc'}"/>`;
+  const width = leftOf(heads.length);
+  let height = 0;
+  const drawn = all.map((row, index) => {
+    const texts = row.flatMap((lines, at) => {
+      const weight = index === 0 || at === 0 ? 600 : 400;
+      const placeOf = (/** @type {number} */ line) => `x="${leftOf(at)}" y="${height + (line + 1) * LINE}"`;
+      return lines.map((text, line) => `<text ${placeOf(line)} font-weight="${weight}">${escaped(text)}</text>`);
+    });
+    height += ROW + (longest(row) - 1) * LINE;
+    return `${texts.join('')}<path d="M0 ${height}H${width}" stroke="${index === 0 ? '#333' : '#ccc'}"/>`;
   });
-  return sheet(title, words, { width, height: all.length * ROW }, lines.join('\n'));
+  return sheet(margins, { width, height }, drawn.join('\n'));
 }
 
 /**
  * Time downwards, a line a node, the messages between them.
- * @param {{title: string, words: string, frame: Frame, messages: Message[], told:
- *   import('../engine/messages.js').Told[]}}
- *   moment
+ * @param {Margins & {frame: Frame, messages: Message[], told: import('../engine/messages.js').Told[]}} moment
  */
-export function spaceTimeSvg({ title, words, frame, messages, told }) {
+export function spaceTimeSvg({ frame, messages, told, ...margins }) {
   const from = told[0]?.frame ?? frame.frame;
   const data = { messages, from, frame: frame.frame, nodes: frame.rows, turns: [] };
   const heads = frame.rows.map(
@@ -132,8 +148,7 @@ export function spaceTimeSvg({ title, words, frame, messages, told }) {
   const size = { width: LEFT + frame.rows.length * LANE, height: (told.length + 1) * ROW };
   const drawing = `<g transform="translate(${LEFT} 10)">${[...lines, ...arrows].join('\n')}</g>`;
   return sheet(
-    title,
-    words,
+    margins,
     size,
     [...heads, `<g transform="translate(0 10)">${sentences.join('\n')}</g>`, drawing].join('\n'),
   );

@@ -32,6 +32,24 @@ function menuOf(name, choices) {
   return h('select', { name }, ...Object.entries(choices).map(([text, value]) => h('option', { value, text })));
 }
 
+/** The key moments that are worth the most. @param {Offer['lab']} lab */
+function keyFramesOf(lab) {
+  // The start of each node is a key moment, and makes a dull slide.
+  const first = Math.min(lab.frame().rows.length, lab.status().frames);
+  const marks = lab.marks(0).filter(({ frame }) => frame >= first);
+  return worthMost(marks, MOMENTS_MAX).map(({ frame }) => frame);
+}
+
+/**
+ * The frames to open at, by their sentences: the shown one first, then the key frame before it, of which a run that
+ * was paused still tells.
+ * @param {Offer['lab']} lab
+ */
+function openingsOf(lab) {
+  const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab)];
+  return Object.fromEntries(frames.map((frame) => [`Frame ${frame}: ${lab.frame({ frame }).sentence}`, `${frame}`]));
+}
+
 /** What can be chosen, by its label. @param {Offer} offer */
 function fieldsOf({ lab, tab }) {
   const views = TABS.filter(({ id }) => isOffered(lab, id)).map(({ id, title }) => [title, id === 'state' ? '' : id]);
@@ -41,6 +59,7 @@ function fieldsOf({ lab, tab }) {
     View: menuOf('view', Object.fromEntries(views)),
     Controls: menuOf('controls', { 'play and step': 'mini', 'the whole lab': 'full', none: 'none' }),
     Theme: menuOf('theme', { 'as the page': '', light: 'light', dark: 'dark', 'black on white': 'paper' }),
+    'Opens at': menuOf('frame', openingsOf(lab)),
     'Only these frames': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 18 }),
   };
   fields.View.value = tab === 'state' ? '' : tab;
@@ -52,11 +71,11 @@ function fieldsOf({ lab, tab }) {
  * @param {ReturnType<typeof fieldsOf>} fields
  * @param {import('../engine/messages.js').Status} status
  */
-function choiceOf({ Width, Height, View, Controls, Theme, 'Only these frames': chosen }, status) {
+function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, 'Only these frames': chosen }, status) {
   const frames = readStops(chosen.value);
   if (frames.some((frame) => frame > status.frames)) throw new Error(`This run has ${status.frames} frames so far.`);
   return {
-    frame: frames[0] ?? status.frame,
+    frame: frames[0] ?? Number(opening.value),
     style: [Width.value, Height.disabled ? '' : Height.value].filter((part) => part !== '').join('; '),
     look: { frames: frames.join(), view: View.value, controls: Controls.value, theme: Theme.value },
   };
@@ -90,6 +109,7 @@ export function openEmbed(offer) {
   const draw = () => {
     // The whole lab is as high as it needs to be.
     fields.Height.disabled = fields.Controls.value === 'full';
+    fields['Opens at'].disabled = frames.value.trim() !== '';
     let mistake = '';
     try {
       const { frame, style, look } = choiceOf(fields, lab.status());
@@ -112,9 +132,7 @@ export function openEmbed(offer) {
   });
   choices.addEventListener('change', () => clearTimeout(typing));
   suggest.addEventListener('click', () => {
-    // The start of each node is a key moment, and makes a dull slide.
-    const marks = lab.marks(0).filter(({ frame }) => frame >= Math.min(lab.frame().rows.length, lab.status().frames));
-    frames.value = String(worthMost(marks, MOMENTS_MAX).map(({ frame }) => frame));
+    frames.value = String(keyFramesOf(lab));
     draw();
   });
   take.addEventListener('click', async () => {

@@ -68,7 +68,13 @@ fetchScenarios(shelves, say);
 /** @type {import('./guides.js').Page} */
 const guided = { shelves, shown, run, library: () => scenarioMenu.open(), onDone: () => void listScenarios() };
 const sharing = createSharing(
-  { link: byId('share'), more: byId('share-more'), menu: byId('share-menu'), setUp: byId('set-up') },
+  {
+    link: byId('share'),
+    more: byId('share-more'),
+    menu: byId('share-menu'),
+    setUp: byId('set-up'),
+    presenter: byId('present'),
+  },
   { shown, scenario: plainScenario, say },
 );
 const checking = createChecking({

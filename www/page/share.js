@@ -6,11 +6,14 @@
 import { noteUsedColumns, shownColumns } from '../element/columns.js';
 import { isRecord } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
+import { keysUpTo } from '../run/marks.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
 import { cellsOf, toCsv, toHtml, toMarkdown } from '../text/tables.js';
 import { clock } from '../text/words.js';
 import { h } from '../view/dom.js';
+import { SIGNS_MAX } from '../view/over-time.js';
+import { signsOverTime } from '../view/parts/reigns.js';
 import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawings.js';
 import { openEmbed } from './embed.js';
 import { fillSlides } from './slides.js';
@@ -33,6 +36,7 @@ const LOG = { frames: 2_000, messages: 1_000 };
  * @property {() => string} scenario - the id of the shown one; '' where the run is not just that
  * @property {(text: string) => Promise<boolean>} copy
  * @property {(words: string) => void} say
+ * @property {() => string} address - of the run, short enough to be typed from paper
  * @property {() => void} present
  */
 
@@ -152,9 +156,36 @@ async function embed({ shown, scenario, copy }) {
   openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
 }
 
-/** @param {ConsensusLab} element */
-async function table(element) {
-  return tableSvg(await momentOf(element));
+/** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */
+
+/** @type {Draw} */
+async function table(element, address) {
+  return tableSvg({ ...(await momentOf(element)), address });
+}
+
+/** The last key moments up to the shown frame, with what each node was. @type {Draw} */
+async function overTime(element, address) {
+  const { lab, frame, title } = await momentOf(element);
+  const marks = lab.marks(0);
+  const end = keysUpTo({ marks, status: lab.status() }, frame.frame);
+  const from = Math.max(0, end - DIAGRAM.frames);
+  const moments = lab.overTime(from, end - from);
+  if (!moments[0]) throw new Error('Nothing has happened yet. Go to a later frame.');
+  const { rows } = lab.frame({ frame: moments[0].frame });
+  const signs = signsOverTime(moments, { rows, shown: frame.rows }, lab.setup.columns);
+  const nodes = frame.rows.length > SIGNS_MAX ? [] : frame.rows;
+  const failures = new Set(marks.flatMap((mark) => (mark.kind === 'failure' ? [mark.frame] : [])));
+  const cells = {
+    heads: ['Time', 'What happened', ...nodes.map(({ name }) => name)],
+    rows: moments.map(({ frame: at, timeMs, sentence }) => [
+      `${clock(timeMs)}${failures.has(at) ? ' ✗' : ''}`,
+      sentence,
+      ...nodes.map(({ node }) => signs.get(at)?.find((one) => one.node === node)?.word ?? ''),
+    ]),
+  };
+  const hasFailure = moments.some((moment) => failures.has(moment.frame));
+  const words = `Key moments ${from + 1} to ${end}.${hasFailure ? ' ✗ marks a failure.' : ''}`;
+  return tableSvg({ title, words, address, cells });
 }
 
 /** The key moments as sentences, a line each. @param {ConsensusLab} element */
@@ -164,18 +195,18 @@ async function sentences(element) {
   return `${lab.setup.title}\n\n${lines.join('')}`;
 }
 
-/** @param {ConsensusLab} element */
-async function picture(element) {
+/** @type {Draw} */
+async function picture(element, address) {
   const { lab, frame, title, words } = await momentOf(element);
-  return pictureSvg({ title, words, frame, messages: lab.messages(PICTURE_MESSAGES), atMs: frame.timeMs });
+  return pictureSvg({ title, words, address, frame, messages: lab.messages(PICTURE_MESSAGES), atMs: frame.timeMs });
 }
 
-/** @param {ConsensusLab} element */
-async function spaceTime(element) {
+/** @type {Draw} */
+async function spaceTime(element, address) {
   const { lab, frame, title, words } = await momentOf(element);
   const from = Math.max(1, frame.frame - DIAGRAM.frames + 1);
   const told = lab.story(from, frame.frame - from + 1);
-  return spaceTimeSvg({ title, words, frame, messages: lab.messages(DIAGRAM.messages), told });
+  return spaceTimeSvg({ title, words, address, frame, messages: lab.messages(DIAGRAM.messages), told });
 }
 
 /**
@@ -269,10 +300,10 @@ export function fillShare(room, page) {
   };
   const copied = (/** @type {string} */ what, /** @type {() => Promise<string>} */ make) => async () =>
     say((await copy(await make())) ? `Copied: ${what}.` : 'Not copied: the browser does not allow it.');
-  const svg = (/** @type {(element: ConsensusLab) => Promise<string>} */ draw) => async () =>
-    save(fileName(shown(), 'svg'), new Blob([await draw(shown())], { type: 'image/svg+xml' }));
-  const png = (/** @type {(element: ConsensusLab) => Promise<string>} */ draw) => async () =>
-    save(fileName(shown(), 'png'), await toPng(await draw(shown())));
+  const svg = (/** @type {Draw} */ draw) => async () =>
+    save(fileName(shown(), 'svg'), new Blob([await draw(shown(), page.address())], { type: 'image/svg+xml' }));
+  const png = (/** @type {Draw} */ draw) => async () =>
+    save(fileName(shown(), 'png'), await toPng(await draw(shown(), page.address())));
   const text =
     (/** @type {string} */ ending, /** @type {(element: ConsensusLab) => Promise<string>} */ make) => async () =>
       save(fileName(shown(), ending), new Blob([await make(shown())], { type: 'text/plain' }));
@@ -302,6 +333,7 @@ export function fillShare(room, page) {
       entry('Present (p)', page.present),
     ),
     group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
+    group('Save the table over time', entry('SVG', svg(overTime)), entry('PNG', png(overTime))),
     group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),
     group('Save the space-time diagram', entry('SVG', svg(spaceTime)), entry('PNG', png(spaceTime))),
     group(

@@ -7,11 +7,11 @@ import { controlOf } from '../element/keys.js';
 import { placeSheet } from './looks.js';
 
 /**
- * @param {Record<'link' | 'more' | 'menu' | 'setUp', HTMLElement>} parts - `setUp`: the menu opens below it where the
- *   head has no room for `more`
+ * @param {Record<'link' | 'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - `setUp`: the menu opens below
+ *   it where the head has no room for `more`
  * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'say'>} page
  */
-export function createSharing({ link, more, menu, setUp }, { shown, scenario, say }) {
+export function createSharing({ link, more, menu, setUp, presenter }, { shown, scenario, say }) {
   /** What the link will carry is said before it is copied. */
   function nameLink() {
     const isOneOfMany = (shown().status?.branches.length ?? 1) > 1;
@@ -40,10 +40,16 @@ export function createSharing({ link, more, menu, setUp }, { shown, scenario, sa
   async function shareMore() {
     if (menu.matches(':popover-open')) return menu.hidePopover();
     const { fillShare } = await import('./share.js');
-    fillShare(menu, { shown, scenario, copy, say, present: () => void presentRun() });
+    fillShare(menu, { shown, scenario, address, copy, say, present: () => void presentRun() });
     menu.showPopover();
     placeSheet(menu, more.checkVisibility() ? more : setUp);
     menu.querySelector('button')?.focus();
+  }
+
+  /** A link to a moment is too long to be typed from paper; that to a scenario is not. */
+  function address() {
+    const id = scenario();
+    return `${location.origin}${location.pathname}${id && `#${id}`}`;
   }
 
   async function presentRun() {
@@ -55,6 +61,7 @@ export function createSharing({ link, more, menu, setUp }, { shown, scenario, sa
     if (event.target === shown()) nameLink();
   });
   link.addEventListener('click', () => void copyLink().catch((error) => say(error.message)));
+  presenter.addEventListener('click', () => void presentRun());
   more.addEventListener('click', () => void shareMore());
   document.addEventListener('keydown', (event) => {
     const [target] = event.composedPath();
@@ -62,11 +69,8 @@ export function createSharing({ link, more, menu, setUp }, { shown, scenario, sa
       target instanceof Element && !['text', 'select'].includes(controlOf(target)) && !target.closest('dialog');
     if (event.key === 'p' && isFree && !event.ctrlKey && !event.metaKey && !event.altKey) void presentRun();
   });
-  // A link to a moment is too long to be typed from paper; that to a scenario is not.
   window.addEventListener('beforeprint', () => {
-    const id = scenario();
-    const address = `${location.origin}${location.pathname}${id && `#${id}`}`;
-    document.documentElement.style.setProperty('--address', JSON.stringify(address));
+    document.documentElement.style.setProperty('--address', JSON.stringify(address()));
   });
   return { nameLink, copyLink };
 }

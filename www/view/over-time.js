@@ -70,7 +70,7 @@ export function renderOverTime(host, data, send) {
 }
 
 /** With more nodes than this a column of signs each would leave no room for words. */
-const SIGNS_MAX = 40;
+export const SIGNS_MAX = 40;
 /** More words than this that came or went are counted. */
 const WORDS_MAX = 6;
 /** With more nodes than this their signs stand close together. */
