@@ -4,7 +4,7 @@
  */
 
 import { button, h, icon, keep, onPress, setText, show } from './dom.js';
-import { compareLists } from './parts/values.js';
+import { compareLists } from './parts/was-now.js';
 
 /** @typedef {import('../engine/messages.js').Moment} Moment */
 /** @typedef {import('./dom.js').Send} Send */

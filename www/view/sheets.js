@@ -5,7 +5,7 @@
 
 import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from './dom.js';
 import { renderNodeFilter } from './parts/node-filter.js';
-import { valueParts } from './parts/values.js';
+import { valueParts } from './parts/was-now.js';
 import { createWidths } from './parts/widths.js';
 
 /** @typedef {import('../engine/messages.js').SheetCard} SheetCard */

@@ -6,7 +6,7 @@
 import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from './dom.js';
 import { createInView } from './parts/in-view.js';
 import { renderTimers } from './parts/timers.js';
-import { valueParts } from './parts/values.js';
+import { valueParts } from './parts/was-now.js';
 import { createWidths } from './parts/widths.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
