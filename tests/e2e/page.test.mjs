@@ -406,8 +406,12 @@ eachBrowser('what is said of a scenario follows the shown branch', async ({ open
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
   assert.match(await said(), /^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  const { hash } = new URL(await ask(page, (element) => element.toURL()));
   await ask(page, (element) => element.show(0));
   assert.equal(await said(), before);
+  const linked = await open(PAGE + hash);
+  await drawn(linked);
+  assert.match(await textOf(linked, '.about .description'), /^In the original run: Aïcha votes/);
 });
 
 eachBrowser(

@@ -2,6 +2,7 @@
 // and carry a moment away.
 
 import assert from 'node:assert/strict';
+import { readLink } from '../../www/run/link.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, choose, drawn, press, settle, textOf, textsOf, until, untilHead, view } from './lab.mjs';
 
@@ -277,8 +278,11 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
     (/^Frame (\d+): (.*)/.exec(textContent ?? '') ?? []).slice(1),
   );
   await page.select('.embed [name="frame"]', frame);
+  await page.waitForSelector(`.embed consensus-lab[frame="${frame}"]`);
   const earlier = await page.$eval('.embed textarea', ({ value }) => value);
   assert.ok(Number(frame) < 13 && earlier.includes(` frame="${frame}"`) && earlier.includes(sentence), earlier);
+  const linked = await readLink(/#v1[^"]*/.exec(earlier)?.[0] ?? '', null);
+  assert.equal(linked && 'kept' in linked && linked.kept.frame, Number(frame));
   await chooseFrames('9,9999');
   await page.waitForSelector('.embed .main-button:disabled');
   await chooseFrames('11, 13');
@@ -389,8 +393,8 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
   });
-  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
-  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Key moments 1 to \d+.*#raft\/r-vote-once$/);
+  assert.match(history, /What changed\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
+  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Key moments from frame 1 to 13.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/fixture/blank.html');
   await slides.setContent(text);
@@ -420,6 +424,8 @@ eachBrowser('a talk begins with a button in the head, and the space bar then pla
   await drawn(page);
   await page.keyboard.press(' ');
   await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
+  await page.keyboard.press('Escape');
+  await page.waitForFunction(() => document.activeElement?.id === 'present');
 });
 
 eachBrowser('whoever presents has notes in a window of their own', async ({ open }) => {

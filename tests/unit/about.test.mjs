@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { claimOf, descriptionOf, rulesOf, withDescription, withPlainTitle } from '../../www/text/about.js';
+import { claimOf, descriptionOf, ofOriginal, rulesOf, withDescription, withPlainTitle } from '../../www/text/about.js';
 
 const rules = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ({
   id,
@@ -71,4 +71,12 @@ test('what the checker finds is named by titles, and no other line changes', () 
     withPlainTitle('title  Without a, b: one_host breaks\nrules -a -b\n', setup),
     'title  Without “A” and “B”: “One host” breaks\nrules -a -b\n',
   );
+});
+
+test('however often a run is changed and passed on, its description says once which run it is of', () => {
+  const once = withDescription('title u\n', '# It breaks.\n', true);
+  assert.equal(descriptionOf(once), 'In the original run: It breaks.');
+  assert.equal(withDescription('title u\n', once, true), once);
+  assert.equal(ofOriginal(descriptionOf(once)), ofOriginal('It breaks.'));
+  assert.equal(ofOriginal(''), '');
 });

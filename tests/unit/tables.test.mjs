@@ -42,7 +42,14 @@ test('a snippet has the element, and inside it the same table for whoever runs n
   await lab.advance({ untilMs: 3000, eventsMax: 100 });
   const frame = lab.frame();
   const cells = cellsOf(lab.setup, frame, [0]);
-  const moment = { cells, sentence: frame.sentence, title: 'A & B', link: 'https://x/#a"b', source: 'e.js', frame: 9 };
+  const moment = {
+    cells,
+    sentence: frame.sentence,
+    title: 'A & B\u0001',
+    link: 'https://x/#a"b',
+    source: 'e.js',
+    frame: 9,
+  };
   const plain = toEmbed({ ...moment, scenario: 'toy/a', script: '' });
   assert.match(plain, /<consensus-lab scenario="toy\/a" frame="9" controls="mini">\n {2}<figure>/);
   assert.ok(plain.includes(toHtml(cells, '    ')) && plain.includes('#a&quot;b') && plain.includes('A &amp; B'));
@@ -72,12 +79,12 @@ test('bars of clients that overlap stand in rows of their own', () => {
 
 test('the table as a picture has every cell in its column, a title, and no script', () => {
   const cells = { heads: ['Node', 'Log'], rows: [['Jean-Pierre', '<script>']] };
-  const svg = tableSvg({ title: 'A & B', words: '', address: '', cells });
+  const svg = tableSvg({ title: 'A & B\u0001', words: '', address: '', cells });
   const found = [...svg.matchAll(/<text x="(\d+)" y="\d+" font-weight="\d+">([^<]*)/g)].map(
     ([, x, text]) => `${x} ${text}`,
   );
   assert.deepEqual(found, ['0 Node', '123 Log', '0 Jean-Pierre', '123 &lt;script&gt;']);
-  assert.match(svg, /<title>A &amp; B<\/title>/);
+  assert.match(svg, /<title>A &amp; B\uFFFD<\/title>/);
 });
 
 test('a picture loses no character of a long cell or sentence, and no line lies on another or outside', () => {

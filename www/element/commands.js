@@ -11,6 +11,7 @@ import { nameOf } from './scene.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
 import { nextStop, stopsOf, withinStops } from '../run/stops.js';
+import { isScriptsRun } from '../run/marks.js';
 import { verdictOf } from '../run/verdict.js';
 import { withPlainTitle } from '../text/about.js';
 import { nextSpeed } from '../text/words.js';
@@ -212,7 +213,8 @@ export function tellEnd({ lab, shown, emit, reflection }) {
   const { outcome, branch } = lab.status();
   const { properties } = lab.frame();
   emit('lab-ended', { outcome });
-  const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript: branch === 0 };
+  const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
+  const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
   reflection.add(`End of the scenario: ${verdictOf(seen).words}.`);
   shown.isFollowing = true;
 }

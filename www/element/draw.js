@@ -22,11 +22,11 @@ import {
   titleOf,
 } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
-import { unscripted } from '../run/marks.js';
+import { isScriptsRun } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
 import { stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
-import { rulesOf } from '../text/about.js';
+import { ofOriginal, rulesOf } from '../text/about.js';
 import { MARKS, SPEEDS, clock, count, rateWords, speedWords } from '../text/words.js';
 import { button, h, icon, keep, once, setAttribute, setText, show } from '../view/dom.js';
 import { renderAbout } from '../view/about.js';
@@ -78,13 +78,14 @@ function drawHead(scene) {
   setText(layout.protocol, whatRuns(lab.setup));
   setAttribute(layout.protocol, 'title', lab.setup.protocol.summary);
   const { status, frame, last } = model;
+  const isScript = isScriptsRun(status, shown.hasActions, model.marks);
   const verdict = verdictOf({
     setup: lab.setup,
     outcome: status.outcome,
     now: frame.properties,
     last,
     isFree: shown.isFree,
-    isScript: status.branch === 0 && !(shown.hasActions && unscripted(model.marks).length > 0),
+    isScript,
   });
   shown.verdicts.set(status.branch, verdict.standing);
   renderOutcome(layout.outcome, verdict, send);
@@ -93,7 +94,11 @@ function drawHead(scene) {
   const isToRun = model.isToRun && !shown.isFree;
   renderAbout(
     layout.about,
-    { ...aboutShown(scene), measured: isToRun || shown.isFree ? [] : measuredOf(status, shown, verdict), isToRun },
+    {
+      ...aboutShown(scene, isScript),
+      measured: isToRun || shown.isFree ? [] : measuredOf(status, shown, verdict),
+      isToRun,
+    },
     send,
   );
   renderLadder(layout.ladder, ladderData(scene), send);
@@ -107,14 +112,14 @@ const ruleWords = new WeakMap();
 /**
  * The author's words are of the script's own run; the rules are those of the shown frame.
  * @param {Scene} scene
+ * @param {boolean} isScript - that run is shown
  */
-function aboutShown({ lab, model: { status, frame }, shown: { about, isFree } }) {
+function aboutShown({ lab, model: { frame }, shown: { about, isFree } }, isScript) {
   if (isFree || lab.setup.rules.length === 0) return { ...about, rules: '' };
   const [known, of] = [ruleWords.get(lab), frame.rules.join()];
   const words = known?.of === of ? known.words : rulesOf(lab.setup, frame.rules);
   ruleWords.set(lab, { of, words });
-  const lead = status.branch === 0 || about.description === '' ? '' : 'In the original run: ';
-  return { ...about, description: lead + about.description, rules: words };
+  return { ...about, description: isScript ? about.description : ofOriginal(about.description), rules: words };
 }
 
 /**

@@ -23,6 +23,7 @@ import { createPlayback } from '../run/playback.js';
 import { createQueue } from '../run/queue.js';
 import { isDecided } from '../run/verdict.js';
 import { createWalk } from '../run/walk.js';
+import { isScriptsRun } from '../run/marks.js';
 import { withDescription } from '../text/about.js';
 import { setText } from '../view/dom.js';
 
@@ -247,7 +248,7 @@ function linkOf({ lab, alone, shown }) {
     const { unit, isFree, tab } = shown;
     return writeLink({
       version: lab.setup.version,
-      script: withDescription(lab.script(), lab.setup.script),
+      script: withDescription(lab.script(), lab.setup.script, !isScriptsRun(status, shown.hasActions, lab.marks(0))),
       frame: status.frame,
       fingerprint: lab.frame().fingerprint,
       unit,

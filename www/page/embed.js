@@ -12,13 +12,14 @@ import { toEmbed } from '../text/tables.js';
 import { h, setAttribute, setText } from '../view/dom.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
+/** @typedef {Pick<Embedded, 'frame' | 'sentence' | 'cells' | 'link'>} Figure */
 
 /**
  * @typedef {object} Offer
  * @property {import('../engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
- * @property {Omit<Embedded, 'frame' | 'sentence' | 'cells'>} run
- * @property {(frame: number) => Pick<Embedded, 'frame' | 'sentence' | 'cells'>} figureOf
+ * @property {Omit<Embedded, keyof Figure>} run
+ * @property {(frame: number) => Promise<Figure>} figureOf
  * @property {(text: string) => Promise<boolean>} copy
  */
 
@@ -35,7 +36,8 @@ function menuOf(name, choices) {
 /** The key moments that are worth the most. @param {Offer['lab']} lab */
 function keyFramesOf(lab) {
   // The start of each node is a key moment, and makes a dull slide.
-  const first = Math.min(lab.frame().rows.length, lab.status().frames);
+  const { frames } = lab.status();
+  const first = Math.min(lab.frame({ frame: frames }).rows.length, frames);
   const marks = lab.marks(0).filter(({ frame }) => frame >= first);
   return worthMost(marks, MOMENTS_MAX).map(({ frame }) => frame);
 }
@@ -82,7 +84,7 @@ function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, '
 }
 
 /** @param {Offer} offer */
-export function openEmbed(offer) {
+export async function openEmbed(offer) {
   const { lab, run, figureOf, copy } = offer;
   const fields = fieldsOf(offer);
   const frames = fields['Only these frames'];
@@ -106,14 +108,15 @@ export function openEmbed(offer) {
     h('p', { class: 'embed-buttons' }, take, close, said),
     preview,
   );
-  const draw = () => {
+  const drawNow = async () => {
     // The whole lab is as high as it needs to be.
     fields.Height.disabled = fields.Controls.value === 'full';
+    // Chosen frames open at the first of them.
     fields['Opens at'].disabled = frames.value.trim() !== '';
     let mistake = '';
     try {
       const { frame, style, look } = choiceOf(fields, lab.status());
-      snippet.value = toEmbed({ ...run, ...figureOf(frame) }, { ...look, style });
+      snippet.value = toEmbed({ ...run, ...(await figureOf(frame)) }, { ...look, style });
       for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
       setAttribute(preview, 'frame', frame);
       preview.style.cssText = style;
@@ -123,6 +126,10 @@ export function openEmbed(offer) {
     setText(said, mistake);
     setAttribute(frames, 'aria-invalid', mistake !== '');
     take.disabled = mistake !== '';
+  };
+  let drawn = Promise.resolve();
+  const draw = () => {
+    drawn = drawn.then(drawNow);
   };
   choices.addEventListener('change', draw);
   let typing = 0;
@@ -136,13 +143,14 @@ export function openEmbed(offer) {
     draw();
   });
   take.addEventListener('click', async () => {
+    await drawn;
     const isCopied = await copy(snippet.value);
     if (!isCopied) snippet.select();
     setText(said, isCopied ? 'Copied. Paste it into your page.' : 'Not copied. Copy the selected text yourself.');
   });
   close.addEventListener('click', () => dialog.close());
   dialog.addEventListener('close', () => dialog.remove());
-  draw();
+  await drawNow();
   document.body.append(dialog);
   dialog.showModal();
 }

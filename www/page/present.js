@@ -25,6 +25,7 @@ export function present(element, say) {
     end();
     return false;
   }
+  const opener = document.activeElement;
   const wasLarge = element.hasAttribute('large');
   /** @type {ReturnType<typeof openNotes>} */
   let notes = null;
@@ -41,6 +42,7 @@ export function present(element, say) {
     document.documentElement.removeAttribute('data-present');
     element.removeAttribute('data-present');
     element.toggleAttribute('large', wasLarge);
+    if (opener instanceof HTMLButtonElement) opener.focus();
     if (document.fullscreenElement) void document.exitFullscreen();
   };
   /** A browser leaves the full screen where a second window opens: the talk goes on then. */

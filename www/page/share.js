@@ -4,18 +4,17 @@
  */
 
 import { noteUsedColumns, shownColumns } from '../element/columns.js';
-import { isRecord } from '../element/scene.js';
+import { isRecord, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
-import { keysUpTo } from '../run/marks.js';
+import { linkAt } from '../run/link.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
 import { cellsOf, toCsv, toHtml, toMarkdown } from '../text/tables.js';
 import { clock } from '../text/words.js';
 import { h } from '../view/dom.js';
-import { SIGNS_MAX } from '../view/over-time.js';
-import { signsOverTime } from '../view/parts/reigns.js';
 import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawings.js';
 import { openEmbed } from './embed.js';
+import { overTimeCells } from './over-time-cells.js';
 import { fillSlides } from './slides.js';
 
 /** Up to this frame a scenario is recorded for whoever chooses among its moments. */
@@ -59,7 +58,7 @@ async function momentOf(element) {
   return {
     lab,
     frame,
-    title: lab.setup.title,
+    title: frame.branch === 0 ? lab.setup.title : `${lab.setup.title} (branch “${nameOf(lab.status(), frame.branch)}”)`,
     cells: cellsOf(lab.setup, frame, columnsOf(lab, [frame])),
     words: `${clock(frame.timeMs)}: ${frame.sentence}`,
   };
@@ -148,12 +147,13 @@ async function embed({ shown, scenario, copy }) {
   const lab = await recordAhead(element);
   const link = await element.toURL();
   const source = new URL('../element.js', location.href).href;
-  const run = { title: lab.setup.title, link, source, scenario: scenario(), script: element.script };
-  const figureOf = (/** @type {number} */ at) => {
+  const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script };
+  const figureOf = async (/** @type {number} */ at) => {
     const frame = lab.frame({ frame: at });
-    return { frame: at, sentence: frame.sentence, cells: cellsOf(lab.setup, frame, columnsOf(lab, [frame])) };
+    const cells = cellsOf(lab.setup, frame, columnsOf(lab, [frame]));
+    return { frame: at, sentence: frame.sentence, cells, link: await linkAt(link, frame) };
   };
-  openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
+  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
 }
 
 /** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */
@@ -163,29 +163,10 @@ async function table(element, address) {
   return tableSvg({ ...(await momentOf(element)), address });
 }
 
-/** The last key moments up to the shown frame, with what each node was. @type {Draw} */
+/** @type {Draw} */
 async function overTime(element, address) {
-  const { lab, frame, title } = await momentOf(element);
-  const marks = lab.marks(0);
-  const end = keysUpTo({ marks, status: lab.status() }, frame.frame);
-  const from = Math.max(0, end - DIAGRAM.frames);
-  const moments = lab.overTime(from, end - from);
-  if (!moments[0]) throw new Error('Nothing has happened yet. Go to a later frame.');
-  const { rows } = lab.frame({ frame: moments[0].frame });
-  const signs = signsOverTime(moments, { rows, shown: frame.rows }, lab.setup.columns);
-  const nodes = frame.rows.length > SIGNS_MAX ? [] : frame.rows;
-  const failures = new Set(marks.flatMap((mark) => (mark.kind === 'failure' ? [mark.frame] : [])));
-  const cells = {
-    heads: ['Time', 'What happened', ...nodes.map(({ name }) => name)],
-    rows: moments.map(({ frame: at, timeMs, sentence }) => [
-      `${clock(timeMs)}${failures.has(at) ? ' ✗' : ''}`,
-      sentence,
-      ...nodes.map(({ node }) => signs.get(at)?.find((one) => one.node === node)?.word ?? ''),
-    ]),
-  };
-  const hasFailure = moments.some((moment) => failures.has(moment.frame));
-  const words = `Key moments ${from + 1} to ${end}.${hasFailure ? ' ✗ marks a failure.' : ''}`;
-  return tableSvg({ title, words, address, cells });
+  const { lab, title } = await momentOf(element);
+  return tableSvg({ title, address, ...overTimeCells(lab, !element.isFree) });
 }
 
 /** The key moments as sentences, a line each. @param {ConsensusLab} element */

@@ -81,6 +81,17 @@ export async function readLink(fragment, version) {
 }
 
 /**
+ * A link to another frame of the same branch.
+ * @param {string} url - comes back as it is where it is no link to a moment
+ * @param {Pick<Kept, 'frame' | 'fingerprint'>} moment
+ */
+export async function linkAt(url, { frame, fingerprint }) {
+  const [page = '', fragment = ''] = url.split('#');
+  const reading = await readLink(fragment, null);
+  return reading && 'kept' in reading ? page + (await writeLink({ ...reading.kept, frame, fingerprint })) : url;
+}
+
+/**
  * @param {Uint8Array} packed
  * @param {string | null} version
  * @returns {Promise<Reading>}

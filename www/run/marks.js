@@ -76,3 +76,13 @@ export function keysUpTo({ marks, status }, frame) {
 export function unscripted(marks) {
   return marks.filter(({ kind, scriptLine }) => scriptLine === null && ['fault', 'repair', 'action'].includes(kind));
 }
+
+/**
+ * Whether the shown branch is the script's own run.
+ * @param {Pick<Status, 'branch'>} status
+ * @param {boolean} hasActions - something may have been done by hand
+ * @param {Mark[]} marks
+ */
+export function isScriptsRun({ branch }, hasActions, marks) {
+  return branch === 0 && !(hasActions && unscripted(marks).length > 0);
+}

@@ -8,6 +8,7 @@ import { list } from './words.js';
 
 /** So many rules are named; more are counted. */
 const NAMED_MAX = 3;
+const ORIGINAL = 'In the original run:';
 
 /**
  * What the author says of it: the comment at the head of the script.
@@ -24,10 +25,18 @@ export function descriptionOf(script) {
  * The same run as another script, with what the author of the first said of it.
  * @param {string} script
  * @param {string} from - whose comment is taken over
+ * @param {boolean} [isChanged] - somebody has made another run of it, of which the comment need not be true
  */
-export function withDescription(script, from) {
+export function withDescription(script, from, isChanged = false) {
   const head = headOf(from);
-  return head.length === 0 || headOf(script).length > 0 ? script : `${head.join('\n')}\n${script}`;
+  if (head.length === 0 || headOf(script).length > 0) return script;
+  const lead = isChanged && !descriptionOf(from).startsWith(ORIGINAL) ? [`# ${ORIGINAL}`] : [];
+  return [...lead, ...head, script].join('\n');
+}
+
+/** A description beside a run that somebody has changed. @param {string} description */
+export function ofOriginal(description) {
+  return description === '' || description.startsWith(ORIGINAL) ? description : `${ORIGINAL} ${description}`;
 }
 
 /**

@@ -81,16 +81,17 @@ const SIGNS_FEW = 10;
 /**
  * One row for a commit that node after node learns in the same words and with the same changes.
  * @param {Pick<OverTimeData, 'moments' | 'nodes' | 'failures'>} data
+ * @param {boolean} [isAnyNews] - not for commits alone
  * @returns {MomentRow[]}
  */
-export function folded({ moments, nodes, failures }) {
+export function folded({ moments, nodes, failures }, isAnyNews = false) {
   /** @type {MomentRow[]} */
   const rows = [];
   let before = '';
   for (const moment of moments) {
     const subject = nodes.find(({ name }) => moment.sentence.startsWith(`${name} `));
     const changes = moment.cells.find(({ node }) => node === subject?.node)?.changes;
-    const isFoldable = subject && moment.mark === 'commit' && !failures.has(moment.frame);
+    const isFoldable = subject && (isAnyNews || moment.mark === 'commit') && !failures.has(moment.frame);
     const news = isFoldable ? JSON.stringify([moment.sentence.slice(subject.name.length), changes]) : '';
     if (isFoldable && news === before) rows.at(-1)?.also.push(subject.name);
     else rows.push({ ...moment, also: [] });

@@ -1,0 +1,34 @@
+// The picture of the table over time tells what the view tells.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { overTimeCells } from '../../www/page/over-time-cells.js';
+
+// What the lab fetches lies beside it here.
+Object.assign(globalThis, {
+  location: new URL('file:///page'),
+  fetch: async (/** @type {URL} */ url) =>
+    new Response(readFileSync(new URL(url)), { headers: { 'content-type': 'application/wasm' } }),
+});
+const { openLab } = await import('../../www/engine/lab.js');
+
+/** The rows at the end of a run of Raft, a line each. @param {string} script */
+async function rowsOf(script) {
+  const lab = await openLab(`protocol raft\nspacing 0ms\n${script}`, { engine: 'in-page', seed: '1' });
+  assert.throws(() => overTimeCells(lab, true), /Nothing has happened yet/);
+  await lab.finish();
+  const { rows } = overTimeCells(lab, true).cells;
+  lab.dispose();
+  return rows.map((row) => row.join('|')).join('\n');
+}
+
+test('a missed expectation is marked', async () => {
+  const rows = await rowsOf('nodes a b c\nat 1s crash b\nrun 2s\nexpect at 1.5s role a is leader');
+  assert.match(rows, /^1.00\ss ✗\|b crashes.*\|b: crashed\|follower\|crashed\|follower$/m);
+});
+
+test('a commit that fifty nodes learn leaves room for their election', async () => {
+  const rows = await rowsOf(`nodes ${Array.from({ length: 50 }, (_, at) => `n${at}`).join(' ')}\nrun 12s`);
+  assert.match(rows, /becomes leader.*Role . candidate → . leader.*the same at \d\d more nodes/s);
+});
