@@ -34,7 +34,7 @@ use std::task::Poll;
 use crate::node::NodeId;
 use crate::protocol::{self, ProtocolCard};
 use crate::scenario;
-use crate::view::{Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, Told};
+use crate::view::{Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, StoryLine};
 
 pub use crate::scenario::{Completion, Diagnostic, complete};
 pub use job::{Difference, Found, Job};
@@ -95,7 +95,7 @@ pub trait Lab {
     fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment>;
 
     /// What so many frames of the shown branch have to say, from frame `from` on.
-    fn story(&mut self, from: usize, count: usize) -> Vec<Told>;
+    fn story(&mut self, from: usize, count: usize) -> Vec<StoryLine>;
 
     /// The last messages up to the shown frame with their fates, oldest first.
     fn messages(&mut self, count: usize) -> Vec<EnvelopeCard>;

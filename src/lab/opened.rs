@@ -17,7 +17,7 @@ use crate::schedule::upcoming;
 use crate::timeline::{Position, Timeline};
 use crate::view::{
     BranchCard, Card, Card3, Choice, ColumnCard, EnvelopeCard, Exhibit, Frame, Grid, KeyMoment, LabStatus, Listing,
-    Mark, Outcome, Preset, Reason, Rule, Setup, Sheet, SheetCard, SheetColumn, Told, VerdictCard,
+    Mark, Outcome, Preset, Reason, Rule, Setup, Sheet, SheetCard, SheetColumn, StoryLine, VerdictCard,
 };
 use crate::world::Action;
 
@@ -279,7 +279,7 @@ impl<P: Exhibit> Lab for Opened<P> {
         moments
     }
 
-    fn story(&mut self, from: usize, count: usize) -> Vec<Told> {
+    fn story(&mut self, from: usize, count: usize) -> Vec<StoryLine> {
         let shown = self.session.timeline.position();
         let from = from.max(1);
         let end = from.saturating_add(count.min(ROWS_MAX)).min(self.session.timeline.branch().last() + 1);
@@ -290,7 +290,7 @@ impl<P: Exhibit> Lab for Opened<P> {
             let world = timeline.world();
             let Some(step) = timeline.step() else { continue };
             let (sentence, reasons) = explain(step, world);
-            story.push(Told {
+            story.push(StoryLine {
                 frame,
                 time_ms: world.now_ms() as f64,
                 node: step.node.map(|node| node.0),

@@ -13,7 +13,7 @@ use crate::scenario::Diagnostic;
 use crate::trace::{self, Law, Shown, Trace, TraceColumn, TraceError};
 use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ColumnCard, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus,
-    Listing, Mark, MomentCell, Outcome, PropertyStanding, Reason, Row, Setup, Told,
+    Listing, Mark, MomentCell, Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
 };
 
 /// What is said to whoever wants to change a record.
@@ -149,9 +149,9 @@ impl Record {
         }
     }
 
-    fn told(&self, frame: usize) -> Told {
+    fn story_line(&self, frame: usize) -> StoryLine {
         let moment = &self.trace.moments[frame];
-        Told {
+        StoryLine {
             frame,
             time_ms: time_ms(frame),
             node: moment.row,
@@ -291,7 +291,7 @@ impl Lab for Record {
             }
         };
         let is_under_way = |sent: usize, arrived: Option<usize>| sent <= at && arrived.is_none_or(|frame| frame > at);
-        let Told { time_ms, sentence, reasons, mark, .. } = self.told(at);
+        let StoryLine { time_ms, sentence, reasons, mark, .. } = self.story_line(at);
         let texts = rows.iter().flat_map(|row| row.cells.iter().map(|cell| &cell.text));
         Frame {
             branch: 0,
@@ -339,16 +339,16 @@ impl Lab for Record {
     fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment> {
         let keys = self.keys.iter().skip(from).take(count.min(ROWS_MAX));
         let moment = |frame: &usize| {
-            let Told { frame, time_ms, sentence, mark, .. } = self.told(*frame);
+            let StoryLine { frame, time_ms, sentence, mark, .. } = self.story_line(*frame);
             KeyMoment { frame, time_ms, sentence, mark, cells: self.changes(frame) }
         };
         keys.map(moment).collect()
     }
 
-    fn story(&mut self, from: usize, count: usize) -> Vec<Told> {
+    fn story(&mut self, from: usize, count: usize) -> Vec<StoryLine> {
         let from = from.max(1);
         let end = from.saturating_add(count.min(ROWS_MAX)).min(self.trace.moments.len());
-        (from..end).map(|frame| self.told(frame)).collect()
+        (from..end).map(|frame| self.story_line(frame)).collect()
     }
 
     fn messages(&mut self, count: usize) -> Vec<EnvelopeCard> {

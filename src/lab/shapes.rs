@@ -14,7 +14,7 @@ use crate::check::{Doubt, Met};
 use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
     Frame, Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome,
-    Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetCard, StandingFault, Timer, Told,
+    Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer,
     VerdictCard,
 };
 
@@ -65,7 +65,7 @@ fn written() -> String {
         Listing,
         ListedNode,
         ListedRow,
-        Told,
+        StoryLine,
         KeyMoment,
         MomentCell,
         Change,

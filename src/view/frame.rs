@@ -529,7 +529,7 @@ pub struct ListedRow {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-pub struct Told {
+pub struct StoryLine {
     /// The frame.
     pub frame: usize,
     /// Its time, in milliseconds.

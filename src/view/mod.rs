@@ -13,7 +13,7 @@ use crate::node::{NodeId, Protocol, Roster};
 pub use frame::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, CutLink, EnvelopeCard, Expected, Frame,
     Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome, Param,
-    Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetCard, StandingFault, Timer, Told, VerdictCard,
+    Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer, VerdictCard,
 };
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
 

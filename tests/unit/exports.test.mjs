@@ -6,7 +6,7 @@ const nodes = [
   { node: 0, name: 'a' },
   { node: 1, name: 'Aïcha' },
 ];
-const told = (
+const storyLine = (
   /** @type {number} */ frame,
   /** @type {number | null} */ node,
   /** @type {string} */ sentence,
@@ -15,10 +15,10 @@ const told = (
 const message = (/** @type {object} */ given) =>
   /** @type {any} */ ({ kind: 'Ask', from: 'a', to: 'Aïcha', fate: 'delivered', fateFrame: null, ...given });
 const story = [
-  told(1, 0, 'a asks.'),
-  told(2, null, 'A link is cut.'),
-  told(3, 0, 'a waits;\nand asks #2.', 'leader'),
-  told(4, 1, 'Aïcha hears a.'),
+  storyLine(1, 0, 'a asks.'),
+  storyLine(2, null, 'A link is cut.'),
+  storyLine(3, 0, 'a waits;\nand asks #2.', 'leader'),
+  storyLine(4, 1, 'Aïcha hears a.'),
 ];
 const messages = [
   message({ sentFrame: 1, fateFrame: 4 }),

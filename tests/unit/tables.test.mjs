@@ -64,7 +64,7 @@ test('a picture needs nothing else: no script, no font, and it has a title', asy
   const moment = { title: 'A <run>', address: '', words: 'b crashes', frame, messages: lab.messages(50) };
   for (const svg of [
     pictureSvg({ ...moment, atMs: frame.timeMs }),
-    spaceTimeSvg({ ...moment, told: lab.story(1, frame.frame) }),
+    spaceTimeSvg({ ...moment, story: lab.story(1, frame.frame) }),
   ]) {
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg"[^>]*>\n<title>A &lt;run&gt;<\/title>/);
     assert.doesNotMatch(svg, /<script|url\(|@font-face|href=|NaN|undefined/);

@@ -184,7 +184,7 @@ export const PANES = {
     renderSpaceTime(
       pane,
       {
-        told: storyLog(status.branch, from, status.frame + 1),
+        story: storyLog(status.branch, from, status.frame + 1),
         messages: lab.messages(DIAGRAM_MESSAGES),
         from,
         frame: status.frame,
@@ -235,7 +235,7 @@ export const PANES = {
     renderLogs(
       pane,
       {
-        told: storyLog(status.branch, from, Math.min(status.frames + 1, from + LOG_FRAMES)),
+        story: storyLog(status.branch, from, Math.min(status.frames + 1, from + LOG_FRAMES)),
         from,
         window: LOG_FRAMES,
         frames: status.frames,

@@ -76,7 +76,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {Shown} shown
  * @property {Send} send
  * @property {import('../run/view-model.js').ViewModel} model - of where the lab stood when the drawing began
- * @property {(branch: number, from: number, end: number) => import('../engine/messages.js').Told[]} storyLog
+ * @property {(branch: number, from: number, end: number) => import('../engine/messages.js').StoryLine[]} storyLog
  * @property {Map<number, number>} forks - branch → the time of its fork
  */
 

@@ -39,7 +39,7 @@
 /** @typedef {import('./shapes.js').StandingFault} StandingFault */
 /** @typedef {import('./shapes.js').Status} Status */
 /** @typedef {import('./shapes.js').Timer} Timer */
-/** @typedef {import('./shapes.js').Told} Told */
+/** @typedef {import('./shapes.js').StoryLine} StoryLine */
 /** @typedef {import('./shapes.js').Content['tone']} Tone */
 /** @typedef {import('./shapes.js').MomentCell} OverTimeCell */
 
@@ -66,7 +66,7 @@
  * @property {(sheet: string, options?: {node?: number, frame?: number, since?: number}) => Listing} sheet - of all
  *   nodes or of one
  * @property {(from: number, count: number) => Moment[]} overTime - from the from-th key frame of the branch on
- * @property {(from: number, count: number) => Told[]} story - what so many frames of the branch have to say, from frame
+ * @property {(from: number, count: number) => StoryLine[]} story - what so many frames of the branch have to say, from frame
  *   `from` on, 1 being the first
  * @property {(count: number) => Message[]} messages - the last messages up to the shown frame, newest last
  * @property {(count: number) => Choice[]} choices - what can happen next at the shown frame, soonest first

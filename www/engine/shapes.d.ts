@@ -858,7 +858,7 @@ export type ListedRow = {
 /**
  * What one frame has to say.
  */
-export type Told = {
+export type StoryLine = {
   /**
    * The frame.
    */

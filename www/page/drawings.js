@@ -123,16 +123,16 @@ export function tableSvg({ cells: { heads, rows }, ...margins }) {
 
 /**
  * Time downwards, a line a node, the messages between them.
- * @param {Margins & {frame: Frame, messages: Message[], told: import('../engine/messages.js').Told[]}} moment
+ * @param {Margins & {frame: Frame, messages: Message[], story: import('../engine/messages.js').StoryLine[]}} moment
  */
-export function spaceTimeSvg({ frame, messages, told, ...margins }) {
-  const from = told[0]?.frame ?? frame.frame;
+export function spaceTimeSvg({ frame, messages, story, ...margins }) {
+  const from = story[0]?.frame ?? frame.frame;
   const data = { messages, from, frame: frame.frame, nodes: frame.rows, turns: [] };
   const heads = frame.rows.map(
     ({ name }, index) =>
       `<text x="${LEFT + (index + 0.5) * LANE}" y="0" text-anchor="middle" font-weight="600">${escaped(name)}</text>`,
   );
-  const sentences = told.map(({ frame: number, sentence }) => {
+  const sentences = story.map(({ frame: number, sentence }) => {
     const short = sentence.length > 54 ? `${sentence.slice(0, 53)}…` : sentence;
     return `<text x="0" y="${(number - from + 0.7) * ROW}" font-size="12"><tspan fill="#666">${number} </tspan>${escaped(short)}</text>`;
   });
@@ -145,7 +145,7 @@ export function spaceTimeSvg({ frame, messages, told, ...margins }) {
       `${(x2 - 8 * Math.cos(angle + turn)).toFixed(1)} ${(y2 - 8 * Math.sin(angle + turn)).toFixed(1)}`;
     return `<path d="M${x1} ${y1}L${x2} ${y2}M${tip(0.4)}L${x2} ${y2}L${tip(-0.4)}" fill="none" stroke="${colour}"><title>${escaped(said)}</title></path>`;
   });
-  const size = { width: LEFT + frame.rows.length * LANE, height: (told.length + 1) * ROW };
+  const size = { width: LEFT + frame.rows.length * LANE, height: (story.length + 1) * ROW };
   const drawing = `<g transform="translate(${LEFT} 10)">${[...lines, ...arrows].join('\n')}</g>`;
   return sheet(
     margins,

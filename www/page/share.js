@@ -121,18 +121,18 @@ async function shiViz(element) {
 async function mermaid(element) {
   const lab = await element.ready;
   const { frame, rows } = lab.frame();
-  const told = storyOf(lab, Math.max(1, frame - DIAGRAM.frames + 1), frame);
-  return toMermaid(told, lab.messages(DIAGRAM.messages), rows);
+  const story = storyOf(lab, Math.max(1, frame - DIAGRAM.frames + 1), frame);
+  return toMermaid(story, lab.messages(DIAGRAM.messages), rows);
 }
 
 /** What the frames from one to another say. @param {Lab} lab @param {number} from @param {number} to */
 function storyOf(lab, from, to) {
-  /** @type {import('../engine/messages.js').Told[]} */
-  const told = [];
+  /** @type {import('../engine/messages.js').StoryLine[]} */
+  const story = [];
   // The lab tells so much at a time.
   for (let next = from; next <= to; next += LOG.messages)
-    told.push(...lab.story(next, Math.min(LOG.messages, to + 1 - next)));
-  return told;
+    story.push(...lab.story(next, Math.min(LOG.messages, to + 1 - next)));
+  return story;
 }
 
 /** The whole branch as ITF, a state a frame. @param {ConsensusLab} element */
@@ -186,8 +186,8 @@ async function picture(element, address) {
 async function spaceTime(element, address) {
   const { lab, frame, title, words } = await momentOf(element);
   const from = Math.max(1, frame.frame - DIAGRAM.frames + 1);
-  const told = lab.story(from, frame.frame - from + 1);
-  return spaceTimeSvg({ title, words, address, frame, messages: lab.messages(DIAGRAM.messages), told });
+  const story = lab.story(from, frame.frame - from + 1);
+  return spaceTimeSvg({ title, words, address, frame, messages: lab.messages(DIAGRAM.messages), story });
 }
 
 /**
@@ -322,7 +322,7 @@ export function fillShare(room, page) {
       entry('Table (CSV)', async () =>
         save(fileName(shown(), 'csv'), new Blob([await csv(shown())], { type: 'text/csv' })),
       ),
-      entry('Sentences', text('told.txt', sentences)),
+      entry('Sentences', text('story.txt', sentences)),
       entry('JSON lines', text('jsonl', jsonLines)),
       ...(isOurs ? [entry('Trace for Quint and Apalache (ITF)', text('itf.json', itf))] : []),
       entry(

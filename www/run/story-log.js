@@ -3,7 +3,7 @@
  * once.
  */
 
-/** @typedef {import('../engine/messages.js').Told} Told */
+/** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
 
 /** So many are kept; when there are more, all are let go. */
 const KEPT_MAX = 4_000;
@@ -11,14 +11,14 @@ const KEPT_MAX = 4_000;
 /** @param {Pick<import('../engine/messages.js').Lab, 'story'>} lab */
 export function createStoryLog(lab) {
   let shownBranch = -1;
-  /** @type {Map<number, Told>} */
+  /** @type {Map<number, StoryLine>} */
   const kept = new Map();
 
   /**
    * @param {number} branch
    * @param {number} from - the first frame
    * @param {number} end - the frame behind the last
-   * @returns {Told[]}
+   * @returns {StoryLine[]}
    */
   return (branch, from, end) => {
     if (branch !== shownBranch || kept.size > KEPT_MAX) kept.clear();
@@ -28,9 +28,9 @@ export function createStoryLog(lab) {
     let last = end;
     while (first < last && kept.has(first)) first += 1;
     while (last > first && kept.has(last - 1)) last -= 1;
-    if (last > first) for (const told of lab.story(first, last - first)) kept.set(told.frame, told);
+    if (last > first) for (const line of lab.story(first, last - first)) kept.set(line.frame, line);
     return Array.from({ length: end - from }, (_, index) => kept.get(from + index)).filter(
-      (told) => told !== undefined,
+      (line) => line !== undefined,
     );
   };
 }

@@ -3,17 +3,17 @@
  * diagram for Mermaid or lines of JSON go out.
  */
 
-/** @typedef {import('../engine/messages.js').Told} Told */
+/** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
 /** @typedef {import('../engine/messages.js').Message} Message */
 /** @typedef {import('../engine/messages.js').Row} Row */
 
 /**
  * A log with vector clocks, as ShiViz reads it without being told how: two lines an event, the clock behind the node.
- * @param {Told[]} told - in order
+ * @param {StoryLine[]} story - in order
  * @param {Message[]} messages
  * @param {Pick<Row, 'node' | 'name'>[]} nodes
  */
-export function toShiViz(told, messages, nodes) {
+export function toShiViz(story, messages, nodes) {
   const nameOf = new Map(nodes.map(({ node, name }) => [node, name]));
   /** The messages that arrived, by the frames in which they did. @type {Map<number | null, Message[]>} */
   const arrivals = new Map();
@@ -24,7 +24,7 @@ export function toShiViz(told, messages, nodes) {
   const clocks = new Map();
   /** @type {Map<string, Map<string, number>>} */
   const sent = new Map();
-  const lines = told.flatMap(({ frame, node, sentence }) => {
+  const lines = story.flatMap(({ frame, node, sentence }) => {
     const name = node === null ? undefined : nameOf.get(node);
     if (name === undefined) return [];
     const clock = new Map(clocks.get(name));
@@ -47,13 +47,13 @@ function plainly(text) {
 
 /**
  * A sequence diagram: arrows in the order in which messages arrive or are lost, those under way last.
- * @param {Told[]} told - in order
+ * @param {StoryLine[]} story - in order
  * @param {Message[]} messages
  * @param {Pick<Row, 'node' | 'name'>[]} nodes
  */
-export function toMermaid(told, messages, nodes) {
+export function toMermaid(story, messages, nodes) {
   const idOf = new Map(nodes.map(({ node, name }) => [name, `n${node}`]));
-  const [first, last] = [told[0]?.frame ?? 0, told.at(-1)?.frame ?? 0];
+  const [first, last] = [story[0]?.frame ?? 0, story.at(-1)?.frame ?? 0];
   const arrows = messages.flatMap(({ from, to, kind, fate, fateFrame }) => {
     const [one, other] = [idOf.get(from), idOf.get(to)];
     if (!one || !other || (fateFrame !== null && (fateFrame < first || fateFrame > last))) return [];
@@ -61,7 +61,7 @@ export function toMermaid(told, messages, nodes) {
     return [{ frame: fateFrame ?? Infinity, line: `${one}${arrow}${other}: ${plainly(kind)}` }];
   });
   // What was worth a mark stands over its node, after the message that has led to it.
-  const notes = told
+  const notes = story
     .filter(({ node, mark }) => node !== null && mark !== '')
     .map(({ frame, node, sentence }) => ({ frame, line: `Note over n${node}: ${plainly(sentence)}` }));
   const lines = [...arrows, ...notes].sort((one, other) => (one.frame === other.frame ? 0 : one.frame - other.frame));

@@ -6,12 +6,12 @@
 import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
 import { renderNodeFilter } from './parts/node-filter.js';
 
-/** @typedef {import('../engine/messages.js').Told} Told */
+/** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
  * @typedef {object} LogsData
- * @property {Told[]} told - of the frames of the window, in order
+ * @property {StoryLine[]} story - of the frames of the window, in order
  * @property {number} from - the first frame of the window
  * @property {number} window - how many frames a window holds
  * @property {number} frames - how many there are
@@ -20,7 +20,7 @@ import { renderNodeFilter } from './parts/node-filter.js';
  * @property {string} node - whose lines are shown; '' for all
  * @property {{node: number, name: string}[]} nodes
  * @property {(timeMs: number) => string} clock
- * @property {(kind: Told['mark']) => {shape: import('./dom.js').IconName, word: string} | null} look
+ * @property {(kind: StoryLine['mark']) => {shape: import('./dom.js').IconName, word: string} | null} look
  */
 
 /**
@@ -30,11 +30,11 @@ import { renderNodeFilter } from './parts/node-filter.js';
  */
 export function renderLogs(host, data, send) {
   if (!host.querySelector('table')) build(host, send);
-  const { told, from, window, frames, frame, node } = data;
+  const { story, from, window, frames, frame, node } = data;
   const [filter, earlier, table, later] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!filter || !earlier || !table || !later) return;
   renderNodeFilter(/** @type {HTMLSelectElement} */ (filter.querySelector('select')), data);
-  const wanted = node === '' ? told : told.filter((one) => String(one.node) === node);
+  const wanted = node === '' ? story : story.filter((one) => String(one.node) === node);
   const end = Math.min(frames, from + window - 1);
   const name = data.nodes.find((one) => String(one.node) === node)?.name;
   setText(
@@ -92,31 +92,31 @@ function build(host, send) {
 }
 
 /**
- * @param {Told} told
+ * @param {StoryLine} line
  * @param {LogsData} data
  * @param {Send} send
  */
-function lineOf(told, data, send) {
-  const look = data.look(told.mark);
+function lineOf(line, data, send) {
+  const look = data.look(line.mark);
   const go = button(
     send,
-    { do: 'seek', frame: told.frame },
-    { class: 'go', title: `go to frame ${told.frame}` },
-    h('span', { class: `mark-sign mark-${told.mark || 'none'}` }, look ? icon(look.shape) : null),
-    h('span', { text: data.clock(told.timeMs) }),
+    { do: 'seek', frame: line.frame },
+    { class: 'go', title: `go to frame ${line.frame}` },
+    h('span', { class: `mark-sign mark-${line.mark || 'none'}` }, look ? icon(look.shape) : null),
+    h('span', { text: data.clock(line.timeMs) }),
     look ? h('span', { class: 'visually-hidden', text: `, ${look.word}` }) : null,
   );
   return h(
     'tr',
     {},
     h('th', { scope: 'row' }, go),
-    h('td', { class: 'number', text: told.frame }),
-    h('td', { text: data.nodes.find((one) => one.node === told.node)?.name ?? '' }),
+    h('td', { class: 'number', text: line.frame }),
+    h('td', { text: data.nodes.find((one) => one.node === line.node)?.name ?? '' }),
     h(
       'td',
       { class: 'sentence' },
-      told.sentence,
-      ...told.reasons.map((reason) => h('span', { class: 'why', text: ` ${reason.text}` })),
+      line.sentence,
+      ...line.reasons.map((reason) => h('span', { class: 'why', text: ` ${reason.text}` })),
     ),
   );
 }

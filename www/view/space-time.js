@@ -7,7 +7,7 @@
 import { button, h, keep, once, setAttribute, setText, show, svg } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Message} Message */
-/** @typedef {import('../engine/messages.js').Told} Told */
+/** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
 /** @typedef {import('../engine/messages.js').Row} Row */
 /** @typedef {import('./dom.js').Send} Send */
 
@@ -18,7 +18,7 @@ import { button, h, keep, once, setAttribute, setText, show, svg } from './dom.j
 
 /**
  * @typedef {object} SpaceTimeData
- * @property {Told[]} told - of the frames that are drawn, in order
+ * @property {StoryLine[]} story - of the frames that are drawn, in order
  * @property {Message[]} messages
  * @property {number} from - the first of the frames
  * @property {number} frame - the last of them, which is shown
@@ -140,18 +140,18 @@ export function renderSpaceTime(host, data, send) {
   const lost = data.messages.filter((message) => message.fate === 'lost').length;
   setText(
     words,
-    data.told.length === 0
+    data.story.length === 0
       ? 'Nothing has happened yet.'
       : `Frames ${data.from} to ${data.frame}, the shown one at the bottom. Time runs down. Arrows are messages: ✕ where one was lost, dashed while in flight. Click anything to go there.`,
   );
-  show(diagram, data.told.length > 0);
+  show(diagram, data.story.length > 0);
   diagram.style.setProperty('--lane', `${lanePx}px`);
   once(heads, `${data.nodes.map(({ name }) => name).join('|')}${lanePx}`, () =>
     heads.replaceChildren(...data.nodes.map(({ name }) => h('span', { text: name, title: name }))),
   );
   keep(
     list,
-    data.told,
+    data.story,
     (one) => `${data.branch}.${one.frame}`,
     (one) =>
       h(
@@ -187,7 +187,7 @@ export function renderSpaceTime(host, data, send) {
  * @param {HTMLElement} said - where the words of an arrow stand while one points at it
  */
 function draw(data, lanePx, lost, send, said) {
-  const [width, height] = [data.nodes.length * lanePx, data.told.length * ROW_PX];
+  const [width, height] = [data.nodes.length * lanePx, data.story.length * ROW_PX];
   const label = `Space-time diagram of ${data.nodes.length} nodes and ${data.messages.length} messages, ${lost} of them lost. The tab Messages has them as a table.`;
   const drawing = svg('svg', { width, height, viewBox: `0 0 ${width} ${height}`, role: 'group', 'aria-label': label });
   for (const { x, y1, y2, status } of placeLines(data, lanePx)) {
@@ -209,7 +209,7 @@ function draw(data, lanePx, lost, send, said) {
       ),
     );
   }
-  for (const { frame, node, mark } of data.told) {
+  for (const { frame, node, mark } of data.story) {
     const lane = data.nodes.findIndex((one) => one.node === node);
     if (lane >= 0)
       drawing.append(

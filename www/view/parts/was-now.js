@@ -6,7 +6,7 @@
 import { h, icon, toneIcon } from '../dom.js';
 
 /** @typedef {import('../../engine/messages.js').Cell} Cell */
-/** @typedef {{word: string, kind: 'same' | 'gone' | 'new'}} Told */
+/** @typedef {{word: string, kind: 'same' | 'gone' | 'new'}} MarkedWord */
 
 /** Lists longer than this are told by their beginning and their end. */
 const WORDS_MAX = 12;
@@ -44,7 +44,7 @@ export function valueParts(cell, { isUnfolded, onUnfold }) {
   ];
 }
 
-/** @param {Told} told */
+/** @param {MarkedWord} word */
 function wordOf({ word, kind }) {
   // A sign that parts a list is no entry of it: where it stands now is all there is to know.
   if (!/[\p{L}\p{N}]/u.test(word)) return kind === 'gone' ? '' : h('span', { text: word });
@@ -55,7 +55,7 @@ function wordOf({ word, kind }) {
 /**
  * A cell as a list of words, with what has changed of it; null where it is one value.
  * @param {Cell} cell
- * @returns {Told[] | null}
+ * @returns {MarkedWord[] | null}
  */
 function listOf({ text, was, values, tone, isChanged }) {
   // A value with a blank in it cannot be told from two.
@@ -77,7 +77,7 @@ function wordsOf(text) {
  * What became of a list, in its order: a log keeps its equal entries apart.
  * @param {string[]} before
  * @param {string[]} now
- * @returns {Told[]}
+ * @returns {MarkedWord[]}
  */
 export function compareLists(before, now) {
   let start = 0;
@@ -89,13 +89,13 @@ export function compareLists(before, now) {
     before[before.length - 1 - end] === now[now.length - 1 - end]
   )
     end += 1;
-  /** @param {string[]} words @param {Told['kind']} kind @returns {Told[]} */
-  const told = (words, kind) => words.map((word) => ({ word, kind }));
+  /** @param {string[]} words @param {MarkedWord['kind']} kind @returns {MarkedWord[]} */
+  const marked = (words, kind) => words.map((word) => ({ word, kind }));
   const [gone, come] = [before.slice(start, before.length - end), now.slice(start, now.length - end)];
   return [
-    ...told(now.slice(0, start), 'same'),
-    ...between(gone, come, told),
-    ...told(now.slice(now.length - end), 'same'),
+    ...marked(now.slice(0, start), 'same'),
+    ...between(gone, come, marked),
+    ...marked(now.slice(now.length - end), 'same'),
   ];
 }
 
@@ -103,11 +103,11 @@ export function compareLists(before, now) {
  * The longest common order of two short lists, with the rest marked.
  * @param {string[]} before
  * @param {string[]} now
- * @param {(words: string[], kind: Told['kind']) => Told[]} told
+ * @param {(words: string[], kind: MarkedWord['kind']) => MarkedWord[]} marked
  */
-function between(before, now, told) {
+function between(before, now, marked) {
   if (before.length === 0 || now.length === 0 || before.length > COMPARED_MAX || now.length > COMPARED_MAX)
-    return [...told(before, 'gone'), ...told(now, 'new')];
+    return [...marked(before, 'gone'), ...marked(now, 'new')];
   const lengths = Array.from({ length: before.length + 1 }, () => new Uint16Array(now.length + 1));
   const at = (/** @type {number} */ i, /** @type {number} */ j) => lengths[i]?.[j] ?? 0;
   for (let i = before.length - 1; i >= 0; i -= 1) {
@@ -115,7 +115,7 @@ function between(before, now, told) {
     for (let j = now.length - 1; j >= 0; j -= 1)
       row[j] = before[i] === now[j] ? at(i + 1, j + 1) + 1 : Math.max(at(i + 1, j), at(i, j + 1));
   }
-  /** @type {Told[]} */
+  /** @type {MarkedWord[]} */
   const all = [];
   let [i, j] = [0, 0];
   while (i < before.length || j < now.length) {
@@ -135,17 +135,17 @@ function between(before, now, told) {
 
 /**
  * A long list without what has not changed in its middle, and a button in its place.
- * @param {Told[]} list
+ * @param {MarkedWord[]} list
  * @param {boolean} isUnfolded
  * @param {() => void} onUnfold
- * @returns {(Told | HTMLElement)[]}
+ * @returns {(MarkedWord | HTMLElement)[]}
  */
 function folded(list, isUnfolded, onUnfold) {
   if (list.length <= WORDS_MAX) return list;
   if (isUnfolded)
     return [...list, foldButton('fewer', `show the beginning and the end of ${list.length}`, true, onUnfold)];
-  const isKept = (/** @type {Told} */ told, /** @type {number} */ index) =>
-    index < WORDS_FIRST || index >= list.length - WORDS_LAST || told.kind !== 'same';
+  const isKept = (/** @type {MarkedWord} */ word, /** @type {number} */ index) =>
+    index < WORDS_FIRST || index >= list.length - WORDS_LAST || word.kind !== 'same';
   const kept = list.filter(isKept);
   if (kept.length > WORDS_MAX * 2) kept.splice(WORDS_MAX, kept.length - WORDS_MAX - WORDS_LAST);
   const hidden = list.length - kept.length;

@@ -5,7 +5,7 @@ use std::str::FromStr;
 use consensus_lab::lab::{Lab, Limits, Progress, Unit, open};
 use consensus_lab::node::{read_duration_ms, write_duration_ms};
 use consensus_lab::scenario::{Diagnostic, measure, read};
-use consensus_lab::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, Told};
+use consensus_lab::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, StoryLine};
 use serde::Serialize;
 
 use super::super::report::to_json;
@@ -81,7 +81,7 @@ pub struct Seen {
     /// The last ones up to then.
     pub messages: Vec<EnvelopeCard>,
     /// What the last frames up to then have to say.
-    pub told: Vec<Told>,
+    pub story: Vec<StoryLine>,
 }
 
 #[derive(Serialize)]
@@ -128,7 +128,7 @@ impl Figure {
             seen.push(Seen {
                 frame: lab.frame(since),
                 messages: lab.messages(MESSAGES_MAX),
-                told: lab.story(from, frame + 1 - from.min(frame + 1)),
+                story: lab.story(from, frame + 1 - from.min(frame + 1)),
             });
         }
         // Few fonts for reading have the coloured signs of a terminal.

@@ -179,18 +179,18 @@ fn node(out: &mut String, row: &Row, at: Place) {
 // ---- space and time ----
 
 fn space_time(seen: &Seen) -> (f64, f64, String) {
-    let (rows, told) = (&seen.frame.rows, &seen.told);
-    let from = told.first().map_or(seen.frame.frame, |one| one.frame);
+    let (rows, story) = (&seen.frame.rows, &seen.story);
+    let from = story.first().map_or(seen.frame.frame, |one| one.frame);
     let lane = |index: usize| WORDS + (index as f64 + 0.5) * LANE;
     let height_of = |frame: usize| 2.0 + (frame as f64 - from as f64 + 0.5) * ROW;
-    let (width, height) = (WORDS + rows.len() as f64 * LANE, 2.0 + (told.len().max(1) as f64) * ROW);
+    let (width, height) = (WORDS + rows.len() as f64 * LANE, 2.0 + (story.len().max(1) as f64) * ROW);
     let mut out = String::new();
     for (index, row) in rows.iter().enumerate() {
         let (top, bottom) = (Place { x: lane(index), y: 1.7 }, Place { x: lane(index), y: height });
         text(&mut out, Place { x: lane(index), y: 1.2 }, "middle", " font-weight=\"600\"", &row.name);
         line(&mut out, top, bottom, " opacity=\".5\"");
     }
-    for one in told {
+    for one in story {
         let y = height_of(one.frame);
         let sentence: String = one.sentence.chars().take(WORDS_MAX).collect();
         let rest = if one.sentence.chars().count() > WORDS_MAX { "…" } else { "" };
