@@ -25,7 +25,7 @@ async function scene() {
   return { lab, look: (/** @type {Partial<Eye>} */ eye = {}) => take(lab, { ...EYE, ...eye }, () => lab.marks(0)) };
 }
 
-test('whatever frame is looked at, what is told is among what is marked', async () => {
+test('whatever frame is looked at, what is narrated is among what is marked', async () => {
   const { lab, look } = await scene();
   const { frames } = lab.status();
   let spans = 0;
@@ -33,30 +33,30 @@ test('whatever frame is looked at, what is told is among what is marked', async 
     for (const isFollowing of [true, false]) {
       for (let at = 1; at <= frames; at += 1) {
         lab.seek(at);
-        const { frame, told, status, id, sinceMs, smaller } = look({ unit, isFollowing });
+        const { frame, narrated, status, id, sinceMs, smaller } = look({ unit, isFollowing });
         const where = `${unit} ${isFollowing} ${id}`;
         assert.equal(lab.status().frame, at, 'looking changes nothing');
         assert.deepEqual([status.frame, status.timeMs, frame.frame], [at, frame.timeMs, at], where);
-        assert.ok(frame.since < told.frame && told.frame <= frame.frame, where);
-        assert.equal(id, `${status.branch}.${at}.${frame.since}.${told.frame}`);
-        assert.equal(smaller, at - told.frame);
+        assert.ok(frame.since < narrated.frame && narrated.frame <= frame.frame, where);
+        assert.equal(id, `${status.branch}.${at}.${frame.since}.${narrated.frame}`);
+        assert.equal(smaller, at - narrated.frame);
         assert.deepEqual(
           frame.rows.filter((row) => row.acted).map((row) => row.name),
-          told.rows.filter((row) => row.acted).map((row) => row.name),
+          narrated.rows.filter((row) => row.acted).map((row) => row.name),
           where,
         );
-        if (told !== frame) {
+        if (narrated !== frame) {
           spans += 1;
-          assert.equal(sinceMs, told.timeMs, where);
+          assert.equal(sinceMs, narrated.timeMs, where);
         }
         if (unit === 'all') assert.equal(frame.since, at - 1);
       }
     }
   }
-  assert.ok(spans > 0, 'there were lesser frames after a told one');
+  assert.ok(spans > 0, 'there were lesser frames after a narrated one');
 });
 
-test('while it plays a key frame stays told, and its changes marked, until the next one', async () => {
+test('while it plays a key frame stays narrated, and its changes marked, until the next one', async () => {
   const { lab, look } = await scene();
   let pairs = 0;
   for (const { frame: key } of lab.marks(0).filter(({ frame }) => frame > 0)) {
@@ -66,7 +66,7 @@ test('while it plays a key frame stays told, and its changes marked, until the n
     if (lab.status().frame === key || lab.frame().isKey) continue;
     pairs += 1;
     const after = look();
-    assert.equal(after.told.sentence, before.frame.sentence);
+    assert.equal(after.narrated.sentence, before.frame.sentence);
     for (const [at, row] of before.frame.rows.entries()) {
       assert.equal(after.frame.rows[at]?.statusWas, row.statusWas);
       for (const [index, cell] of row.cells.entries()) {
@@ -74,7 +74,7 @@ test('while it plays a key frame stays told, and its changes marked, until the n
         if (cell.isChanged && now?.text === cell.text) assert.deepEqual([now.isChanged, now.was], [true, cell.was]);
       }
     }
-    assert.equal(look({ isFollowing: false }).told.frame, key + 1, 'who goes there sees that frame alone');
+    assert.equal(look({ isFollowing: false }).narrated.frame, key + 1, 'who goes there sees that frame alone');
   }
   assert.ok(pairs > 0);
 });

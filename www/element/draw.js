@@ -164,7 +164,7 @@ function drawNotice({ layout, shown, send }) {
 /** @param {Scene} scene */
 function drawStory(scene) {
   const { lab, layout, model, shown, send } = scene;
-  const { told, frame } = model;
+  const { narrated, frame } = model;
   const isOnBar = shown.isNarrow && shown.controls === 'full';
   // On the bar a word on the branch would cover the table for as long as it is played.
   const isBrief = isOnBar && model.isPlaying;
@@ -172,11 +172,11 @@ function drawStory(scene) {
   renderStory(
     layout.story,
     {
-      told,
+      narrated,
       when: whenOf(model),
       isSkimmed: shown.isSkimmed,
       smaller: stopsOf(shown, model.status).length > 0 ? '' : smallerOf(model),
-      look: lookOf(told.mark),
+      look: lookOf(narrated.mark),
       suggestions: suggestionsOf(scene),
       struck: isBrief ? null : (shown.struck.get(model.status.branch) ?? null),
       branched: isBrief ? null : shown.branched,
@@ -197,9 +197,9 @@ function drawStory(scene) {
  * @param {import('../run/view-model.js').ViewModel} model
  */
 function whenOf(model) {
-  const { told, smaller } = model;
-  if (told.frame === 0) return 'at the start';
-  return smaller === 0 ? `at ${clock(told.timeMs)} (frame ${told.frame})` : sinceOf(model);
+  const { narrated, smaller } = model;
+  if (narrated.frame === 0) return 'at the start';
+  return smaller === 0 ? `at ${clock(narrated.timeMs)} (frame ${narrated.frame})` : sinceOf(model);
 }
 
 /**
@@ -208,10 +208,10 @@ function whenOf(model) {
  * @param {import('../run/view-model.js').ViewModel} model
  */
 function smallerOf(model) {
-  const { frame, told, smaller } = model;
+  const { frame, narrated, smaller } = model;
   if (smaller > 0) return `${count(smaller, 'minor step')} since then.`;
   const before = frame.frame - frame.since - 1;
-  return before <= 0 || told.frame === 0 ? '' : `Marks include ${count(before, 'minor step')}, ${sinceOf(model)}.`;
+  return before <= 0 || narrated.frame === 0 ? '' : `Marks include ${count(before, 'minor step')}, ${sinceOf(model)}.`;
 }
 
 /** @param {Scene} scene */
@@ -275,7 +275,7 @@ function drawBar(scene) {
       positionMs: nowMs,
       spanMs: spanOf(lab, status, nowMs),
       recordedMs: status.endMs,
-      words: `${placeOf(scene)}, ${clock(nowMs)}: ${model.told.sentence}`,
+      words: `${placeOf(scene)}, ${clock(nowMs)}: ${model.narrated.sentence}`,
       marks,
       hits: shown.found?.branch === status.branch ? shown.found.hits : stops,
       looks: MARKS,

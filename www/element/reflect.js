@@ -23,7 +23,7 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
   /** @type {Set<string>} */
   const failed = new Set();
   let drawnAt = '';
-  let toldAt = '';
+  let narratedAt = '';
   /** @type {string | null} */
   let words = null;
   let timer = 0;
@@ -31,7 +31,7 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
   /**
    * @param {import('../run/view-model.js').ViewModel} model
    */
-  function reflect({ status, frame, told, isPlaying }) {
+  function reflect({ status, frame, narrated, isPlaying }) {
     setAttribute(host, 'paused', !isPlaying);
     const broken = frame.properties.filter((property) => property.standing === 'broken');
     setAttribute(host, 'failed', (isExpected && status.outcome.standing === 'broken') || broken.length > 0);
@@ -50,14 +50,14 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
     if (at !== drawnAt) {
       drawnAt = at;
       const { branch, timeMs, isKey, changed } = frame;
-      emit('lab-framechange', { frame: frame.frame, branch, timeMs, isKey, changed, sentence: told.sentence });
+      emit('lab-framechange', { frame: frame.frame, branch, timeMs, isKey, changed, sentence: narrated.sentence });
       if (!isPlaying) settle();
     }
     // While it plays only what deserves a mark is read out.
-    const now = `${told.branch}.${told.frame}`;
-    if (now === toldAt || (isPlaying && told.mark === '')) return;
-    toldAt = now;
-    words = `${told.sentence} ${told.changed === 0 ? 'No cell' : count(told.changed, 'cell')} changed.`;
+    const now = `${narrated.branch}.${narrated.frame}`;
+    if (now === narratedAt || (isPlaying && narrated.mark === '')) return;
+    narratedAt = now;
+    words = `${narrated.sentence} ${narrated.changed === 0 ? 'No cell' : count(narrated.changed, 'cell')} changed.`;
     settle();
   }
 

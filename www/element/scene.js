@@ -155,8 +155,8 @@ export function frameOf({ shown, model: { status, frame } }) {
  * the same words.
  * @param {import('../run/view-model.js').ViewModel} model
  */
-export function sinceOf({ frame, told, sinceMs }) {
-  return sinceMs === null ? '' : `since ${clock(sinceMs)} (frame ${told === frame ? frame.since : told.frame})`;
+export function sinceOf({ frame, narrated, sinceMs }) {
+  return sinceMs === null ? '' : `since ${clock(sinceMs)} (frame ${narrated === frame ? frame.since : narrated.frame})`;
 }
 
 /** @param {Status} status @param {number} id */

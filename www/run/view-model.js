@@ -17,13 +17,13 @@ import { isDecided } from './verdict.js';
  * @property {Status} status
  * @property {Mark[]} marks
  * @property {Frame} frame - the shown frame; its cells' `was` is what stood at `frame.since`
- * @property {Frame} told - whose sentence is told: the shown frame, or the last key frame before it. It always lies
- *   after `frame.since` and not after the shown frame, so what is told is among what is marked
+ * @property {Frame} narrated - whose sentence is narrated: the shown frame, or the last key frame before it. It always lies
+ *   after `frame.since` and not after the shown frame, so what is narrated is among what is marked
  * @property {import('../engine/messages.js').Standing[]} last - how the properties stand at the last frame of the
  *   branch
  * @property {number | null} sinceMs - where the marks tell of more than the shown frame alone: the time from which on
  *   they do
- * @property {number} smaller - how many frames lie between the told frame and the shown one, which is one of them
+ * @property {number} smaller - how many frames lie between the narrated frame and the shown one, which is one of them
  * @property {number} nowMs - the clock; from the shown frame's time until then nothing happens
  * @property {boolean} isPlaying
  * @property {boolean} isLive - it plays at the end of what is recorded
@@ -31,7 +31,7 @@ import { isDecided } from './verdict.js';
  * @property {number} rate - times real time just now
  * @property {boolean} isOpening - nobody has pressed anything yet
  * @property {boolean} isToRun - the scenario's end is not reached
- * @property {string} id - "branch.frame.since.told": every part that is drawn carries the picture's
+ * @property {string} id - "branch.frame.since.narrated": every part that is drawn carries the picture's
  */
 
 /**
@@ -39,7 +39,7 @@ import { isDecided } from './verdict.js';
  * @typedef {object} Eye
  * @property {'key' | 'all'} unit
  * @property {import('./stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
- * @property {boolean} isFollowing - it plays, or has just stopped: then, in key frames, the last key frame is told and
+ * @property {boolean} isFollowing - it plays, or has just stopped: then, in key frames, the last key frame is narrated and
  *   what has changed from it on stays marked until the next one
  * @property {number} positionMs - where the clock of the playing stands
  * @property {number} ranMs - up to which time the branch has been run
@@ -51,7 +51,7 @@ import { isDecided } from './verdict.js';
  *   before
  */
 
-/** @typedef {{frame: Frame, told: Frame}} Frames */
+/** @typedef {{frame: Frame, narrated: Frame}} Frames */
 
 /**
  * @returns {(lab: Lab, eye: Eye, marksOf: (status: Status) => Mark[]) => ViewModel}
@@ -69,8 +69,8 @@ export function createViewModel() {
     const signature = `${status.branch}.${status.frame}.${eye.unit}.${eye.isFollowing}.${eye.isOpening}.${columns}`;
     const isKey = marks[keysUpTo({ marks, status }, status.frame) - 1]?.frame === status.frame;
     if (last?.signature !== signature)
-      last = { signature, frames: takeFrames(lab, eye, isKey, last?.frames.told ?? null) };
-    const { frame, told } = last.frames;
+      last = { signature, frames: takeFrames(lab, eye, isKey, last?.frames.narrated ?? null) };
+    const { frame, narrated } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };
     else if (end.at !== at) end = { at, properties: lab.frame({ frame: status.frames }).properties };
@@ -78,10 +78,10 @@ export function createViewModel() {
       status,
       marks,
       frame,
-      told,
+      narrated,
       last: end.properties,
-      sinceMs: sinceMs(frame, told, marks, eye.stops),
-      smaller: frame.frame - told.frame,
+      sinceMs: sinceMs(frame, narrated, marks, eye.stops),
+      smaller: frame.frame - narrated.frame,
       nowMs: eye.isFollowing || frame.frame === status.frames ? Math.max(eye.positionMs, frame.timeMs) : frame.timeMs,
       isToRun: lab.setup.endMs !== null && eye.ranMs < lab.setup.endMs && !isDecided(status.outcome),
       isPlaying: eye.isPlaying,
@@ -89,7 +89,7 @@ export function createViewModel() {
       speed: eye.speed,
       rate: eye.rate,
       isOpening: eye.isOpening,
-      id: `${frame.branch}.${frame.frame}.${frame.since}.${told.frame}`,
+      id: `${frame.branch}.${frame.frame}.${frame.since}.${narrated.frame}`,
     });
   };
 }
@@ -113,28 +113,28 @@ function takeFrames(lab, { unit, isFollowing, isOpening, stops = [] }, isKey, to
   const key = lab.neighbour(-1, 'key');
   if (key === 0) return same(lab.frame());
   const shown = lab.frame({ since: key - 1 });
-  const told =
+  const narrated =
     toldBefore?.branch === shown.branch && toldBefore.frame === key && toldBefore.since === key - 1
       ? toldBefore
       : lab.frame({ frame: key });
-  // Who took the step that is told, not the last one.
-  const actors = new Set(told.rows.filter((row) => row.acted).map((row) => row.node));
-  return { frame: { ...shown, rows: shown.rows.map((row) => ({ ...row, acted: actors.has(row.node) })) }, told };
+  // Who took the step that is narrated, not the last one.
+  const actors = new Set(narrated.rows.filter((row) => row.acted).map((row) => row.node));
+  return { frame: { ...shown, rows: shown.rows.map((row) => ({ ...row, acted: actors.has(row.node) })) }, narrated };
 }
 
 /** @param {Frame} frame @returns {Frames} */
 function same(frame) {
-  return { frame, told: frame };
+  return { frame, narrated: frame };
 }
 
 /**
  * @param {Frame} frame
- * @param {Frame} told
+ * @param {Frame} narrated
  * @param {Mark[]} marks - among them every key frame
  * @param {import('./stops.js').Stop[]} [stops]
  */
-function sinceMs(frame, told, marks, stops = []) {
-  if (told !== frame) return told.timeMs;
+function sinceMs(frame, narrated, marks, stops = []) {
+  if (narrated !== frame) return narrated.timeMs;
   if (frame.since >= frame.frame - 1) return null;
   const isSince = (/** @type {{frame: number}} */ one) => one.frame === frame.since;
   return (marks.findLast(isSince) ?? stops.find(isSince))?.timeMs ?? 0;

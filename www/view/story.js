@@ -13,7 +13,7 @@ const SHORT_MAX = 120;
 
 /**
  * @typedef {object} StoryData
- * @property {Frame} told - the frame whose sentence is told: the shown one, or the last key frame while it plays
+ * @property {Frame} narrated - the frame whose sentence is narrated: the shown one, or the last key frame while it plays
  * @property {string} when - "at 4.12 s", "since 4.12 s"
  * @property {string} smaller - "12 smaller steps since then.", or nothing
  * @property {{shape: import('./dom.js').IconName, word: string} | null} look - of its mark
@@ -36,7 +36,7 @@ export function renderStory(host, data, send) {
   const parts = partsOf(host, send);
   drawSuggestions(parts.suggestions, data, send);
   drawHead(parts.head, data);
-  setText(parts.sentence, data.told.sentence);
+  setText(parts.sentence, data.narrated.sentence);
   drawFailures(parts.failures, data, send);
   if (!data.isSkimmed) drawReasons(parts.reasons, data, send);
   setText(parts.smaller, data.smaller);
@@ -98,18 +98,18 @@ function drawSuggestions(host, { suggestions }, send) {
 
 /** @param {HTMLElement} host @param {StoryData} data */
 function drawHead(host, data) {
-  const { told, look, smaller, failures } = data;
+  const { narrated, look, smaller, failures } = data;
   const [heading, why] = /** @type {[HTMLElement, HTMLElement]} */ (/** @type {unknown} */ ([...host.children]));
   const sign = /** @type {HTMLElement} */ (heading.firstElementChild);
   once(sign, look?.word ?? '', () => {
     sign.replaceChildren();
     if (look) sign.append(icon(look.shape), h('span', { class: 'visually-hidden', text: `${look.word}: ` }));
   });
-  setAttribute(sign, 'class', `mark-sign mark-${told.mark || 'none'}`);
+  setAttribute(sign, 'class', `mark-sign mark-${narrated.mark || 'none'}`);
   setText(/** @type {Element} */ (heading.lastElementChild), data.when);
-  const hasMore = smaller !== '' || isStrikable(data) || failures.length > 1 || told.sentence.length > SHORT_MAX;
-  nameFold(why, told.reasons.length > 0 ? 'Why' : 'More');
-  show(why, told.reasons.length > 0 || hasMore);
+  const hasMore = smaller !== '' || isStrikable(data) || failures.length > 1 || narrated.sentence.length > SHORT_MAX;
+  nameFold(why, narrated.reasons.length > 0 ? 'Why' : 'More');
+  show(why, narrated.reasons.length > 0 || hasMore);
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
@@ -124,8 +124,8 @@ function drawFailures(host, { failures }, send) {
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
-function drawReasons(host, { told }, send) {
-  const { branch, frame, reasons } = told;
+function drawReasons(host, { narrated }, send) {
+  const { branch, frame, reasons } = narrated;
   once(host, `${branch}.${frame}.${reasons.length}`, () => {
     const items = reasons.map(({ text, frame: from }) =>
       h('li', {}, ...(from === null ? [text] : withLink(text, from, send))),
@@ -152,15 +152,15 @@ function linkTo(frame, text, send) {
 }
 
 /** @param {StoryData} data */
-function isStrikable({ isInteractive, told }) {
-  return isInteractive && told.isByHand && told.frame > 0;
+function isStrikable({ isInteractive, narrated }) {
+  return isInteractive && narrated.isByHand && narrated.frame > 0;
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
 function drawStrike(host, data, send) {
   show(host, isStrikable(data));
   if (host.hidden) return;
-  const { frame, line } = data.told;
+  const { frame, line } = data.narrated;
   const strike = /** @type {HTMLElement} */ (host.firstElementChild);
   onPress(strike, send, { do: 'strike', frame, line });
   strike.title = `Replay without “${line}”, as a new branch`;
