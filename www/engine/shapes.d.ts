@@ -1409,7 +1409,7 @@ export type HuntLine = {
   /**
    * What it does, in a sentence.
    */
-  told: string;
+  sentence: string;
   /**
    * What becomes of the run without it, in a sentence.
    */
@@ -1453,7 +1453,7 @@ export type Road = {
   /**
    * What it does, in a sentence.
    */
-  told: string;
+  sentence: string;
   /**
    * How the search behind it has ended; `None` while it has not.
    */

@@ -140,9 +140,9 @@ function createResult(host, search) {
  * @param {Search} search
  */
 function wayOf({ property, lines, script }, { play, compare, share, rules, showRoads }) {
-  const item = (/** @type {HuntFound['lines'][number]} */ { words, told, without, before }) => {
+  const item = (/** @type {HuntFound['lines'][number]} */ { words, sentence, without, before }) => {
     const small = h('small', { text: `${without} ` });
-    const line = h('li', {}, h('span', { text: told }), ' ', h('code', { text: words }), small);
+    const line = h('li', {}, h('span', { text: sentence }), ' ', h('code', { text: words }), small);
     if (!before || !property) return line;
     const { frame, timeMs, steps, requests } = before;
     const asked = { script, moment: { frame, timeMs }, steps, requests, properties: [property] };
@@ -182,7 +182,7 @@ function createRoads(play) {
   const item = (road) => {
     const [{ sign, words }, { found }] = [roadWords(road), road];
     const more = h('small', {}, `${words} `, found && press('Play that run', () => play(found.script), 'checker-link'));
-    return h('li', {}, `${sign} ${road.told} `, h('code', { text: road.words }), more);
+    return h('li', {}, `${sign} ${road.sentence} `, h('code', { text: road.words }), more);
   };
   return {
     stop,

@@ -65,7 +65,7 @@ pub struct ScheduleLine {
     /// As a script has it.
     pub words: String,
     /// What it does, in a sentence.
-    pub told: String,
+    pub sentence: String,
     /// What becomes of the run without it, in a sentence.
     pub without: String,
     /// Where it is taken; `None` in a run whose clock goes on.

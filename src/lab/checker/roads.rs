@@ -28,7 +28,7 @@ pub struct Road {
     /// As a script has it.
     pub words: String,
     /// What it does, in a sentence.
-    pub told: String,
+    pub sentence: String,
     /// How the search behind it has ended; `None` while it has not.
     pub ending: Option<Ending>,
     /// No schedule that begins so and has up to so many lines fails.
@@ -111,8 +111,8 @@ impl AtSite for List {
         }
         let road = |action| {
             let mut lines = site.words_at_once(&[action])?;
-            let told = site.told(&lines, None).pop()??;
-            Some(Road { words: lines.pop()?.1, told, ..Road::default() })
+            let sentence = site.sentences(&lines, None).pop()??;
+            Some(Road { words: lines.pop()?.1, sentence, ..Road::default() })
         };
         Ok(actions.into_iter().map(|action| road(action).unwrap_or_default()).collect())
     }

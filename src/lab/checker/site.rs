@@ -276,9 +276,9 @@ impl<P: Exhibit> Site<P> {
     /// What each line does, and what would become of the run without it: the first later line that then does something
     /// else, or `rest` if none does.
     fn tell(&self, lines: &[Timed], rest: &str, is_at_once: bool) -> Vec<ScheduleLine> {
-        let (told, actions) = (self.told(lines, None), self.actions(lines));
+        let (told, actions) = (self.sentences(lines, None), self.actions(lines));
         let line = |(place, (at_ms, words)): (usize, &Timed)| {
-            let without = self.told(lines, Some(place));
+            let without = self.sentences(lines, Some(place));
             let other = told.iter().zip(&without).skip(place + 1).find_map(|pair| match pair {
                 (Some(told), None) => Some(format!("Without it this does not happen: {told}")),
                 (Some(told), Some(other)) if told != other => Some(format!("Without it: {other}")),
@@ -286,7 +286,7 @@ impl<P: Exhibit> Site<P> {
             });
             ScheduleLine {
                 words: words.clone(),
-                told: told[place].clone().unwrap_or_default(),
+                sentence: told[place].clone().unwrap_or_default(),
                 without: other.unwrap_or_else(|| rest.to_owned()),
                 before: actions.get(place..).filter(|_| is_at_once).map(|left| self.crossroads(place, *at_ms, left)),
             }
@@ -309,7 +309,7 @@ impl<P: Exhibit> Site<P> {
     }
 
     /// What each line does in the run without one of them; nothing where it cannot happen.
-    pub fn told(&self, lines: &[Timed], without: Option<usize>) -> Vec<Option<String>> {
+    pub fn sentences(&self, lines: &[Timed], without: Option<usize>) -> Vec<Option<String>> {
         let mut run = self.timeline.here().clone();
         let tell = |(place, line)| {
             if Some(place) == without {
