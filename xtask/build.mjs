@@ -360,13 +360,13 @@ async function listProtocols(version, modules, target) {
     }),
   );
   const head = '// Written by xtask/build.mjs: the protocols that there are, and where the core of each is.\n';
-  const records =
+  const traces =
     `  key: '${TRACE_FEATURE}',\n` +
     `  glue: () => import('./${TRACE_FEATURE}/glue.js').then(({ createGlue }) => createGlue()),\n` +
     `  module: new URL('./${TRACE_FEATURE}/core_bg.wasm', import.meta.url),\n`;
   writeFileSync(
     LIST,
-    `${head}const glue = () => import('./glue.js').then(({ createGlue }) => createGlue());\nexport const version = ${JSON.stringify(version)};\nexport const protocols = [\n${entries.join('')}];\nexport const records = {\n${records}};\n`,
+    `${head}const glue = () => import('./glue.js').then(({ createGlue }) => createGlue());\nexport const version = ${JSON.stringify(version)};\nexport const protocols = [\n${entries.join('')}];\nexport const traces = {\n${traces}};\n`,
   );
   writeFileSync(LIST.replace(/js$/, 'd.ts'), TYPES);
 }
@@ -402,7 +402,7 @@ export const protocols: {
   module: URL;
 }[];
 /** What reads the runs that others have recorded. */
-export const records: { key: string; glue: () => Promise<typeof import('./core.js')>; module: URL };
+export const traces: { key: string; glue: () => Promise<typeof import('./core.js')>; module: URL };
 `;
 
 /** Bundles www/ into the npm package, and into a page. */

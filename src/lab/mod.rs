@@ -15,10 +15,6 @@ pub mod listing;
 mod messages;
 mod opened;
 mod query;
-#[cfg(feature = "trace")]
-mod record;
-#[cfg(feature = "trace")]
-mod record_search;
 mod remote;
 mod remote_calls;
 mod session;
@@ -27,6 +23,10 @@ mod shapes;
 pub mod slice;
 mod standing;
 mod task;
+#[cfg(feature = "trace")]
+mod trace_lab;
+#[cfg(feature = "trace")]
+mod trace_search;
 pub mod words;
 
 use std::task::Poll;
@@ -212,7 +212,7 @@ pub fn diagnose(script: &str) -> Vec<Diagnostic> {
 pub fn open(script: &str, seed: Option<&str>, is_remote: bool) -> Result<Box<dyn Lab>, Diagnostic> {
     #[cfg(feature = "trace")]
     if crate::trace::is_trace(script) {
-        return record::open(script);
+        return trace_lab::open(script);
     }
     let text = if script.trim().is_empty() { welcome() } else { script.to_owned() };
     let scenario = scenario::read(&text)?;

@@ -3,7 +3,7 @@ import { readFile, readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { cards, coreOf, overTransport, version, outlineOf } from '../../www/engine/cores.js';
-import { protocols, records } from '../../pkg/wasm/protocols.js';
+import { protocols, traces } from '../../pkg/wasm/protocols.js';
 
 const ROOT = new URL('../../', import.meta.url);
 const read = (/** @type {string} */ file) => readFile(new URL(file, ROOT), 'utf8');
@@ -38,7 +38,7 @@ test('the list of modules is that of the registry, in its order', async () => {
   );
   assert.deepEqual(
     folders.map(({ name }) => name).sort(),
-    [...modules, records.key].sort(),
+    [...modules, traces.key].sort(),
     'no module is left of a protocol that is gone',
   );
 });

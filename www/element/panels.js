@@ -15,7 +15,7 @@ import { renderParams } from '../view/params.js';
 import { renderRequests } from '../view/requests.js';
 import { renderRules } from '../view/rules.js';
 
-import { isRecord, titleOf } from './scene.js';
+import { showsTrace, titleOf } from './scene.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
@@ -47,9 +47,9 @@ export function drawPanels(scene) {
       send,
     );
   for (const id of /** @type {const} */ (['choices', 'requests', 'links', 'faults', 'shake'])) {
-    show(panels[id].details, !isRecord(lab));
+    show(panels[id].details, !showsTrace(lab));
   }
-  if (isRecord(lab)) {
+  if (showsTrace(lab)) {
     for (const id of /** @type {const} */ (['rules', 'network', 'params'])) show(panels[id].details, false);
     return;
   }

@@ -3,7 +3,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { isInteractive, isRecord, isSplit, isStacked, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { isInteractive, showsTrace, isSplit, isStacked, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { keysUpTo } from '../run/marks.js';
 import { clock, count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
@@ -63,7 +63,7 @@ export const PANES = {
         isNarrow: scene.shown.isNarrow,
         isBeside: isSplit(scene.shown),
         isInteractive: isInteractive(scene),
-        isRecord: isRecord(scene.lab),
+        isTrace: showsTrace(scene.lab),
         aheadMs: nowMs - frame.timeMs,
       },
       scene.send,

@@ -88,19 +88,19 @@ import { MARKS, clock, grouped } from '../text/words.js';
 export function isOffered({ setup }, tab) {
   if (tab === 'clients') return setup.requests.length > 0;
   if (tab === 'relations') return setup.relations.length > 0;
-  // A record without messages has none to show, and its rows need not be nodes.
-  if (/^(messages|picture|space-time)$/.test(tab) && isRecord({ setup })) return setup.kinds.length > 0;
+  // A trace without messages has none to show, and its rows need not be nodes.
+  if (/^(messages|picture|space-time)$/.test(tab) && showsTrace({ setup })) return setup.kinds.length > 0;
   return tab !== 'inside' || setup.sheets.length > 0;
 }
 
-/** Whether the run is a record from elsewhere, which nobody can change. @param {Pick<Lab, 'setup'>} lab */
-export function isRecord({ setup }) {
+/** Whether the run is a trace from elsewhere, which nobody can change. @param {Pick<Lab, 'setup'>} lab */
+export function showsTrace({ setup }) {
   return setup.module === 'trace';
 }
 
 /** @param {Scene} scene */
 export function isInteractive({ lab, shown }) {
-  return shown.controls === 'full' && !isRecord(lab);
+  return shown.controls === 'full' && !showsTrace(lab);
 }
 
 /** Whether the picture stands beside the table. @param {Shown} shown */

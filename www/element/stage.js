@@ -12,7 +12,7 @@ import { readLook, readPart } from './look.js';
 import { createMenus } from './menus.js';
 import { createShown, note, tabOf } from './parts.js';
 import { createReflection } from './reflect.js';
-import { isRecord, isStill, nameOf } from './scene.js';
+import { showsTrace, isStill, nameOf } from './scene.js';
 import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCore } from '../engine/trouble.js';
@@ -225,7 +225,7 @@ function paused(parts, cause) {
   if (parts.shown.isWatching) parts.lab.watch(null);
   parts.shown.isWatching = false;
   if (cause === 'ended') tellEnd(parts);
-  if (cause === 'quiet') note(parts.shown, isRecord(parts.lab) ? 'The trace ends here.' : QUIET);
+  if (cause === 'quiet') note(parts.shown, showsTrace(parts.lab) ? 'The trace ends here.' : QUIET);
   parts.drawing.request();
 }
 

@@ -4,7 +4,7 @@
  * which there are.
  */
 
-import { protocols, records, version } from '../../pkg/wasm/protocols.js';
+import { protocols, traces, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
 import { behind, nodesOf, whatRuns, withTransport } from './script-head.js';
 import { PATIENCE_MS, inTime } from './trouble.js';
@@ -41,7 +41,7 @@ function coresOf(protocol) {
  * @param {string} [over] - of the first protocol, where the script is empty
  */
 export function coreOf(script, over) {
-  if (isTrace(script)) return records.key;
+  if (isTrace(script)) return traces.key;
   const { protocol, transport = over } = whatRuns(script);
   const [first, ...others] = coresOf([protocol, cards[0]?.key].find((key) => coresOf(key).length > 0));
   return (others.find((core) => core.transport === transport) ?? first)?.key ?? '';
@@ -93,7 +93,7 @@ export function loadCore(script, over) {
 
 /** @param {string} key @returns {Promise<LoadedCore>} */
 async function load(key) {
-  const core = [...protocols, records].find((one) => one.key === key);
+  const core = [...protocols, traces].find((one) => one.key === key);
   if (!core) throw new Error('The lab was built without a protocol.');
   const parts = Promise.all([core.glue(), compile(core.module)]);
   const [glue, module] = await inTime(parts, 'The core of the lab could not be loaded.');

@@ -7,7 +7,7 @@ import '../element.js';
 import { createChecking } from './checking.js';
 import { createEditor } from './editor.js';
 import { createKeep } from './kept-run.js';
-import { isRecord } from '../element/scene.js';
+import { showsTrace } from '../element/scene.js';
 import { CATALOGUE_SEED } from '../run/open.js';
 import { guideFirstSteps, startHere, takeMission, takeTour } from './guides.js';
 import { createLooks, createSheet } from './looks.js';
@@ -148,7 +148,7 @@ async function showRun() {
   runs.shown().scenario = id;
   await listScenarios();
   scenarioMenu.show(id, setup.title);
-  const isOurs = !isRecord({ setup });
+  const isOurs = !showsTrace({ setup });
   const size = isOurs ? count(clusterNames().length, 'node') : count((element.status?.frames ?? 0) + 1, 'state');
   byId('set-up-words').textContent = `${setup.protocol.title} · ${size}`;
   showSeed(setup, id);
@@ -267,7 +267,7 @@ async function openFile(text) {
   }
   run(text, { isEdited: true, scenario: OWN });
   // A record stands at its first state until somebody goes on.
-  if (found.isRecord) shown().removeAttribute('autoplay');
+  if (found.isTrace) shown().removeAttribute('autoplay');
 }
 
 /** What changes a run is put away where a record is shown. */
@@ -406,7 +406,7 @@ async function choose(id) {
 /** The live cluster of the protocol that is shown; empty for what the lab opens with. */
 function liveCluster() {
   const setup = shown().lab?.setup;
-  if (!setup || isRecord({ setup })) return '';
+  if (!setup || showsTrace({ setup })) return '';
   const isUsual = setup.protocol.key === setup.protocols[0]?.key && setup.transport === transportsOf(setup)[0];
   return isUsual ? '' : over(setup, setup.transport, liveScript(setup.protocol.key, LIVE_NAMES));
 }

@@ -3,7 +3,7 @@
  * the page.
  */
 
-import { isRecord } from '../element/scene.js';
+import { showsTrace } from '../element/scene.js';
 import { diagnosticOf, loadEngine, sentenceOf } from '../run/open.js';
 
 /** A longer file is not even read. */
@@ -56,14 +56,14 @@ export function receiveFiles({ field, onText, showError }) {
 /**
  * Tries the text of a file.
  * @param {string} text
- * @returns {Promise<{mistake: string} | {isRecord: boolean}>} what is wrong with it, with its place; or what it is
+ * @returns {Promise<{mistake: string} | {isTrace: boolean}>} what is wrong with it, with its place; or what it is
  */
 export async function examine(text) {
   try {
     const { openLab } = await loadEngine();
     const lab = await openLab(text, { engine: 'in-page' });
     lab.dispose();
-    return { isRecord: isRecord(lab) };
+    return { isTrace: showsTrace(lab) };
   } catch (error) {
     const { line, column } = diagnosticOf(error) ?? {};
     const where = line ? `Line ${line}${column ? `, column ${column}` : ''}: ` : '';

@@ -4,7 +4,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from '../element/columns.js';
-import { isRecord, nameOf } from '../element/scene.js';
+import { showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
 import { linkAt } from '../run/link.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
@@ -265,7 +265,7 @@ function slidesEntry(room, { shown, say }) {
 export function fillShare(room, page) {
   const { shown, copy, say } = page;
   const { lab } = shown();
-  const isOurs = lab === null || !isRecord(lab);
+  const isOurs = lab === null || !showsTrace(lab);
   /** @param {string} words @param {() => Promise<unknown> | unknown} go */
   const entry = (words, go) => {
     const button = h('button', { type: 'button', text: words });
@@ -346,7 +346,7 @@ async function recordAhead(element) {
   await element.pause();
   const lab = await element.ready;
   const { frame, frames } = lab.status();
-  if (element.isFree || isRecord(lab) || lab.setup.endMs === null || frames >= AHEAD_MAX) return lab;
+  if (element.isFree || showsTrace(lab) || lab.setup.endMs === null || frames >= AHEAD_MAX) return lab;
   await lab.advance({ untilMs: lab.setup.endMs, eventsMax: AHEAD_MAX - frames });
   await element.seek(frame);
   return lab;

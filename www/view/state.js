@@ -26,7 +26,7 @@ import { createWidths } from './parts/widths.js';
  * @property {boolean} isNarrow
  * @property {boolean} isBeside - the picture stands beside it
  * @property {boolean} isInteractive
- * @property {boolean} [isRecord] - nothing is known of timers
+ * @property {boolean} [isTrace] - nothing is known of timers
  * @property {number} aheadMs - how far the clock has run on since the frame
  */
 
@@ -60,7 +60,7 @@ const TURNED_NODES_MAX = 7;
  * @param {Send} send
  */
 export function renderState(host, data, send) {
-  const isTurned = data.isNarrow && !data.isRecord && data.frame.rows.length <= TURNED_NODES_MAX;
+  const isTurned = data.isNarrow && !data.isTrace && data.frame.rows.length <= TURNED_NODES_MAX;
   const known = memories.get(host);
   const memory = known?.isTurned === isTurned ? known : build(host, send, isTurned);
   const places = placesOf(data);
@@ -157,13 +157,13 @@ function timersMax({ isBeside, isNarrow }) {
  * @param {StateData} data
  * @returns {Place[]}
  */
-function placesOf({ setup, columns, isNarrow, isRecord }) {
+function placesOf({ setup, columns, isNarrow, isTrace }) {
   const places = columns.map((index) => ({
     // Another column may come to stand in the place of one that is removed.
     key: `column-${setup.columns[index]?.id}`,
     index: /** @type {number | null} */ (index),
   }));
-  if (isRecord) return [{ key: 'node', index: null }, ...places];
+  if (isTrace) return [{ key: 'node', index: null }, ...places];
   // The timers belong to what a crash takes; what is on disk stands behind them. Where there is little room, what a
   // node knows comes first.
   const durableFrom = isNarrow ? -1 : columns.findIndex((index) => setup.columns[index]?.isDurable);

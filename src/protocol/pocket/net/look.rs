@@ -2,7 +2,7 @@
 
 use super::super::socket::{REQUESTS_MAX, ReadRoutine, Socket};
 use super::{
-    KEPT_MAX, Net, NetStatus, OWED_BYTES_MAX, OWED_MAX, Pooled, ReceivedPacket, Record, SINK_MAX, SOCKETS_MAX,
+    KEPT_MAX, Net, NetStatus, OWED_BYTES_MAX, OWED_MAX, Pooled, ReceivedPacket, Recent, SINK_MAX, SOCKETS_MAX,
     WRITES_MAX,
 };
 use crate::node::{NODES_MAX, NodeId, fingerprint_of};
@@ -104,11 +104,11 @@ impl Net {
         let held_up = self.sockets().filter(|pooled| is_held_up(pooled.socket.read_routine())).count();
         let ended = u64::from(self.next_socket).saturating_sub(self.sockets.len() as u64);
         let told: Vec<_> = self.broadcasts().iter().map(|told| (told.id, told.unacked)).collect();
-        fingerprint_of(&(&self.heard, self.record.outcome_count(), rejected, held_up, ended, told, self.lost))
+        fingerprint_of(&(&self.heard, self.recent.outcome_count(), rejected, held_up, ended, told, self.lost))
     }
 
     /// What is kept to be looked at alone.
-    pub fn record(&self) -> &Record {
-        &self.record
+    pub fn recent(&self) -> &Recent {
+        &self.recent
     }
 }

@@ -12,7 +12,7 @@ mod look;
 pub mod note;
 mod orders;
 mod probe;
-mod record;
+mod recent;
 mod types;
 mod write;
 
@@ -32,7 +32,7 @@ use note::NetNote;
 use types::Arrived;
 
 pub use consume::{SHOWN_CHARS_MAX, answer_to};
-pub use record::{Outcome, Record};
+pub use recent::{Outcome, Recent};
 pub use types::{
     Act, Acts, NetEvent, NetStatus, NetTimer, Owner, Pooled, QueuedWrite, ReceivedPacket, Reply, WAITING_MAX,
     WriteReason,
@@ -76,7 +76,7 @@ pub struct Net {
     pub(super) told: Broadcasts,
     heard: VecDeque<ReceivedPacket>,
     closed: VecDeque<Socket>,
-    record: Record,
+    recent: Recent,
     /// Payloads of the consensus that came to nothing.
     lost: u32,
     /// How often a socket was announced as opened, and as closed.
@@ -106,7 +106,7 @@ impl Net {
             told: Broadcasts::new(start),
             heard: VecDeque::new(),
             closed: VecDeque::new(),
-            record: Record::default(),
+            recent: Recent::default(),
             lost: 0,
             opened_count: 0,
             closed_count: 0,
@@ -144,7 +144,7 @@ impl Net {
 
     /// An order is answered.
     pub(super) fn reply(&mut self, order: Order, reply: Reply, acts: &mut Acts) {
-        self.record.answers(&order, &reply);
+        self.recent.answers(&order, &reply);
         acts.push(Act::Reply(order, reply));
     }
 
@@ -182,7 +182,7 @@ impl Net {
                 (Output::CancelTimer(timer), _) => acts.push(Act::CancelTimer(NetTimer::Socket(id, timer))),
                 (Output::Note(note), _) => {
                     if let SocketNote::Becomes { to, .. } = note {
-                        self.record.enters(peer, to);
+                        self.recent.enters(peer, to);
                     }
                     acts.push(Act::Note(NetNote::Socket { id, peer, note }));
                 }

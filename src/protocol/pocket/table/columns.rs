@@ -59,7 +59,7 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             &|node| each(node, |socket| write_name(socket.write_routine(), socket.waiting_writers())),
         ),
         column("path", "Path", "The states that its sockets went through, the youngest last.", &|node| {
-            let states = node.state.net.record().states();
+            let states = node.state.net.recent().states();
             words(states.map(|(peer, state)| format!("{}:{}", node.name(peer), state.word())).collect())
         }),
         column("callbacks", "Opened, closed", "How often a socket was announced as opened, and as closed.", &|node| {
@@ -100,7 +100,7 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             "Answers",
             "What its requests came to, and what it was refused, the youngest last.",
             &|node| {
-                let outcomes = node.state.net.record().outcomes();
+                let outcomes = node.state.net.recent().outcomes();
                 let peer = |peer: Option<_>| peer.map_or_else(|| "nobody".to_owned(), |peer| node.name(peer));
                 lines(
                     outcomes.map(|outcome| format!("{}:{}", peer(outcome.peer), reply_name(&outcome.reply))).collect(),

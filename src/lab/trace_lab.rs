@@ -5,7 +5,7 @@
 
 use std::task::Poll;
 
-use super::record_search::TraceQuery;
+use super::trace_search::TraceQuery;
 use super::words::beginning;
 use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, Unit, VERSION, WorkerCommand};
 use crate::node::fingerprint_of;
@@ -39,13 +39,13 @@ const NOTICES_MAX: usize = 20;
 /// A text that is no trace, or one that is too large.
 pub fn open(text: &str) -> Result<Box<dyn Lab>, Diagnostic> {
     let TraceError { message, line, column } = match trace::read(text) {
-        Ok(trace) => return Ok(Box::new(Record::new(trace, text))),
+        Ok(trace) => return Ok(Box::new(TraceLab::new(trace, text))),
         Err(error) => error,
     };
     Err(Diagnostic { column: Some(column), ..Diagnostic::at_line(line, message) })
 }
 
-struct Record {
+struct TraceLab {
     trace: Trace,
     text: String,
     columns: Vec<ColumnCard>,
@@ -70,7 +70,7 @@ enum Task {
     Done(Found),
 }
 
-impl Record {
+impl TraceLab {
     fn new(trace: Trace, text: &str) -> Self {
         // The page's shapes have names that live as long as the program, as those of protocols do. A trace has at most
         // some hundred short ones.
@@ -223,7 +223,7 @@ fn refused<T>() -> Result<T, Diagnostic> {
     Err(Diagnostic::plain(REFUSED))
 }
 
-impl Lab for Record {
+impl Lab for TraceLab {
     fn setup(&self) -> Setup {
         let law = |law: &Law| Card3 { id: law.id, title: law.title, help: law.help };
         let summary = "A record from elsewhere: its states can be looked at, and not changed.";

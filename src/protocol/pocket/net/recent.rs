@@ -25,13 +25,13 @@ pub struct Outcome {
 
 /// The youngest of each, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Record {
+pub struct Recent {
     states: VecDeque<(NodeId, SocketState)>,
     answers: VecDeque<Outcome>,
     answer_count: u64,
 }
 
-impl Record {
+impl Recent {
     /// A socket with this node enters a state.
     pub(super) fn enters(&mut self, peer: NodeId, state: SocketState) {
         keep(&mut self.states, (peer, state), STATES_MAX);
@@ -67,15 +67,15 @@ mod tests {
 
     #[test]
     fn what_is_refused_or_waited_for_is_kept_and_no_more_than_the_youngest() {
-        let mut record = Record::default();
+        let mut recent = Recent::default();
         let ask = Order::Ask { to: NodeId(1), text: "who are you".to_owned() };
-        record.answers(&Order::Stall, &Reply::Stalled);
-        assert_eq!(record.outcomes().count(), 0, "what is done at once is no outcome");
-        record.answers(&ask, &Reply::Answered("b".to_owned()));
-        (0..ANSWERS_MAX).for_each(|_| record.answers(&ask, &Reply::NoSocket));
-        let replies: Vec<&Reply> = record.outcomes().map(|outcome| &outcome.reply).collect();
+        recent.answers(&Order::Stall, &Reply::Stalled);
+        assert_eq!(recent.outcomes().count(), 0, "what is done at once is no outcome");
+        recent.answers(&ask, &Reply::Answered("b".to_owned()));
+        (0..ANSWERS_MAX).for_each(|_| recent.answers(&ask, &Reply::NoSocket));
+        let replies: Vec<&Reply> = recent.outcomes().map(|outcome| &outcome.reply).collect();
         assert_eq!(replies, [&Reply::NoSocket; ANSWERS_MAX]);
-        (0..2 * STATES_MAX).for_each(|_| record.enters(NodeId(1), SocketState::Open));
-        assert_eq!(record.states().count(), STATES_MAX);
+        (0..2 * STATES_MAX).for_each(|_| recent.enters(NodeId(1), SocketState::Open));
+        assert_eq!(recent.states().count(), STATES_MAX);
     }
 }
