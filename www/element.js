@@ -250,7 +250,7 @@ export class ConsensusLab extends withProperties(Base) {
   /** Asks for all that the run will need. What draws it comes last: on a slow line a table stands there sooner. */
   #load() {
     const core = this.#isPlain() && askForCore(this.#text(), this);
-    const opening = import('./element/opening.js');
+    const opening = import('./element/open-run.js');
     const engine = this.#opener ?? import('./engine/lab.js');
     const staging = Promise.allSettled([core]).then(() => import('./element/stage.js'));
     // What fails is told where it is needed.

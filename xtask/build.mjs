@@ -90,7 +90,7 @@ const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
  * @type {Record<string, string[]>}  `run`: wanted by every run; `extras`: when somebody asks for one of them
  */
 const GATHERED = {
-  run: ['engine/lab.js', 'element/opening.js', 'element/stage.js', 'text/missions.js'],
+  run: ['engine/lab.js', 'element/open-run.js', 'element/stage.js', 'text/missions.js'],
   extras: [
     'element/extras.js',
     'element/tour-card.js',

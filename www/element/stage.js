@@ -70,7 +70,7 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @param {import('./look.js').ConsensusLab} host
  * @param {ShadowRoot} root
  * @param {StageOptions} given
- * @param {Awaited<ReturnType<typeof import('./opening.js').openRun>>} opened
+ * @param {Awaited<ReturnType<typeof import('./open-run.js').openRun>>} opened
  * @param {AbortSignal} signal
  * @returns {Stage}
  */
