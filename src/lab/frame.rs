@@ -13,10 +13,10 @@ use crate::view::{
 use crate::world::{Machine, Status, World};
 
 /// What the State table shows of each node at one frame, before it is compared with another.
-pub type Snapshot = SortedMap<NodeId, (&'static str, Vec<Content>)>;
+pub type Contents = SortedMap<NodeId, (&'static str, Vec<Content>)>;
 
 /// The contents of all cells.
-pub fn snapshot<P: Exhibit>(world: &World<P>) -> Snapshot {
+pub fn contents<P: Exhibit>(world: &World<P>) -> Contents {
     let cells = |node, machine| match showing(world, node) {
         Some(showing) => P::columns().iter().map(|column| (column.cell)(&showing)).collect(),
         None => at_rest(world, node, machine),
@@ -44,8 +44,8 @@ pub fn on_disk<P: Exhibit>(world: &World<P>, me: NodeId, machine: &Machine<P>) -
 /// The rows of the State table: `now` compared with `was`.
 pub fn rows<P: Exhibit>(
     world: &World<P>,
-    now: &Snapshot,
-    was: &Snapshot,
+    now: &Contents,
+    was: &Contents,
     standings: &[Standing<P>],
     acted: Option<NodeId>,
 ) -> Vec<Row> {
@@ -76,10 +76,10 @@ pub fn rows<P: Exhibit>(
 }
 
 /// Adds the cells of the computed columns to each row: ✓ or ✗ where the node runs and is asked.
-pub fn add_computed(rows: &mut [Row], computed: &[EachNode], now: &Snapshot, was: &Snapshot) {
+pub fn add_computed(rows: &mut [Row], computed: &[EachNode], now: &Contents, was: &Contents) {
     for row in rows {
-        let answer = |snapshot: &Snapshot, condition: &EachNode| {
-            let (status, contents) = snapshot.get(&NodeId(row.node))?;
+        let answer = |contents: &Contents, condition: &EachNode| {
+            let (status, contents) = contents.get(&NodeId(row.node))?;
             let runs = ["running", "paused"].contains(status);
             Some(match condition.answer(&row.name, contents).filter(|_| runs) {
                 Some(true) => Content::word("✓").toned("good"),

@@ -5,7 +5,7 @@
 //! expects of them: a number, a word, or a list of words. A node that shows nothing there is not in the map. `status`
 //! says which nodes run, `messages` what is under way, and `action` what has led to the state.
 
-use super::frame::{Snapshot, snapshot};
+use super::frame::{Contents, contents};
 use super::session::{Limits, Progress, Session};
 use super::words::{envelope_words, explain};
 use super::{Diagnostic, VERSION};
@@ -89,7 +89,7 @@ fn kinds<P: Exhibit>(timeline: &mut Timeline<P>) -> Vec<Kind> {
     let mut kinds = vec![Kind::Number; P::columns().len()];
     for frame in 0..=timeline.branch().last() {
         timeline.seek(frame);
-        for (_, cells) in snapshot(timeline.world()).values() {
+        for (_, cells) in contents(timeline.world()).values() {
             for (kind, cell) in kinds.iter_mut().zip(cells).filter(|(_, cell)| !cell.text.is_empty()) {
                 *kind = (*kind).max(match &cell.values[..] {
                     [value] if value.parse::<u64>().is_ok() => Kind::Number,
@@ -105,7 +105,7 @@ fn kinds<P: Exhibit>(timeline: &mut Timeline<P>) -> Vec<Kind> {
 fn state<P: Exhibit>(timeline: &mut Timeline<P>, frame: usize, kinds: &[Kind]) -> String {
     timeline.seek(frame);
     let world = timeline.world();
-    let now = snapshot(world);
+    let now = contents(world);
     let action = timeline.step().map(|step| explain(step, world).0).unwrap_or_default();
     let time = [("index", frame.to_string()), ("timeMs", world.now_ms().to_string())];
     let mut fields = vec![("#meta", record(&time))];
@@ -126,7 +126,7 @@ fn state<P: Exhibit>(timeline: &mut Timeline<P>, frame: usize, kinds: &[Kind]) -
     record(&fields)
 }
 
-fn statuses<P: Exhibit>(world: &World<P>, now: &Snapshot) -> Vec<String> {
+fn statuses<P: Exhibit>(world: &World<P>, now: &Contents) -> Vec<String> {
     now.iter().map(|(node, (status, _))| listed([text(world.roster().name(*node)), text(status)])).collect()
 }
 

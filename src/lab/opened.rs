@@ -23,8 +23,8 @@ use crate::world::Action;
 
 /// The most rows, messages or choices that are given at a time.
 const ROWS_MAX: usize = 1_000;
-/// How many snapshots are kept at hand.
-const SNAPSHOTS_MAX: usize = 64;
+/// Of how many frames the contents are kept at hand.
+const CONTENTS_MAX: usize = 64;
 /// The most columns that a reader may add.
 const COMPUTED_MAX: usize = 8;
 
@@ -48,7 +48,7 @@ impl Visitor for Open {
             text: self.text,
             seed: self.seed,
             seed_was_drawn: self.seed_was_drawn,
-            snapshots: VecDeque::new(),
+            contents_kept: VecDeque::new(),
             computed: Vec::new(),
         }))
     }
@@ -59,7 +59,7 @@ struct Opened<P: Exhibit> {
     text: String,
     seed: u64,
     seed_was_drawn: bool,
-    snapshots: VecDeque<(Position, Arc<frame::Snapshot>)>,
+    contents_kept: VecDeque<(Position, Arc<frame::Contents>)>,
     /// The columns that a reader has added.
     computed: Vec<EachNode>,
 }
@@ -153,10 +153,10 @@ impl<P: Exhibit> Lab for Opened<P> {
     fn frame(&mut self, since: Option<usize>) -> Frame {
         let position = self.session.timeline.position();
         let since = since.unwrap_or(position.frame.saturating_sub(1)).min(position.frame);
-        let was = self.snapshot(Position { frame: since, ..position });
+        let was = self.contents(Position { frame: since, ..position });
         let line = self.line_of(position.frame);
         self.session.timeline.seek(position.frame);
-        let now = self.snapshot(position);
+        let now = self.contents(position);
         let timeline = &self.session.timeline;
         let world = timeline.world();
         let standings = timeline.standings();
@@ -257,11 +257,11 @@ impl<P: Exhibit> Lab for Opened<P> {
         let before = from.checked_sub(1).and_then(|index| keys.get(index)).map_or(0, |key| key.frame);
         let wanted: Vec<(usize, &'static str)> =
             keys.iter().skip(from).take(count.min(ROWS_MAX)).map(|key| (key.frame, mark_word(key.kind))).collect();
-        let mut was = self.snapshot(Position { frame: before, ..shown });
+        let mut was = self.contents(Position { frame: before, ..shown });
         let mut moments = Vec::with_capacity(wanted.len());
         for (frame, mark) in wanted {
-            let now = self.snapshot(Position { frame, ..shown });
-            // A snapshot at hand leaves the history where it is; the sentence needs it there.
+            let now = self.contents(Position { frame, ..shown });
+            // Contents at hand leave the history where it is; the sentence needs it there.
             self.session.timeline.seek(frame);
             let timeline = &self.session.timeline;
             let world = timeline.world();
@@ -457,18 +457,18 @@ fn sheet_card<P: Exhibit>(sheet: &Sheet<P>) -> SheetCard {
 
 impl<P: Exhibit> Opened<P> {
     /// The contents of all cells at a frame of the shown branch. The history ends up there if it had to go there.
-    fn snapshot(&mut self, position: Position) -> Arc<frame::Snapshot> {
+    fn contents(&mut self, position: Position) -> Arc<frame::Contents> {
         // A branch shares its frames up to the fork with its parent, but they are few enough to be kept twice.
-        if let Some((_, snapshot)) = self.snapshots.iter().find(|(kept, _)| *kept == position) {
-            return Arc::clone(snapshot);
+        if let Some((_, contents)) = self.contents_kept.iter().find(|(kept, _)| *kept == position) {
+            return Arc::clone(contents);
         }
         self.session.timeline.seek(position.frame);
-        let snapshot = Arc::new(frame::snapshot(self.session.timeline.world()));
-        if self.snapshots.len() >= SNAPSHOTS_MAX {
-            self.snapshots.pop_front();
+        let contents = Arc::new(frame::contents(self.session.timeline.world()));
+        if self.contents_kept.len() >= CONTENTS_MAX {
+            self.contents_kept.pop_front();
         }
-        self.snapshots.push_back((position, Arc::clone(&snapshot)));
-        snapshot
+        self.contents_kept.push_back((position, Arc::clone(&contents)));
+        contents
     }
 
     fn key_at(&self, frame: usize) -> Option<&'static str> {

@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use consensus_lab::history::{Judgement, judge_text};
-use consensus_lab::lab::frame::{Snapshot, rows, snapshot};
+use consensus_lab::lab::frame::{Contents, contents, rows};
 use consensus_lab::lab::listing::{Filled, fill, listing};
 use consensus_lab::lab::words::{explain, mark_word};
 use consensus_lab::node::{RuleBook, write_duration_ms};
@@ -470,14 +470,14 @@ struct KeyFrame {
 
 fn tables_of<P: Exhibit>(mut timeline: Timeline<P>) -> String {
     let keys: Vec<Key> = timeline.branch().keys().to_vec();
-    let mut was = Snapshot::default();
+    let mut was = Contents::default();
     let mut filled: Vec<Filled> = P::sheets().iter().map(|_| Filled::default()).collect();
     let mut since = 0;
     let mut pictures = Vec::new();
     for key in keys.iter().take(TABLES_MAX) {
         timeline.seek(key.frame);
         let world = timeline.world();
-        let now = snapshot(world);
+        let now = contents(world);
         let sentence = timeline.step().map(|step| explain(step, world).0).unwrap_or_default();
         pictures.push(KeyFrame {
             heading: format!("frame {}  {}  {}", key.frame, write_duration_ms(key.at_ms), mark_word(key.kind)),
