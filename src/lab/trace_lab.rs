@@ -16,8 +16,8 @@ use crate::view::{
     Listing, Mark, MomentCell, Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
 };
 
-/// What is said to whoever wants to change a record.
-const REFUSED: &str = "This is a record from elsewhere: it can be looked at, not changed.";
+/// What is said to whoever wants to change a trace.
+const REFUSED: &str = "This is a trace from elsewhere: it can be looked at, not changed.";
 const ONE_BRANCH: &str = "A trace has one branch alone.";
 const NOT_COMPUTED: &str = "The columns of a trace are those that it was written with.";
 /// How long a state lasts.
@@ -101,7 +101,7 @@ impl TraceLab {
             kinds,
             keys,
             shown: 0,
-            name: "record".to_owned(),
+            name: "trace".to_owned(),
             notices,
             task: None,
         }
@@ -226,7 +226,7 @@ fn refused<T>() -> Result<T, Diagnostic> {
 impl Lab for TraceLab {
     fn setup(&self) -> Setup {
         let law = |law: &Law| Card3 { id: law.id, title: law.title, help: law.help };
-        let summary = "A record from elsewhere: its states can be looked at, and not changed.";
+        let summary = "A trace from elsewhere: its states can be looked at, and not changed.";
         Setup {
             version: VERSION,
             title: self.trace.title.clone(),
@@ -545,7 +545,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_would_change_a_record_is_refused() {
+    fn whatever_would_change_a_trace_is_refused() {
         let mut lab = etcd();
         let mut why = vec![lab.enqueue("crash 1", None)];
         why.extend([Job::Strike { frame: 1 }, Job::Compare { one: 0, other: 0 }].map(|job| lab.begin(job)));

@@ -33,7 +33,7 @@ const known = (changed) => ({
   found: null,
   ...changed,
 });
-const line = (/** @type {string} */ words) => ({ words, told: '', without: '' });
+const line = (/** @type {string} */ words) => ({ words, sentence: '', without: '' });
 const found = {
   property: 'election_safety',
   lines: [line('force no_leader at a'), line('crash a')],

@@ -34,7 +34,7 @@ const WATCHED_CHUNK = 100;
 export function withJournal(lab) {
   /** @type {Action[]} */
   const actions = [];
-  // A record from elsewhere has its text here alone.
+  // A trace from elsewhere has its text here alone.
   const text = lab.setup.script || lab.script();
   let seen = lab.status();
   /** The frame that was looked at last. @type {{branch: number, frame: number, fingerprint: string} | null} */
