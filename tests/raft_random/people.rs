@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use consensus_lab::network::Dice;
 use consensus_lab::node::{Answer, NodeId};
-use consensus_lab::protocol::raft::{Change, Command, Progress, Raft, Request, Role, Session, State};
+use consensus_lab::protocol::raft::{Change, ClientSession, Command, Progress, Raft, Request, Role, State};
 use consensus_lab::world::{Action, Status, World};
 
 use super::random_runs;
@@ -175,7 +175,7 @@ impl People {
         } else {
             client.serial += 1;
             self.written += 1;
-            let session = Session { client: client.name.as_str().into(), serial: client.serial };
+            let session = ClientSession { client: client.name.as_str().into(), serial: client.serial };
             let command = match self.dice.between(0, 1) {
                 0 => Command::Increase { key: key.into(), by: 1 },
                 _ => Command::write(Some(key), &(1_000 * self.written).to_string()),

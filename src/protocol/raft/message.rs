@@ -8,7 +8,7 @@ use crate::node::{Answer, NodeId};
 
 use super::members::membership::Membership;
 use super::numbers::{Index, TERM_MAX, Term};
-use super::storage::entry::{Command, Entry, Session};
+use super::storage::entry::{ClientSession, Command, Entry};
 use super::storage::store::Part;
 
 /// The most entries that one message carries.
@@ -184,12 +184,12 @@ pub enum Change {
 pub enum Request {
     Write {
         command: Command,
-        session: Option<Session>,
+        session: Option<ClientSession>,
     },
     Read {
         key: Arc<str>,
         /// Who asks, and which of its requests this is: the answer names both.
-        session: Option<Session>,
+        session: Option<ClientSession>,
     },
     /// Make another node the leader.
     Transfer {

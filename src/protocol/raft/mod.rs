@@ -50,7 +50,7 @@ pub use params::Params;
 pub use rules::{Rules, Switches};
 pub use state::{Changing, Incoming, Origin, Pending, Progress, Read, Role, State};
 pub use storage::disk::{Applied, Persistent, Snapshot, Write};
-pub use storage::entry::{Command, Entry, Proposal, Session};
+pub use storage::entry::{ClientSession, Command, Entry, Proposal};
 pub use storage::log::{Base, Log};
 pub use storage::store::{Client, Outcome, Part, Store};
 

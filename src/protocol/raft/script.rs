@@ -6,7 +6,7 @@ use crate::node::{NodeId, Roster};
 
 use super::clients::client;
 use super::message::{Change, Request};
-use super::storage::entry::{Command, Session};
+use super::storage::entry::{ClientSession, Command};
 
 const EXPECTED: &str = "Write “write 1”, “write x=1”, “write x+=1”, each with “as alice#1” if a client is to be known, “read x”, \
      “transfer to <node>”, “add <node>”, “learn <node>”, “remove <node>”, “members <node>…”, “members <node>… | <learner>…”, “settle”, “compact” or “compact up to <index>”.";
@@ -68,10 +68,10 @@ fn command_of(word: &str) -> Result<Command, String> {
     })
 }
 
-fn session_of(word: &str) -> Result<Session, String> {
+fn session_of(word: &str) -> Result<ClientSession, String> {
     let session = word
         .split_once('#')
-        .and_then(|(client, serial)| Some(Session { client: Arc::from(client), serial: serial.parse().ok()? }));
+        .and_then(|(client, serial)| Some(ClientSession { client: Arc::from(client), serial: serial.parse().ok()? }));
     session.ok_or_else(|| format!("“{word}” names no client: write its name and a number, like alice#1."))
 }
 

@@ -13,7 +13,7 @@ use crate::protocol::raft::replication::send::broadcast;
 use crate::protocol::raft::replication::snapshot;
 use crate::protocol::raft::state::{Origin, PENDING_MAX, Role, State};
 use crate::protocol::raft::storage::disk::Write;
-use crate::protocol::raft::storage::entry::{Command, Entry, Session, is_short};
+use crate::protocol::raft::storage::entry::{ClientSession, Command, Entry, is_short};
 use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
 
 use super::answers::{refuse, reply};
@@ -45,7 +45,7 @@ pub fn request(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, o
 pub fn check(request: &Request) -> Result<(), &'static str> {
     let is_word = |word: &str| !word.is_empty() && is_short(word);
     let is_session =
-        |session: Option<&Session>| session.is_none_or(|session| is_word(&session.client) && session.serial > 0);
+        |session: Option<&ClientSession>| session.is_none_or(|session| is_word(&session.client) && session.serial > 0);
     let are_words = match request {
         Request::Write { command, session } => {
             let is_command = match command {
@@ -64,7 +64,14 @@ pub fn check(request: &Request) -> Result<(), &'static str> {
     if are_words { Ok(()) } else { Err("Keys, values and clients' names have 1 to 40 characters.") }
 }
 
-fn write(ctx: &Ctx, state: &mut State, origin: Origin, command: Command, session: Option<Session>, out: &mut Out) {
+fn write(
+    ctx: &Ctx,
+    state: &mut State,
+    origin: Origin,
+    command: Command,
+    session: Option<ClientSession>,
+    out: &mut Out,
+) {
     if !ctx.rules.stores_writes() {
         out.note(Note::WriteVanishes);
         return refuse(origin, "the leader does not store what is written", out);

@@ -18,7 +18,7 @@ use crate::collections::SortedMap;
 use crate::node::{Answer, NodeId};
 use crate::protocol::raft::clients::reads::NOTHING;
 use crate::protocol::raft::message::Request;
-use crate::protocol::raft::storage::entry::{Command, Session};
+use crate::protocol::raft::storage::entry::{ClientSession, Command};
 
 /// The most candidates that are looked at for one answer.
 const LOOKS_MAX: usize = 1_024;
@@ -76,7 +76,7 @@ impl Operation {
 struct Open {
     number: u64,
     operation: Operation,
-    session: Option<Session>,
+    session: Option<ClientSession>,
     /// The nodes that may still answer it: each that was asked.
     asked: Vec<NodeId>,
 }
@@ -242,7 +242,7 @@ impl History {
 
     /// Whether a client's command has no new number. The same command, sent again, takes effect once. What a client
     /// should not send with that number may take effect too, and its answer tells nothing.
-    fn is_repeated(&mut self, node: NodeId, session: &Session, key: &Arc<str>, operation: &Operation) -> bool {
+    fn is_repeated(&mut self, node: NodeId, session: &ClientSession, key: &Arc<str>, operation: &Operation) -> bool {
         let Some(client) = self.clients.get(&*session.client).filter(|client| client.serial >= session.serial) else {
             return false;
         };
@@ -261,7 +261,7 @@ impl History {
     }
 
     /// A client's commands take effect in the order of their numbers: what it asked before has no effect any more.
-    fn go_past(&mut self, session: &Session) {
+    fn go_past(&mut self, session: &ClientSession) {
         let is_earlier = |open: &&Open| {
             let other = open.session.as_ref();
             other.is_some_and(|other| other.client == session.client && other.serial < session.serial)
@@ -530,7 +530,7 @@ impl Candidates {
 }
 
 /// What a request is about, and what it does; `None` for what no client asks of the store.
-fn parts(request: &Request) -> Option<(Arc<str>, Operation, Option<&Session>)> {
+fn parts(request: &Request) -> Option<(Arc<str>, Operation, Option<&ClientSession>)> {
     match request {
         Request::Read { key, .. } => Some((Arc::clone(key), Operation::Read, None)),
         Request::Write { command: Command::Write { key, value }, session } => {

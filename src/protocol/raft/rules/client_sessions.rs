@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::storage::entry::Session;
+use crate::protocol::raft::storage::entry::ClientSession;
 
 pub const CARD: RuleCard = RuleCard {
     id: "client_sessions",
@@ -16,7 +16,7 @@ pub const CARD: RuleCard = RuleCard {
 // The log itself says which commands are numbered, so that every store does the same, whenever the rule is switched.
 impl Rules {
     /// What of a client's number a leader writes into the log.
-    pub fn logged(&self, session: Option<Session>) -> Option<Session> {
+    pub fn logged(&self, session: Option<ClientSession>) -> Option<ClientSession> {
         session.filter(|_| self.client_sessions)
     }
 }
@@ -27,7 +27,7 @@ mod tests {
 
     #[test]
     fn without_the_rule_nobody_can_tell_that_a_command_came_before() {
-        let session = Some(Session { client: "alice".into(), serial: 1 });
+        let session = Some(ClientSession { client: "alice".into(), serial: 1 });
         assert_eq!(Rules::default().logged(session.clone()), session);
         assert_eq!(Rules { client_sessions: false, ..Rules::default() }.logged(session), None);
     }

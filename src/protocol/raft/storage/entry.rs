@@ -45,7 +45,7 @@ impl Command {
 
 /// A client and which of its commands this is, so that a command that is sent twice is done once (thesis §6.3).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Session {
+pub struct ClientSession {
     /// The client's name.
     pub client: Arc<str>,
     /// Counts the client's commands, from 1: with the first its session begins.
@@ -62,24 +62,24 @@ pub struct Entry {
 
 /// What an entry asks for, and for whom.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "(Command, Option<Session>)", into = "(Command, Option<Session>)")]
+#[serde(from = "(Command, Option<ClientSession>)", into = "(Command, Option<ClientSession>)")]
 pub struct Proposal {
     /// What the store is asked for.
     pub command: Command,
     /// Who asks, if that is to be known.
-    pub session: Option<Session>,
+    pub session: Option<ClientSession>,
     /// The fingerprint of both, found once: an entry is hashed in every log and on every disk that it comes to.
     digest: u64,
 }
 
-impl From<(Command, Option<Session>)> for Proposal {
-    fn from((command, session): (Command, Option<Session>)) -> Self {
+impl From<(Command, Option<ClientSession>)> for Proposal {
+    fn from((command, session): (Command, Option<ClientSession>)) -> Self {
         let digest = fingerprint_of(&(&command, &session));
         Self { command, session, digest }
     }
 }
 
-impl From<Proposal> for (Command, Option<Session>) {
+impl From<Proposal> for (Command, Option<ClientSession>) {
     fn from(proposal: Proposal) -> Self {
         (proposal.command, proposal.session)
     }
@@ -94,7 +94,7 @@ impl Hash for Proposal {
 
 impl Entry {
     /// An entry of this term.
-    pub fn new(term: Term, command: Command, session: Option<Session>) -> Self {
+    pub fn new(term: Term, command: Command, session: Option<ClientSession>) -> Self {
         Self { term, proposal: Arc::new(Proposal::from((command, session))) }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::entry::{Command, Entry, Session, is_short};
+use super::entry::{ClientSession, Command, Entry, is_short};
 use crate::collections::SortedMap;
 use crate::protocol::raft::numbers::Index;
 
@@ -122,7 +122,7 @@ impl Store {
     }
 
     /// Applies a command of a client that numbers them.
-    fn apply_once(&mut self, session: &Session, command: &Command) -> Outcome {
+    fn apply_once(&mut self, session: &ClientSession, command: &Command) -> Outcome {
         let client = self.clients.get(&*session.client);
         match client.map(|client| (client.serial.cmp(&session.serial), client)) {
             Some((Ordering::Equal, client)) => return client.outcome.clone(),
@@ -198,10 +198,10 @@ impl Store {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::raft::storage::entry::Session;
+    use crate::protocol::raft::storage::entry::ClientSession;
 
     fn entry(command: Command, serial: Option<u64>) -> Entry {
-        let session = serial.map(|serial| Session { client: "alice".into(), serial });
+        let session = serial.map(|serial| ClientSession { client: "alice".into(), serial });
         Entry::new(1, command, session)
     }
 
@@ -211,7 +211,7 @@ mod tests {
 
     /// Somebody else's first command.
     fn of_another(number: usize) -> Entry {
-        let session = Session { client: format!("client{number}").as_str().into(), serial: 1 };
+        let session = ClientSession { client: format!("client{number}").as_str().into(), serial: 1 };
         Entry::new(1, Command::write(None, "1"), Some(session))
     }
 

@@ -66,9 +66,11 @@ fn command() -> BoxedStrategy<Command> {
     .boxed()
 }
 
-fn session() -> BoxedStrategy<Option<Session>> {
-    prop::option::of((word(), number()).prop_map(|(client, serial)| Session { client: client.as_str().into(), serial }))
-        .boxed()
+fn session() -> BoxedStrategy<Option<ClientSession>> {
+    prop::option::of(
+        (word(), number()).prop_map(|(client, serial)| ClientSession { client: client.as_str().into(), serial }),
+    )
+    .boxed()
 }
 
 fn entries() -> BoxedStrategy<Vec<Entry>> {

@@ -111,7 +111,7 @@ fn entries_with_members_that_cannot_be_change_nothing() {
 #[test]
 fn entries_with_words_that_no_client_can_send_change_nothing() {
     let long: Arc<str> = "k".repeat(WORD_CHARS_MAX + 1).into();
-    let session = Session { client: Arc::clone(&long), serial: 1 };
+    let session = ClientSession { client: Arc::clone(&long), serial: 1 };
     for (command, session) in [
         (Command::Increase { key: Arc::clone(&long), by: 1 }, None),
         (Command::write(Some(&long), "1"), None),
@@ -192,7 +192,7 @@ fn nodes_that_never_were_are_not_heard() {
 #[test]
 fn a_client_cannot_ask_for_what_is_the_clusters() {
     let long: Arc<str> = "k".repeat(WORD_CHARS_MAX + 1).into();
-    let session = Some(Session { client: "alice".into(), serial: 0 });
+    let session = Some(ClientSession { client: "alice".into(), serial: 0 });
     for request in [
         Request::Write { command: Command::Noop, session: None },
         Request::Write { command: Command::Change(Box::default()), session: None },
