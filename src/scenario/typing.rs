@@ -51,7 +51,7 @@ pub fn diagnose(text: &str, over: Option<Transport>) -> Vec<Diagnostic> {
 /// assert_eq!(offers.iter().map(|offer| offer.insert.as_str()).collect::<Vec<_>>(), ["Jean", "Michel"]);
 /// ```
 pub fn complete(text: &str, line: u32, column: u32) -> Vec<Completion> {
-    let Some(place) = Place::of(text, line, column) else { return Vec::new() };
+    let Some(place) = Caret::of(text, line, column) else { return Vec::new() };
     let asked = place.text_with(CARET);
     let mut unheard = Mistakes::up_to(usize::MAX);
     let Some(draft) = Draft::cut(&asked, &mut unheard) else { return Vec::new() };
@@ -163,7 +163,7 @@ fn fetch_any(module: &str) -> Option<Vocabulary> {
 }
 
 /// A place in a script, and of the script what a reader must know there.
-struct Place<'a> {
+struct Caret<'a> {
     line: u32,
     /// What stands in the line before the word.
     before: &'a str,
@@ -173,7 +173,7 @@ struct Place<'a> {
     around: [String; 2],
 }
 
-impl<'a> Place<'a> {
+impl<'a> Caret<'a> {
     /// `None` for one that is not there, or in a comment.
     fn of(text: &'a str, line: u32, column: u32) -> Option<Self> {
         let nth = |number: u32| usize::try_from(number).ok()?.checked_sub(1);

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use super::expression::Expression;
 use super::json::{Reader, Value};
-use super::layout::{Layout, Place, Shape, plan};
+use super::layout::{Destination, Layout, Shape, plan};
 use super::table::{Breach, Law, Trace, TraceState};
 use super::{COLUMNS_MAX, STATES_MAX, TraceError};
 
@@ -170,7 +170,7 @@ fn fill(table: &mut Trace, layout: &Layout, state: &State<'_>, action: Option<&&
     // What only the first state has are parameters: they stay.
     for slot in layout.slots.iter().filter(|slot| state.iter().any(|(name, _)| *name == slot.variable)) {
         let value = slot.of(state);
-        if let Place::Rest(column) = slot.place {
+        if let Destination::Rest(column) = slot.place {
             let row = layout.rest.unwrap_or_default();
             table.put(row, column, value.map(Expression::shown).unwrap_or_default())?;
             continue;
@@ -179,14 +179,14 @@ fn fill(table: &mut Trace, layout: &Layout, state: &State<'_>, action: Option<&&
         for (row, node) in layout.rows.iter().enumerate().filter(|(row, _)| Some(*row) != layout.rest) {
             let here = entries.iter().find(|(name, _)| name == node).map(|(_, value)| *value);
             match &slot.place {
-                Place::Fields(fields) => {
+                Destination::Fields(fields) => {
                     let inner = here.and_then(Expression::entries).unwrap_or_default();
                     for (field, column) in fields {
                         let value = inner.iter().find(|(name, _)| name == field).map(|(_, value)| value.shown());
                         table.put(row, *column, value.unwrap_or_default())?;
                     }
                 }
-                Place::Rows(column) | Place::Rest(column) => {
+                Destination::Rows(column) | Destination::Rest(column) => {
                     table.put(row, *column, here.map(Expression::shown).unwrap_or_default())?;
                 }
             }

@@ -100,7 +100,7 @@ impl Shape {
 
 /// Where the values of a variable go.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum Destination {
     /// Into this column of the row of the rest.
     Rest(usize),
     /// Each entry into the row of its key, in this column.
@@ -114,7 +114,7 @@ pub enum Place {
 pub struct Slot {
     pub variable: String,
     pub field: Option<String>,
-    pub place: Place,
+    pub place: Destination,
 }
 
 /// How a trace becomes a table.
@@ -173,9 +173,9 @@ pub fn plan(variables: &[(String, Shape)]) -> Result<Layout, String> {
         let place = match part.shape.fields() {
             Some(fields) => {
                 let place = |field: &str| (field.to_owned(), layout.add_column(field, &part.title()));
-                Place::Fields(fields.into_iter().map(place).collect())
+                Destination::Fields(fields.into_iter().map(place).collect())
             }
-            None => Place::Rows(layout.add_column(part.field.unwrap_or(part.variable), part.variable)),
+            None => Destination::Rows(layout.add_column(part.field.unwrap_or(part.variable), part.variable)),
         };
         layout.add_slot(&part, place);
     }
@@ -188,7 +188,7 @@ pub fn plan(variables: &[(String, Shape)]) -> Result<Layout, String> {
         layout.rows.push(name);
     }
     for part in rest {
-        let place = Place::Rest(layout.add_column(part.field.unwrap_or(part.variable), part.variable));
+        let place = Destination::Rest(layout.add_column(part.field.unwrap_or(part.variable), part.variable));
         layout.add_slot(&part, place);
     }
     if layout.columns.len() > COLUMNS_MAX {
@@ -214,7 +214,7 @@ impl Layout {
         self.columns.len() - 1
     }
 
-    fn add_slot(&mut self, part: &Part<'_>, place: Place) {
+    fn add_slot(&mut self, part: &Part<'_>, place: Destination) {
         let (variable, field) = (part.variable.to_owned(), part.field.map(ToOwned::to_owned));
         self.slots.push(Slot { variable, field, place });
     }

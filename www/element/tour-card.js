@@ -18,7 +18,7 @@ import { h, setText, show } from '../view/dom.js';
 const TO_THE_END = 4;
 const ALIVE = new AbortController().signal;
 
-/** A chapter by its place, and the button that has the focus. @typedef {{at: number, focus: Button | null}} Place */
+/** A chapter by its place, and the button that has the focus. @typedef {{at: number, focus: Button | null}} Bookmark */
 /** @typedef {(typeof BUTTONS)[number]} Button */
 const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
 
@@ -26,7 +26,7 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  * What is done for a card by whoever shows it: the lab's page, or an element.
  * @typedef {object} Owner
  * @property {Tour[]} tours
- * @property {(tour: string, place: Place) => void} turn - shows the run of another chapter, with a card of its own
+ * @property {(tour: string, place: Bookmark) => void} turn - shows the run of another chapter, with a card of its own
  * @property {(at: number) => void} [done] - this chapter was tried
  * @property {() => void} [library] - opens it; without one the card cannot be put away, for nothing would bring it back
  */
@@ -59,7 +59,7 @@ function partsOf() {
 /**
  * @param {ConsensusLab} element - that opens with the chapter's run
  * @param {Tour} tour
- * @param {Place} place
+ * @param {Bookmark} place
  * @param {Owner} owner
  */
 export function createTourCard(element, tour, { at, focus }, owner) {

@@ -34,7 +34,7 @@ const STYLE = `
 @media print { .guide-buttons { display: none; } }
 `;
 
-/** Where each element is in its tour. @type {WeakMap<HTMLElement, {id: string} & import('./tour-card.js').Place>} */
+/** Where each element is in its tour. @type {WeakMap<HTMLElement, {id: string} & import('./tour-card.js').Bookmark>} */
 const places = new WeakMap();
 
 /** The tours, once they have come. @type {Tour[] | undefined} */

@@ -52,7 +52,7 @@ export function guideFirstSteps(page) {
  * Shows a chapter of a tour; the first tour is the story that the page opens with.
  * @param {Page} page
  * @param {string} id
- * @param {import('../element/tour-card.js').Place} [place]
+ * @param {import('../element/tour-card.js').Bookmark} [place]
  */
 export async function takeTour(page, id, place = { at: 0, focus: null }) {
   const { shelves, library } = page;

@@ -101,10 +101,10 @@ function isRecord(record) {
     texts.every((name) => typeof record[name] === 'string') &&
     ['string', 'undefined'].includes(typeof record.tab) &&
     ['key', 'all', undefined].includes(record.unit) &&
-    (record.removed === undefined || isListOf(record.removed, isPlace)) &&
+    (record.removed === undefined || isListOf(record.removed, isIndex)) &&
     typeof record.isFree === 'boolean' &&
-    isPlace(record.branch) &&
-    isPlace(record.frame) &&
+    isIndex(record.branch) &&
+    isIndex(record.frame) &&
     isListOf(record.actions, isAction) &&
     isListOf(record.branches, isBranch)
   );
@@ -117,22 +117,22 @@ function isListOf(value, isOne) {
 
 /** @param {any} branch */
 function isBranch(branch) {
-  return isPlace(branch.frames) && typeof branch.isDecided === 'boolean';
+  return isIndex(branch.frames) && typeof branch.isDecided === 'boolean';
 }
 
 /** @param {any} action */
 function isAction(action) {
-  if (!isPlace(action.branch)) return false;
+  if (!isIndex(action.branch)) return false;
   if (action.do === 'rename') return typeof action.name === 'string';
-  if (!isPlace(action.frame) || !isPlace(action.frames) || action.frames > FRAMES_MAX) return false;
+  if (!isIndex(action.frame) || !isIndex(action.frames) || action.frames > FRAMES_MAX) return false;
   return (
     action.do === 'strike' ||
-    (action.do === 'act' && typeof action.line === 'string' && (action.timeMs === null || isPlace(action.timeMs)))
+    (action.do === 'act' && typeof action.line === 'string' && (action.timeMs === null || isIndex(action.timeMs)))
   );
 }
 
 /** @param {unknown} number */
-function isPlace(number) {
+function isIndex(number) {
   return Number.isSafeInteger(number) && /** @type {number} */ (number) >= 0;
 }
 

@@ -21,8 +21,8 @@ import { button, h, icon, keep, once, setAttribute, setText, show, statusIcon, s
  * @property {boolean} isInteractive
  */
 
-/** A place in the picture, in em from its left upper corner. @typedef {{x: number, y: number}} Place */
-/** @typedef {{width: number, height: number, places: Place[]}} Ring */
+/** A place in the picture, in em from its left upper corner. @typedef {{x: number, y: number}} Point */
+/** @typedef {{width: number, height: number, places: Point[]}} Ring */
 
 /**
  * A message on its way; or one that was lost in the shown frame. `turn`: where it points to, in degrees.
@@ -82,12 +82,12 @@ export function placeNodes(count, isNarrow) {
 /**
  * The messages under way, each so far along as its time has run, and those that were lost in this frame.
  * @param {Pick<ClusterData, 'messages' | 'atMs'> & {frame: {frame: number, rows: Pick<Row, 'name'>[]}}} data
- * @param {Place[]} places - of the rows
+ * @param {Point[]} places - of the rows
  * @returns {Dart[]}
  */
 export function placeDarts({ messages, atMs, frame }, places) {
   const placeOf = new Map(frame.rows.map(({ name }, index) => [name, places[index]]));
-  /** @type {Place[]} */
+  /** @type {Point[]} */
   const taken = [];
   return messages
     .flatMap((message) => {
@@ -103,7 +103,7 @@ export function placeDarts({ messages, atMs, frame }, places) {
         x: round(from.x + (dx * along - dy * aside) / way),
         y: round(from.y + (dy * along + dx * aside) / way),
       });
-      const isFree = (/** @type {Place} */ { x, y }) =>
+      const isFree = (/** @type {Point} */ { x, y }) =>
         taken.every((other) => Math.hypot(other.x - x, other.y - y) > SIDE_BY_SIDE * 0.9);
       const tries = Array.from({ length: TRIES }, (_, index) => asideBy(ASIDE + SIDE_BY_SIDE * index));
       const spot = tries.find(isFree) ?? asideBy(ASIDE);
@@ -348,13 +348,13 @@ function cutsInWords(links) {
 
 /**
  * Whether a message can be named without covering another, or a node.
- * @param {Place & {label?: string}} dart
- * @param {(Place & {label?: string})[]} darts
- * @param {Place[]} nodes
+ * @param {Point & {label?: string}} dart
+ * @param {(Point & {label?: string})[]} darts
+ * @param {Point[]} nodes
  */
 export function hasRoom(dart, darts, nodes) {
   const nameWidth = widthOf(dart);
-  const isApart = (/** @type {Place} */ other, /** @type {number} */ width, /** @type {number} */ height) =>
+  const isApart = (/** @type {Point} */ other, /** @type {number} */ width, /** @type {number} */ height) =>
     Math.abs(other.x - dart.x) > width || Math.abs(other.y - (dart.y + NAME_BELOW)) > height;
   return (
     darts.every(
@@ -370,7 +370,7 @@ function widthOf({ label }) {
   return label === undefined ? NAME_WIDTH : (label.length + 2) * NAME_CHAR;
 }
 
-/** @param {HTMLElement} item @param {Place} place */
+/** @param {HTMLElement} item @param {Point} place */
 function place(item, { x, y }) {
   item.style.translate = `${x}em ${y}em`;
 }

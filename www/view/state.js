@@ -32,7 +32,7 @@ import { createWidths } from './parts/widths.js';
 
 /**
  * A column of the table: the node's name, one of the protocol's columns, or the timers.
- * @typedef {{key: string, index: number | null}} Place
+ * @typedef {{key: string, index: number | null}} ColumnSlot
  */
 
 /**
@@ -155,7 +155,7 @@ function timersMax({ isBeside, isNarrow }) {
 
 /**
  * @param {StateData} data
- * @returns {Place[]}
+ * @returns {ColumnSlot[]}
  */
 function placesOf({ setup, columns, isNarrow, isTrace }) {
   const places = columns.map((index) => ({
@@ -173,7 +173,7 @@ function placesOf({ setup, columns, isNarrow, isTrace }) {
 
 /**
  * @param {HTMLElement} tr
- * @param {Place[]} places
+ * @param {ColumnSlot[]} places
  * @param {Setup} setup
  * @param {Memory} memory
  */
@@ -190,7 +190,7 @@ function drawHead(tr, places, setup, { widths }) {
   );
 }
 
-/** @param {Place} place @param {Setup} setup @param {'col' | 'row'} scope */
+/** @param {ColumnSlot} place @param {Setup} setup @param {'col' | 'row'} scope */
 function headOf({ key, index }, setup, scope) {
   const head = h('th', { scope });
   if (index === null) {
@@ -209,7 +209,7 @@ function headOf({ key, index }, setup, scope) {
 /**
  * A row a field, a column a node.
  * @param {HTMLTableElement} table
- * @param {Place[]} places
+ * @param {ColumnSlot[]} places
  * @param {StateData} data
  * @param {Memory} memory
  * @param {Send} send
@@ -267,7 +267,7 @@ function followNode(host, table, { frame, isPlaying }) {
 /**
  * @param {HTMLElement} tr
  * @param {Row} row
- * @param {Place[]} places
+ * @param {ColumnSlot[]} places
  * @param {string} columns
  * @param {StateData} data
  * @param {Memory} memory

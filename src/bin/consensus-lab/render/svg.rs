@@ -31,7 +31,7 @@ const FAILED: &str = "#d0453a";
 const ROLES: [&str; 4] = ["leader", "follower", "candidate", "joining"];
 
 #[derive(Clone, Copy)]
-struct Place {
+struct Point {
     x: f64,
     y: f64,
 }
@@ -68,7 +68,7 @@ fn round(value: f64) -> f64 {
     (value * 100.0).round() / 100.0 + 0.0
 }
 
-fn text(out: &mut String, at: Place, anchor: &str, look: &str, words: &str) {
+fn text(out: &mut String, at: Point, anchor: &str, look: &str, words: &str) {
     let (x, y) = (round(at.x), round(at.y));
     let anchor = if anchor.is_empty() { String::new() } else { format!(" text-anchor=\"{anchor}\"") };
     let _ = write!(
@@ -78,7 +78,7 @@ fn text(out: &mut String, at: Place, anchor: &str, look: &str, words: &str) {
     );
 }
 
-fn line(out: &mut String, from: Place, to: Place, look: &str) {
+fn line(out: &mut String, from: Point, to: Point, look: &str) {
     let [x1, y1, x2, y2] = [from.x, from.y, to.x, to.y].map(round);
     let _ = write!(out, "<path d=\"M{x1} {y1}L{x2} {y2}\"{look}/>");
 }
@@ -90,16 +90,16 @@ fn cluster(frame: &Frame, messages: &[EnvelopeCard]) -> (f64, f64, String) {
     let mut out = String::new();
     if count == 0 || count > NODES_MAX {
         let words = if count == 0 { "No node has started yet." } else { "The picture is for up to 24 nodes." };
-        text(&mut out, Place { x: 1.0, y: 1.5 }, "", "", words);
+        text(&mut out, Point { x: 1.0, y: 1.5 }, "", "", words);
         return (30.0, 2.5, out);
     }
     let size = count as f64;
     let (rx, ry) = ((1.2 * size).max(14.0), (0.95 * size).max(8.5));
     let (width, height) = (round(2.0 * rx + NODE_WIDTH), round(2.0 * ry + NODE_HEIGHT));
-    let middle = Place { x: width / 2.0, y: height / 2.0 };
+    let middle = Point { x: width / 2.0, y: height / 2.0 };
     let place = |index: usize| {
         let angle = index as f64 / size * TAU - FRAC_PI_2;
-        if count == 1 { middle } else { Place { x: middle.x + rx * angle.cos(), y: middle.y + ry * angle.sin() } }
+        if count == 1 { middle } else { Point { x: middle.x + rx * angle.cos(), y: middle.y + ry * angle.sin() } }
     };
     let place_of = |name: &str| frame.rows.iter().position(|row| row.name == name).map(place);
     for cut in &frame.cuts {
@@ -119,7 +119,7 @@ fn cluster(frame: &Frame, messages: &[EnvelopeCard]) -> (f64, f64, String) {
 }
 
 /// A message under way, or one that was lost in this frame.
-fn dart(out: &mut String, message: &EnvelopeCard, frame: &Frame, from: Place, to: Place) {
+fn dart(out: &mut String, message: &EnvelopeCard, frame: &Frame, from: Point, to: Point) {
     let is_lost = message.fate == "lost" && message.fate_frame == Some(frame.frame);
     let (dx, dy) = (to.x - from.x, to.y - from.y);
     let way = dx.hypot(dy);
@@ -134,7 +134,7 @@ fn dart(out: &mut String, message: &EnvelopeCard, frame: &Frame, from: Place, to
     };
     let clearance = CLEARANCE.min(way * 0.3);
     let along = clearance + share * (way - 2.0 * clearance);
-    let at = Place { x: from.x + (dx * along - dy * ASIDE) / way, y: from.y + (dy * along + dx * ASIDE) / way };
+    let at = Point { x: from.x + (dx * along - dy * ASIDE) / way, y: from.y + (dy * along + dx * ASIDE) / way };
     let colour = if is_lost { FAILED } else { ACCENT };
     let shape = if is_lost { "M-.5 -.5l1 1M.5 -.5l-1 1" } else { "M-.8 0h1.6M.2 -.6l.6 .6l-.6 .6" };
     let turn = if is_lost { 0.0 } else { dy.atan2(dx).to_degrees().round() + 0.0 };
@@ -145,10 +145,10 @@ fn dart(out: &mut String, message: &EnvelopeCard, frame: &Frame, from: Place, to
          <title>{}</title></path>",
         escaped(&format!("{} {} → {}: {}", message.kind, message.from, message.to, message.fate)),
     );
-    text(out, Place { x: at.x, y: at.y + 1.5 }, "middle", " font-size=\".7\" opacity=\".75\"", &message.kind);
+    text(out, Point { x: at.x, y: at.y + 1.5 }, "middle", " font-size=\".7\" opacity=\".75\"", &message.kind);
 }
 
-fn node(out: &mut String, row: &Row, at: Place) {
+fn node(out: &mut String, row: &Row, at: Point) {
     let role = row.cells.iter().find(|cell| ROLES.contains(&cell.tone));
     let is_down = matches!(row.status, "crashed" | "left");
     let words = match role {
@@ -171,9 +171,9 @@ fn node(out: &mut String, row: &Row, at: Place) {
         let _ = write!(out, "<circle cx=\"{x}\" cy=\"{y}\" r=\".85\"/>");
     }
     let first: String = row.name.chars().take(1).collect();
-    text(out, Place { x: at.x, y: at.y - 0.75 }, "middle", " font-weight=\"600\"", &first);
-    text(out, Place { x: at.x, y: at.y + 1.3 }, "middle", " font-weight=\"600\"", &row.name);
-    text(out, Place { x: at.x, y: at.y + 2.4 }, "middle", " font-size=\".87\" opacity=\".75\"", &words);
+    text(out, Point { x: at.x, y: at.y - 0.75 }, "middle", " font-weight=\"600\"", &first);
+    text(out, Point { x: at.x, y: at.y + 1.3 }, "middle", " font-weight=\"600\"", &row.name);
+    text(out, Point { x: at.x, y: at.y + 2.4 }, "middle", " font-size=\".87\" opacity=\".75\"", &words);
 }
 
 // ---- space and time ----
@@ -186,8 +186,8 @@ fn space_time(seen: &Seen) -> (f64, f64, String) {
     let (width, height) = (WORDS + rows.len() as f64 * LANE, 2.0 + (story.len().max(1) as f64) * ROW);
     let mut out = String::new();
     for (index, row) in rows.iter().enumerate() {
-        let (top, bottom) = (Place { x: lane(index), y: 1.7 }, Place { x: lane(index), y: height });
-        text(&mut out, Place { x: lane(index), y: 1.2 }, "middle", " font-weight=\"600\"", &row.name);
+        let (top, bottom) = (Point { x: lane(index), y: 1.7 }, Point { x: lane(index), y: height });
+        text(&mut out, Point { x: lane(index), y: 1.2 }, "middle", " font-weight=\"600\"", &row.name);
         line(&mut out, top, bottom, " opacity=\".5\"");
     }
     for one in story {
@@ -195,9 +195,9 @@ fn space_time(seen: &Seen) -> (f64, f64, String) {
         let sentence: String = one.sentence.chars().take(WORDS_MAX).collect();
         let rest = if one.sentence.chars().count() > WORDS_MAX { "…" } else { "" };
         let weight = if one.mark.is_empty() { "" } else { " font-weight=\"600\"" };
-        text(&mut out, Place { x: 0.2, y: y + 0.3 }, "", " font-size=\".8\" opacity=\".75\"", &one.frame.to_string());
+        text(&mut out, Point { x: 0.2, y: y + 0.3 }, "", " font-size=\".8\" opacity=\".75\"", &one.frame.to_string());
         let look = format!(" font-size=\".9\"{weight}");
-        text(&mut out, Place { x: 2.6, y: y + 0.3 }, "", &look, &format!("{sentence}{rest}"));
+        text(&mut out, Point { x: 2.6, y: y + 0.3 }, "", &look, &format!("{sentence}{rest}"));
         if let Some(index) = rows.iter().position(|row| Some(row.node) == one.node) {
             let radius = if one.mark.is_empty() { 0.2 } else { 0.35 };
             let (x, y) = (round(lane(index)), round(y));
@@ -211,17 +211,17 @@ fn space_time(seen: &Seen) -> (f64, f64, String) {
         if sender == receiver || end < from || message.sent_frame < from {
             continue;
         }
-        let start = Place { x: lane(sender), y: height_of(message.sent_frame) };
-        let goal = Place { x: lane(receiver), y: height_of(end).max(start.y + ROW * 0.7) };
+        let start = Point { x: lane(sender), y: height_of(message.sent_frame) };
+        let goal = Point { x: lane(receiver), y: height_of(end).max(start.y + ROW * 0.7) };
         arrow(&mut out, message, start, goal);
     }
     (round(width), round(height), out)
 }
 
-fn arrow(out: &mut String, message: &EnvelopeCard, start: Place, goal: Place) {
+fn arrow(out: &mut String, message: &EnvelopeCard, start: Point, goal: Point) {
     let is_there = message.fate == "delivered";
     let share = if is_there { 1.0 } else { SHARE_OF_WAY };
-    let tip = Place { x: start.x + (goal.x - start.x) * share, y: start.y + (goal.y - start.y) * share };
+    let tip = Point { x: start.x + (goal.x - start.x) * share, y: start.y + (goal.y - start.y) * share };
     let is_lost = message.fate == "lost";
     let colour = if is_lost { FAILED } else { ACCENT };
     let dashes = if is_there || is_lost { "" } else { " stroke-dasharray=\".35 .25\"" };

@@ -4,7 +4,7 @@ use super::super::error::{Routine, SocketError, StreamError};
 use super::super::net::Reply;
 use super::super::socket::{Kind, ReadRoutine, SocketState, WriteRoutine};
 use super::super::wire::HEADER_BYTES;
-use crate::protocol::pocket::wire::chunk_reader::Place;
+use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
 use crate::protocol::pocket::wire::handshake::HelloError;
 
 /// The word for a kind of socket.
@@ -46,9 +46,9 @@ pub fn error_word(error: SocketError) -> String {
 pub fn read_words(routine: ReadRoutine) -> String {
     match routine {
         ReadRoutine::Stopped => String::new(),
-        ReadRoutine::Waits(Place::Header { has }) => format!("a header, {has} of {HEADER_BYTES} bytes"),
-        ReadRoutine::Waits(Place::Body { has, of }) => format!("a body, {has} of {of} bytes"),
-        ReadRoutine::Waits(Place::Skips { left }) => format!("the rest of a bad chunk, {left} bytes"),
+        ReadRoutine::Waits(StreamPosition::Header { has }) => format!("a header, {has} of {HEADER_BYTES} bytes"),
+        ReadRoutine::Waits(StreamPosition::Body { has, of }) => format!("a body, {has} of {of} bytes"),
+        ReadRoutine::Waits(StreamPosition::Skips { left }) => format!("the rest of a bad chunk, {left} bytes"),
         ReadRoutine::Runs => "there are bytes to read".to_owned(),
         ReadRoutine::BlockedBySink => "room in the sink".to_owned(),
         ReadRoutine::StuckAt { nonce } => format!("somebody who takes nonce {nonce}"),
@@ -145,9 +145,9 @@ pub fn reply_name(reply: &Reply) -> String {
 pub fn read_name(routine: ReadRoutine) -> String {
     match routine {
         ReadRoutine::Stopped => "stopped".to_owned(),
-        ReadRoutine::Waits(Place::Header { has }) => format!("header:{has}/{HEADER_BYTES}"),
-        ReadRoutine::Waits(Place::Body { has, of }) => format!("body:{has}/{of}"),
-        ReadRoutine::Waits(Place::Skips { left }) => format!("skips:{left}"),
+        ReadRoutine::Waits(StreamPosition::Header { has }) => format!("header:{has}/{HEADER_BYTES}"),
+        ReadRoutine::Waits(StreamPosition::Body { has, of }) => format!("body:{has}/{of}"),
+        ReadRoutine::Waits(StreamPosition::Skips { left }) => format!("skips:{left}"),
         ReadRoutine::Runs => "runs".to_owned(),
         ReadRoutine::BlockedBySink => "blocked".to_owned(),
         ReadRoutine::StuckAt { nonce } => format!("stuck:{nonce}"),

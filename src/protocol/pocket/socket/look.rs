@@ -2,7 +2,7 @@
 
 use crate::node::{Connection, NodeId};
 use crate::protocol::pocket::error::{SocketError, StreamError};
-use crate::protocol::pocket::wire::chunk_reader::Place;
+use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
 use crate::protocol::pocket::wire::handshake::{HelloError, PeerId};
 
 use super::{
@@ -148,7 +148,7 @@ impl Socket {
     }
 
     /// Where in the peer's stream the reader is.
-    pub fn place(&self) -> Place {
+    pub fn place(&self) -> StreamPosition {
         self.reading.place()
     }
 }

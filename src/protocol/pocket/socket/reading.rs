@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::pocket::wire::Chunk;
-use crate::protocol::pocket::wire::chunk_reader::{ChunkError, ChunkReader, PAYLOAD_BYTES_MAX, Parts, Place};
+use crate::protocol::pocket::wire::chunk_reader::{ChunkError, ChunkReader, PAYLOAD_BYTES_MAX, Parts, StreamPosition};
 
 use super::types::ReadRoutine;
 
@@ -72,7 +72,7 @@ impl Reading {
         }
     }
 
-    pub(super) fn place(&self) -> Place {
+    pub(super) fn place(&self) -> StreamPosition {
         self.chunks.place()
     }
 

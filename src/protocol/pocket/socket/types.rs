@@ -6,7 +6,7 @@ use crate::node::{Buggify, NodeId, Roster};
 use crate::protocol::pocket::params::Params;
 use crate::protocol::pocket::rules::Rules;
 use crate::protocol::pocket::wire::Encoding;
-use crate::protocol::pocket::wire::chunk_reader::Place;
+use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
 
 /// A node's socket, counted by that node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -125,7 +125,7 @@ pub enum ReadRoutine {
     /// Not started, or ended.
     Stopped,
     /// It waits for bytes, here in the stream.
-    Waits(Place),
+    Waits(StreamPosition),
     /// Bytes are there to be read.
     Runs,
     /// The sink is full.

@@ -24,7 +24,7 @@ pub struct ChunkError {
 
 /// Where in the stream a reader is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Place {
+pub enum StreamPosition {
     /// Within a header, of which so many bytes are there; 0 is a chunk's boundary.
     Header {
         has: u32,
@@ -129,17 +129,17 @@ impl ChunkReader {
     }
 
     /// Where it is.
-    pub fn place(&self) -> Place {
+    pub fn place(&self) -> StreamPosition {
         match &self.0 {
-            Step::Header { has } => Place::Header { has: has.len() as u32 },
-            Step::Body { header, body } => Place::Body { has: body.len() as u32, of: header.length },
-            Step::Skip { left } => Place::Skips { left: *left },
+            Step::Header { has } => StreamPosition::Header { has: has.len() as u32 },
+            Step::Body { header, body } => StreamPosition::Body { has: body.len() as u32, of: header.length },
+            Step::Skip { left } => StreamPosition::Skips { left: *left },
         }
     }
 
     /// Whether a chunk has begun and not ended.
     pub fn is_inside(&self) -> bool {
-        self.place() != Place::Header { has: 0 }
+        self.place() != StreamPosition::Header { has: 0 }
     }
 
     /// The bytes that it keeps.

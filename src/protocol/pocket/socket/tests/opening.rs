@@ -13,7 +13,7 @@ use crate::protocol::pocket::params::Params;
 use crate::protocol::pocket::rules::Rules;
 use crate::protocol::pocket::socket::note::SocketNote;
 use crate::protocol::pocket::wire::Wire;
-use crate::protocol::pocket::wire::chunk_reader::Place;
+use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
 use crate::protocol::pocket::wire::handshake::{HELLO_WIRE_BYTES, HelloError};
 
 /// Two ends that have said hello; the dialler's hello, and the acceptor's, are under way.
@@ -44,7 +44,7 @@ fn a_socket_goes_through_its_states_and_is_announced_once() {
         assert_eq!(pair.life(end), "closed opening connecting authenticating authenticated connected open");
         assert_eq!(pair.told(end), ["opened"]);
         assert_eq!(pair.noted(end, SocketNote::Ready), 1);
-        assert_eq!(pair.socket(end).read_routine(), ReadRoutine::Waits(Place::Header { has: 0 }));
+        assert_eq!(pair.socket(end).read_routine(), ReadRoutine::Waits(StreamPosition::Header { has: 0 }));
         assert_eq!(pair.socket(end).write_routine(), WriteRoutine::WaitsForData);
         assert_eq!(pair.socket(end).peer_id(), pair.socket(1 - end).own_id());
         assert!(pair.socket(end).peer_id().is_some());

@@ -8,7 +8,7 @@ use crate::protocol::pocket::error::{SocketError, StreamError};
 use crate::protocol::pocket::params::Params;
 use crate::protocol::pocket::rules::Rules;
 use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::chunk_reader::Place;
+use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
 use crate::protocol::pocket::wire::handshake::HELLO_WIRE_BYTES;
 use crate::protocol::pocket::wire::{Encoding, Wire};
 
@@ -75,9 +75,9 @@ fn a_chunk_in_pieces_is_one_packet_at_the_end() {
     let mut pair = pair();
     let chunk = [&[0, 0, 0, 0, 0, 0, 0, 0, 4][..], b"abcd"].concat();
     for (from, to, place) in [
-        (0, 3, Place::Header { has: 3 }),
-        (3, 9, Place::Body { has: 0, of: 4 }),
-        (9, 12, Place::Body { has: 3, of: 4 }),
+        (0, 3, StreamPosition::Header { has: 3 }),
+        (3, 9, StreamPosition::Body { has: 0, of: 4 }),
+        (9, 12, StreamPosition::Body { has: 3, of: 4 }),
     ] {
         pair.hand(ACCEPTOR, Wire::Bytes { at: START + from as u64, bytes: Arc::from(&chunk[from..to]) });
         assert_eq!(pair.socket(ACCEPTOR).read_routine(), ReadRoutine::Waits(place));

@@ -46,9 +46,9 @@ fn a_header_that_announces_four_gigabytes_allocates_nothing() {
         let mut reader = ChunkReader::default();
         let (taken, found) = reader.feed(&[flags, 0, 0, 0, 0, 0xFF, 0xFF, 0xFF, 0xFF], u32::MAX - 1);
         assert!(taken == 9 && matches!(found, Some(Err(_))), "{found:?}");
-        assert_eq!((reader.place(), reader.held_bytes()), (Place::Skips { left: u32::MAX }, 0));
+        assert_eq!((reader.place(), reader.held_bytes()), (StreamPosition::Skips { left: u32::MAX }, 0));
         assert_eq!(reader.feed(&[0; 1_000], u32::MAX - 1), (1_000, None));
-        assert_eq!((reader.place(), reader.held_bytes()), (Place::Skips { left: u32::MAX - 1_000 }, 0));
+        assert_eq!((reader.place(), reader.held_bytes()), (StreamPosition::Skips { left: u32::MAX - 1_000 }, 0));
     }
 }
 
