@@ -7,7 +7,7 @@ use std::{env, fs};
 use ts_rs::{Config, TS};
 
 use super::checker::{
-    Asked, Counterexample, Crossroads, Ending, FactRow, KnowledgeTable, Known, Moment, Road, RoadMap, ScheduleLine,
+    Asked, Counterexample, Crossroads, Ending, FactRow, FrameTime, KnowledgeTable, Known, Road, RoadMap, ScheduleLine,
 };
 use super::{Completion, Diagnostic, Difference, Hit};
 use crate::check::{Doubt, Met};
@@ -77,7 +77,7 @@ fn written() -> String {
         Difference,
         Hit,
         Asked,
-        Moment,
+        FrameTime,
         Known,
         Ending,
         Met,

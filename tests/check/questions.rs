@@ -1,7 +1,9 @@
 //! What a reader asks beside a shortest failure: deep ones, runs that come to something, other roads, and knowledge.
 
 use consensus_lab::check::Doubt;
-use consensus_lab::lab::checker::{Asked, Counterexample, Ending, Hunt, KnowledgeTable, Known, Moment, Roads, knowers};
+use consensus_lab::lab::checker::{
+    Asked, Counterexample, Ending, FrameTime, Hunt, KnowledgeTable, Known, Roads, knowers,
+};
 use consensus_lab::scenario::{measure, read};
 
 /// a wins the election, and its first entry is on its way.
@@ -126,7 +128,7 @@ fn figure_8_is_found_as_the_paper_has_it_without_empty_entries() {
 /// At frame 5 b has been asked for its vote, and c is asked in the same millisecond.
 #[test]
 fn a_search_begins_between_two_events_of_one_millisecond() {
-    let (moment, reach) = (Some(Moment { frame: 5, time_ms: 10 }), words(&["voted_for c is c", "term c is 1"]));
+    let (moment, reach) = (Some(FrameTime { frame: 5, time_ms: 10 }), words(&["voted_for c is c", "term c is 1"]));
     let found = played(first(&Asked { script: ELECTED.into(), moment, reach, ..raft(&[], &[]) }).found);
     assert!(found.script.contains("at frame 6 force no_leader at c\n"), "{}", found.script);
 }
@@ -135,7 +137,7 @@ fn a_search_begins_between_two_events_of_one_millisecond() {
 fn of_the_roads_before_a_line_some_still_fail() {
     let found = played(first(&raft(&["vote_once"], &[("timers", 2)])).found);
     let before = found.lines[1].before.clone().expect("the clock stands still");
-    let moment = Some(Moment { frame: before.frame, time_ms: before.time_ms });
+    let moment = Some(FrameTime { frame: before.frame, time_ms: before.time_ms });
     let asked = Asked { script: found.script, moment, steps: before.steps, ..Asked::default() };
     let mut roads = Roads::new(&asked).expect("it can be asked");
     while !roads.advance() {}
@@ -149,7 +151,7 @@ fn of_the_roads_before_a_line_some_still_fail() {
 }
 
 fn knowledge(script: &str, time_ms: u64, facts: &[&str]) -> KnowledgeTable {
-    let moment = Some(Moment { frame: usize::MAX, time_ms });
+    let moment = Some(FrameTime { frame: usize::MAX, time_ms });
     let asked = Asked {
         script: script.into(),
         moment,

@@ -1180,7 +1180,7 @@ export type HuntAsked = {
   /**
    * Not at the script's end, but at this moment of it.
    */
-  moment: HuntMoment | null;
+  moment: FrameTime | null;
   /**
    * The word for an opening, `first`, or `any`: the harm of rules is then looked for at all of them in turn. Empty
    * is `any` in the usual scope and `first` in another.
@@ -1244,7 +1244,7 @@ export type HuntAsked = {
 /**
  * A moment of a run: a frame and its time.
  */
-export type HuntMoment = {
+export type FrameTime = {
   /**
    * The frame's number.
    */

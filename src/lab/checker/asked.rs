@@ -28,7 +28,7 @@ pub struct Asked {
     /// Where it begins: at the end of this script. Empty: at one of the protocol's own openings.
     pub script: String,
     /// Not at the script's end, but at this moment of it.
-    pub moment: Option<Moment>,
+    pub moment: Option<FrameTime>,
     /// The word for an opening, `first`, or `any`: the harm of rules is then looked for at all of them in turn. Empty
     /// is `any` in the usual scope and `first` in another.
     pub opening: String,
@@ -64,8 +64,8 @@ pub struct Asked {
 /// A moment of a run: a frame and its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "HuntMoment"))]
-pub struct Moment {
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct FrameTime {
     /// The frame's number.
     pub frame: usize,
     /// Its time, in milliseconds.
@@ -87,7 +87,8 @@ impl Asked {
     pub(super) fn starts(&self) -> Result<(Start, Vec<Start>), Diagnostic> {
         if !self.script.trim().is_empty() {
             let scenario = read(&self.script)?;
-            let moment = self.moment.map(|Moment { frame, time_ms }| scenario.up_to(frame, time_ms.min(TIME_MS_MAX)));
+            let moment =
+                self.moment.map(|FrameTime { frame, time_ms }| scenario.up_to(frame, time_ms.min(TIME_MS_MAX)));
             return Ok((self.start(moment.unwrap_or(scenario), &OWN)?, Vec::new()));
         }
         let module = self.module()?;

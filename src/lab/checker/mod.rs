@@ -18,7 +18,7 @@ mod site;
 #[cfg(test)]
 mod tests;
 
-pub use asked::{Asked, Moment, openings, scope};
+pub use asked::{Asked, FrameTime, openings, scope};
 pub use disturber::{Disturber, disturb};
 pub use hunt::Hunt;
 pub use inquiry::{Counterexample, Crossroads, Finds, Inquiry, ScheduleLine};

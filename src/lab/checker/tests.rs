@@ -36,7 +36,7 @@ fn a_second_vote_in_a_term_breaks_raft_after_six_lines() {
 #[test]
 fn a_hunt_begins_at_any_moment_of_a_run() {
     let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\nat 1s crash c\nat 2s crash b\nrun 3s";
-    let moment = Some(Moment { frame: 4, time_ms: 1_000 });
+    let moment = Some(FrameTime { frame: 4, time_ms: 1_000 });
     let reach = vec!["role a is leader".to_owned()];
     let asked = Asked { script: script.into(), moment, reach, ..Asked::default() };
     let found = known(&asked, 100).found.expect("b votes for a");
