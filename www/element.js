@@ -5,9 +5,9 @@
 
 import { ATTRIBUTES, observed, put, takeUpProperties, withProperties } from './element/attributes.js';
 import { listenForRefusals } from './element/refusals.js';
-import { panelOf, troublePanel } from './element/way-out.js';
+import { panelOf, errorPanel } from './element/way-out.js';
 import { askForCore } from './engine/ahead.js';
-import { Trouble, inTime } from './engine/trouble.js';
+import { EngineError, inTime } from './engine/engine-error.js';
 
 /** @typedef {import('./element/stage.js').Stage} Stage */
 /** @typedef {import('./view/dom.js').Command} Command */
@@ -223,7 +223,7 @@ export class ConsensusLab extends withProperties(Base) {
       run.abort();
       this.#run = null;
       this.#ready.reject(error);
-      this.#showTrouble(error);
+      this.#showError(error);
     }
   }
 
@@ -272,8 +272,8 @@ export class ConsensusLab extends withProperties(Base) {
    * @param {unknown} error
    * @param {import('./element/way-out.js').Way[]} [ways]
    */
-  #showTrouble(error, ways = error instanceof Trouble ? [{ words: 'Try again', go: () => this.#openAnew() }] : []) {
-    const { panel, words } = troublePanel(error, ways);
+  #showError(error, ways = error instanceof EngineError ? [{ words: 'Try again', go: () => this.#openAnew() }] : []) {
+    const { panel, words } = errorPanel(error, ways);
     this.#showInstead(panel);
     this.dispatchEvent(
       new CustomEvent('lab-error', {
@@ -297,12 +297,12 @@ export class ConsensusLab extends withProperties(Base) {
 
   /**
    * The core has broken: a fresh one can go on where it was last seen.
-   * @param {Trouble} broken
+   * @param {EngineError} broken
    * @param {import('./run/record.js').Record} record
    */
   #offerFreshCore(broken, record) {
     const refuse = (/** @type {string} */ why) => {
-      throw new Trouble('The run could not be taken up again.', why);
+      throw new EngineError('The run could not be taken up again.', why);
     };
     const goOn = () => {
       this.past = { record: Promise.resolve(record), refuse };
@@ -310,7 +310,7 @@ export class ConsensusLab extends withProperties(Base) {
     };
     this.#end(new DOMException('The core has broken.', 'AbortError'));
     this.#expect();
-    this.#showTrouble(broken, [
+    this.#showError(broken, [
       { words: `Go on from frame ${record.frame}`, go: goOn },
       { words: 'Begin anew', go: () => this.#openAnew() },
     ]);

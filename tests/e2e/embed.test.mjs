@@ -41,7 +41,7 @@ eachBrowser('an element out of sight asks for its shell only', async ({ open }) 
     'engine/addresses.js',
     'engine/ahead.js',
     'engine/files.js',
-    'engine/trouble.js',
+    'engine/engine-error.js',
   ];
   assert.deepEqual(files.sort(), shell.map((name) => `/www/${name}`).sort());
 });

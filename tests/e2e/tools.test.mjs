@@ -114,7 +114,7 @@ eachBrowser('a condition becomes a column that each node answers, then and now',
   await page.keyboard.type('rol is leader');
   await page.keyboard.press('Enter');
   await until(page, (element) =>
-    element.shadowRoot?.querySelector('#column-trouble')?.textContent?.endsWith('Did you mean “role”?'),
+    element.shadowRoot?.querySelector('#column-error')?.textContent?.endsWith('Did you mean “role”?'),
   );
   await assertAccessible(page);
   await ask(page, (element) => {

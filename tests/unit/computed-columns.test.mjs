@@ -18,7 +18,7 @@ const { openLab } = await import('../../www/engine/lab.js');
 async function opened(nodes) {
   const lab = await openLab(`protocol raft\nnodes ${nodes}\nspacing 0ms\nrun 1s`, { engine: 'in-page', seed: '1' });
   await lab.advance({ untilMs: 0, eventsMax: 100 });
-  const shown = { computed: computeAgain(lab), columnTrouble: '', usedColumns: new Set([0]), columnChoice: new Map() };
+  const shown = { computed: computeAgain(lab), columnError: '', usedColumns: new Set([0]), columnChoice: new Map() };
   const titles = () => {
     const scene = /** @type {any} */ ({ lab, shown, model: { frame: lab.frame() } });
     return shownColumns(scene).map((index) => lab.setup.columns[index]?.title);
@@ -52,10 +52,10 @@ test('a mistake is told with the word that was probably meant, and changes nothi
   const one = await opened('Aïcha Noé');
   addColumn(one, 'log is 3');
   addColumn(one, 'lgo is 3');
-  assert.match(one.shown.columnTrouble, /^There is no column “lgo”: .* Did you mean “log”\?$/);
+  assert.match(one.shown.columnError, /^There is no column “lgo”: .* Did you mean “log”\?$/);
   addColumn(one, 'log Noe is 3');
-  assert.match(one.shown.columnTrouble, /Did you mean “Noé”\?$/);
+  assert.match(one.shown.columnError, /Did you mean “Noé”\?$/);
   assert.deepEqual(one.shown.computed, ['log is 3']);
   addColumn(one, 'term > 0');
-  assert.equal(one.shown.columnTrouble, '');
+  assert.equal(one.shown.columnError, '');
 });

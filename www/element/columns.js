@@ -45,7 +45,7 @@ export function computeAgain(lab) {
 
 /**
  * Adds a column that is a condition, or says what is wrong with it.
- * @param {{lab: Lab, shown: Pick<Scene['shown'], 'computed' | 'columnTrouble'>}} parts
+ * @param {{lab: Lab, shown: Pick<Scene['shown'], 'computed' | 'columnError'>}} parts
  * @param {string} condition
  */
 export function addColumn(parts, condition) {
@@ -55,7 +55,7 @@ export function addColumn(parts, condition) {
 }
 
 /**
- * @param {{lab: Lab, shown: Pick<Scene['shown'], 'computed' | 'columnTrouble'>}} parts
+ * @param {{lab: Lab, shown: Pick<Scene['shown'], 'computed' | 'columnError'>}} parts
  * @param {string} condition
  */
 export function removeColumn(parts, condition) {
@@ -66,17 +66,17 @@ export function removeColumn(parts, condition) {
 }
 
 /**
- * @param {{lab: Lab, shown: Pick<Scene['shown'], 'computed' | 'columnTrouble'>}} parts
+ * @param {{lab: Lab, shown: Pick<Scene['shown'], 'computed' | 'columnError'>}} parts
  * @param {string[]} conditions
  */
 function compute({ lab, shown }, conditions) {
   try {
     lab.compute(conditions);
-    Object.assign(shown, { computed: conditions, columnTrouble: '' });
+    Object.assign(shown, { computed: conditions, columnError: '' });
     added.set(lab.setup.module, conditions);
   } catch (error) {
     const { message, detail } = /** @type {import('../engine/error.js').LabError} */ (error);
-    shown.columnTrouble = detail?.nearest ? `${message} Did you mean “${detail.nearest}”?` : message;
+    shown.columnError = detail?.nearest ? `${message} Did you mean “${detail.nearest}”?` : message;
   }
 }
 

@@ -360,9 +360,9 @@ function drawColumnMenu(scene) {
     isShown: places.includes(index),
     isUsed: shown.usedColumns.has(index),
   }));
-  const { computed, columnTrouble: trouble } = shown;
+  const { computed, columnError: error } = shown;
   const isAsUsual = shown.columnChoice.size === 0;
-  renderColumns(layout.columnMenu, { columns, isAsUsual, computed, trouble, example: `${own[0]?.id} is …` }, send);
+  renderColumns(layout.columnMenu, { columns, isAsUsual, computed, error, example: `${own[0]?.id} is …` }, send);
 }
 
 /** @param {Pick<Scene, 'layout' | 'send'>} scene */

@@ -6,7 +6,7 @@
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadWritten } from '../engine/catalogue.js';
-import { inTime } from '../engine/trouble.js';
+import { inTime } from '../engine/engine-error.js';
 import { openWanted } from '../run/open.js';
 import { readStops, recordStops } from '../run/stops.js';
 import { cellsOf } from '../text/tables.js';

@@ -54,7 +54,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     logNode: '',
     columnChoice: choiceFor(module),
     computed: computeAgain(lab),
-    columnTrouble: '',
+    columnError: '',
     usedColumns: new Set(),
     menuNode: null,
     isFollowing: !isPlaced,

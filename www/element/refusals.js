@@ -2,7 +2,7 @@
  * What the policy of a page forbids the lab: an error comes in, and goes out with what the policy must allow.
  */
 
-import { Trouble } from '../engine/trouble.js';
+import { EngineError } from '../engine/engine-error.js';
 
 /**
  * What a page's Content-Security-Policy refuses while a lab opens: a failure is explained by it.
@@ -24,9 +24,9 @@ export function listenForRefusals(signal) {
     async explain(error) {
       // The browser tells of it in a task of its own.
       await new Promise((told) => setTimeout(told));
-      if (wanted.size === 0 || !(error instanceof Trouble)) return error;
+      if (wanted.size === 0 || !(error instanceof EngineError)) return error;
       const words = `The page’s Content-Security-Policy must allow ${[...wanted].join(' and ')}.`;
-      return new Trouble(`${error.message} ${words}`, error.details);
+      return new EngineError(`${error.message} ${words}`, error.details);
     },
   };
 }

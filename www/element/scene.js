@@ -23,7 +23,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {string} logNode - whose steps the logs show; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that a person has switched on or off
  * @property {string[]} computed - the conditions that were added as columns; they stand behind the others
- * @property {string} columnTrouble - what is wrong with the one that was added last; '' for nothing
+ * @property {string} columnError - what is wrong with the one that was added last; '' for nothing
  * @property {Set<number>} usedColumns - those that hold something or once did
  * @property {number | null} menuNode
  * @property {boolean} isFollowing

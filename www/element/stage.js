@@ -15,7 +15,7 @@ import { createReflection } from './reflect.js';
 import { showsTrace, isStill, nameOf } from './scene.js';
 import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
-import { BrokenCore } from '../engine/trouble.js';
+import { BrokenCoreError } from '../engine/engine-error.js';
 import { writeLink } from '../run/link.js';
 import { diagnosticOf, sentenceOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
@@ -39,7 +39,7 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @property {string} frames - those to show like slides: "3,7,9"
  * @property {() => void} renew - has the element open its run anew
  * @property {boolean} ownsHash
- * @property {(broken: BrokenCore, run: import('../run/record.js').Record) => void} onBroken - the core is of no use any
+ * @property {(broken: BrokenCoreError, run: import('../run/record.js').Record) => void} onBroken - the core is of no use any
  *   more; with the run as it was last seen
  */
 
@@ -206,7 +206,7 @@ function sleeper(parts) {
 /** @param {Parts} parts @param {unknown} error */
 function showError({ signal, lab, shown, emit, drawing, onBroken }, error) {
   if (signal.aborted) return;
-  if (error instanceof BrokenCore) {
+  if (error instanceof BrokenCoreError) {
     const { isFree, tab, unit } = shown;
     onBroken(error, { ...lab.lastSeen(), isFree, tab, unit, address: '' });
     return;

@@ -9,7 +9,7 @@
  * @param {unknown} error
  * @param {Way[]} ways
  */
-export function troublePanel(error, ways) {
+export function errorPanel(error, ways) {
   const { message, detail, details } =
     /** @type {{message?: string, detail?: import('../engine/messages.js').Diagnostic, details?: string}} */ (
       Object(error)

@@ -4,7 +4,7 @@
 
 import { FOLDERS } from './bundled.js';
 import { SCENARIOS } from './files.js';
-import { PATIENCE_MS } from './trouble.js';
+import { PATIENCE_MS } from './engine-error.js';
 
 /** A bundler gives the list another name, and takes nothing along that just lies beside it. */
 const IS_BUNDLED = !SCENARIOS.pathname.endsWith('/scenarios.json');

@@ -7,7 +7,7 @@
 import { protocols, traces, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
 import { behind, nodesOf, whatRuns, withTransport } from './script-head.js';
-import { PATIENCE_MS, inTime } from './trouble.js';
+import { PATIENCE_MS, inTime } from './engine-error.js';
 
 export { version };
 

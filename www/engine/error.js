@@ -2,7 +2,7 @@
  * What goes wrong with a lab, as one kind of error: whatever was thrown comes in, a sentence for people goes out.
  */
 
-import { Trouble } from './trouble.js';
+import { EngineError } from './engine-error.js';
 
 /** @typedef {import('./messages.js').Diagnostic} Diagnostic */
 
@@ -16,9 +16,9 @@ export class LabError extends Error {
   }
 }
 
-/** @param {unknown} thrown @returns {LabError | Trouble} */
+/** @param {unknown} thrown @returns {LabError | EngineError} */
 export function asLabError(thrown) {
-  if (thrown instanceof LabError || thrown instanceof Trouble) return thrown;
+  if (thrown instanceof LabError || thrown instanceof EngineError) return thrown;
   const detail = /** @type {Partial<Diagnostic> | null} */ (typeof thrown === 'object' ? thrown : null);
   const message = detail?.message ?? String(thrown);
   return new LabError({

@@ -9,7 +9,7 @@ import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sa
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { nodesOf } from './script-head.js';
-import { PATIENCE_MS, inTime } from './trouble.js';
+import { PATIENCE_MS, inTime } from './engine-error.js';
 import { watched } from './watched.js';
 
 export { LabError } from './error.js';

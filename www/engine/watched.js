@@ -2,7 +2,7 @@
  * A core comes in, and goes out as one whose breaking is noticed.
  */
 
-import { BrokenCore } from './trouble.js';
+import { BrokenCoreError } from './engine-error.js';
 
 /**
  * A core that says so in a sentence when it breaks, then and whenever it is asked again. A diagnostic about bad input
@@ -13,7 +13,7 @@ import { BrokenCore } from './trouble.js';
  * @returns {C}
  */
 export function watched(make, onBreak) {
-  /** @type {BrokenCore | null} */
+  /** @type {BrokenCoreError | null} */
   let broken = null;
   let isFreed = false;
   /** @template T @param {() => T} call @returns {T} */
@@ -48,5 +48,5 @@ function brokenBy(error) {
   // A panic says where and why; memory that has run out says nothing.
   const isPanic = /panicked at/.test(error.message);
   const what = isPanic ? 'The lab has met a mistake of its own' : 'The lab has run out of memory';
-  return new BrokenCore(`${what} and cannot go on. What was done until now is not lost.`, error);
+  return new BrokenCoreError(`${what} and cannot go on. What was done until now is not lost.`, error);
 }

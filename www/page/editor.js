@@ -60,7 +60,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
     progress?.follow();
   }
 
-  /** @param {{message: string, detail: import('../engine/messages.js').Diagnostic | null}} trouble */
+  /** @param {{message: string, detail: import('../engine/messages.js').Diagnostic | null}} error */
   function showError({ message, detail }) {
     diagnostic.textContent = message;
     diagnostic.hidden = false;

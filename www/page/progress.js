@@ -14,7 +14,7 @@ import { loadEngine } from '../run/open.js';
  * @param {import('./script-field.js').ScriptField} options.script
  * @param {() => Lab | null} options.lab - of the shown run
  * @param {() => boolean} options.isShown - whether somebody sees the text, and it is the one that runs
- * @param {(trouble: {message: string, detail: null}) => void} options.showError
+ * @param {(error: {message: string, detail: null}) => void} options.showError
  */
 export function createProgress({ script, lab, isShown, showError }) {
   /** @type {{lab: Lab, marksAt: ReturnType<typeof createMarks>} | null} */

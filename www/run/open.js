@@ -7,7 +7,7 @@ import { replay, runTo, withJournal } from './journal.js';
 import { isMoment, toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
-import { inTime } from '../engine/trouble.js';
+import { inTime } from '../engine/engine-error.js';
 import { readLink } from './link.js';
 import { nearest } from './nearest.js';
 import { isDecided } from './verdict.js';

@@ -13,12 +13,12 @@ import { button, h, icon, keep, setText, show } from './dom.js';
 
 /**
  * @param {HTMLElement} host
- * @param {{columns: ColumnChoice[], isAsUsual: boolean, computed: string[], trouble: string, example: string}} data -
- *   `isAsUsual`: nobody has chosen otherwise; `computed`: the conditions that were added; `trouble`: what is wrong with
+ * @param {{columns: ColumnChoice[], isAsUsual: boolean, computed: string[], error: string, example: string}} data -
+ *   `isAsUsual`: nobody has chosen otherwise; `computed`: the conditions that were added; `error`: what is wrong with
  *   the last one
  * @param {Send} send
  */
-export function renderColumns(host, { columns, isAsUsual, computed, trouble, example }, send) {
+export function renderColumns(host, { columns, isAsUsual, computed, error, example }, send) {
   if (!host.firstChild) {
     host.append(
       h(
@@ -40,7 +40,7 @@ export function renderColumns(host, { columns, isAsUsual, computed, trouble, exa
   }
   const [, , own, buttons, list] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!list || !buttons || !own) return;
-  drawOwn(own, computed, trouble, send);
+  drawOwn(own, computed, error, send);
   keep(
     list,
     columns,
@@ -91,7 +91,7 @@ function ownColumns(example, send) {
     name: 'condition',
     required: true,
     'aria-label': 'A column of your own',
-    'aria-describedby': 'column-trouble',
+    'aria-describedby': 'column-error',
     placeholder: example,
     autocomplete: 'off',
     autocapitalize: 'off',
@@ -109,17 +109,17 @@ function ownColumns(example, send) {
     h('p', { class: 'help', text: 'Write what a node may show. Each row says ✓ where it is so.' }),
     h('ul'),
     form,
-    h('p', { id: 'column-trouble', class: 'bad', role: 'alert' }),
+    h('p', { id: 'column-error', class: 'bad', role: 'alert' }),
   );
 }
 
 /**
  * @param {HTMLElement} room
  * @param {string[]} computed
- * @param {string} trouble
+ * @param {string} error
  * @param {Send} send
  */
-function drawOwn(room, computed, trouble, send) {
+function drawOwn(room, computed, error, send) {
   const [, , list, form, words] = /** @type {HTMLElement[]} */ ([...room.children]);
   if (!list || !form || !words) return;
   const field = /** @type {HTMLInputElement} */ (form.querySelector('input'));
@@ -144,7 +144,7 @@ function drawOwn(room, computed, trouble, send) {
     () => {},
   );
   show(list, computed.length > 0);
-  setText(words, trouble);
+  setText(words, error);
 }
 
 /** What the signs of the table itself mean. */

@@ -6,21 +6,21 @@
 /** Who waits longer than this for a file waits for one that never comes. */
 export const PATIENCE_MS = 30_000;
 
-/** Trouble that nobody's script has made. It may be gone at the next try. */
-export class Trouble extends Error {
+/** An error that nobody's script has made. It may be gone at the next try. */
+export class EngineError extends Error {
   /** @param {string} message @param {unknown} cause - its words are the details */
   constructor(message, cause) {
     super(message);
-    this.name = 'Trouble';
+    this.name = 'EngineError';
     this.details = cause instanceof Error ? cause.message : String(cause);
   }
 }
 
 /** A core that is of no use any more; what it was told until then is known. */
-export class BrokenCore extends Trouble {}
+export class BrokenCoreError extends EngineError {}
 
 /**
- * What was awaited, or trouble where it fails or takes too long.
+ * What was awaited, or an error where it fails or takes too long.
  * @template T
  * @param {Promise<T>} awaited
  * @param {string} message
@@ -35,7 +35,7 @@ export async function inTime(awaited, message) {
   try {
     return /** @type {T} */ (await Promise.race([awaited, late]));
   } catch (error) {
-    throw error instanceof Trouble ? error : new Trouble(message, error);
+    throw error instanceof EngineError ? error : new EngineError(message, error);
   } finally {
     clearTimeout(timer);
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { afterEach, mock, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { BrokenCore, PATIENCE_MS, Trouble, inTime } from '../../www/engine/trouble.js';
+import { BrokenCoreError, PATIENCE_MS, EngineError, inTime } from '../../www/engine/engine-error.js';
 import { watched } from '../../www/engine/watched.js';
 import { protocols } from '../../pkg/wasm/protocols.js';
 
@@ -17,7 +17,7 @@ test('what never comes is trouble in time, and what fails at once', async () => 
   await assert.rejects(never, { message: 'It could not be loaded.', details: 'Nothing came for 30 s.' });
   const missing = inTime(Promise.reject(new Error('x answered 404.')), 'It could not be loaded.');
   await assert.rejects(missing, { message: 'It could not be loaded.', details: 'x answered 404.' });
-  const first = new Trouble('The first sentence.', 'why');
+  const first = new EngineError('The first sentence.', 'why');
   await assert.rejects(inTime(Promise.reject(first), 'Another.'), (error) => error === first);
   assert.equal(await inTime(Promise.resolve(3), 'It could not be loaded.'), 3);
 });
@@ -46,7 +46,9 @@ test('a core that breaks says so whenever it is asked, and a diagnostic breaks n
   assert.throws(core.complain, (thrown) => thrown === diagnostic);
   core.run();
   const isBroken = (/** @type {unknown} */ error) =>
-    error instanceof BrokenCore && /a mistake of its own/.test(error.message) && /it cannot be/.test(error.details);
+    error instanceof BrokenCoreError &&
+    /a mistake of its own/.test(error.message) &&
+    /it cannot be/.test(error.details);
   assert.throws(core.panic, isBroken);
   assert.throws(core.run, isBroken);
   assert.deepEqual([calls, breaks], [1, 1]);
@@ -78,7 +80,7 @@ test('a core that runs out of memory says so, and the next one plays the same ru
     () => {
       while (true) core.run(1e12, 5_000);
     },
-    (error) => error instanceof BrokenCore && /run out of memory/.test(error.message),
+    (error) => error instanceof BrokenCoreError && /run out of memory/.test(error.message),
   );
   const next = open();
   next.run(1e9, 500);
