@@ -3,17 +3,17 @@
 use crate::node::{Connection, Context, Effects, NodeId};
 
 use super::WaterCraft;
-use super::connect::hears;
-use super::introductions::{be_introduced, introduce};
-use super::lists::hear_list;
-use super::members::exists;
+use super::hosts::unreached_host;
 use super::message::Message;
 use super::note::Note;
-use super::pings::hear_ping;
-use super::register;
+use super::peers::connect::hears;
+use super::peers::introductions::{be_introduced, introduce};
+use super::peers::lists::hear_list;
+use super::peers::members::exists;
+use super::peers::pings::hear_ping;
 use super::state::State;
-use super::unreached_host;
-use super::user;
+use super::users::register;
+use super::users::user;
 
 /// A message arrived over a connection.
 pub fn hear(

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Disk, NodeId};
 
-use super::replaced::Counts;
+use super::hosts::replaced::Counts;
 
 /// The most characters of a user message.
 pub const TEXT_CHARS_MAX: usize = 200;

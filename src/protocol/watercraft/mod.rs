@@ -8,33 +8,21 @@
 //! `replaced` the count of hosts that too many could not reach. What is up to a rule is asked of `rules`. `note` →
 //! `explain` puts reasons into words, `table` shows states.
 
-mod address;
-mod address_book;
-mod connect;
-mod digest;
+mod addresses;
 mod explain;
 mod hear;
-mod held;
-mod host;
-mod introductions;
-mod limits;
-mod lists;
-mod members;
+mod hosts;
 mod message;
 mod note;
 mod params;
-mod pings;
+mod peers;
 mod properties;
-mod redial;
-mod register;
-mod replaced;
 mod rules;
 mod script;
 mod state;
 mod table;
 mod tick;
-mod unreached_host;
-mod user;
+mod users;
 
 #[cfg(test)]
 mod tests;
@@ -49,10 +37,13 @@ pub use params::{HostPolicy, Params};
 pub use rules::{Rules, Switches};
 pub use state::{Role, State};
 
-use address::Address;
+use addresses::address::Address;
+use addresses::{address_book, redial};
 use message::{Addresses, User};
 use note::Note;
+use peers::{connect, members};
 use properties::Met;
+use users::user;
 
 /// The WaterCraft protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

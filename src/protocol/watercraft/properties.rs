@@ -6,10 +6,10 @@ use crate::collections::SortedMap;
 use crate::node::{ClusterView, Connection, Demand, Finding, NodeId, Property};
 
 use super::WaterCraft;
-use super::address::WAIT_ROUNDS_MAX;
+use super::addresses::address::WAIT_ROUNDS_MAX;
+use super::addresses::redial::REDIAL_TICKS;
 use super::note::Note;
 use super::params::Params;
-use super::redial::REDIAL_TICKS;
 use super::state::{Role, State};
 
 /// In how many STEP a network comes to rest after one fault, measured: a lost host costs up to 5, a healed partition up

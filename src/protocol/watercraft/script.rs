@@ -3,8 +3,8 @@
 use crate::node::{NodeId, Roster};
 
 use super::explain::refusal;
-use super::limits;
 use super::message::Request;
+use super::users::limits;
 
 const EXPECTED: &str = "Write “send <text>”, “send <text> to <node>”, “dial <node>” or “set <key> <value>”.";
 

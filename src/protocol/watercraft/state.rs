@@ -9,12 +9,12 @@ use crate::collections::SortedSet;
 use crate::node::{Connection, Context, NODES_MAX, NodeId, fingerprint_of};
 
 use super::WaterCraft;
-use super::address::Address;
-use super::digest::Digested;
-use super::held::Held;
+use super::addresses::address::Address;
+use super::hosts::replaced::Replaced;
 use super::message::List;
 use super::params::HostPolicy;
-use super::replaced::Replaced;
+use super::peers::digest::Digested;
+use super::users::held::Held;
 
 /// The most peers that a node counts.
 pub const PEERS_MAX: usize = NODES_MAX;

@@ -310,7 +310,7 @@ fn a_host_that_is_missed_off_and_on_stays() {
     let mut state = run.state("c").clone();
     let tick = |state: &mut State, missed_by: &[(NodeId, u8)]| {
         state.replaced.missed_by = missed_by.iter().copied().collect();
-        unreached_host::replace_missed(&ctx, state, &mut Effects::new());
+        super::hosts::unreached_host::replace_missed(&ctx, state, &mut Effects::new());
         state.replaced.count(host)
     };
     let all = [(one, 9), (other, 9)];

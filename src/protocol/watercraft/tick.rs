@@ -3,12 +3,12 @@
 use crate::node::{Connection, Context, Effects, NodeId};
 
 use super::WaterCraft;
-use super::members::{Acquaintance, broadcast, part_with, ping, refresh, remove, send_over, settle};
+use super::addresses::redial::redial;
+use super::hosts::unreached_host::replace_missed;
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::redial::redial;
+use super::peers::members::{Acquaintance, broadcast, part_with, ping, refresh, remove, send_over, settle};
 use super::state::{Previously, Role, State};
-use super::unreached_host::replace_missed;
 
 /// A STEP is over.
 pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {

@@ -2,7 +2,7 @@
 
 use crate::node::RuleCard;
 
-use super::super::members::Acquaintance;
+use super::super::peers::members::Acquaintance;
 use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {

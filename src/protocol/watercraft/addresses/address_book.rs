@@ -2,11 +2,11 @@
 
 use crate::node::{Effects, NODES_MAX, NodeId};
 
-use super::WaterCraft;
 use super::address::{Address, REFUSALS_MAX};
-use super::message::Write;
-use super::note::Note;
-use super::state::State;
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::message::Write;
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::state::State;
 
 /// How many addresses a node remembers: as many as there can be nodes.
 pub const ADDRESSES_MAX: usize = NODES_MAX;

@@ -3,16 +3,16 @@
 use crate::collections::sort_by_key;
 use crate::node::{Context, Effects, NodeId};
 
-use super::WaterCraft;
-use super::address_book::forget;
 use super::connect::dial_all;
 use super::members::{Acquaintance, broadcast, count, exists, part_with, refresh, send, set_host};
-use super::message::{List, Message};
-use super::note::Note;
-use super::params::HostPolicy;
-use super::register;
-use super::state::{Meeting, Phase, Role, State};
-use super::unreached_host;
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::addresses::address_book::forget;
+use crate::protocol::watercraft::hosts::unreached_host;
+use crate::protocol::watercraft::message::{List, Message};
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::params::HostPolicy;
+use crate::protocol::watercraft::state::{Meeting, Phase, Role, State};
+use crate::protocol::watercraft::users::register;
 
 /// A peer has sent the list of those it knows.
 pub fn hear_list(

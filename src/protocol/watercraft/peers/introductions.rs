@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use crate::node::{Connection, Context, Effects, NodeId};
 
-use super::WaterCraft;
 use super::connect::dial_all;
 use super::lists::{drop_unlisted, unknown_of};
 use super::members::{count, send_over, settle, show_list};
-use super::message::{List, Message, Register};
-use super::note::Note;
-use super::params::HostPolicy;
-use super::register;
-use super::state::{Meeting, Phase, State};
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::message::{List, Message, Register};
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::params::HostPolicy;
+use crate::protocol::watercraft::state::{Meeting, Phase, State};
+use crate::protocol::watercraft::users::register;
 
 /// A newcomer asks to be introduced.
 pub fn introduce(state: &mut State, from: NodeId, over: Connection, out: &mut Effects<WaterCraft>) {

@@ -3,12 +3,12 @@
 
 use crate::node::{Connection, Context, Effects, NodeId};
 
-use super::WaterCraft;
-use super::address_book::remember;
-use super::message::{Message, Timer};
-use super::note::Note;
-use super::params::HostPolicy;
-use super::state::{Meeting, PEERS_MAX, Peer, Phase, Previously, Role, State};
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::addresses::address_book::remember;
+use crate::protocol::watercraft::message::{Message, Timer};
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::params::HostPolicy;
+use crate::protocol::watercraft::state::{Meeting, PEERS_MAX, Peer, Phase, Previously, Role, State};
 
 /// Whether a host that comes into office was just met, or was known from before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

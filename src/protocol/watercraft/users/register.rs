@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use crate::node::{Context, Effects, NodeId};
 
-use super::WaterCraft;
-use super::explain::{RequestError, Success};
 use super::limits::{check, fits};
-use super::members::{broadcast, send};
-use super::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
-use super::note::Note;
-use super::state::{Role, State};
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::explain::{RequestError, Success};
+use crate::protocol::watercraft::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::peers::members::{broadcast, send};
+use crate::protocol::watercraft::state::{Role, State};
 
 /// A member asks to set a key.
 pub fn hear_set(

@@ -2,13 +2,13 @@
 
 use crate::node::{Connection, Context, Effects, NodeId};
 
-use super::WaterCraft;
-use super::address_book::{answers, count_refusal};
 use super::members::{broadcast, count, dial, exists, part_with, send, show_list};
-use super::message::{Message, Timer};
-use super::note::Note;
-use super::rules::{Choice, Ends};
-use super::state::{Meeting, Role, State};
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::addresses::address_book::{answers, count_refusal};
+use crate::protocol::watercraft::message::{Message, Timer};
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::rules::{Choice, Ends};
+use crate::protocol::watercraft::state::{Meeting, Role, State};
 
 /// A connection is open.
 pub fn opened(

@@ -2,13 +2,13 @@
 
 use crate::node::{Connection, Context, Effects, NodeId};
 
-use super::WaterCraft;
 use super::members::{Acquaintance, dial, ping, refresh, send, send_over, set_host};
-use super::message::Message;
-use super::note::Note;
-use super::register;
-use super::rules::{HostAnswer, MemberAnswer};
-use super::state::{Role, State};
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::message::Message;
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::rules::{HostAnswer, MemberAnswer};
+use crate::protocol::watercraft::state::{Role, State};
+use crate::protocol::watercraft::users::register;
 
 /// A peer has sent a ping.
 pub fn hear_ping(

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::node::fingerprint_of;
 
-use super::message::Register;
+use crate::protocol::watercraft::message::Register;
 
 /// The register as a node has it, with its digest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,14 +2,14 @@
 
 use crate::node::{Context, Effects, NodeId};
 
-use super::WaterCraft;
-use super::explain::{RequestError, Success, refusal, success};
 use super::limits::{check, fits};
-use super::members::{broadcast, dial, send};
-use super::message::{Message, Request, TEXT_CHARS_MAX, User};
-use super::note::Note;
 use super::register::ask_to_set;
-use super::state::{Role, State};
+use crate::protocol::watercraft::WaterCraft;
+use crate::protocol::watercraft::explain::{RequestError, Success, refusal, success};
+use crate::protocol::watercraft::message::{Message, Request, TEXT_CHARS_MAX, User};
+use crate::protocol::watercraft::note::Note;
+use crate::protocol::watercraft::peers::members::{broadcast, dial, send};
+use crate::protocol::watercraft::state::{Role, State};
 
 /// A person asks this node for something.
 pub fn request(ctx: &Context<WaterCraft>, state: &mut State, request: Request, out: &mut Effects<WaterCraft>) {

@@ -1,0 +1,6 @@
+//! Users: requests come in; messages to peers and changes of the shared register go out.
+
+pub mod held;
+pub mod limits;
+pub mod register;
+pub mod user;
