@@ -31,7 +31,7 @@ use std::fs;
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-use consensus_lab::lab::frame::snapshot;
+use consensus_lab::lab::frame::contents;
 use consensus_lab::lab::words::explain;
 use consensus_lab::node::Fingerprint;
 use consensus_lab::protocol::{self, Visitor};
@@ -209,7 +209,7 @@ fn see<P: Exhibit>(step: Option<&Step<P>>, before: &World<P>, world: &World<P>, 
         }
         step.replies.len().hash(mark);
     }
-    for (node, (status, cells)) in &snapshot(world) {
+    for (node, (status, cells)) in &contents(world) {
         (node, status).hash(mark);
         cells.iter().for_each(|cell| cell.text.hash(mark));
     }
