@@ -6,9 +6,10 @@ use super::Source;
 use super::rust::tokens;
 
 /// A replaced word, and what to write instead.
-const REPLACED: [(&str, &str); 16] = [
+const REPLACED: [(&str, &str); 19] = [
     ("complaint", "diagnostic"),
     ("deed", "action, or operation for a client's"),
+    ("door", "node input"),
     ("errand", "order or command"),
     ("flaw", "error"),
     ("glance", "decoded"),
@@ -19,6 +20,8 @@ const REPLACED: [(&str, &str); 16] = [
     ("parcel", "domain message"),
     ("sight", "observation"),
     ("tally", "evaluation"),
+    ("trail", "log digests"),
+    ("trouble", "error"),
     ("unfit", "error"),
     ("vital", "key fields"),
     ("walker", "cursor"),
@@ -43,6 +46,23 @@ pub fn old_words(source: &Source) -> Vec<String> {
         }
     }
     found
+}
+
+/// Words of file names that mean here what they mean everywhere.
+const PLAIN: [&str; 11] =
+    ["calls", "lab", "log", "mod", "nearest", "open", "opened", "progress", "queue", "search", "words"];
+
+/// The files that are named with a word which the glossary does not explain.
+pub fn unexplained_files(sources: &[Source], glossary: &str) -> Vec<String> {
+    let glossary = glossary.to_lowercase();
+    let entries = glossary.lines().filter_map(|line| line.strip_prefix("| ")?.split(" |").next());
+    let known: Vec<&str> = entries.flat_map(|entry| entry.split([' ', ','])).chain(PLAIN).collect();
+    let is_known = |word: &str| known.contains(&word) || word.strip_suffix('s').is_some_and(|one| known.contains(&one));
+    let unexplained = |Source { path, .. }: &Source| {
+        let word = path.rsplit('/').next()?.split('.').next()?.split(['_', '-']).find(|word| !is_known(word))?;
+        Some(format!("{path}: explain “{word}” in docs/glossary.md, or name the file with a word that stands there"))
+    };
+    sources.iter().filter_map(unexplained).collect()
 }
 
 /// A script of the page with nothing but the names that it declares, each in its line.

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use circles::{circles, untied};
 use form::{circle, dead_files, long_lines, undeclared_modules};
-use glossary::{declared_names, old_words, shared_names};
+use glossary::{declared_names, old_words, shared_names, unexplained_files};
 use map::{
     PAGE, Room, folder_of, is_for_tests, reason_against, reason_against_script, reason_against_word, room_of_module,
 };
@@ -125,6 +125,15 @@ fn no_name_has_a_word_that_the_glossary_replaced() {
     let sources = RUST.iter().flat_map(|folder| read(folder, "rs"));
     let sources = sources.chain(read("www", "js").into_iter().map(|script| declared_names(&script)));
     report(sources.flat_map(|source| old_words(&source)).collect());
+}
+
+#[test]
+fn the_files_of_the_lab_and_of_a_run_are_named_with_words_of_the_glossary() {
+    let glossary = &read("docs", "md").into_iter().find(|paper| paper.path == "docs/glossary.md").expect("it is there");
+    let mut sources = read("src/lab", "rs");
+    sources.retain(|source| source.path.matches('/').count() == 2 && !source.path.ends_with("tests.rs"));
+    sources.extend(read("www/run", "js"));
+    report(unexplained_files(&sources, &glossary.text));
 }
 
 #[test]
@@ -505,6 +514,12 @@ mod the_checker {
         assert_eq!(beside("src/b.rs", "pub struct Kind<M>(M);").len(), 1);
         assert_eq!(beside("src/b.rs", "pub struct Kinds;").len(), 0);
         assert_eq!(beside("src/protocol/b.rs", "pub struct Kind;").len(), 0);
+    }
+
+    #[test]
+    fn sees_a_file_whose_word_is_not_explained() {
+        let unexplained = |path| unexplained_files(&[Source::new(path, "")], "| key frame | a gadget | |").len();
+        assert_eq!(["www/run/key-frames.js", "src/lab/key_gadget.rs"].map(unexplained), [0, 1]);
     }
 
     #[test]

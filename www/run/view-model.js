@@ -17,7 +17,7 @@ import { isDecided } from './verdict.js';
  * @property {Status} status
  * @property {Mark[]} marks
  * @property {Frame} frame - the shown frame; its cells' `was` is what stood at `frame.since`
- * @property {Frame} narrated - whose sentence is narrated: the shown frame, or the last key frame before it. It always lies
+ * @property {Frame} narrated - whose sentence is shown: the shown frame, or the last key frame before it. It lies
  *   after `frame.since` and not after the shown frame, so what is narrated is among what is marked
  * @property {import('../engine/messages.js').Standing[]} last - how the properties stand at the last frame of the
  *   branch
@@ -39,8 +39,8 @@ import { isDecided } from './verdict.js';
  * @typedef {object} Eye
  * @property {'key' | 'all'} unit
  * @property {import('./stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
- * @property {boolean} isFollowing - it plays, or has just stopped: then, in key frames, the last key frame is narrated and
- *   what has changed from it on stays marked until the next one
+ * @property {boolean} isFollowing - it plays, or has just stopped: then, in key frames, the last key frame is narrated
+ *   and what has changed from it on stays marked until the next one
  * @property {number} positionMs - where the clock of the playing stands
  * @property {number} ranMs - up to which time the branch has been run
  * @property {boolean} isPlaying

@@ -13,7 +13,7 @@ const SHORT_MAX = 120;
 
 /**
  * @typedef {object} StoryData
- * @property {Frame} narrated - the frame whose sentence is narrated: the shown one, or the last key frame while it plays
+ * @property {Frame} narrated - whose sentence is shown: the shown frame, or the last key frame while it plays
  * @property {string} when - "at 4.12 s", "since 4.12 s"
  * @property {string} smaller - "12 smaller steps since then.", or nothing
  * @property {{shape: import('./dom.js').IconName, word: string} | null} look - of its mark

@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trail_follows_what_is_appended_removed_and_compacted() {
+    fn log_digests_follow_what_is_appended_removed_and_compacted() {
         let mut digests = LogDigests::default();
         let mut log = log_of(3);
         assert_eq!(digests.follow(&log), (1, false));
