@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, choose, focused, settle, until, view } from './lab.mjs';
+import { ask, choose, focused, press, settle, textOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../www/engine/messages.js').Lab} Lab */
@@ -73,6 +73,20 @@ function pictureOf(page) {
   );
 }
 
+/** How many cut links are red at a frame, and how many messages are lost. @param {Page} page @param {number} frame */
+function redAt(page, frame) {
+  return ask(
+    page,
+    async (element, wanted) => {
+      await element.seek(wanted);
+      const all = (/** @type {string} */ part) => [...(element.shadowRoot?.querySelectorAll(part) ?? [])];
+      const red = all('.cut-line').filter((line) => getComputedStyle(line).stroke === 'rgb(168, 27, 18)');
+      return [red.length, all('.dart.lost').length];
+    },
+    frame,
+  );
+}
+
 for (const [protocol, id] of /** @type {const} */ ([
   ['watercraft', 'w-20-restart'],
   ['raft', 'f-transfer-fails'],
@@ -127,6 +141,7 @@ eachBrowser(
         cuts: lab.frame().cuts.length,
         words: root.querySelector('.cluster-cuts')?.textContent ?? '',
         sentFrame: underWay[0]?.sentFrame ?? -1,
+        lostFrame: lab.messages(80).findLast(({ fate }) => fate === 'lost')?.fateFrame ?? -1,
       };
     });
     assert.deepEqual(found.darts, found.wanted);
@@ -142,15 +157,43 @@ eachBrowser(
     await page.keyboard.press('Escape');
     await until(page, (element) => element.shadowRoot?.activeElement?.matches('.cluster-node'));
     assert.match(await focused(page), /^button: Michel, /);
+    const untilFrame = (/** @type {number} */ at) =>
+      page.waitForFunction(
+        (wanted) => /** @type {any} */ (document.querySelector('consensus-lab')).frame === wanted,
+        {},
+        at,
+      );
+    // Tab leads from the last node to each arrow, and the line below says what it is.
+    await ask(page, (element) =>
+      /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('li:last-child > .cluster-node'))?.focus(),
+    );
+    for (const name of found.wanted) {
+      await page.keyboard.press('Tab');
+      assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${name}: arrives in `));
+    }
+    // A finger reads without going away, and then goes to where the message was sent.
+    const { x, y } = await ask(page, ({ shadowRoot }) => {
+      const { left, top, width, height } = shadowRoot?.querySelector('.dart')?.getBoundingClientRect() ?? new DOMRect();
+      return { x: left + width / 2, y: top + height / 2 };
+    });
+    await page.touchscreen.tap(x, y);
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-chosen:first-child'));
+    await settle(page);
+    assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${found.wanted[0]}: `));
+    assert.equal(await ask(page, (element) => element.frame), frame);
+    assert.notEqual(frame, found.sentFrame);
+    await press(page, '.cluster-said button');
+    await untilFrame(found.sentFrame);
+    await ask(page, (element, at) => element.seek(at), frame);
     await ask(page, (element) =>
       /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.dart.under-way'))?.focus(),
     );
     await page.keyboard.press('Enter');
-    await page.waitForFunction(
-      (wanted) => /** @type {any} */ (document.querySelector('consensus-lab')).frame === wanted,
-      {},
-      found.sentFrame,
-    );
+    await untilFrame(found.sentFrame);
+    // A cut link has the colour of a lost message only while it stops one.
+    assert.deepEqual(await redAt(page, frame), [0, 0]);
+    const [red, lost] = await redAt(page, found.lostFrame);
+    assert.ok(red > 0 && red === lost, `${red} red links, ${lost} lost messages`);
   },
 );
 
@@ -202,41 +245,50 @@ eachBrowser('a cluster too large for the picture is left to the table, and the p
   assert.equal(await ask(page, (element) => element.shadowRoot?.querySelector('.cluster')?.checkVisibility()), false);
 });
 
-eachBrowser('a message that moves on alone stands where the whole picture would have it', async ({ open }) => {
-  const page = await open('/tests/fixture/blank.html');
-  const places = await page.evaluate(async () => {
-    const at = '/www/view/cluster.js';
-    const { moveMessages, renderCluster } = await import(at);
-    const row = (/** @type {string} */ name, /** @type {number} */ node) => ({
-      name,
-      node,
-      status: 'running',
-      acted: false,
-      cells: [],
+eachBrowser(
+  'a message moves on alone as the whole picture would have it, and its name covers no node',
+  async ({ open }) => {
+    const page = await open('/tests/fixture/blank.html');
+    const places = await page.evaluate(async () => {
+      const at = '/www/view/cluster.js';
+      const { moveMessages, renderCluster } = await import(at);
+      const row = (/** @type {string} */ name, /** @type {number} */ node) => ({
+        name,
+        node,
+        status: 'running',
+        acted: false,
+        cells: [],
+      });
+      const message = { kind: 'PING', words: '', from: 'a', sentFrame: 1, sentMs: 0, fate: 'in flight', cause: '' };
+      const dataAt = (/** @type {number} */ atMs) => ({
+        frame: { branch: 0, frame: 1, rows: ['a', 'b', 'c'].map(row), cuts: [], inFlight: 2 },
+        messages: [
+          { ...message, id: 1, to: 'b', dueMs: 100 },
+          { ...message, id: 2, to: 'c', dueMs: 200 },
+        ],
+        atMs,
+        caption: '',
+        isNarrow: false,
+        isInteractive: false,
+      });
+      const [moved, drawn] = [document.createElement('div'), document.createElement('div')];
+      document.body.append(moved, drawn);
+      const placesIn = (/** @type {HTMLElement} */ host) =>
+        [...host.querySelectorAll('.darts li')].map((item) => getComputedStyle(item).translate);
+      renderCluster(moved, dataAt(20), () => {});
+      const before = placesIn(moved);
+      moveMessages(moved, 70);
+      renderCluster(drawn, dataAt(70), () => {});
+      return { before, moved: placesIn(moved), drawn: placesIn(drawn) };
     });
-    const message = { kind: 'PING', words: '', from: 'a', sentFrame: 1, sentMs: 0, fate: 'in flight', cause: '' };
-    const dataAt = (/** @type {number} */ atMs) => ({
-      frame: { branch: 0, frame: 1, rows: ['a', 'b', 'c'].map(row), cuts: [], inFlight: 2 },
-      messages: [
-        { ...message, id: 1, to: 'b', dueMs: 100 },
-        { ...message, id: 2, to: 'c', dueMs: 200 },
-      ],
-      atMs,
-      caption: '',
-      isNarrow: false,
-      isInteractive: false,
+    assert.equal(places.moved.length, 2);
+    assert.deepEqual(places.moved, places.drawn);
+    assert.ok(places.before.every((place, index) => place !== places.moved[index]));
+    const { named, covered } = await page.evaluate(async () => {
+      const at = '/tests/fixture/cluster-view.js';
+      return (await import(at)).namesOnTheirWays();
     });
-    const [moved, drawn] = [document.createElement('div'), document.createElement('div')];
-    document.body.append(moved, drawn);
-    const placesIn = (/** @type {HTMLElement} */ host) =>
-      [...host.querySelectorAll('.darts li')].map((item) => getComputedStyle(item).translate);
-    renderCluster(moved, dataAt(20), () => {});
-    const before = placesIn(moved);
-    moveMessages(moved, 70);
-    renderCluster(drawn, dataAt(70), () => {});
-    return { before, moved: placesIn(moved), drawn: placesIn(drawn) };
-  });
-  assert.equal(places.moved.length, 2);
-  assert.deepEqual(places.moved, places.drawn);
-  assert.ok(places.before.every((place, index) => place !== places.moved[index]));
-});
+    assert.deepEqual(covered, []);
+    assert.ok(named > 200, `names were shown in ${named} places`);
+  },
+);

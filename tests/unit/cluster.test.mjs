@@ -4,6 +4,7 @@ import {
   cutLinks,
   flightsInWords,
   hasRoom,
+  isStopping,
   placeDarts,
   placeNodes,
   roleOf,
@@ -141,6 +142,17 @@ test('a link that is cut both ways is one line, and one that is cut one way says
       { from: 'c', to: 'a', isBothWays: false },
     ],
   );
+});
+
+test('a cut link stops what is lost on it in the shown frame, in a way that is cut', () => {
+  const stops = (/** @type {Partial<Message>} */ one, isBothWays = false) =>
+    isStopping(
+      { from: 'a', to: 'b', isBothWays },
+      { messages: [message({ fate: 'lost', fateFrame: 12, ...one })], frame: FRAME },
+    );
+  assert.deepEqual([stops({}), stops({ from: 'b', to: 'a' }, true)], [true, true]);
+  for (const other of [{ from: 'b', to: 'a' }, { to: 'c' }, { fateFrame: 11 }, { fate: 'delivered' }])
+    assert.equal(stops(other), false, JSON.stringify(other));
 });
 
 test('a message is named only where its name covers no node and no other message', () => {

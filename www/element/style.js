@@ -404,8 +404,10 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 /* It moves without being painted again. */
 .darts li { will-change: translate; }
 .cut-lines { position: absolute; inset: 0; width: 100%; height: 100%; }
-.cut-line { fill: none; stroke: var(--failed); stroke-width: .1; stroke-dasharray: .5 .35; }
-.cut-sign { fill: none; stroke: var(--failed); stroke-width: .16; }
+.cut { fill: none; stroke: var(--line-strong); stroke-width: .06; }
+.cut.is-stopping { stroke: var(--failed); stroke-width: .14; }
+.cut-line { stroke-dasharray: .5 .35; }
+.cut-sign { stroke-width: .12; }
 .cluster li { position: absolute; top: 0; left: 0; transform: translate(-50%, -50%); }
 .cluster-node {
   display: grid; justify-items: center; width: 6em; padding: .1em 0; border: 0; line-height: 1.25;
@@ -438,6 +440,7 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .dart .icon { width: 1.15em; height: 1.15em; grid-area: 1 / 1; }
 .dart.waiting { border: 1px dashed currentColor; }
 .dart.lost { color: var(--failed); }
+.is-chosen > .dart { border-color: currentColor; }
 .dart .icon-cross { width: .8em; height: .8em; transform: translateY(-.75em); }
 .dart-kind {
   position: absolute; top: 1.5em; font-size: .75em; line-height: 1.1; white-space: nowrap; color: var(--muted);
@@ -447,6 +450,11 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .echo .icon { width: 1.1em; height: 1.1em; }
 .cluster-flights { text-align: center; min-height: 1.45em; overflow-wrap: anywhere; }
 .lab[data-split] .cluster-flights { height: 2.9em; overflow: hidden; }
+.cluster-said {
+  position: sticky; inset: auto auto 0 0; text-align: center; font-size: .87em; overflow-wrap: anywhere;
+  background: var(--bg);
+}
+.cluster-said .link { min-height: 24px; }
 /* The room of a bar's words is reckoned for about this width. */
 .client-lanes { position: relative; min-width: 60em; margin: .4em 0 1em; }
 .client-lane { display: grid; grid-template-columns: 7em minmax(0, 1fr); border-top: 1px solid var(--line); }

@@ -3,7 +3,7 @@
  * PNG. They are drawn from the frame, not from the screen.
  */
 
-import { cutLinks, placeDarts, placeNodes, roleOf } from '../view/cluster.js';
+import { cutLinks, isStopping, placeDarts, placeNodes, roleOf } from '../view/cluster.js';
 import { placeArrows, placeLines } from '../view/space-time.js';
 import { escaped } from '../text/tables.js';
 
@@ -79,9 +79,12 @@ function drawRing({ frame, messages, atMs }) {
   const ring = placeNodes(frame.rows.length, false);
   const at = (/** @type {number} */ em) => Math.round(em * EM);
   const places = new Map(frame.rows.map(({ name }, index) => [name, ring.places[index] ?? { x: 0, y: 0 }]));
-  const cuts = cutLinks(frame.cuts).map(({ from, to }) => {
-    const [a, b] = [places.get(from) ?? { x: 0, y: 0 }, places.get(to) ?? { x: 0, y: 0 }];
-    return `<path d="M${at(a.x)} ${at(a.y)}L${at(b.x)} ${at(b.y)}" stroke="${COLOURS.lost}" stroke-dasharray="7 5"/>`;
+  const cuts = cutLinks(frame.cuts).map((link) => {
+    const [a, b] = [places.get(link.from) ?? { x: 0, y: 0 }, places.get(link.to) ?? { x: 0, y: 0 }];
+    const stroke = isStopping(link, { messages, frame })
+      ? `stroke="${COLOURS.lost}" stroke-width="2"`
+      : 'stroke="#888"';
+    return `<path d="M${at(a.x)} ${at(a.y)}L${at(b.x)} ${at(b.y)}" ${stroke} stroke-dasharray="7 5"/>`;
   });
   const nodes = frame.rows.map((row, index) => {
     const { x, y } = ring.places[index] ?? { x: 0, y: 0 };

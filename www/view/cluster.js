@@ -3,7 +3,7 @@
  * their nodes. A frame comes in, a drawing of it goes out, which says nothing that the tables do not say.
  */
 
-import { button, h, icon, keep, once, setAttribute, setText, show, statusIcon, svg, toneIcon } from './dom.js';
+import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon, svg, toneIcon } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('../engine/messages.js').Message} Message */
@@ -48,8 +48,8 @@ const SIDE_BY_SIDE = 1.6;
 const TRIES = 4;
 const NAME_WIDTH = 6;
 const NAME_HEIGHT = 2;
-/** The name stands so far below its arrow. */
-const NAME_BELOW = 1.6;
+/** The middle of the name stands so far below that of its arrow. */
+const NAME_BELOW = 0.75;
 /** A character of a name is at most so wide on average. */
 const NAME_CHAR = 0.5;
 /** A flight that the reader sees for less than this is shown again, for so long; so many of them at once. */
@@ -159,13 +159,18 @@ function wordsOf({ kind, from, to, dueMs, cause, words }, look, atMs) {
 /** The tones that tell what a node is; the first column with one of them tells it. */
 const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];
 
+/** The cell that tells what a node is. @param {Pick<Row, 'cells'>} row */
+export function roleCell({ cells }) {
+  return cells.find(({ tone }) => ROLE_TONES.includes(tone));
+}
+
 /**
  * What a node is, in a word: its status if it does not run, else its role.
  * @param {Pick<Row, 'status' | 'cells'>} row
  * @returns {{word: string, tone: string}}
  */
 export function roleOf({ status, cells }) {
-  const cell = cells.find(({ tone }) => ROLE_TONES.includes(tone));
+  const cell = roleCell({ cells });
   if (status === 'crashed' || status === 'left') return { word: status, tone: '' };
   const role = cell === undefined ? '' : cell.values.length === 1 ? (cell.values[0] ?? '') : cell.text;
   return { word: status === 'running' ? role : [status, role].filter(Boolean).join(', '), tone: cell?.tone ?? '' };
@@ -183,8 +188,19 @@ export function cutLinks(cuts) {
 }
 
 /**
- * What a host shows, for its messages to move on without the rest.
- * @type {WeakMap<HTMLElement, {data: ClusterData, ring: Ring, list: Element}>}
+ * Whether a cut link stops a message in the shown frame.
+ * @param {ReturnType<typeof cutLinks>[number]} link
+ * @param {{messages: Message[], frame: Pick<Frame, 'frame'>}} data
+ */
+export function isStopping({ from, to, isBothWays }, { messages, frame }) {
+  const isOnIt = (/** @type {Message} */ one) =>
+    (one.from === from && one.to === to) || (isBothWays && one.from === to && one.to === from);
+  return messages.some((one) => lookOf(one, frame.frame) === 'lost' && isOnIt(one));
+}
+
+/**
+ * What a host shows, for its messages to move on without the rest. `chosen`: the id of the one that is told in words.
+ * @type {WeakMap<HTMLElement, {data: ClusterData, ring: Ring, list: Element, darts: Dart[], chosen: number | null}>}
  */
 const drawn = new WeakMap();
 
@@ -210,16 +226,17 @@ export function moveMessages(host, atMs) {
  */
 export function renderCluster(host, data, send) {
   if (!host.firstChild) build(host);
-  const [caption, room, flights, cutWords, signs] = /** @type {HTMLElement[]} */ ([...host.children]);
+  const [caption, room, flights, said, cutWords, signs] = /** @type {HTMLElement[]} */ ([...host.children]);
   const [lines, nodes, list, echoes] = [...(room?.children ?? [])];
-  if (!caption || !room || !cutWords || !signs || !lines || !nodes || !list || !flights || !echoes) return;
+  if (!caption || !room || !cutWords || !signs || !lines || !nodes || !list || !flights || !said || !echoes) return;
   const { frame, isNarrow, isInteractive } = data;
   const isDrawn = frame.rows.length > 0 && frame.rows.length <= NODES_MAX;
   const links = cutLinks(frame.cuts);
-  for (const part of [room, flights, signs]) show(part, isDrawn);
+  for (const part of [room, signs]) show(part, isDrawn);
   show(cutWords, isDrawn && links.length > 0);
   if (!isDrawn) {
     drawn.delete(host);
+    for (const part of [flights, said]) show(part, false);
     return setText(
       caption,
       `${data.caption} · ${frame.rows.length === 0 ? 'No node has started yet.' : `The picture is for up to ${NODES_MAX} nodes; here are ${frame.rows.length}, and the table has them all.`}`,
@@ -228,8 +245,10 @@ export function renderCluster(host, data, send) {
   const ring = placeNodes(frame.rows.length, isNarrow);
   const darts = placeDarts(data, ring.places);
   const underWay = darts.filter(({ look }) => look !== 'lost').length;
-  drawEchoes(echoes, tooFast(data, drawn.get(host)?.data), frame.rows, ring);
-  drawn.set(host, { data, ring, list });
+  const before = drawn.get(host);
+  const chosen = darts.find(({ id }) => id === before?.chosen && frame.branch === before.data.frame.branch)?.id ?? null;
+  drawEchoes(echoes, tooFast(data, before?.data), frame.rows, ring);
+  drawn.set(host, { data, ring, list, darts, chosen });
   setText(flights, flightsInWords(darts));
   setText(
     caption,
@@ -240,6 +259,8 @@ export function renderCluster(host, data, send) {
   once(room, `${frame.rows.length}.${isNarrow}.${JSON.stringify(links)}`, () =>
     drawCuts(lines, links, frame.rows, ring),
   );
+  for (const [index, link] of links.entries())
+    lines.children[index]?.classList.toggle('is-stopping', isStopping(link, data));
   keep(
     nodes,
     frame.rows,
@@ -254,28 +275,17 @@ export function renderCluster(host, data, send) {
     list,
     darts,
     (dart) => `${frame.branch}.${dart.id}`,
-    (dart) =>
-      h(
-        'li',
-        {},
-        button(
-          send,
-          { do: 'seek', frame: dart.frame },
-          { class: 'dart' },
-          icon('arrow'),
-          icon('cross'),
-          h('span', { class: 'dart-kind', text: dart.label }),
-        ),
-      ),
+    (dart) => makeDart(host, dart, send),
     (item, dart) => {
       moveDart(item, dart, hasRoom(dart, darts, ring.places));
       drawDart(/** @type {HTMLElement} */ (item.firstElementChild), dart);
     },
   );
+  tellChosen(host, send);
   setText(cutWords, cutsInWords(links));
   setText(
     signs,
-    `Double ring: the node that just acted. Arrow: a message in flight; click it to see where it was sent. Fading arrow: a fast message, shown again.${isInteractive ? ' Click a node to act on it.' : ''}`,
+    `Double ring: the node that just acted. Arrow: a message in flight; click it to read it. Fading arrow: a fast message, shown again.${isInteractive ? ' Click a node to act on it.' : ''}`,
   );
 }
 
@@ -290,7 +300,50 @@ function build(host) {
     h('div', { 'aria-hidden': true }),
   );
   const words = (/** @type {string} */ name) => h('p', { class: `help cluster-${name}` });
-  host.replaceChildren(words('caption'), room, words('flights'), words('cuts'), words('signs'));
+  const said = h('p', { class: 'cluster-said' }, h('span'), ' ', h('button', { type: 'button', class: 'link' }));
+  host.replaceChildren(words('caption'), room, words('flights'), said, words('cuts'), words('signs'));
+}
+
+/**
+ * An arrow that says what it is when it is pressed or has the focus.
+ * @param {HTMLElement} host
+ * @param {Dart} dart
+ * @param {Send} send
+ */
+function makeDart(host, { id, label, frame }, send) {
+  const name = h('span', { class: 'dart-kind', text: label });
+  const arrow = h('button', { type: 'button', class: 'dart' }, icon('arrow'), icon('cross'), name);
+  const choose = () => {
+    const last = drawn.get(host);
+    if (!last || last.chosen === id) return;
+    last.chosen = id;
+    tellChosen(host, send);
+  };
+  arrow.addEventListener('focus', choose);
+  arrow.addEventListener('click', ({ detail: presses }) => {
+    choose();
+    // Who came by keys has the words already, and other arrows lie between this one and the button below.
+    // For a pointer the run waits, or the message would arrive before it is read.
+    send(presses === 0 ? { do: 'seek', frame } : { do: 'pause' });
+  });
+  return h('li', {}, arrow);
+}
+
+/** The words of the chosen message take the place of the count of all. @param {HTMLElement} host @param {Send} send */
+function tellChosen(host, send) {
+  const last = drawn.get(host);
+  const [, , flights, said] = /** @type {HTMLElement[]} */ ([...host.children]);
+  const [words, go] = /** @type {HTMLElement[]} */ ([...(said?.children ?? [])]);
+  if (!last || !flights || !said || !words || !go) return;
+  const dart = last.darts.find(({ id }) => id === last.chosen);
+  for (const [index, one] of last.darts.entries())
+    last.list.children[index]?.classList.toggle('is-chosen', one === dart);
+  show(flights, !dart);
+  show(said, dart !== undefined);
+  if (!dart) return;
+  setText(words, `${dart.words}.`);
+  setText(go, `Sent in frame ${dart.frame}`);
+  onPress(go, send, { do: 'seek', frame: dart.frame });
 }
 
 /** All arrows by name, also those without room for one. @param {Pick<Dart, 'kind' | 'look'>[]} darts */
@@ -454,20 +507,22 @@ function drawCuts(lines, links, rows, { width, height, places }) {
   setAttribute(lines, 'viewBox', `0 0 ${width} ${height}`);
   const placeOf = new Map(rows.map(({ name }, index) => [name, places[index]]));
   lines.replaceChildren(
-    ...links.flatMap(({ from, to, isBothWays }) => {
+    ...links.map(({ from, to, isBothWays }) => {
       const [a, b] = [placeOf.get(from), placeOf.get(to)];
-      if (!a || !b || a === b) return [];
+      const cut = svg('g', { class: 'cut' });
+      if (!a || !b || a === b) return cut;
       const [x, y] = [round((a.x + b.x) / 2), round((a.y + b.y) / 2)];
       const line = svg('path', { class: 'cut-line', d: `M${a.x} ${a.y}L${b.x} ${b.y}` });
       // One way: the sign stands beside the receiver, to which nothing comes.
       const [signX, signY] = isBothWays ? [x, y] : [round(b.x + (a.x - b.x) * 0.3), round(b.y + (a.y - b.y) * 0.3)];
-      return [
+      cut.append(
         line,
         svg('path', {
           class: 'cut-sign',
           d: `M${signX - 0.35} ${signY - 0.35}l.7 .7M${signX + 0.35} ${signY - 0.35}l-.7 .7`,
         }),
-      ];
+      );
+      return cut;
     }),
   );
 }
