@@ -1,12 +1,15 @@
 /**
- * What clients asked and were answered: the requests of a branch come in; a lane for each node that was asked goes out,
- * with a bar from each question to its answer, numbered in an order that explains all answers. The axis counts
+ * What clients asked and were answered: the requests of a branch come in; a lane for each client goes out, with a bar
+ * from each question to its answer, numbered in an order that explains all answers. The axis counts
  * frames: by the clock most requests are too short to show which of them overlap.
  */
 
 import { button, h, icon, keep, once, setText } from './dom.js';
 
-/** @typedef {import('../engine/messages.js').ClientCall} ClientCall */
+/**
+ * `client`: its name, where the request has one.
+ * @typedef {import('../engine/messages.js').ClientCall & {client?: string | null}} ClientCall
+ */
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
@@ -69,16 +72,27 @@ export function renderClients(host, data, send) {
   lanes.style.setProperty('--now', `${((100 * frame) / span).toFixed(2)}%`);
   const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing[0]).join('')}`;
   once(lanes, drawn, () => {
-    const nodes = [...new Set(calls.map(({ node }) => node))];
     keep(
       lanes,
-      nodes,
-      (node) => `${node}.${drawn}`,
-      (node) => laneOf(node, { ...data, calls, span }, send),
+      lanesOf(calls),
+      ({ title }) => `${title}.${drawn}`,
+      (lane) => laneOf(lane, { ...data, span }, send),
     );
     lanes.querySelector('.client-faults')?.remove();
-    if (nodes.length > 0) lanes.append(faultsOf(data, span, send));
+    if (calls.length > 0) lanes.append(faultsOf(data, span, send));
   });
+}
+
+/**
+ * A lane for each client that has a name, whichever nodes it asks. Those without one share the lane of the node.
+ * @param {ClientCall[]} calls
+ */
+export function lanesOf(calls) {
+  const titleOf = (/** @type {ClientCall} */ { client, node }) => client || `asked ${node}`;
+  return [...new Set(calls.map(titleOf))].map((title) => ({
+    title,
+    own: calls.filter((call) => titleOf(call) === title),
+  }));
 }
 
 /** @param {ClientCall[]} calls */
@@ -93,9 +107,9 @@ function summary(calls) {
   return `Each bar goes from a question to its answer. Click one to see the answer.${order}`;
 }
 
-/** @param {ClientCall} call */
-function labelOf(call) {
-  return `${call.words} → ${fateOf(call)}`;
+/** What a bar says; the node too where its lane does not. @param {ClientCall} call */
+export function labelOf(call) {
+  return `${call.words}${call.client ? ` at ${call.node}` : ''} → ${fateOf(call)}`;
 }
 
 /**
@@ -114,12 +128,11 @@ function placeOf(call, span) {
 }
 
 /**
- * @param {string} node
- * @param {ClientsData & {calls: ClientCall[], span: number}} data
+ * @param {ReturnType<typeof lanesOf>[number]} lane
+ * @param {ClientsData & {span: number}} data
  * @param {Send} send
  */
-function laneOf(node, { calls, span, faults, clock }, send) {
-  const own = calls.filter((call) => call.node === node);
+function laneOf({ title, own }, { span, faults, clock }, send) {
   const places = own.map((call) => placeOf(call, span));
   const rows = rowsOf(places);
   const room = h('div', { class: 'client-room' }, ...marksOf(faults, span, () => h('i', { class: 'fault-line' })));
@@ -143,7 +156,7 @@ function laneOf(node, { calls, span, faults, clock }, send) {
     bar.style.top = `${(rows[index] ?? 0) * 2.1}em`;
     room.append(bar);
   }
-  return h('div', { class: 'client-lane' }, h('span', { class: 'client-node', text: `asked ${node}` }), room);
+  return h('div', { class: 'client-lane' }, h('span', { class: 'client-node', text: title }), room);
 }
 
 /** @param {ClientsData['faults']} faults @param {number} span @param {(words: string) => HTMLElement} make */
