@@ -7,9 +7,13 @@ import { ladderLines } from '../run/tour.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../view/ladder.js').Card} Card */
+/** @typedef {import('../engine/messages.js').Setup['presets'][number]} Preset */
 
 /** Which ladder a card belongs to: "A" of "A5". Cards without a number belong together. @param {string} id */
 const ladderOf = (id) => /^(\D+)\d+$/.exec(id)?.[1] ?? '';
+
+/** So many rules are named in what a button says; more are counted. */
+const NAMED_MAX = 3;
 
 /**
  * @param {Scene} scene
@@ -18,22 +22,53 @@ const ladderOf = (id) => /^(\D+)\d+$/.exec(id)?.[1] ?? '';
 export function ladderData({ lab: { setup }, model: { status }, shown }) {
   const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(setup.script)?.[1] ?? '';
   const steps = setup.presets.filter(({ id }) => ladderOf(id) === ladderOf(named));
-  if (named === '' || steps.length < 2) return { cards: [], shown: '' };
-  const before = setup.presets.find(({ id }) => id === named);
-  const standing = setup.rules.map((_, index) => before?.rules.includes(index) ?? false);
-  /** The last branch that was made with a card; the run itself has the script's. @param {string} id */
+  const own = steps.find(({ id }) => id === named);
+  if (!own || steps.length < 2) return { cards: [], shown: '', next: null };
+  // Where no number gives the order, the way up is that to more rules.
+  if (ladderOf(named) === '') steps.sort((a, b) => a.rules.length - b.rules.length);
+  const standing = setup.rules.map((_, index) => own.rules.includes(index));
+  /** The last branch that was made with a card. @param {string} id */
   const branchOf = (id) => status.branches.findLast(({ name }) => name.startsWith(`${id}: `))?.id ?? null;
-  /** @param {(typeof steps)[number]} step @returns {Card} */
-  const cardOf = ({ id, title }) => {
-    const branch = id === named ? 0 : branchOf(id);
+  /** @param {Preset} step @returns {Card} */
+  const cardOf = (step) => {
+    const { id, title } = step;
+    // The run itself has the script's rules, whichever card has them too.
+    const isOwn = isAlike(step, own);
+    const branch = isOwn ? 0 : branchOf(id);
     const command =
       branch === null
         ? /** @type {const} */ ({ do: 'replay-with', lines: ladderLines(setup, standing, id), name: `${id}: ${title}` })
         : /** @type {const} */ ({ do: 'seek-time-of', branch });
-    return { id, title, standing: branch === null ? 'open' : (shown.verdicts.get(branch) ?? 'open'), command };
+    return {
+      id,
+      title: isOwn && step !== own ? `${title}: the same rules as ${named}` : title,
+      standing: branch === null ? 'open' : (shown.verdicts.get(branch) ?? 'open'),
+      command,
+    };
   };
-  const cards = steps.map(cardOf);
   const name = status.branches.find(({ id }) => id === status.branch)?.name ?? '';
-  const there = cards.find(({ id }) => name.startsWith(`${id}: `))?.id ?? named;
-  return { cards, shown: there };
+  const there = steps.find(({ id }) => name.startsWith(`${id}: `)) ?? own;
+  const after = steps.slice(steps.indexOf(there) + 1).find((step) => !isAlike(step, there));
+  const next = after ? { ...cardOf(after), help: changeOf(setup, there, after) } : null;
+  return { cards: steps.map(cardOf), shown: there.id, next };
+}
+
+/** @param {Preset} a @param {Preset} b */
+function isAlike(a, b) {
+  return a.rules.length === b.rules.length && a.rules.every((rule) => b.rules.includes(rule));
+}
+
+/**
+ * What the way from one card to another does to the rules. Not every next card only adds to them.
+ * @param {Pick<import('../engine/messages.js').Setup, 'rules'>} setup
+ * @param {Preset} from
+ * @param {Preset} to
+ */
+function changeOf({ rules }, from, to) {
+  const only = (/** @type {string} */ word, /** @type {Preset} */ has, /** @type {Preset} */ lacks) => {
+    const titles = has.rules.filter((rule) => !lacks.rules.includes(rule)).map((rule) => `“${rules[rule]?.title}”`);
+    if (titles.length === 0) return [];
+    return [`${word} ${titles.length > NAMED_MAX ? `${titles.length} rules` : titles.join(', ')}.`];
+  };
+  return ['Replay the same inputs.', ...only('Turns on', to, from), ...only('Turns off', from, to)].join(' ');
 }

@@ -1,5 +1,5 @@
 /**
- * The cards of a ladder: named choices of rules come in, each with one rule more than the last; a row of them goes out,
+ * The cards of a ladder: named choices of rules come in, from the fewest to the most; a row of them goes out,
  * and a button that replays the same run with the next card.
  */
 
@@ -17,6 +17,7 @@ import { button, h, icon, keep, onPress, setAttribute, setText, show } from './d
  * @typedef {object} LadderData
  * @property {Card[]} cards
  * @property {string} shown - the id of the one that the shown run has; '' for none
+ * @property {(Card & {help: string}) | null} next - the first one behind it with other rules, and what it switches
  */
 
 /**
@@ -24,7 +25,7 @@ import { button, h, icon, keep, onPress, setAttribute, setText, show } from './d
  * @param {LadderData} data
  * @param {Send} send
  */
-export function renderLadder(host, { cards, shown }, send) {
+export function renderLadder(host, { cards, shown, next: after }, send) {
   if (!host.firstChild)
     host.replaceChildren(
       h('span', { class: 'help', text: 'Cards' }),
@@ -49,10 +50,9 @@ export function renderLadder(host, { cards, shown }, send) {
       onPress(element, send, command);
     },
   );
-  const after = cards[cards.findIndex(({ id }) => id === shown) + 1];
-  show(next, after !== undefined && shown !== '');
+  show(next, after !== null);
   if (!after) return;
   setText(next, `Next card: “${after.title}”`);
-  setAttribute(next, 'title', 'Replay the same inputs with this rule too');
+  setAttribute(next, 'title', after.help);
   onPress(next, send, after.command);
 }
