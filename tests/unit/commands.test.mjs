@@ -26,6 +26,7 @@ async function parts({ isPlaying = false } = {}) {
   };
   const shown = {
     stops: [],
+    pauses: new Set(),
     unit: 'key',
     columnChoice: new Map([[2, false]]),
     computed: [],

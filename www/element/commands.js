@@ -5,7 +5,7 @@
 
 import { addColumn, removeColumn } from './columns.js';
 import { drawHelp } from './draw.js';
-import { aim } from './goal.js';
+import { aim, aimAtPauses, dropAim } from './goal.js';
 import { note } from './parts.js';
 import { nameOf } from './scene.js';
 import { loadEngine } from '../run/open.js';
@@ -50,6 +50,14 @@ export const COMMANDS = {
     await aim(parts, until);
     play(parts);
   },
+  'pause-on': async (parts, { pause, isOn }) => {
+    if (isOn) parts.shown.pauses.add(pause);
+    else parts.shown.pauses.delete(pause);
+    if (!parts.playback.isPlaying()) return;
+    await aimAtPauses(parts);
+    // It may have paused while the run was searched.
+    if (!parts.playback.isPlaying()) dropAim(parts);
+  },
   speed: (parts, { speed }) => chooseSpeed(parts, speed),
   faster: (parts, { by }) => chooseSpeed(parts, nextSpeed(parts.playback.speed(), by)),
   'switch-follow': (parts) => chooseSpeed(parts, parts.playback.speed() === FOLLOW ? 1 : FOLLOW),
@@ -84,6 +92,8 @@ export const COMMANDS = {
   sheet: ({ shown }, { sheet }) => set(shown, { sheet }),
   'sheet-node': ({ shown }, { node }) => set(shown, { sheetNode: node }),
   moments: ({ shown }, { from }) => set(shown, { momentsFrom: from }),
+  'moments-show': ({ shown }, { part, isOn }) => set(shown, { momentParts: { ...shown.momentParts, [part]: isOn } }),
+  stretch: ({ shown }, { from }) => shown.unfolded.delete(from) || shown.unfolded.add(from),
   'log-from': ({ shown }, { from }) => set(shown, { logFrom: from }),
   'log-node': ({ shown }, { node }) => set(shown, { logNode: node }),
   column: ({ shown }, { column, isOn }) => shown.columnChoice.set(column, isOn),
@@ -117,6 +127,7 @@ export const COMMANDS = {
 
   // What opens above it.
   'column-menu': ({ menus }) => menus.openColumnMenu(),
+  'pause-menu': ({ menus }) => menus.openPauseMenu(),
   'more-views': ({ menus }) => menus.openViewMenu(),
   panel: ({ layout }, { panel }) => {
     layout.panels[panel].details.open = true;
@@ -133,6 +144,7 @@ export const COMMANDS = {
     layout.help.hidePopover();
     layout.columnMenu.hidePopover();
     layout.viewMenu.hidePopover();
+    layout.pauseMenu.hidePopover();
     layout.find.hidePopover();
     show(layout.compare, false);
   },
@@ -189,8 +201,8 @@ function chooseSpeed({ playback, shown }, speed) {
 async function playOn(parts) {
   const status = parts.lab.status();
   const stops = stopsOf(parts.shown, status);
-  if (parts.shown.pauseOn) {
-    await aim(parts, parts.shown.pauseOn);
+  if (parts.shown.pauseOn || parts.shown.pauses.size > 0) {
+    await aimAtPauses(parts);
   } else if (stops.length > 0) {
     // Behind the last of them it begins again.
     if (nextStop(stops, status.frame, 1) <= status.frame) return parts.walk.seek(stops[0]?.frame ?? 0);

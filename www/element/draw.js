@@ -264,6 +264,8 @@ function drawBar(scene) {
       time: `${slide > 0 ? `${slide} of ${stops.length} · ` : ''}${clock(nowMs)}`,
       isToRun: model.isToRun && !shown.isFree && stops.length === 0,
       isFull: shown.controls === 'full',
+      canPause: isInteractive(scene),
+      hasPauses: shown.pauses.size > 0 || shown.pauseOn !== '',
       isInvited: !shown.hasPlayed && !shown.isGuided,
       isStill: isStill(),
     },

@@ -31,6 +31,7 @@ const made = new WeakMap();
 export function toggleFind(parts) {
   const { find } = parts.layout;
   const made = partsOf(parts);
+  parts.layout.pauseMenu.hidePopover();
   find.togglePopover();
   if (find.matches(':popover-open')) made.field.select();
   else parts.layout.body.focus({ preventScroll: true });

@@ -3,6 +3,7 @@
  */
 
 import { readTime } from '../run/moment.js';
+import { roleCell } from '../view/cluster.js';
 
 /** @typedef {import('./parts.js').Parts} Parts */
 
@@ -10,8 +11,9 @@ import { readTime } from '../run/moment.js';
  * Aims the playing at a moment; it begins when it is asked to.
  * @param {Pick<Parts, 'lab' | 'alone' | 'playback' | 'shown'>} parts
  * @param {string} until - `end`, a time, or what a search looks for
+ * @param {import('../run/playback.js').Goal['isMeant']} [isMeant]
  */
-export async function aim({ lab, alone, playback, shown }, until) {
+export async function aim({ lab, alone, playback, shown }, until, isMeant) {
   const untilMs = readTime(until);
   if (untilMs !== null || until === 'end') {
     playback.aim({ hits: [], untilMs: untilMs ?? Infinity });
@@ -20,5 +22,33 @@ export async function aim({ lab, alone, playback, shown }, until) {
   const hits = await alone(() => lab.search(until));
   lab.watch(until);
   shown.isWatching = true;
-  playback.aim({ hits, untilMs: Infinity });
+  playback.aim({ hits, untilMs: Infinity, ...(isMeant ? { isMeant } : {}) });
+}
+
+/**
+ * Aims the playing at all that the reader wants it to pause on, which may be nothing.
+ * @param {Pick<Parts, 'lab' | 'alone' | 'playback' | 'shown'>} parts
+ */
+export async function aimAtPauses(parts) {
+  const { lab, shown } = parts;
+  const { pauseOn: words, pauses } = shown;
+  if (pauses.size === 0) return words === '' ? dropAim(parts) : aim(parts, words);
+  // A second leader is marked as the failure that it is.
+  const marks = new Set(pauses.has('leader') ? [...pauses, 'failure'] : pauses);
+  const wanted = [...[...marks].map((mark) => `mark ${mark}`), words].filter(Boolean).join(' or ');
+  return aim(parts, wanted, async () => {
+    const { frame, mark, rows } = lab.frame();
+    // The mark of a leader stands at each new term and vote, too.
+    if (pauses.has('leader') && rows.map(roleCell).some((cell) => cell?.tone === 'leader' && cell.isChanged))
+      return true;
+    if ((mark === 'commit' || mark === 'failure') && pauses.has(mark)) return true;
+    return words !== '' && (await lab.search(words)).some((hit) => hit.frame === frame);
+  });
+}
+
+/** Nothing stops the playing any more. @param {Pick<Parts, 'lab' | 'playback' | 'shown'>} parts */
+export function dropAim({ lab, playback, shown }) {
+  if (shown.isWatching) lab.watch(null);
+  shown.isWatching = false;
+  playback.aim(null);
 }

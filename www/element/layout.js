@@ -2,7 +2,7 @@
  * The fixed parts of the element, empty: nothing comes in, the hosts for the views go out.
  */
 
-import { button, h, icon, show } from '../view/dom.js';
+import { button, checkbox, h, icon, show } from '../view/dom.js';
 
 /** @typedef {import('../view/dom.js').Send} Send */
 
@@ -30,6 +30,13 @@ const PANELS = /** @type {const} */ ([
   { id: 'rules', title: 'Rules' },
   { id: 'network', title: 'Network delay and loss' },
   { id: 'params', title: 'Times and sizes' },
+]);
+
+/** What playing can pause on. */
+const PAUSES = /** @type {const} */ ([
+  ['leader', 'Somebody leads'],
+  ['commit', 'A commit'],
+  ['failure', 'A failure'],
 ]);
 
 /** @typedef {(typeof PANELS)[number]['id']} PanelId */
@@ -129,9 +136,18 @@ function menusOf(send) {
       button(send, { do: 'tab', tab: id }, { class: 'offer', 'data-view': id, text: title }),
     ),
   );
+  const pauseMenu = above('menu pause-menu', 'Pause on');
+  pauseMenu.append(
+    h('h3', { text: 'Pause on' }),
+    ...PAUSES.map(([pause, words]) =>
+      checkbox(send, (isOn) => ({ do: 'pause-on', pause, isOn }), { name: pause }, words),
+    ),
+    button(send, { do: 'find' }, { class: 'link', text: 'Something else …' }),
+  );
   return {
     menu: above('menu'),
     viewMenu,
+    pauseMenu,
     columnMenu: above('menu column-menu', 'Columns and symbols'),
     help: above('menu help-panel', 'Keys and marks'),
     find: h('div', { class: 'menu find', popover: 'manual', role: 'search', 'aria-label': 'Search this run' }),

@@ -45,6 +45,16 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     /** @type {HTMLElement | null} */ (layout.viewMenu.querySelector('button:not([hidden])'))?.focus();
   }
 
+  function openPauseMenu() {
+    const anchor = /** @type {HTMLElement} */ (layout.player.querySelector('.pauses'));
+    layout.pauseMenu.showPopover();
+    placeBeside(layout.pauseMenu, anchor);
+    // The player stays in sight below it.
+    const top = anchor.getBoundingClientRect().top - layout.pauseMenu.offsetHeight - 6;
+    layout.pauseMenu.style.top = `${Math.max(8, top)}px`;
+    layout.pauseMenu.querySelector('input')?.focus();
+  }
+
   /**
    * Opens the requests with a node already chosen.
    * @param {string} name
@@ -73,7 +83,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     { signal },
   );
 
-  return { openMenu, hideMenu, openColumnMenu, openViewMenu, ask };
+  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPauseMenu, ask };
 }
 
 /**

@@ -19,6 +19,8 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {string} sheet
  * @property {string} sheetNode - whose rows the sheet shows; '' for all
  * @property {number | null} momentsFrom - where the window of "Over time" starts; null: it follows the frame
+ * @property {import('../view/parts/stretches.js').Wanted} momentParts - what "Over time" shows beside its sentences
+ * @property {Set<number>} unfolded - its quiet stretches that are unfolded, by their first frames
  * @property {number | null} logFrom - where the window of the logs starts; null: it follows the frame
  * @property {string} logNode - whose steps the logs show; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that a person has switched on or off
@@ -56,6 +58,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  *   clients asked, as it was last looked for
  * @property {import('../run/stops.js').Stop[]} stops - the frames that the author wants shown like slides
  * @property {string} pauseOn - what playing pauses at, as a search has it; '' for nothing
+ * @property {Set<import('../view/dom.js').Pause>} pauses - what else it pauses on
  * @property {boolean} isWatching - the lab stops at what is looked for while it runs on
  * @property {number} noticesMade - how many there have been
  * @property {Record<string, import('../engine/messages.js').Harm> | null} harms - what breaks without each rule; null:

@@ -6,6 +6,7 @@
 import { carryOut, play, tellEnd } from './commands.js';
 import { createActions } from './actions.js';
 import { createDrawing } from './redraw.js';
+import { dropAim } from './goal.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
 import { readLook, readPart } from './look.js';
@@ -222,8 +223,7 @@ function paused(parts, cause) {
   if (parts.signal.aborted) return;
   parts.emit('lab-pause', { cause });
   parts.reflection.settle();
-  if (parts.shown.isWatching) parts.lab.watch(null);
-  parts.shown.isWatching = false;
+  dropAim(parts);
   if (cause === 'ended') tellEnd(parts);
   if (cause === 'quiet') note(parts.shown, showsTrace(parts.lab) ? 'The trace ends here.' : QUIET);
   parts.drawing.request();

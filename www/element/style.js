@@ -68,6 +68,8 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .tiny { font-size: .78em; padding: .05em .4em; border-color: var(--line); color: var(--muted); }
 .tiny:hover { color: var(--fg); }
 .help { color: var(--muted); font-size: .87em; }
+.checkbox { display: flex; gap: .4em; align-items: center; min-height: max(24px, 1.9em); }
+.checkbox input { margin: 0; }
 .icon { width: .85em; height: .85em; flex: none; vertical-align: -.06em; overflow: visible; }
 .fill { fill: currentColor; }
 .stroke { fill: none; stroke: currentColor; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
@@ -322,6 +324,22 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .change { display: block; font-size: .93em; }
 .change.failed { color: var(--failed); }
 .change .column { color: var(--muted); font-size: .87em; }
+.change .durable::after { content: "disk"; margin: 0 .35em 0 0; }
+.change .durable { white-space: nowrap; }
+/* It stays in sight, and the table's head below it. */
+.lab:not([data-split]) .pane-over-time { --above: max(24px, var(--size) * 1.8); }
+.moment-parts {
+  position: sticky; inset: 0 auto auto 0; z-index: 3; height: var(--above); display: flex; gap: .8em;
+  align-items: center; font-size: .87em; background: var(--bg);
+}
+.moment-parts .checkbox { min-height: 24px; }
+.over-time thead th { top: var(--above, 0); }
+.over-time.is-brief .node-changes { display: none; }
+.over-time :is(.minor, .stretch) > * { padding-block: .15em; color: var(--muted); }
+.over-time .minor > * { vertical-align: baseline; }
+.stretch button { padding: 0; border: 0; min-height: 24px; font-size: .87em; text-align: left; white-space: normal; }
+.stretch .icon { width: .6em; margin-left: .5em; }
+.stretch [aria-expanded="true"] .icon { transform: rotate(90deg); }
 .node-changes { font-family: var(--table-face); margin-top: .3em; }
 .node-changes .change, .over-time .node-changes .status { display: inline; margin-right: .6em; }
 .over-time .status { margin-left: 0; display: block; }
@@ -606,7 +624,11 @@ details[open] > summary .icon { transform: rotate(90deg); }
   min-width: 6em; padding: .25em .8em; margin: 0 .25em; font-weight: 600; white-space: nowrap;
 }
 .play.invited { background: var(--fg); color: var(--bg); }
-.speed { grid-column: 2; margin-right: .7em; }
+.speed { grid-column: 2; margin-right: .7em; display: inline-flex; gap: .25em; }
+.pauses { display: inline-flex; align-items: center; padding: 0 .25em; }
+.pauses .icon { width: .7em; height: .7em; }
+.pauses.is-set { background: var(--fg); color: var(--bg); }
+.pauses.is-set:hover:not(:disabled) { background: var(--muted); }
 .unit { grid-column: 3; margin-right: 1em; flex-wrap: nowrap; }
 .rail { grid-column: 4; }
 .place {
@@ -688,6 +710,8 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .find-examples .link { margin-right: .5em; }
 .find-button .icon { vertical-align: -.12em; }
 .hit-line { stroke: var(--accent); stroke-width: 2; }
+.pause-menu { width: max-content; }
+.pause-menu .link { min-height: 2em; }
 .help-panel { inset: 0; margin: auto; width: min(34rem, calc(100vw - 16px)); height: fit-content; }
 .menu-head { display: flex; justify-content: space-between; align-items: center; margin-bottom: .4em; }
 .menu-head h3 { font: 600 1.1em var(--text-face); color: var(--fg); letter-spacing: 0; }
@@ -783,9 +807,10 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
   .offer { grid-template-columns: 1fr; gap: 0; }
 }
 @container lab (width < 480px) {
-  .walk, .play, .try, .tab, .offer, summary { min-height: 44px; }
+  .walk, .play, .try, .tab, .offer, .checkbox, summary { min-height: 44px; }
   .walk { min-width: 44px; align-items: center; }
   .tab { padding: 0 .1em; }
+  .moment-parts > span { display: none; }
   .bar { position: sticky; padding: .2em 0; }
   .state caption { padding: 0; }
   .state thead th { padding-top: .2em; }

@@ -33,7 +33,8 @@ const EVENTS_FIRST = 200;
 
 /**
  * Where playing stops by itself: at the next of these frames, at one that the lab finds while it runs on, or at a time.
- * @typedef {{hits: import('../engine/messages.js').Hit[], untilMs: number}} Goal
+ * `isMeant`: asked at each such frame, where a search cannot tell all; if not, it plays on.
+ * @typedef {{hits: import('../engine/messages.js').Hit[], untilMs: number, isMeant?: () => Promise<boolean>}} Goal
  */
 
 /**
@@ -216,8 +217,9 @@ async function go(player, passedMs) {
   const status = player.lab.status();
   const speed = player.speed === FOLLOW ? player.pace(status, passedMs) : player.speed;
   player.rate = speed;
-  if (status.frame < status.frames) walk(player, passedMs, status, speed);
-  else await runOn(player, passedMs, status, speed);
+  const isAtHit =
+    status.frame < status.frames ? walk(player, passedMs, status, speed) : await runOn(player, passedMs, status, speed);
+  if (isAtHit && (!player.goal?.isMeant || (await player.goal.isMeant()))) pause(player, 'found');
   player.onShow();
 }
 
@@ -227,6 +229,7 @@ async function go(player, passedMs) {
  * @param {number} passedMs
  * @param {Status} status
  * @param {number} speed
+ * @returns {boolean} whether it has come to a frame of its goal
  */
 function walk(player, passedMs, status, speed) {
   const { lab, unit, goal } = player;
@@ -251,7 +254,8 @@ function walk(player, passedMs, status, speed) {
     const { timeMs } = lab.seek(target);
     if (speed === Infinity || isThere) player.positionMs = timeMs;
   }
-  if (isThere || player.positionMs >= (goal?.untilMs ?? Infinity)) pause(player, 'found');
+  if (player.positionMs >= (goal?.untilMs ?? Infinity)) pause(player, 'found');
+  return isThere;
 }
 
 /**
@@ -260,6 +264,7 @@ function walk(player, passedMs, status, speed) {
  * @param {number} passedMs
  * @param {Status} status
  * @param {number} speed
+ * @returns {Promise<boolean>} whether the lab has found a frame of the goal
  */
 async function runOn(player, passedMs, status, speed) {
   const { lab, ticker, eventsMax, endMs, goal } = player;
@@ -278,7 +283,8 @@ async function runOn(player, passedMs, status, speed) {
   // Stopped by the number of events: the clock stands where the lab stands.
   player.positionMs = isCut || speed === Infinity ? after.timeMs : wantedMs;
   player.ran.set(after.branch, player.positionMs);
-  if (after.isFound || (!isCut && wantedMs >= (goal?.untilMs ?? Infinity))) {
+  if (after.isFound) return true;
+  if (!isCut && wantedMs >= (goal?.untilMs ?? Infinity)) {
     pause(player, 'found');
   } else if (!isCut && untilMs >= endMs) {
     await lab.finish();
@@ -289,6 +295,7 @@ async function runOn(player, passedMs, status, speed) {
     player.positionMs = after.timeMs;
     pause(player, 'quiet');
   }
+  return false;
 }
 
 /**

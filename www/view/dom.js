@@ -17,6 +17,8 @@
  *   | {do: 'replay', line: string}
  *   | {do: 'replay-with', lines: string[], name: string}
  *   | {do: 'play-until', until: string}
+ *   | {do: 'pause-menu'}
+ *   | {do: 'pause-on', pause: Pause, isOn: boolean}
  *   | {do: 'seek-time-of', branch: number}
  *   | {do: 'find'}
  *   | {do: 'clients'}
@@ -33,6 +35,8 @@
  *   | {do: 'sheet', sheet: string}
  *   | {do: 'sheet-node', node: string}
  *   | {do: 'moments', from: number | null}
+ *   | {do: 'moments-show', part: 'changes' | 'messages' | 'heartbeats', isOn: boolean}
+ *   | {do: 'stretch', from: number}
  *   | {do: 'log-from', from: number}
  *   | {do: 'log-node', node: string}
  *   | {do: 'column-menu'}
@@ -56,6 +60,7 @@
  *   | {do: 'escape'}} PageCommand
  */
 
+/** What playing can pause on. @typedef {'leader' | 'commit' | 'failure'} Pause */
 /** A line of a scenario script, or something about the page only. @typedef {string | PageCommand} Command */
 /** The one door out of a view. @typedef {(command: Command) => void} Send */
 /**
@@ -159,6 +164,19 @@ export function onPress(element, send, command) {
  */
 export function button(send, command, attributes, ...children) {
   return onPress(h('button', { type: 'button', ...attributes }, ...children), send, command);
+}
+
+/**
+ * A checkbox with its words, which sends a command when it is ticked or cleared.
+ * @param {Send} send
+ * @param {(isOn: boolean) => Command} commandOf
+ * @param {Attributes} attributes - of the box
+ * @param {string} words
+ */
+export function checkbox(send, commandOf, attributes, words) {
+  const box = h('input', { type: 'checkbox', ...attributes });
+  box.addEventListener('change', () => send(commandOf(box.checked)));
+  return h('label', { class: 'checkbox' }, box, words);
 }
 
 /**

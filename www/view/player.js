@@ -1,6 +1,6 @@
 /**
- * The buttons that walk through a run: where one stands comes in; first, back, play, forward, last, speed and the key |
- * all switch go out.
+ * The buttons that walk through a run: where one stands comes in; first, back, play, forward, last, speed, the way to
+ * what it pauses on, and the key | all switch go out.
  */
 
 import { button, h, icon, onPress, once, setAttribute, setText, show } from './dom.js';
@@ -21,6 +21,8 @@ import { button, h, icon, onPress, once, setAttribute, setText, show } from './d
  * @property {string} place - "frame 37 of 112"
  * @property {string} time - "4.12 s"
  * @property {boolean} isFull - with speed and unit
+ * @property {boolean} canPause - by itself, on what the reader chooses
+ * @property {boolean} hasPauses - something is chosen
  * @property {boolean} isToRun - the scenario is not at its end: what is left can be played at once
  * @property {boolean} isInvited - nothing has been played yet: the play button may draw the eye
  * @property {boolean} isStill - the reader wants no motion: the run goes from event to event
@@ -55,6 +57,10 @@ export function renderPlayer(host, data, send) {
   onPress(play, send, data.isStill && !data.isPlaying ? { do: 'step', by: 1, unit: 'key' } : { do: 'toggle' });
   show(speed, data.isFull);
   show(unit, data.isFull);
+  const pauses = /** @type {HTMLElement} */ (speed.lastElementChild);
+  show(pauses, data.canPause);
+  pauses.classList.toggle('is-set', data.hasPauses);
+  setAttribute(pauses, 'aria-label', data.hasPauses ? 'Pause on … (set)' : 'Pause on …');
   const select = /** @type {HTMLSelectElement} */ (speed.querySelector('select'));
   if (select.value !== String(data.speed)) select.value = String(data.speed);
   for (const segment of /** @type {HTMLElement[]} */ ([...unit.querySelectorAll('button')])) {
@@ -114,7 +120,18 @@ function build(host, data, send) {
       walk({ do: 'step', by: 1 }, 'forward', 'next key moment'),
       walk({ do: 'seek', frame: Number.MAX_SAFE_INTEGER }, 'last', 'last frame'),
     ),
-    h('label', { class: 'speed' }, select),
+    h(
+      'span',
+      { class: 'speed' },
+      select,
+      button(
+        send,
+        { do: 'pause-menu' },
+        { class: 'quiet pauses', title: 'Pause on …', 'aria-haspopup': 'dialog' },
+        icon('pause'),
+        icon('down'),
+      ),
+    ),
     h(
       'span',
       { class: 'unit choice', role: 'group', 'aria-label': 'Which frames to walk' },

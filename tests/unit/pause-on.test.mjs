@@ -1,0 +1,75 @@
+// What playing pauses on, with the real cores and a clock made by hand.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { aimAtPauses, dropAim } from '../../www/element/goal.js';
+import { createPlayback } from '../../www/run/playback.js';
+import { createQueue } from '../../www/run/queue.js';
+
+// What the lab fetches lies beside it here.
+Object.assign(globalThis, {
+  location: new URL('file:///page'),
+  fetch: async (/** @type {URL} */ url) =>
+    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
+});
+const { openLab } = await import('../../www/engine/lab.js');
+
+/** The sentences at which a scenario pauses: the same while it first runs, and when it is played again. */
+async function pausesOf(scenario, pauses, pauseOn = '') {
+  const script = readFileSync(new URL(`../scenarios/${scenario}.txt`, import.meta.url), 'utf8');
+  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  let [nowMs, cause, tick] = [0, '', () => {}];
+  const request = (next) => {
+    tick = next;
+  };
+  const ticker = { now: () => nowMs, request, cancel: () => {}, isHidden: () => false };
+  const parts = { lab, alone: createQueue(), shown: { pauses: new Set(pauses), pauseOn } };
+  const onPause = (why) => {
+    cause = why;
+    dropAim(parts);
+  };
+  const hearers = { onShow: () => {}, onPause, onError: assert.ifError };
+  parts.playback = createPlayback({ ...parts, ticker, unit: () => 'key', ...hearers });
+  parts.playback.setSpeed(16);
+  const play = async () => {
+    const said = [];
+    lab.seek(0);
+    parts.playback.jumped();
+    for (;;) {
+      await aimAtPauses(parts);
+      for (parts.playback.play(); parts.playback.isPlaying(); nowMs += 400) {
+        tick();
+        await parts.alone(() => new Promise(setImmediate));
+      }
+      if (cause !== 'found') return said;
+      said.push(lab.frame().sentence);
+    }
+  };
+  const said = await play();
+  assert.deepEqual(await play(), said);
+  lab.dispose();
+  return said;
+}
+
+const STORY = 'raft/story-first-minute';
+const subjects = (said) => said.map((sentence) => sentence.split(' ').slice(0, 3).join(' '));
+
+test('it pauses where somebody begins to lead, and at no vote on the way', async () => {
+  assert.deepEqual(subjects(await pausesOf(STORY, ['leader'])), ['Aïcha becomes leader', 'Noé becomes leader']);
+  assert.equal((await pausesOf('raft/r-vote-once', ['leader'])).length, 2, 'the second leader is a failure');
+  assert.ok((await pausesOf('watercraft/w-20-restart', ['leader'])).length > 0, 'a host leads');
+});
+
+test('it pauses on a commit, and on a failure', async () => {
+  const said = await pausesOf(STORY, ['commit', 'failure']);
+  assert.ok(said.length > 0 && said.every((sentence) => /commit/.test(sentence)), said.join('\n'));
+  assert.equal((await pausesOf('raft/r-vote-once', ['failure'])).length, 1);
+  assert.deepEqual(await pausesOf(STORY, []), []);
+});
+
+test('the words of a search count beside them, also while somebody leads', async () => {
+  const said = await pausesOf(STORY, ['leader'], 'store some has x=1');
+  assert.deepEqual(subjects(said).slice(0, 2), ['Aïcha becomes leader', 'Aïcha commits entry']);
+});
