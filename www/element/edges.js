@@ -43,7 +43,8 @@ function measureHeads(scroller) {
   const { width = 0, height = 0 } = scroller.querySelector('thead th')?.getBoundingClientRect() ?? {};
   // Padding is cheap: all cells inherit a variable, and are styled anew. But no button of a head is ever clear of it.
   const hasButtons = scroller.querySelector('thead button') !== null;
-  scroller.style.scrollPaddingTop = hasButtons ? '' : `${Math.ceil(height)}px`;
+  const above = scroller.querySelector('.moment-parts')?.clientHeight ?? 0;
+  scroller.style.scrollPaddingTop = hasButtons ? '' : `${Math.ceil(height + above)}px`;
   scroller.style.setProperty('--sticky-top', hasButtons ? `${Math.ceil(height)}px` : '');
   if (scroller.scrollLeft > 0) scroller.style.setProperty('--sticky-left', `${Math.ceil(width)}px`);
 }

@@ -16,6 +16,7 @@ import { renderSpaceTime } from '../view/space-time.js';
 import { renderSheets } from '../view/sheets.js';
 import { renderState } from '../view/state.js';
 import { signsOverTime } from '../view/parts/reigns.js';
+import { stretchesBetween } from '../view/parts/stretches.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
@@ -79,6 +80,9 @@ export const PANES = {
       layout.panes['over-time'],
       {
         moments,
+        between: betweenOf(scene, moments, from),
+        wanted: shown.momentParts,
+        durable: new Set(scene.lab.setup.columns.filter(({ isDurable }) => isDurable).map(({ title }) => title)),
         signs: signsOf(scene, moments),
         failures: new Set(marks.flatMap((mark) => (mark.kind === 'failure' ? [mark.frame] : []))),
         from,
@@ -288,6 +292,20 @@ function momentsOf({ lab, layout, model: { status, marks } }, from) {
 }
 
 /**
+ * What stands between the moments of a window, and behind the last of all. Below table and picture there is no room.
+ * @param {Scene} scene
+ * @param {import('../engine/messages.js').Moment[]} moments
+ * @param {number} from - index of the first among all key frames
+ */
+function betweenOf({ shown, model: { status }, storyLog }, moments, from) {
+  if (isStacked(shown)) return [];
+  const end = from + moments.length < status.keys ? [] : [{ frame: status.frames + 1, timeMs: status.endMs }];
+  return stretchesBetween([...moments, ...end], shown.momentParts, shown.unfolded, (first, behind) =>
+    storyLog(status.branch, first, behind),
+  );
+}
+
+/**
  * The nodes at the first moment of a list, kept while it begins there.
  * @type {WeakMap<HTMLElement, {at: string, rows: import('../engine/messages.js').Row[]}>}
  */
@@ -348,7 +366,8 @@ function isTooSoon(pane, isPlaying) {
 function keepInView(pane, selector) {
   const row = /** @type {HTMLElement | null} */ (pane.querySelector(selector));
   if (!row) return;
-  const head = /** @type {HTMLElement | null} */ (pane.querySelector('thead'))?.offsetHeight ?? 0;
+  const heads = /** @type {NodeListOf<HTMLElement>} */ (pane.querySelectorAll('thead, .moment-parts'));
+  const head = [...heads].reduce((sum, { offsetHeight }) => sum + offsetHeight, 0);
   const [room, place] = [pane.getBoundingClientRect(), row.getBoundingClientRect()];
   const above = place.top - room.top - head;
   const below = place.bottom - room.top - pane.clientHeight;

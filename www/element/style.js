@@ -176,7 +176,7 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 /* Where the window is high, what happened stands below, as on a phone. */
 .lab[data-split] .pane-frame:has(> .pane-over-time) { grid-area: 2 / 1 / auto / -1; margin-top: 1em; }
 .lab[data-split] .pane-frame:has(> .pane-picture) { grid-area: 1 / 2; }
-.lab[data-split] .over-time :is(.node-changes, caption) { display: none; }
+.lab[data-split] :is(.moment-parts, .over-time :is(.node-changes, caption)) { display: none; }
 .lab[data-split] .over-time :is(th, td) { padding-block: .25em; }
 .lab[data-split] .pane.pane-over-time { max-height: max(12em, calc(100dvh - 38em)); }
 /* The drawing is as wide as its room. */
@@ -227,7 +227,7 @@ td { min-width: 2.5em; }
 .is-crowded .timer-title { max-width: 6.2em; white-space: normal; line-height: 1.15; }
 .is-crowded .timer-left { min-width: 3em; }
 .is-crowded .others { display: block; margin: .15em 0 0 auto; }
-.durable-sign {
+.durable-sign, .change .durable::after {
   margin-left: .5em; font-weight: 400; font-size: .9em; border: 1px solid var(--line-strong); border-radius: 2px;
   padding: 0 .25em;
 }
@@ -977,7 +977,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
     overflow: visible !important; clip-path: none !important; border: 0; white-space: normal !important;
   }
   .tabs, .panels, .suggestions, .help-button, .tiny, .notices, .strike, .unfold, .find-button, .more-columns, .ladder,
-  .network-chip, .finish-now, .player, .timeline, .pager, .darts .dart-kind {
+  .network-chip, .finish-now, .player, .timeline, .pager, .moment-parts, .darts .dart-kind {
     display: none !important;
   }
   .bar { position: static !important; display: block !important; border: 0; padding: 0; }

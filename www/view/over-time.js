@@ -1,17 +1,24 @@
 /**
  * The table over time: a window of key moments comes in, a row a moment goes out. What changed stands under the
- * sentence; beside it each node has one sign, so that a leader's reign is a column that one can see.
+ * sentence; beside it each node has one sign, so that a leader's reign is a column that one can see. Between the
+ * moments stand the quiet stretches, and the steps that the reader wants.
  */
 
-import { button, h, icon, keep, onPress, setText, show } from './dom.js';
+import { button, checkbox, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
+import { inOrder } from './parts/stretches.js';
 import { compareLists } from './parts/was-now.js';
 
 /** @typedef {import('../engine/messages.js').Moment} Moment */
+/** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
+/** @typedef {import('./parts/stretches.js').Stretch} Stretch */
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
  * @typedef {object} OverTimeData
  * @property {Moment[]} moments - the window
+ * @property {(StoryLine | Stretch)[]} between - what stands between them
+ * @property {import('./parts/stretches.js').Wanted} wanted
+ * @property {Set<string>} durable - the titles of the columns that a crash leaves
  * @property {Set<number>} failures - the frames in which something broke
  * @property {number} from - index of the first of them among all key frames
  * @property {number} total - how many key frames there are
@@ -31,7 +38,7 @@ import { compareLists } from './parts/was-now.js';
  * @param {Send} send
  */
 export function renderOverTime(host, data, send) {
-  if (!host.querySelector('table')) build(host, send);
+  if (!host.querySelector('table')) build(host, data, send);
   const table = /** @type {HTMLTableElement} */ (host.querySelector('table'));
   const [earlier, later] = /** @type {HTMLElement[]} */ ([...host.querySelectorAll('.pager')]);
   setText(
@@ -40,15 +47,17 @@ export function renderOverTime(host, data, send) {
   );
   table.classList.toggle('dense', data.nodes.length > SIGNS_FEW);
   drawHead(/** @type {HTMLElement} */ (table.tHead), data);
-  const rows = folded(data);
-  const shown = rows.findLast(({ frame }) => frame <= data.frame)?.frame;
+  table.classList.toggle('is-brief', !data.wanted.changes);
+  const rows = inOrder([...folded(data), ...data.between]);
+  const shown = rows.findLast((row) => row.frame <= data.frame && !('steps' in row))?.frame;
   keep(
     /** @type {HTMLElement} */ (table.tBodies[0]),
     rows,
     (moment) =>
-      `${data.branch}:${moment.frame}+${moment.also.length}${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
-    (moment) => rowOf(moment, data, send),
+      `${data.branch}:${moment.frame}+${'also' in moment ? moment.also.length : 'steps' in moment}${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
+    (moment) => ('steps' in moment ? stretchOf(moment, data, send) : rowOf(moment, data, send)),
     (row, moment) => {
+      if ('steps' in moment) return drawStretch(row, moment, data);
       row.classList.toggle('is-failure', data.failures.has(moment.frame));
       row.classList.toggle('is-shown', moment.frame === shown);
       const go = row.querySelector('button');
@@ -69,6 +78,12 @@ export function renderOverTime(host, data, send) {
   }
 }
 
+/** What a reader can have shown, with what that is. */
+const PARTS = /** @type {const} */ ([
+  ['changes', 'The fields that a key moment changes'],
+  ['messages', 'The steps between key moments, each the first time'],
+  ['heartbeats', 'The steps that a node only repeats'],
+]);
 /** With more nodes than this a column of signs each would leave no room for words. */
 export const SIGNS_MAX = 40;
 /** More words than this that came or went are counted. */
@@ -102,9 +117,13 @@ export function folded({ moments, nodes, failures }, isAnyNews = false) {
 
 /**
  * @param {HTMLElement} host
+ * @param {OverTimeData} data
  * @param {Send} send
  */
-function build(host, send) {
+function build(host, { wanted }, send) {
+  const boxes = PARTS.map(([part, title]) =>
+    checkbox(send, (isOn) => ({ do: 'moments-show', part, isOn }), { name: part, title, checked: wanted[part] }, part),
+  );
   const table = h(
     'table',
     { class: 'over-time', part: 'table' },
@@ -113,6 +132,7 @@ function build(host, send) {
     h('tbody'),
   );
   host.replaceChildren(
+    h('div', { class: 'moment-parts', role: 'group', 'aria-label': 'Show' }, h('span', { text: 'Show:' }), ...boxes),
     button(send, { do: 'moments', from: 0 }, { class: 'pager quiet' }),
     table,
     button(send, { do: 'moments', from: 0 }, { class: 'pager quiet' }),
@@ -123,9 +143,9 @@ function build(host, send) {
  * @param {HTMLElement} head
  * @param {OverTimeData} data
  */
-function drawHead(head, { nodes, isNarrow }) {
-  const columns = isNarrow || nodes.length > SIGNS_MAX ? [] : nodes;
-  const signature = columns.map((node) => node.name).join('|') + isNarrow;
+function drawHead(head, data) {
+  const columns = signedOf(data);
+  const signature = columns.map((node) => node.name).join('|') + data.isNarrow;
   if (head.dataset['drawn'] === signature) return;
   head.dataset['drawn'] = signature;
   head.replaceChildren(
@@ -141,8 +161,32 @@ function drawHead(head, { nodes, isNarrow }) {
   );
 }
 
+/** The nodes that have a column of signs. @param {OverTimeData} data */
+function signedOf({ nodes, isNarrow }) {
+  return isNarrow || nodes.length > SIGNS_MAX ? [] : nodes;
+}
+
+/** @param {Stretch} stretch @param {OverTimeData} data @param {Send} send */
+function stretchOf({ frame }, data, send) {
+  const fold = button(send, { do: 'stretch', from: frame }, {}, h('span'), icon('forward'));
+  return h('tr', { class: 'stretch' }, h('td'), h('td', { colspan: 1 + signedOf(data).length }, fold));
+}
+
 /**
- * @param {MomentRow} moment
+ * The last one grows while the run goes on.
+ * @param {HTMLElement} row
+ * @param {Stretch} stretch
+ * @param {OverTimeData} data
+ */
+function drawStretch(row, { steps, spanMs, isUnfolded }, { clock }) {
+  const fold = /** @type {HTMLElement} */ (row.querySelector('button'));
+  setAttribute(fold, 'aria-expanded', String(isUnfolded));
+  const counted = `${steps.toLocaleString('en')} minor ${steps === 1 ? 'step' : 'steps'}`;
+  setText(/** @type {Element} */ (fold.firstChild), `${counted} in ${clock(spanMs)}`);
+}
+
+/**
+ * @param {MomentRow | StoryLine} moment
  * @param {OverTimeData} data
  * @param {Send} send
  */
@@ -162,13 +206,19 @@ function rowOf(moment, data, send) {
   // A larger target for a pointer; who selects the words stays where they are.
   sentence.addEventListener('click', () => String(getSelection()) === '' && go.click());
   const row = h('tr', { class: isFailure ? 'is-failure' : '' }, h('th', { scope: 'row' }, go), sentence);
+  if (!('cells' in moment)) {
+    row.classList.add('minor');
+    sentence.colSpan = 1 + signedOf(data).length;
+    return row;
+  }
   for (const { node, name } of data.nodes) {
     const cell = moment.cells.find((one) => one.node === node && (one.changes.length > 0 || one.status !== ''));
-    if (cell) sentence.append(h('p', { class: 'node-changes' }, h('b', { text: `${name} ` }), ...changesOf(cell)));
+    if (cell)
+      sentence.append(h('p', { class: 'node-changes' }, h('b', { text: `${name} ` }), ...changesOf(cell, data)));
   }
   if (moment.also.length > 0)
     sentence.append(h('p', { class: 'help', text: `Then the same at ${moment.also.join(', ')}.` }));
-  if (!data.isNarrow && data.nodes.length <= SIGNS_MAX) row.append(...signsOf(moment, data));
+  if (signedOf(data).length > 0) row.append(...signsOf(moment, data));
   return row;
 }
 
@@ -188,22 +238,24 @@ function signsOf({ frame }, { nodes, signs }) {
 /**
  * What changed at one node.
  * @param {import('../engine/messages.js').OverTimeCell | undefined} cell
+ * @param {OverTimeData} data
  * @returns {HTMLElement[]}
  */
-function changesOf(cell) {
+function changesOf(cell, { durable }) {
   if (!cell) return [];
   const status = cell.status === '' ? [] : [h('span', { class: `status ${cell.status}`, text: cell.status })];
   // What a node that is gone no longer shows needs no list.
   if (cell.status === 'crashed' || cell.status === 'left') return status;
   // Where only the sign moved that parts a list, another column tells of it.
+  // Nor is it news that a node starts with an empty field.
   const told = cell.changes.filter(
-    (change) => change.isFailed || change.was === '' || listChanges(change.was, change.now)?.length !== 0,
+    ({ isFailed, was, now }) => isFailed || (was === '' ? now !== '–' : listChanges(was, now)?.length !== 0),
   );
   const changes = told.map((change) =>
     h(
       'span',
       { class: change.isFailed ? 'change failed' : 'change' },
-      h('span', { class: 'column', text: `${change.column} ` }),
+      h('span', { class: durable.has(change.column) ? 'column durable' : 'column', text: `${change.column} ` }),
       change.isFailed ? icon('cross') : null,
       ...changeWords(change),
     ),
