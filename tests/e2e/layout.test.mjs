@@ -127,6 +127,7 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
     for (const [opener, menu] of [
       ['.help-button', '.help-panel'],
       ['.state .node-name', '.menu'],
+      ['.pauses', '.pause-menu'],
     ]) {
       await press(page, opener ?? '');
       assert.equal(await isInside(menu ?? ''), 'inside', `${menu} at ${width} px`);
@@ -283,4 +284,28 @@ eachBrowser('on a phone the name of a view gives way to what is broken', async (
     );
     return shown && more && broken && shown.right <= more.left && more.right <= broken.left;
   });
+});
+
+eachBrowser('beside the picture no column is cut off, on a laptop and on a wall', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/x-partition-two-three`, { width: 1366, height: 650 });
+  await untilHead(page);
+  for (const isWall of [false, true]) {
+    await ask(
+      page,
+      async (element, isOn) => {
+        for (const name of ['data-present', 'large']) element.toggleAttribute(name, isOn);
+        await element.pause();
+        await element.lab?.finish();
+        // The old leader learns of the new one: nearly all its cells change.
+        await element.seek(96);
+      },
+      isWall,
+    );
+    await drawn(page);
+    const over = await ask(page, ({ shadowRoot }) => {
+      const pane = /** @type {Element} */ (shadowRoot?.querySelector('[data-split] .pane-state'));
+      return pane.scrollWidth - pane.clientWidth;
+    });
+    assert.ok(over <= 1, `${isWall ? 'wall' : 'laptop'}: ${over} px are cut off`);
+  }
 });

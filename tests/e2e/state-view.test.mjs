@@ -36,6 +36,10 @@ eachBrowser('the State table shows a frame, and changes what changed alone', asy
   });
   assert.deepEqual(await told('next'), { isKept: true, isValueKept: true, term: '2', gone: [true, true] });
   assert.deepEqual(await told('unfolding'), [false, true, true]);
+  assert.deepEqual(await told('dropped'), {
+    votes: ['no longer needed', '✓a → is now –'],
+    shades: ['1', '2', '1', '2'],
+  });
   const heads = ['Node', 'Role', 'Termdisk', 'Timers'];
   assert.deepEqual(await told('narrow'), { wide: false, narrow: true, heads });
 });

@@ -224,6 +224,13 @@ td { min-width: 2.5em; }
 .is-crowded thead .durable-sign { display: block; width: max-content; margin: .15em 0 0; line-height: 1.2; }
 .lab[data-split] .is-crowded .state { font-size: clamp(.87em, 1cqw, .97em); }
 .is-crowded .timer { gap: .3em; }
+/* A table that is too wide beside the picture grows downwards instead. */
+.lab[data-split] .is-squeezed .state { max-width: 100%; }
+.lab[data-split] .is-squeezed td { overflow-wrap: normal; }
+.lab[data-split] .is-squeezed :is(th, td) { padding-right: .4em; }
+.lab[data-split] .is-squeezed :is(td > del, .timer, .timer-left) { display: block; text-align: left; }
+.lab[data-split] .is-squeezed .timer-title { white-space: nowrap; }
+.lab[data-split] .is-squeezed .node-name .icon { display: none; }
 .is-crowded .timer-title { max-width: 6.2em; white-space: normal; line-height: 1.15; }
 .is-crowded .timer-left { min-width: 3em; }
 .is-crowded .others { display: block; margin: .15em 0 0 auto; }
@@ -962,6 +969,20 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 :host([data-present]) :is(.cluster-caption, .cluster-signs) { display: none; }
 :host([data-present]) .rail { grid-column: 1 / 5; }
 :host([data-present]) :is(.force, .hold, .others, .node-name .icon) { display: none; }
+:host([data-present]) .lab[data-split] .is-squeezed :is(.timers-head, .timers-cell) { display: none; }
+/* From afar the small number of an entry is a colour, and equal places stand below each other. */
+:host([data-present]) .state td.entries { position: relative; max-width: 19em; padding-inline: .5em 1.3em; }
+:host([data-present]) .state td.entries .failed-sign { position: absolute; right: 0; }
+:host([data-present]) .state [data-shade] {
+  display: inline-block; min-width: 2.9em; padding: 0 .15em; margin-bottom: .1em; font-size: 1.15em; line-height: 1.3;
+  text-align: center; color: var(--fg); border: 1px solid var(--line-strong);
+  background: color-mix(in srgb, hsl(calc(var(--shade) * 137deg) 75% 50%) 28%, var(--bg));
+}
+${[0, 1, 2, 3, 4, 5, 6, 7, 8, 9].map((shade) => `[data-shade="${shade}"] { --shade: ${shade}; }`).join(' ')}
+:host([data-present]) .state del[data-shade] { border-style: dashed; background: none; color: var(--muted); }
+:host([data-present]) .state td.entries .parting {
+  display: inline-flex; justify-content: center; width: 0; margin-inline: -.15em;
+}
 
 .handout { display: none; }
 /* On paper: what was expected and what came of it, the sentence, and the shown view in full. */

@@ -6,7 +6,7 @@
 import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from './dom.js';
 import { createInView } from './parts/in-view.js';
 import { renderTimers } from './parts/timers.js';
-import { valueParts } from './parts/was-now.js';
+import { SMALL_DIGIT, valueParts } from './parts/was-now.js';
 import { createWidths } from './parts/widths.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
@@ -40,7 +40,7 @@ import { createWidths } from './parts/widths.js';
  * cells whose long lists are unfolded.
  * @typedef {{columns: string, drawn: WeakMap<Element, string>, unfolded: Set<string>, widths:
  *   import('./parts/widths.js').Widths, inView: import('./parts/in-view.js').InView, linesMax: number, isTurned:
- *   boolean}} Memory
+ *   boolean, isBeside: boolean}} Memory
  */
 /** @type {WeakMap<HTMLElement, Memory>} */
 const memories = new WeakMap();
@@ -66,6 +66,7 @@ export function renderState(host, data, send) {
   const places = placesOf(data);
   const isCrowded = data.isNarrow || data.columns.length > COLUMNS_MANY;
   const table = /** @type {HTMLTableElement} */ (host.querySelector('table'));
+  memory.isBeside = data.isBeside;
   memory.widths.hold(data.isPlaying ?? false);
   if (host.classList.contains('is-crowded') !== isCrowded) {
     host.classList.toggle('is-crowded', isCrowded);
@@ -139,9 +140,15 @@ function build(host, send, isTurned) {
     columns: '',
     drawn: new WeakMap(),
     unfolded: new Set(),
-    widths: createWidths(host, table, () => memory.unfolded.size > 0),
+    widths: createWidths(
+      host,
+      table,
+      () => memory.unfolded.size > 0,
+      () => memory.isBeside,
+    ),
     inView: createInView(host),
     linesMax: 1,
+    isBeside: false,
     isTurned,
   };
   memories.set(host, memory);
@@ -194,6 +201,7 @@ function drawHead(tr, places, setup, { widths }) {
 function headOf({ key, index }, setup, scope) {
   const head = h('th', { scope });
   if (index === null) {
+    if (key === 'timers') head.className = 'timers-head';
     head.append(key === 'node' ? 'Node' : h('span', { title: 'Timers and the time left.', text: 'Timers' }));
     return head;
   }
@@ -350,10 +358,11 @@ function drawValue(element, row, index, setup, memory) {
   const cell = row.cells[index];
   const key = `${row.node}.${index}`;
   const isUnfolded = memory.unfolded.has(key);
-  const signature = `${cell?.text}|${cell?.was}|${cell?.tone}|${cell?.isChanged}|${cell?.isFailed}|${row.status}|${isUnfolded}`;
+  const isDurable = setup.columns[index]?.isDurable ?? false;
+  const isSpent = !isDurable && isSpentBy(cell, row);
+  const signature = `${isSpent}|${cell?.text}|${cell?.was}|${cell?.tone}|${cell?.isChanged}|${cell?.isFailed}|${row.status}|${isUnfolded}`;
   if (memory.drawn.get(element) === signature) return;
   memory.drawn.set(element, signature);
-  const isDurable = setup.columns[index]?.isDurable ?? false;
   const isGone = row.status === 'left' || (row.status === 'crashed' && !isDurable);
   element.className = [
     cell?.isChanged ? 'changed' : '',
@@ -361,6 +370,7 @@ function drawValue(element, row, index, setup, memory) {
     isDurable ? 'durable' : '',
     isGone ? 'gone' : '',
     (cell?.values.length ?? 0) > 2 ? 'many' : '',
+    SMALL_DIGIT.test(cell?.text ?? '') ? 'entries' : '',
   ]
     .join(' ')
     .replace(/\s+/g, ' ')
@@ -374,6 +384,7 @@ function drawValue(element, row, index, setup, memory) {
     element.append(
       h('span', { class: 'failed-sign' }, icon('cross'), h('span', { class: 'visually-hidden', text: 'failure: ' })),
     );
+  if (isSpent) return element.append(h('span', { class: 'help', text: 'no longer needed' }));
   const onUnfold = () => {
     if (isUnfolded) memory.unfolded.delete(key);
     else memory.unfolded.add(key);
@@ -381,6 +392,16 @@ function drawValue(element, row, index, setup, memory) {
   };
   element.append(...valueParts(cell, { isUnfolded, onUnfold }));
   if (hadFocus) /** @type {HTMLElement | null} */ (element.querySelector('.fold'))?.focus();
+}
+
+/**
+ * Whether a cell was emptied as its node took the lead. Struck out, the votes that it has won with would look lost.
+ * @param {Row['cells'][number] | undefined} cell
+ * @param {Row} row
+ */
+function isSpentBy(cell, { cells }) {
+  if (!cell?.was || !['', '–'].includes(cell.text)) return false;
+  return cells.some(({ tone, isChanged }) => tone === 'leader' && isChanged);
 }
 
 /**

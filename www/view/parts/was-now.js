@@ -14,6 +14,8 @@ const WORDS_FIRST = 3;
 const WORDS_LAST = 5;
 /** Lists longer than this are compared as wholes. */
 const COMPARED_MAX = 200;
+/** What ends the word of an entry that carries a number. */
+export const SMALL_DIGIT = /[₀-₉]/;
 
 /**
  * @param {Cell} cell
@@ -34,7 +36,8 @@ export function valueParts(cell, { isUnfolded, onUnfold }) {
   const sign = toneIcon(cell.tone);
   // Some texts bring a sign of their own.
   if (sign && /^[\p{L}\p{N}]/u.test(cell.text)) value.append(icon(sign));
-  value.append(cell.text === '' ? '–' : cell.text);
+  if (SMALL_DIGIT.test(cell.text)) value.append(...entriesOf(cell.text));
+  else value.append(cell.text === '' ? '–' : cell.text);
   if (!cell.isChanged || cell.was === null || cell.was === '' || cell.was === cell.text) return [value];
   return [
     h('del', { text: cell.was }),
@@ -47,9 +50,16 @@ export function valueParts(cell, { isUnfolded, onUnfold }) {
 /** @param {MarkedWord} word */
 function wordOf({ word, kind }) {
   // A sign that parts a list is no entry of it: where it stands now is all there is to know.
-  if (!/[\p{L}\p{N}]/u.test(word)) return kind === 'gone' ? '' : h('span', { text: word });
-  if (kind === 'gone') return h('del', { class: 'gone', text: word });
-  return kind === 'new' ? h('ins', { text: `+${word}` }) : h('span', { text: word });
+  if (!/[\p{L}\p{N}]/u.test(word)) return kind === 'gone' ? '' : h('span', { class: 'parting', text: word });
+  const last = word.slice(-1);
+  const shade = { 'data-shade': SMALL_DIGIT.test(last) && last.normalize('NFKD') };
+  if (kind === 'gone') return h('del', { class: 'gone', text: word, ...shade });
+  return kind === 'new' ? h('ins', { text: `+${word}`, ...shade }) : h('span', { text: word, ...shade });
+}
+
+/** A short list word by word, so that its entries look like those of a long one. @param {string} text */
+function entriesOf(text) {
+  return text.split(' ').flatMap((word, index) => [index === 0 ? '' : ' ', wordOf({ word, kind: 'same' })]);
 }
 
 /**

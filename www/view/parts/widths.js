@@ -14,20 +14,30 @@ const SCROLLBAR_MAX_PX = 20;
  * @param {HTMLElement} host - the room of the table
  * @param {HTMLTableElement} table
  * @param {() => boolean} isUnfolded - somebody has unfolded a cell for a look: it goes back to its width
+ * @param {() => boolean} [isBeside] - the picture stands beside it
  * @returns {Widths} - `watch` each head of a column; `forget` where the table takes another form; `hold`: while
  *   the run plays no column gives room back
  */
-export function createWidths(host, table, isUnfolded) {
+export function createWidths(host, table, isUnfolded, isBeside = () => false) {
   const heads = () => /** @type {HTMLElement[]} */ ([...(table.tHead?.rows[0]?.cells ?? [])]);
   const isTooWide = () => table.offsetWidth > host.clientWidth + 1;
   let isHeld = false;
   let isForgotten = false;
+  const isSqueezed = () => host.classList.contains('is-squeezed');
+  /** Beside the picture it takes a narrower form, once, and keeps it. */
+  const squeeze = () => {
+    if (isSqueezed() || !isBeside()) return false;
+    host.classList.add('is-squeezed');
+    forget();
+    return true;
+  };
   /** What was once so wide gives its room back where another column needs it, if all find room then. */
   const giveBack = () => {
-    if (isHeld || !isTooWide()) return false;
+    if (!isTooWide()) return false;
+    if (isHeld) return squeeze();
     const kept = heads().map((head) => head.dataset['width'] ?? '');
     forget();
-    if (!isTooWide()) return true;
+    if (!isTooWide() || squeeze()) return true;
     for (const [index, head] of heads().entries()) keepWidth(head, Number(kept[index]));
     return false;
   };
@@ -43,7 +53,8 @@ export function createWidths(host, table, isUnfolded) {
   const widths = new ResizeObserver((entries) => {
     if (isUnfolded() || giveBack()) return;
     for (const { target, borderBoxSize } of entries) {
-      const width = Math.ceil(borderBoxSize[0]?.inlineSize ?? 0);
+      // Where the columns fill the room, to round up would make them too wide for it.
+      const width = (isSqueezed() ? Math.floor : Math.ceil)(borderBoxSize[0]?.inlineSize ?? 0);
       keepWidth(/** @type {HTMLElement} */ (target), width);
     }
   });
@@ -59,7 +70,9 @@ export function createWidths(host, table, isUnfolded) {
     const width = Math.round(entry?.contentRect.width ?? 0);
     if (width === 0 || Math.abs(width - room) < SCROLLBAR_MAX_PX) return;
     room = width;
+    host.classList.remove('is-squeezed');
     forget();
+    if (isTooWide()) squeeze();
   }).observe(host);
   return { watch: (head) => widths.observe(head), forget, hold };
 }
