@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, choose, focused, press, settle, textOf, until, view } from './lab.mjs';
+import { ask, choose, focused, press, resize, settle, textOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../www/engine/messages.js').Lab} Lab */
@@ -172,6 +172,7 @@ eachBrowser(
       assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${name}: arrives in `));
     }
     // A finger reads without going away, and then goes to where the message was sent.
+    await resize(page, { width: 360, height: 660 });
     const { x, y } = await ask(page, ({ shadowRoot }) => {
       const { left, top, width, height } = shadowRoot?.querySelector('.dart')?.getBoundingClientRect() ?? new DOMRect();
       return { x: left + width / 2, y: top + height / 2 };
@@ -181,6 +182,11 @@ eachBrowser(
     await settle(page);
     assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${found.wanted[0]}: `));
     assert.equal(await ask(page, (element) => element.frame), frame);
+    const [said = 0, bar = 0] = await ask(page, ({ shadowRoot }) => [
+      shadowRoot?.querySelector('.cluster-said')?.getBoundingClientRect().bottom,
+      shadowRoot?.querySelector('.bar')?.getBoundingClientRect().top,
+    ]);
+    assert.ok(said <= bar + 2, `the words end at ${said} px, the player begins at ${bar}`);
     assert.notEqual(frame, found.sentFrame);
     await press(page, '.cluster-said button');
     await untilFrame(found.sentFrame);

@@ -325,8 +325,16 @@ function makeDart(host, { id, label, frame }, send) {
     // Who came by keys has the words already, and other arrows lie between this one and the button below.
     // For a pointer the run waits, or the message would arrive before it is read.
     send(presses === 0 ? { do: 'seek', frame } : { do: 'pause' });
+    if (presses > 0) uncover(/** @type {HTMLElement} */ (host.querySelector('.cluster-said')));
   });
   return h('li', {}, arrow);
+}
+
+/** On a phone the player may lie over the line below the picture. @param {HTMLElement} said */
+function uncover(said) {
+  const { left, width, bottom } = said.getBoundingClientRect();
+  const onTop = /** @type {ShadowRoot} */ (said.getRootNode()).elementFromPoint(left + width / 2, bottom - 2);
+  if (!said.contains(onTop)) said.scrollIntoView({ block: 'center', inline: 'nearest' });
 }
 
 /** The words of the chosen message take the place of the count of all. @param {HTMLElement} host @param {Send} send */
