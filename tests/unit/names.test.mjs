@@ -28,7 +28,7 @@ function oldWords(source) {
 }
 
 test('a replaced word is found in names alone', () => {
-  assert.equal(replaced.length, 15);
+  assert.equal(replaced.length, 18);
   const found = oldWords('const lastDeeds = 1; // an errand\nsend("a parcel", `wish`); function fly(letter) {}');
   assert.deepEqual(found.map(([, old]) => old).sort(), ['deed', 'letter']);
 });

@@ -297,7 +297,7 @@ const PATHS = {
   down: 'M3.5 6 8 10.5 12.5 6',
   cross: 'M3.2 3.2l9.6 9.6M12.8 3.2l-9.6 9.6',
   tick: 'M2.5 8.5l3.6 3.7 7.4-8.4',
-  door: 'M9.5 8H2M5 5 2 8l3 3M7.5 2.5h6v11h-6',
+  exit: 'M9.5 8H2M5 5 2 8l3 3M7.5 2.5h6v11h-6',
   triangle: '!M8 2.5 14 13H2z',
   diamond: '!M8 1.8 14.2 8 8 14.2 1.8 8z',
   square: '!M3.5 3.5h9v9h-9z',
@@ -389,7 +389,7 @@ export function statusIcon(status) {
     case 'paused':
       return 'pause';
     case 'left':
-      return 'door';
+      return 'exit';
     default:
       return null;
   }
