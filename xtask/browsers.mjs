@@ -58,6 +58,18 @@ const CHROMIUM_FLAGS = [
 ];
 
 /**
+ * What spares the processor where nobody watches or times the pictures.
+ * @type {Record<BrowserName, import('puppeteer-core').LaunchOptions>}
+ */
+export const UNWATCHED = {
+  chromium: {
+    // Without a graphics card Chromium emulates one; and it keeps a process ready that a fresh profile cannot use.
+    args: ['--disable-gpu', '--disable-software-rasterizer', '--disable-features=SpareRendererForSitePerProcess'],
+  },
+  firefox: { extraPrefsFirefox: { 'layout.frame_rate': 20 } },
+};
+
+/**
  * @param {BrowserName} name
  * @returns {string | undefined} its program
  */
@@ -162,7 +174,7 @@ export async function launch(name, options = {}) {
       headless: true,
       ...options,
       // A copy: puppeteer takes some out of the list that it is given.
-      args: name === 'firefox' ? [] : [...CHROMIUM_FLAGS],
+      args: name === 'firefox' ? [] : [...CHROMIUM_FLAGS, ...(options.args ?? [])],
       // A page may be busy for minutes (a long test in wasm); its own limits decide, not the driver's.
       protocolTimeout: 600_000,
       timeout: 120_000,

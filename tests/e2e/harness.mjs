@@ -8,7 +8,7 @@
 
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { BROWSER_NAMES, launch } from '../../xtask/browsers.mjs';
+import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 
@@ -161,8 +161,7 @@ async function started(name) {
   const browser = await launch(name, {
     // The server sees each request anyway. To be told by Firefox as well costs a fifth of a page.
     networkEnabled: false,
-    // Without a graphics card each picture is the processor's work, and nobody watches these.
-    extraPrefsFirefox: { 'layout.frame_rate': 20 },
+    ...UNWATCHED[name],
   });
   browsers.push(browser);
   return browser;
