@@ -405,8 +405,18 @@ export const protocols: {
 export const traces: { key: string; glue: () => Promise<typeof import('./core.js')>; module: URL };
 `;
 
-/** Bundles www/ into the npm package, and into a page. */
-export async function buildPackage() {
+/**
+ * Bundles www/ into the npm package, and into a page.
+ * @param {{isQuick?: boolean}} [how] - it is neither published nor measured, and need not be as small as can be
+ */
+export async function buildPackage({ isQuick = false } = {}) {
+  await bundleIfStale();
+  // What stands in the one file is compressed already, and a preview is a packet or two.
+  const served = filesUnder(PKG).filter((file) => !file.startsWith(SINGLE) && !file.startsWith(PREVIEWS));
+  await announced('Compressing what is served', () => compress(served, { isQuick, marker: path.join(PKG, '.quick') }));
+}
+
+async function bundleIfStale() {
   const tables = [
     'xtask/previews.mjs',
     'www/run/open.js',
@@ -441,9 +451,6 @@ export async function buildPackage() {
       throw new Stop(`Bundling www/ failed: ${error instanceof Error ? error.message : error}`);
     }
   });
-  // What stands in the one file is compressed already, and a preview is a packet or two.
-  const served = filesUnder(PKG).filter((file) => !file.startsWith(SINGLE) && !file.startsWith(PREVIEWS));
-  await announced('Compressing what is served', () => compress(served));
 }
 
 async function bundle() {

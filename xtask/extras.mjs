@@ -44,16 +44,23 @@ export function writeCores(folder, keys) {
 const BYTES_MIN = 1000;
 const COMPRESSED = /\.(js|css|json|wasm|html)$/;
 
+/** Brotli's best quality saves a tenth more than this one, and takes a minute instead of a second. */
+const QUICK_QUALITY = 5;
+
 /**
  * Writes `FILE.br` and `FILE.gz` beside each file that is worth it and has none as new as itself, and takes away those
  * whose file is gone.
  * @param {string[]} files
+ * @param {{isQuick: boolean, marker: string}} how - `marker`: a file that is there while some were compressed quickly
  */
-export async function compress(files) {
+export async function compress(files, { isQuick, marker }) {
   const orphans = files.filter((file) => /\.(br|gz)$/.test(file) && !existsSync(file.slice(0, -3)));
   for (const file of orphans) rmSync(file);
   const wanted = files.filter((file) => COMPRESSED.test(file) && statSync(file).size >= BYTES_MIN);
-  await Promise.all(wanted.filter((file) => !isCompressed(file)).map(compressFile));
+  const stale = !isQuick && existsSync(marker) ? wanted : wanted.filter((file) => !isCompressed(file));
+  if (isQuick && stale.length > 0) writeFileSync(marker, '');
+  await Promise.all(stale.map((file) => compressFile(file, isQuick ? QUICK_QUALITY : constants.BROTLI_MAX_QUALITY)));
+  if (!isQuick) rmSync(marker, { force: true });
 }
 
 /** @param {string} file */
@@ -62,10 +69,10 @@ function isCompressed(file) {
   return ['.br', '.gz'].every((ending) => existsSync(file + ending) && statSync(file + ending).mtimeMs >= mtimeMs);
 }
 
-/** @param {string} file */
-async function compressFile(file) {
+/** @param {string} file @param {number} quality - Brotli's */
+async function compressFile(file, quality) {
   const bytes = readFileSync(file);
-  const params = { [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length };
+  const params = { [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length, [constants.BROTLI_PARAM_QUALITY]: quality };
   const [brotli, zipped] = await Promise.all([
     promisify(brotliCompress)(bytes, { params }),
     promisify(gzip)(bytes, { level: 9 }),

@@ -42,7 +42,7 @@ async function handbook(url) {
 /** Whether the page could be bundled. */
 async function bundled() {
   try {
-    await buildPackage();
+    await buildPackage({ isQuick: true });
     return true;
   } catch (error) {
     if (!(error instanceof Stop)) throw error;

@@ -127,7 +127,9 @@ function prepare(names) {
     const tools = rust.then(() => (names.includes('wasm') ? buildTools(['xtask', 'test-runner']) : undefined));
     core = tools.then(() => buildWasm({ isBackground: true }));
     core.catch(() => {});
-    if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(buildPackage);
+    // The hosts weigh the package as it would be published.
+    const isQuick = !names.includes('hosts');
+    if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(() => buildPackage({ isQuick }));
     bundle?.catch(() => {});
   }
   return { rust, packages, browsers };
