@@ -55,15 +55,17 @@ pub struct Roster {
 
 /// Why a name cannot be given to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each says itself in its sentence")]
 #[non_exhaustive]
 pub enum RosterError {
+    /// Another node has this name.
     #[error("There is already a node called “{0}”. Give the new node another name.")]
     NameTaken(String),
+    /// This text is no name; a long one is cut short here.
     #[error(
         "“{0}” cannot be a node's name: use 1 to {NAME_CHARS_MAX} letters, digits, “-”, “_” or “'”, starting with a letter or digit."
     )]
     BadName(String),
+    /// There are [`NODES_MAX`] nodes already.
     #[error("A cluster has at most {NODES_MAX} nodes.")]
     Full,
 }

@@ -37,22 +37,46 @@ pub enum Answer {
 /// One thing that a step asks for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound = "")]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Effect<P: Protocol> {
     /// Send a message: over a connection, or as a datagram where `over` is `None`.
-    Send { to: NodeId, over: Option<Connection>, message: P::Message },
+    Send {
+        /// The receiver.
+        to: NodeId,
+        /// The connection that is to carry it; where that is not open, the message is lost.
+        over: Option<Connection>,
+        /// What the receiver gets in [`Event::Message`](super::Event::Message).
+        message: P::Message,
+    },
     /// Dial a node. `Connected` comes at both ends, or `Disconnected` here.
-    Connect { to: NodeId },
+    Connect {
+        /// The node that is dialled.
+        to: NodeId,
+    },
     /// Close this node's end of a connection. The other end hears `Disconnected`, this end nothing.
-    Disconnect { peer: NodeId, over: Connection },
+    Disconnect {
+        /// The node at the other end.
+        peer: NodeId,
+        /// The connection to close.
+        over: Connection,
+    },
     /// Start a timer, or start it anew if it runs.
-    SetTimer { timer: P::Timer, after: Delay },
+    SetTimer {
+        /// What [`Event::Timer`](super::Event::Timer) brings when it fires.
+        timer: P::Timer,
+        /// How long until then, in milliseconds of the node's own clock.
+        after: Delay,
+    },
     /// End a timer without an event. Nothing happens if it does not run.
     CancelTimer(P::Timer),
     /// Change the disk. Takes effect before the sends of the same step.
     Save(<P::Durable as Disk>::Write),
     /// Answer the request that this step handles, or an earlier one.
-    Reply { request: P::Request, answer: Answer },
+    Reply {
+        /// The request as the node got it.
+        request: P::Request,
+        /// Its result, or why it is refused.
+        answer: Answer,
+    },
     /// This is decided, and comes next: whoever has a state machine beside the node applies it there.
     Apply(P::Applied),
     /// Why the step did what it did.

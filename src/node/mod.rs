@@ -160,14 +160,30 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
 /// Something that reaches a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(bound = "")]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Event<P: Protocol> {
     /// A message arrived: over a connection, or as a datagram where `over` is `None`.
-    Message { from: NodeId, over: Option<Connection>, message: P::Message },
+    Message {
+        /// The sender.
+        from: NodeId,
+        /// The connection that carried it; `None` for a datagram.
+        over: Option<Connection>,
+        /// What was sent.
+        message: P::Message,
+    },
     /// A connection is open, dialled by this node (`over.dialler == ctx.me`) or by `peer`.
-    Connected { peer: NodeId, over: Connection },
+    Connected {
+        /// The node at the other end.
+        peer: NodeId,
+        /// The connection; it has the same name at both ends.
+        over: Connection,
+    },
     /// A connection closed at the other end, or could not be made.
-    Disconnected { peer: NodeId, over: Connection },
+    Disconnected {
+        /// The node at the other end, or the one that was dialled in vain.
+        peer: NodeId,
+        /// The connection that is no more.
+        over: Connection,
+    },
     /// A timer ran out.
     Timer(P::Timer),
     /// A client or a person asks for something.

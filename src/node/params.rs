@@ -23,13 +23,21 @@ pub struct ParamCard {
 
 /// Why a parameter did not take a value.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each says itself in its sentence")]
 #[non_exhaustive]
 pub enum ParamError {
+    /// No parameter has this id.
     #[error("There is no parameter “{0}” in this protocol.")]
     Unknown(String),
+    /// The parameter exists, and does not take this value.
     #[error("“{value}” is no value for {id}: {expected}.")]
-    BadValue { id: &'static str, value: String, expected: String },
+    BadValue {
+        /// The parameter, as a script names it.
+        id: &'static str,
+        /// The text that was refused.
+        value: String,
+        /// What it takes, in words for people.
+        expected: String,
+    },
 }
 
 impl ParamError {

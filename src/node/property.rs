@@ -29,16 +29,35 @@ pub struct KeyFields {
 
 /// Something that an outside observer sees happen.
 #[derive(Clone, Copy, Debug)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Observation<'a, P: Protocol> {
     /// A client asks a node.
-    Asked { node: NodeId, request: &'a P::Request },
+    Asked {
+        /// The node that is asked.
+        node: NodeId,
+        /// What the client asks for.
+        request: &'a P::Request,
+    },
     /// A node has a new state.
-    State { node: NodeId, state: &'a P::State },
+    State {
+        /// The node that took a step, or started.
+        node: NodeId,
+        /// Its state after that.
+        state: &'a P::State,
+    },
     /// A client gets an answer, to what it asked just now or earlier.
-    Answered { node: NodeId, request: &'a P::Request, answer: &'a Answer },
+    Answered {
+        /// The node that answers.
+        node: NodeId,
+        /// The request to which the answer belongs.
+        request: &'a P::Request,
+        /// Its result, or why it was refused.
+        answer: &'a Answer,
+    },
     /// A node has no state any more: it crashed, or left.
-    Ended { node: NodeId },
+    Ended {
+        /// The node that crashed or left.
+        node: NodeId,
+    },
 }
 
 /// The cluster as an outside observer sees it at one frame.
@@ -106,15 +125,22 @@ impl<P: Protocol> ClusterView<'_, P> {
 
 /// What a look at a property found.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Finding<P: Protocol> {
     /// It is true.
     Holds,
     /// It was not checked, and why.
-    Unchecked { why: P::Note },
+    Unchecked {
+        /// The reason, as a note that the protocol puts into words.
+        why: P::Note,
+    },
     /// It does not hold: why, as a note that the protocol puts into words, and the cells that prove it
     /// (node and column id).
-    Broken { why: P::Note, cells: Vec<(NodeId, &'static str)> },
+    Broken {
+        /// The reason, as a note that the protocol puts into words.
+        why: P::Note,
+        /// The cells of the table that prove it: a node and the id of a column each.
+        cells: Vec<(NodeId, &'static str)>,
+    },
 }
 
 /// When a property must hold.

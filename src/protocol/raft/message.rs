@@ -115,7 +115,6 @@ pub struct InstallSnapshotResponse {
 
 /// What nodes send to each other.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Message {
     /// A candidate asks for a vote.
     RequestVote(RequestVote),
@@ -131,11 +130,24 @@ pub enum Message {
     /// The answer to it.
     InstallSnapshotResponse(InstallSnapshotResponse),
     /// The leader tells a follower to stand at once (thesis §3.10).
-    TimeoutNow { term: Term },
+    TimeoutNow {
+        /// The leader's current term.
+        term: Term,
+    },
     /// A follower hands a client's request on; the ticket is its own.
-    ClientRequest { ticket: u64, request: Request },
+    ClientRequest {
+        /// The number by which the follower finds its client again when the answer comes.
+        ticket: u64,
+        /// What the client asked for.
+        request: Request,
+    },
     /// The leader's answer to it.
-    ClientResponse { ticket: u64, answer: Answer },
+    ClientResponse {
+        /// The ticket of the request.
+        ticket: u64,
+        /// What the follower passes to its client.
+        answer: Answer,
+    },
 }
 
 /// The timers of a node.
@@ -163,7 +175,6 @@ pub enum Timer {
 
 /// A change of the members.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Change {
     /// Add a voting server.
     Add(NodeId),
@@ -173,32 +184,43 @@ pub enum Change {
     Learn(NodeId),
     /// These are to be the voting servers, and those are to learn: any change at once (§6). Who learns already does so
     /// still.
-    Replace { voters: Vec<NodeId>, learners: Vec<NodeId> },
+    Replace {
+        /// All servers that vote afterwards: the paper's C_new (§6).
+        voters: Vec<NodeId>,
+        /// Servers that are to get the log without a vote (thesis §4.2.1).
+        learners: Vec<NodeId>,
+    },
     /// The old members have no say any more: for clusters that leave a joint configuration by hand (§6).
     Settle,
 }
 
 /// What a client or a person asks of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Request {
+    /// Append a command to the log, and apply it once it is committed (§5.3).
     Write {
+        /// What the store is to do.
         command: Command,
+        /// Who asks, and which of its commands this is: a repeated one then runs only once (thesis §6.3).
         session: Option<ClientSession>,
     },
+    /// Tell what the store holds under a key (§8).
     Read {
+        /// The key; [`Command::PLAIN_KEY`] for a value that was written without one.
         key: Arc<str>,
         /// Who asks, and which of its requests this is: the answer names both.
         session: Option<ClientSession>,
     },
     /// Make another node the leader.
     Transfer {
+        /// The node that is to lead (thesis §3.10).
         to: NodeId,
     },
     /// Change the members.
     Change(Change),
     /// Take a snapshot now. The log forgets what the snapshot covers, or only up to an index.
     Compact {
+        /// The last entry that the log forgets; `None` for all that the snapshot covers (§7).
         up_to: Option<Index>,
     },
 }

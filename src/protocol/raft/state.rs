@@ -78,12 +78,16 @@ impl Progress {
 
 /// Who waits for the outcome of an entry or of a read.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Origin {
     /// A client of this node.
     Here(Request),
     /// A client of that node, which has a ticket for it.
-    There { node: NodeId, ticket: u64 },
+    There {
+        /// The node that forwarded the request.
+        node: NodeId,
+        /// That node's number for it; the answer carries it back.
+        ticket: u64,
+    },
 }
 
 /// An entry whose outcome somebody waits for.

@@ -55,19 +55,33 @@ pub enum Applied {
 
 /// A change of the disk. None of them grows with the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Write {
     /// The term, and whom the node voted for in it.
-    Vote { current_term: Term, voted_for: Option<NodeId> },
+    Vote {
+        /// The latest term that the node has seen (Figure 2).
+        current_term: Term,
+        /// The candidate that has its vote in that term, if any (Figure 2).
+        voted_for: Option<NodeId>,
+    },
     /// One entry, behind which the log ends. A disk that lacks the entry before it keeps what it has.
-    Append { index: Index, sealed: Sealed },
+    Append {
+        /// Its place in the log, from 1.
+        index: Index,
+        /// The entry, as the log keeps it.
+        sealed: Sealed,
+    },
     /// The log ends at this index.
     Truncate(Index),
     /// So many requests were handed on.
     Tickets(u64),
     /// A snapshot. If the log has its last entry, what stands behind `base` is kept; otherwise the log begins behind
     /// the snapshot.
-    Snapshot { snapshot: Arc<Snapshot>, base: Index },
+    Snapshot {
+        /// The store and the members as they were at its last entry (§7).
+        snapshot: Arc<Snapshot>,
+        /// The last entry that the log forgets.
+        base: Index,
+    },
 }
 
 impl Persistent {

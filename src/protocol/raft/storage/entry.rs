@@ -21,14 +21,23 @@ pub fn is_short(word: &str) -> bool {
 
 /// What an entry asks of the store, or of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Command {
     /// Nothing: the first entry of a leader's term.
     Noop,
     /// Set a key; a value without a key is what the talk writes: it is kept under [`Command::PLAIN_KEY`].
-    Write { key: Option<Arc<str>>, value: Arc<str> },
+    Write {
+        /// The key; `None` for [`Command::PLAIN_KEY`].
+        key: Option<Arc<str>>,
+        /// What it holds afterwards.
+        value: Arc<str>,
+    },
     /// Add to a number: done twice, it shows.
-    Increase { key: Arc<str>, by: u32 },
+    Increase {
+        /// The key of the number; without a value it counts as 0.
+        key: Arc<str>,
+        /// How much is added.
+        by: u32,
+    },
     /// The cluster has these members from here on.
     Change(Box<Membership>),
 }

@@ -19,14 +19,21 @@ pub const CLIENTS_MAX: usize = 64;
 
 /// What the store did with a command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
 pub enum Outcome {
     /// The key has this value now.
-    Holds { key: Arc<str>, value: Arc<str> },
+    Holds {
+        /// The key of the command.
+        key: Arc<str>,
+        /// What it holds after the command.
+        value: Arc<str>,
+    },
     /// The store is full.
     Full,
     /// The value is no number, or grows too large.
-    NoNumber { key: Arc<str> },
+    NoNumber {
+        /// The key that was to be increased.
+        key: Arc<str>,
+    },
     /// The command was for the cluster and not for the store.
     Nothing,
     /// The client has sent later commands already: what came of this one is forgotten.
