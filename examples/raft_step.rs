@@ -12,27 +12,15 @@ use std::collections::VecDeque;
 use std::error::Error;
 use std::sync::Arc;
 
-use consensus_lab::node::{Buggify, Context, Disk, Effect, Event, NodeId, Roster, start, step};
-use consensus_lab::protocol::raft::{Command, Params, Persistent, Raft, Request, Rules, State, Timer};
+use consensus_lab::node::{Context, Disk, Effect, Event, NodeId, Roster, start, step};
+use consensus_lab::protocol::raft::{Command, Persistent, Raft, Request, Rules, State, Timer};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let names = ["a", "b", "c"];
     let roster = Arc::new(Roster::of_names(names)?);
-    let cluster: Arc<[NodeId]> = (0..3).map(NodeId).collect();
     let mut nodes: Vec<(Context<Raft>, State, Persistent)> = Vec::new();
-    for me in cluster.iter().copied() {
-        let (roster, cluster) = (Arc::clone(&roster), Arc::clone(&cluster));
-        let (rules, params) = (Rules::default(), Params::default());
-        let ctx = Context {
-            me,
-            roster,
-            cluster,
-            contact: None,
-            rules,
-            params,
-            is_disk_slow: false,
-            buggify: Buggify::default(),
-        };
+    for me in roster.ids() {
+        let ctx = Context::new(me, Arc::clone(&roster)).with_rules(Rules::default());
         let disk = Persistent::default();
         // The first effects set timers, which nobody measures here.
         let (state, _) = start(&ctx, &disk);

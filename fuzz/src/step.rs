@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use consensus_lab::node::{
-    Buggify, Context, Disk, Effect, Event, NodeId, Observation, Protocol, Roster, rules_of_bits, start, step,
+    Context, Disk, Effect, Event, NodeId, Observation, Protocol, Roster, rules_of_bits, start, step,
 };
 use consensus_lab::protocol::{Visitor, cards, visit};
 use consensus_lab::view::{Exhibit, SheetRows, Showing};
@@ -67,16 +67,7 @@ impl Visitor for Play<'_> {
         let mut roster = Roster::default();
         let nodes: Vec<NodeId> = ["a", "b", "c", "d"].iter().filter_map(|name| roster.add(name).ok()).collect();
         assert_eq!(nodes.len(), usize::from(NODES));
-        let mut ctx = Context::<P> {
-            me: NodeId(0),
-            roster: Arc::new(roster),
-            cluster: nodes.into(),
-            contact: None,
-            rules: P::Rules::default(),
-            params: P::Params::default(),
-            is_disk_slow: false,
-            buggify: Buggify::default(),
-        };
+        let mut ctx = Context::<P>::new(NodeId(0), Arc::new(roster));
         let mut disk = P::Durable::default();
         let mut seen = P::Observer::default();
         let mut state = start(&ctx, &disk).0;

@@ -15,8 +15,11 @@ pub const NODES_MAX: usize = 1_000;
 pub const NAME_CHARS_MAX: usize = 24;
 
 /// What surrounds a node's step. Equal contexts give equal steps.
+///
+/// [`Context::new`] makes one, and its `with_` methods change what is not to be the default.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound = "")]
+#[non_exhaustive]
 pub struct Context<P: Protocol> {
     /// The node that takes the step.
     pub me: NodeId,
@@ -39,6 +42,45 @@ pub struct Context<P: Protocol> {
 }
 
 impl<P: Protocol> Context<P> {
+    /// For the node `me`, configured with all nodes of the roster. It has the protocol's default rules and parameters,
+    /// no contact and a disk that is safe at once, and takes no rare branch.
+    pub fn new(me: NodeId, roster: Arc<Roster>) -> Self {
+        Self {
+            me,
+            cluster: roster.ids().collect(),
+            roster,
+            contact: None,
+            rules: P::Rules::default(),
+            params: P::Params::default(),
+            is_disk_slow: false,
+            buggify: Buggify::default(),
+        }
+    }
+
+    /// The same, configured with these nodes alone.
+    #[must_use]
+    pub fn with_cluster(self, cluster: impl IntoIterator<Item = NodeId>) -> Self {
+        Self { cluster: cluster.into_iter().collect(), ..self }
+    }
+
+    /// The same for a node that joins through this member.
+    #[must_use]
+    pub fn with_contact(self, contact: NodeId) -> Self {
+        Self { contact: Some(contact), ..self }
+    }
+
+    /// The same with these rules.
+    #[must_use]
+    pub fn with_rules(self, rules: P::Rules) -> Self {
+        Self { rules, ..self }
+    }
+
+    /// The same with these timeouts, sizes and policies.
+    #[must_use]
+    pub fn with_params(self, params: P::Params) -> Self {
+        Self { params, ..self }
+    }
+
     /// The name of a node.
     pub fn name(&self, node: NodeId) -> &str {
         self.roster.name(node)
@@ -179,6 +221,21 @@ fn is_name(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[cfg(feature = "raft")]
+    #[test]
+    fn a_context_has_the_defaults_but_for_what_is_given() {
+        use crate::node::RuleBook;
+        use crate::protocol::raft::{Raft, Rules};
+
+        let roster = Arc::new(Roster::of_names(["a", "b", "c"]).expect("they are names"));
+        let usual = Context::<Raft>::new(NodeId(2), roster);
+        assert_eq!((usual.name(usual.me), usual.cluster.len(), usual.contact), ("c", 3, None));
+        let mut rules = Rules::default();
+        rules.switch(0, !Rules::cards()[0].default);
+        let late = usual.clone().with_cluster([NodeId(0)]).with_contact(NodeId(0)).with_rules(rules.clone());
+        assert_eq!(late, Context { cluster: Arc::from([NodeId(0)]), contact: Some(NodeId(0)), rules, ..usual });
+    }
 
     #[test]
     fn ranks_follow_the_names_and_not_the_order_of_joining() {

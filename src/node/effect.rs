@@ -35,6 +35,8 @@ pub enum Answer {
 }
 
 /// One thing that a step asks for.
+///
+/// It is exhaustive on purpose: a driver has to carry out every effect, so a new one must stop its build.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound = "")]
 pub enum Effect<P: Protocol> {

@@ -158,6 +158,8 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
 }
 
 /// Something that reaches a node.
+///
+/// It is exhaustive on purpose: a protocol has to decide about every event, so a new one must stop its build.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(bound = "")]
 pub enum Event<P: Protocol> {

@@ -13,6 +13,7 @@ pub const COUNTED_MAX: u32 = 1_000_000;
 
 /// One change of a world. What the run does by itself and what a person or a script does are the same actions.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Action<P: Protocol> {
     /// A message under way arrives, early if it is not due yet; or is lost where it cannot arrive.
     Deliver {

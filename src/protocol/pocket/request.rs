@@ -44,6 +44,7 @@ fn faults() -> String {
 /// What a person asks of a network module.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
+#[non_exhaustive]
 pub enum Order {
     /// Open a socket by hand: a missing address and a kind that there is not are refused by the socket itself.
     Open { to: Option<NodeId>, kind: WantedKind },

@@ -196,6 +196,7 @@ pub enum Change {
 
 /// What a client or a person asks of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Request {
     /// Append a command to the log, and apply it once it is committed (§5.3).
     Write {

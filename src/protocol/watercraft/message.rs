@@ -75,6 +75,7 @@ pub enum Timer {
 /// What a person or a client asks of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "the fields of a variant are named in its sentence")]
+#[non_exhaustive]
 pub enum Request {
     /// Tell everybody, through the host.
     Send { text: String },

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::node::tests::bench::{roster, rules_without, save};
-use crate::node::{Answer, Buggify, Effect, RuleBook, start, step};
+use crate::node::{Answer, Effect, RuleBook, start, step};
 use crate::protocol::raft::*;
 
 pub use crate::node::tests::bench::{answer, notes, sent, timers};
@@ -18,17 +18,9 @@ pub struct Bench {
 impl Bench {
     /// The first of so many nodes, of which the first `members` are configured, with the default rules but for some.
     pub fn new(nodes: u16, members: u16, off: &[&str]) -> Self {
-        let cluster: Arc<[NodeId]> = (0..members).map(NodeId).collect();
-        let ctx = Context {
-            me: NodeId(0),
-            roster: Arc::new(roster(nodes)),
-            cluster,
-            contact: None,
-            rules: rules_without(off),
-            params: Params::default(),
-            is_disk_slow: false,
-            buggify: Buggify::default(),
-        };
+        let ctx = Context::new(NodeId(0), Arc::new(roster(nodes)))
+            .with_cluster((0..members).map(NodeId))
+            .with_rules(rules_without(off));
         let disk = Persistent::default();
         let state = State::new(&ctx, &disk);
         Self { ctx, state, disk }
