@@ -3,7 +3,8 @@
 //!
 //! Source: Apalache's ADR-015. Each column of the State table is a variable, a map from the nodes to what a script
 //! expects of them: a number, a word, or a list of words. A node that shows nothing there is not in the map. `status`
-//! says which nodes run, `messages` what is under way, and `action` what has led to the state.
+//! says which nodes run, `messages` what is under way, and `action` what has led to the state. `#meta.lab`
+//! has what plays the run again: the lab's version, the script and the seed.
 
 use super::frame::{Contents, contents};
 use super::session::{Limits, Progress, Session};
@@ -27,20 +28,22 @@ pub fn to_itf(script: &str, seed: u64, frames: Option<usize>) -> Result<String, 
     let scenario = scenario::read(script)?;
     let seed = scenario.seed.unwrap_or(seed);
     let module = scenario.module;
-    protocol::visit(module.key, Write { scenario, seed, frames }).unwrap_or_else(|| Err(Diagnostic::absent(module)))
+    protocol::visit(module.key, Write { script, scenario, seed, frames })
+        .unwrap_or_else(|| Err(Diagnostic::absent(module)))
 }
 
-struct Write {
+struct Write<'s> {
+    script: &'s str,
     scenario: Scenario,
     seed: u64,
     frames: Option<usize>,
 }
 
-impl Visitor for Write {
+impl Visitor for Write<'_> {
     type Out = Result<String, Diagnostic>;
 
     fn visit<P: Exhibit>(self) -> Self::Out {
-        let Write { scenario, seed, frames } = self;
+        let Write { script, scenario, seed, frames } = self;
         let until_ms = if frames.is_some() { u64::MAX } else { scenario.end_ms() };
         let title = scenario.title.clone();
         let beginning = scenario.beginning::<P>(seed)?;
@@ -63,6 +66,7 @@ impl Visitor for Write {
             ("source", text(&title)),
             ("description", text(&format!("Recorded by the Consensus Lab {VERSION}"))),
             ("seed", text(&seed.to_string())),
+            ("lab", record(&[("version", text(VERSION)), ("script", text(script)), ("seed", text(&seed.to_string()))])),
         ]);
         let kinds = kinds(&mut timeline);
         let columns = P::columns().iter().map(|column| column.id);
@@ -191,6 +195,15 @@ mod tests {
         assert_eq!([cell(0, "status"), cell(1, "status")], ["crashed", "running"]);
         assert_eq!([cell(0, "term"), cell(1, "voted_for")], ["1", "a"]);
         assert!(trace.moments.iter().any(|moment| moment.sentence.contains("becomes leader")));
+    }
+
+    #[test]
+    fn a_run_is_played_again_from_what_its_head_has() {
+        let text = to_itf(&SCRIPT.replace("seed 1\n", ""), 7, None).expect("it can be played");
+        let json: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
+        let field = |name: &str| json["#meta"]["lab"][name].as_str().expect("the head has it");
+        assert_eq!(field("version"), VERSION);
+        assert_eq!(to_itf(field("script"), field("seed").parse().expect("it is a seed"), None), Ok(text));
     }
 
     #[test]
