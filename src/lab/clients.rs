@@ -69,6 +69,7 @@ impl<P: Exhibit> Clients<P> {
             self.asked.push((*node, request.clone()));
             self.calls.push(ClientCall {
                 node: roster.name(*node).to_owned(),
+                client: P::client_of(request).map(str::to_owned),
                 words: P::write_request(request, roster),
                 asked_frame: frame,
                 asked_ms: time_ms,
@@ -196,6 +197,18 @@ mod tests {
             told(lines),
             "1 write x=1 at a: done x=1\n2 read x at a: done 1\n3 write x=2 at a: done x=2\n4 read x at a: done 2"
         );
+    }
+
+    #[test]
+    fn a_call_has_the_client_that_its_request_names() {
+        for transport in ["direct", "sockets"] {
+            let lines =
+                "nodes a b c\nat 1s write x=1 as alice#1 to a\nat 2s read x as bob#1 at b\nat 3s read x at a\nrun 4s";
+            let scenario = read(&format!("protocol raft\ntransport {transport}\n{lines}")).expect("it reads");
+            let calls = protocol::visit(scenario.module.key, Look(&scenario)).expect("Raft is there");
+            let clients: Vec<Option<&str>> = calls.iter().map(|call| call.client.as_deref()).collect();
+            assert_eq!(clients, [Some("alice"), Some("bob"), None], "{transport}");
+        }
     }
 
     #[test]

@@ -631,6 +631,10 @@ pub struct EnvelopeCard {
 pub struct ClientCall {
     /// The node that was asked.
     pub node: String,
+    /// The client that asked, where the request names one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub client: Option<String>,
     /// As a script writes it, without the node.
     pub words: String,
     /// The frame of the question.
@@ -656,6 +660,7 @@ impl Default for ClientCall {
     fn default() -> Self {
         Self {
             node: String::new(),
+            client: None,
             words: String::new(),
             asked_frame: 0,
             asked_ms: 0.0,

@@ -320,6 +320,11 @@ pub trait Exhibit: Protocol {
     /// A sentence that says what was expected.
     fn read_request(words: &[&str], roster: &Roster) -> Result<Self::Request, String>;
 
+    /// The name of the client that a request is from, where it names one.
+    fn client_of(_request: &Self::Request) -> Option<&str> {
+        None
+    }
+
     /// The key of a store that a request is about, where one order has to explain what clients are answered.
     fn key_of(_request: &Self::Request) -> Option<Arc<str>> {
         None

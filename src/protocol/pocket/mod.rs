@@ -172,6 +172,13 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
+    fn client_of(request: &Request<P>) -> Option<&str> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::client_of(request),
+        }
+    }
+
     fn write_request(request: &Request<P>, roster: &Roster) -> String {
         match request {
             Request::Net(order) => request::write(order, roster),

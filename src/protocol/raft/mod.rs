@@ -302,6 +302,13 @@ impl Exhibit for Raft {
         script::read(words, roster)
     }
 
+    fn client_of(request: &Request) -> Option<&str> {
+        match request {
+            Request::Write { session, .. } | Request::Read { session, .. } => Some(&session.as_ref()?.client),
+            Request::Transfer { .. } | Request::Change(_) | Request::Compact { .. } => None,
+        }
+    }
+
     fn key_of(request: &Request) -> Option<Arc<str>> {
         properties::key_of(request)
     }
