@@ -7,6 +7,8 @@
 //! - `mark leader`, with the word of any mark: the key frames that have it;
 //! - other words, all of which a frame has to say: in its sentence and the reasons for it, in the cells that changed at
 //!   the node, or in the messages that it sent, got or lost.
+//!
+//! `not` before a term turns it around. In quotes it is a word like any other.
 
 use std::mem;
 use std::task::Poll;
@@ -43,6 +45,8 @@ enum Term {
     Mark(&'static str),
     /// In small letters.
     Words(Vec<String>),
+    /// Of a mark or of words; a condition has its own `not`.
+    Not(Box<Term>),
 }
 
 impl Query {
@@ -59,13 +63,15 @@ impl Query {
             if let Some(condition) = condition::<P>(text) {
                 return Watch::read::<P>(&roster, &condition).map(|watch| Term::Condition(Box::new(watch)));
             }
-            let mark =
-                text.trim().strip_prefix("mark ").and_then(|word| MARKS.iter().find(|mark| **mark == word.trim()));
-            Ok(mark.map_or_else(|| Term::Words(plain_words(text)), |mark| Term::Mark(mark)))
+            let negated = text.trim().strip_prefix("not ");
+            let text = negated.unwrap_or(text).trim();
+            let mark = text.strip_prefix("mark ").and_then(|word| MARKS.iter().find(|mark| **mark == word.trim()));
+            let term = mark.map_or_else(|| Term::Words(plain_words(text)), |mark| Term::Mark(mark));
+            Ok(if negated.is_some() { Term::Not(Box::new(term)) } else { term })
         };
         let all = |text: &str| text.split(" and ").map(term).collect::<Result<Vec<Term>, Diagnostic>>();
         let any = words.split(" or ").map(all).collect::<Result<Vec<Vec<Term>>, Diagnostic>>()?;
-        let has_words = any.iter().flatten().any(|term| matches!(term, Term::Words(_)));
+        let has_words = any.iter().flatten().any(Term::has_words);
         Ok(Self { any, was_true: false, cells: has_words.then(SortedMap::new) })
     }
 
@@ -75,20 +81,33 @@ impl Query {
         let (mut is_true, mut is_event) = (false, false);
         for all in &mut self.any {
             // A condition sees every frame, whatever the other terms say.
-            let holds = all.iter_mut().fold(true, |holds, term| {
-                let is_so = match term {
-                    Term::Condition(watch) => watch.see(here),
-                    Term::Mark(mark) => key.is_some_and(|key| mark_word(key.kind) == *mark),
-                    Term::Words(words) => words.iter().all(|word| said.contains(word)),
-                };
-                holds && is_so
-            });
+            let holds = all.iter_mut().fold(true, |holds, term| term.see(here, key, &said) && holds);
             is_true |= holds;
             is_event |= holds && all.iter().any(|term| !matches!(term, Term::Condition(_)));
         }
         let is_found = is_event || (is_true && !self.was_true);
         self.was_true = is_true;
         is_found
+    }
+}
+
+impl Term {
+    fn has_words(&self) -> bool {
+        match self {
+            Term::Words(_) => true,
+            Term::Not(term) => term.has_words(),
+            Term::Condition(_) | Term::Mark(_) => false,
+        }
+    }
+
+    /// Whether it is so at this frame. `said`: all that the frame says, in small letters.
+    fn see<P: Exhibit>(&mut self, here: &Cursor<P>, key: Option<&Key>, said: &str) -> bool {
+        match self {
+            Term::Condition(watch) => watch.see(here),
+            Term::Mark(mark) => key.is_some_and(|key| mark_word(key.kind) == *mark),
+            Term::Words(words) => words.iter().all(|word| said.contains(word.as_str())),
+            Term::Not(term) => !term.see(here, key, said),
+        }
     }
 }
 
@@ -256,6 +275,16 @@ mod tests {
         assert_eq!(found("“x=1” store").map(|times| times.first().copied()), Ok(Some(2010.0)));
         assert_eq!(found("requestvote to b").map(|times| times.first().copied()), Ok(Some(120.0)));
         assert_eq!(found("nothing says this"), Ok(vec![]));
+    }
+
+    #[test]
+    fn not_turns_words_and_marks_around() {
+        assert_eq!(found("mark fault and not crashes"), Ok(vec![]));
+        assert_eq!(found("mark fault and not nothing says this"), Ok(vec![3000.0]));
+        assert_eq!(found("crashes and not mark fault"), Ok(vec![]));
+        assert_eq!(found("crashes and not mark leader"), Ok(vec![3000.0]));
+        assert!(found("not crashes").is_ok_and(|times| times.len() > 20));
+        assert_eq!(found("“not” crashes"), Ok(vec![]));
     }
 
     #[test]

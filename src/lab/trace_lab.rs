@@ -566,6 +566,8 @@ mod tests {
         assert_eq!(found("role some is leader"), [102]);
         assert_eq!(found("role 2 is leader and term some > 1"), [102]);
         assert_eq!(found("leads term"), [102]);
+        assert_eq!(found("leads term and not nothing says this"), [102]);
+        assert!(found("leads term and not leads").is_empty() && found("not role some is leader") == [0]);
         assert!(found("role 1 is leader").is_empty() && found("role everyone is follower").len() == 1);
         assert!(lab.complete(Job::Search { words: " or ".to_owned() }).is_err());
     }

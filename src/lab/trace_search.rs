@@ -1,7 +1,7 @@
 //! What a person looks for in a trace: words come in, and of each state whether it is one of those goes out.
 //!
 //! Between the terms stand `and` and `or`, as in the search of a run. A term is a condition of the table (`role some is
-//! leader`, `term 2 > 3`), or words of which a state has to say all.
+//! leader`, `term 2 > 3`), or words of which a state has to say all. `not` before a term turns it around.
 
 use crate::scenario::Diagnostic;
 use crate::trace::{Shown, Trace};
@@ -13,6 +13,7 @@ pub struct TraceQuery {
 
 enum Term {
     Words(Vec<String>),
+    Not(Box<Term>),
     Condition { column: usize, who: Who, relation: Operator, value: String },
 }
 
@@ -38,8 +39,11 @@ impl TraceQuery {
     pub fn read(trace: &Trace, columns: &[&str], words: &str) -> Result<Self, Diagnostic> {
         let term = |text: &str| {
             let words: Vec<&str> = text.split_whitespace().collect();
-            condition(trace, columns, &words)
-                .unwrap_or_else(|| Term::Words(words.iter().map(|word| word.to_lowercase()).collect()))
+            let negated = words.strip_prefix(&["not"]).filter(|rest| !rest.is_empty());
+            let words = negated.unwrap_or(&words);
+            let term = condition(trace, columns, words)
+                .unwrap_or_else(|| Term::Words(words.iter().map(|word| word.to_lowercase()).collect()));
+            if negated.is_some() { Term::Not(Box::new(term)) } else { term }
         };
         let any: Vec<Vec<Term>> = words.split(" or ").map(|all| all.split(" and ").map(term).collect()).collect();
         if any.iter().flatten().any(|term| matches!(term, Term::Words(words) if words.is_empty())) {
@@ -53,16 +57,25 @@ impl TraceQuery {
     pub fn finds(&self, trace: &Trace, at: usize, said: &str) -> bool {
         self.any.iter().any(|all| {
             let is_true = |at: usize| all.iter().all(|term| term.holds(trace, at, said));
-            let is_event = all.iter().any(|term| matches!(term, Term::Words(_)));
+            let is_event = all.iter().any(Term::has_words);
             is_true(at) && (is_event || at == 0 || !is_true(at - 1))
         })
     }
 }
 
 impl Term {
+    fn has_words(&self) -> bool {
+        match self {
+            Term::Words(_) => true,
+            Term::Not(term) => term.has_words(),
+            Term::Condition { .. } => false,
+        }
+    }
+
     fn holds(&self, trace: &Trace, at: usize, said: &str) -> bool {
         match self {
             Term::Words(words) => words.iter().all(|word| said.contains(word)),
+            Term::Not(term) => !term.holds(trace, at, said),
             Term::Condition { column, who, relation, value } => {
                 let fits = |row: usize| Some(relation.fits(trace.cell(at, row, *column)?, value));
                 // What belongs to no node has a row of its own, in which most columns stay empty.
