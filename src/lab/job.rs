@@ -129,10 +129,10 @@ impl<P: Exhibit> Session<P> {
         let words = match (frame, conduct) {
             (None, _) => format!("“{one}” and “{other}” are alike as far as both go."),
             (_, Some([here, there])) if set.is_some() => format!(
-                "A rule or another setting differs {when}. What the nodes do first differs at frame {here} of “{one}” and frame {there} of “{other}”."
+                "Different settings {when}; the nodes first act differently at frame {here} of “{one}” and frame {there} of “{other}”."
             ),
             (_, None) => {
-                format!("A rule or another setting differs {when}. What the nodes do is alike as far as both go.")
+                format!("Different settings {when}; the nodes act alike as far as both go.")
             }
             (Some(frame), _) => format!("“{one}” and “{other}” are alike up to frame {}.", frame - 1),
         };

@@ -99,7 +99,7 @@ pub fn explain<P: Exhibit>(step: &Step<P>, world: &World<P>) -> (String, Vec<Rea
         })
     }));
     if let Some(envelope) = step.envelope.as_ref().filter(|_| matches!(step.action, Action::Deliver { .. })) {
-        let text = format!("{} sent it at frame {}.", roster.name(envelope.from), envelope.sent_frame);
+        let text = format!("{} sent it (frame {}).", roster.name(envelope.from), envelope.sent_frame);
         all.push(Reason { text, frame: usize::try_from(envelope.sent_frame).ok() });
     }
     for (envelope, cause) in &step.lost {

@@ -27,7 +27,7 @@ pub fn read_line<P: Exhibit>(world: &World<P>, line: &str) -> Result<Action<P>, 
         return Err(Diagnostic::plain("The line is empty: expected an action, like: crash NODE"));
     };
     if let Some(at) = line.words.first().filter(|word| word.text == "at") {
-        return Err(line.diagnose(Some(*at), "This line is carried out at once: leave out “at” and the time."));
+        return Err(line.diagnose(Some(*at), "This happens now: remove “at …”."));
     }
     let vocabulary = Vocabulary::of::<P>();
     let known = Known { vocabulary: &vocabulary, roster: world.roster() };

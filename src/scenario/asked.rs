@@ -70,7 +70,7 @@ pub fn read_asked(text: &str, steps: &[&str]) -> Result<(Scenario, Option<CheckL
     for line in &mine {
         let mut words = line.reader();
         match words.word("a line")?.text {
-            "check" if checks > 0 => return Err(line.diagnose(None, "There is a “check” line already.")),
+            "check" if checks > 0 => return Err(line.diagnose(None, "An earlier line already sets the check.")),
             "check" => {
                 checks += 1;
                 read_scope(&mut words, &vocabulary, steps, &mut asked)?;
@@ -174,7 +174,7 @@ mod tests {
         assert!(diagnostic("check timers").contains("Something is missing"));
         assert!(diagnostic("check property one_hots").contains("There is no property “one_hots”"));
         assert!(diagnostic("check timers 1\nexpect shortest").contains("Line 5"));
-        assert!(diagnostic("check timers 1\ncheck timers 2").contains("There is a “check” line already."));
+        assert!(diagnostic("check timers 1\ncheck timers 2").contains("An earlier line already sets the check."));
         assert!(diagnostic("check timers 1\nnoeds b").starts_with("Line 5, column 1: No line starts with “noeds”"));
     }
 }

@@ -116,7 +116,7 @@ mod tests {
                 "transport",
                 "Line 2, column 10: Something is missing after “transport”: expected direct or sockets.",
             ),
-            ("protocol raft", "transport direct now", "Line 2, column 18: The line should end before “now”."),
+            ("protocol raft", "transport direct now", "Line 2, column 18: Remove “now”: nothing may follow here."),
             (
                 "protocol pocket",
                 "transport direct",

@@ -125,7 +125,7 @@ impl<'a> Draft<'a> {
             ("expect", _) => self.expects.push(line),
             (_, Some(first)) => {
                 let number = first.number.unwrap_or_default();
-                let message = format!("There is a {} line already: line {number}.", quoted(head));
+                let message = format!("Line {number} already sets the {head}.");
                 mistakes.push(line.diagnose(line.words.first().copied(), message));
             }
             (_, None) => drop(self.heads.insert(head, line)),
@@ -218,7 +218,7 @@ impl<'a> Draft<'a> {
             }
         }
         if networks.iter().any(Vec::is_empty) {
-            mistakes.push(words.line.diagnose(None, "A network needs at least one node: nodes b c d | m n o"));
+            mistakes.push(words.line.diagnose(None, "Name at least one node: nodes a b c"));
             networks.retain(|network| !network.is_empty());
         }
         networks
@@ -255,7 +255,7 @@ impl<'a> Draft<'a> {
             }
         }
         if roster.is_empty() && !self.heads.contains_key("nodes") {
-            let message = "The script has no nodes: write a line with their names, like: nodes b c d";
+            let message = "Which nodes? Add a line such as: nodes a b c";
             mistakes.push(Diagnostic::at_line(self.last_line, message));
         }
         roster
@@ -384,7 +384,7 @@ impl<'a> Draft<'a> {
         };
         words.end()?;
         if self.expects.is_empty() {
-            return Err(line.diagnose(Some(word), "A verdict needs something to be measured: write an “expect” line."));
+            return Err(line.diagnose(Some(word), "A verdict needs an “expect” line to measure."));
         }
         Ok(Some(verdict))
     }

@@ -239,7 +239,7 @@ impl<'a> Reader<'_, 'a> {
         match self.peek() {
             None => Ok(()),
             Some(word) => {
-                Err(self.line.diagnose(Some(word), format!("The line should end before {}.", quoted(word.text))))
+                Err(self.line.diagnose(Some(word), format!("Remove {}: nothing may follow here.", quoted(word.text))))
             }
         }
     }

@@ -584,8 +584,12 @@ impl<'k> Known<'k> {
                     all.push(request)
                 }
             });
-            let message = format!("There is no action {}: expected {}.", quoted(verb.text), all.join(", "));
-            return Err(line.wrong(verb, message, all));
+            let mut wrong = line.wrong(verb, format!("There is no action {}.", quoted(verb.text)), all.clone());
+            // The list is long: one word that is near says more.
+            if wrong.nearest.is_none() {
+                wrong.message = format!("{} All actions: {}.", wrong.message, all.join(", "));
+            }
+            return Err(wrong);
         }
         let takes_to = |form: &&RequestForm| form.verb == verb.text && form.line.ends_with("to {at}");
         let takes_to = self.vocabulary.requests.iter().any(|form| takes_to(&form));

@@ -149,7 +149,7 @@ pub struct Pair {
     pub holds: bool,
     /// What stands in the cell, one or a few characters; empty where the relation does not hold.
     pub mark: String,
-    /// The same in words, for a screen reader and a tooltip: "b takes c for its host".
+    /// The same in words, for a screen reader and a tooltip: "b accepts c as host".
     pub words: String,
     /// As in [`Content::tone`].
     #[cfg_attr(test, ts(type = "Content['tone']"))]
@@ -311,7 +311,7 @@ pub trait Exhibit: Protocol {
     /// The word for a timer in scripts: `"tick"`, `"silent:c"`. No spaces.
     fn timer_word(timer: &Self::Timer, roster: &Roster) -> String;
 
-    /// The words for a timer on a page: "next tick", "patience with c".
+    /// The words for a timer on a page: "next round in", "waits for c".
     fn timer_title(timer: &Self::Timer, roster: &Roster) -> String;
 
     /// Reads a request of a script: the words of the line without the trailing `at <node>`.

@@ -47,7 +47,7 @@ eachBrowser('a script with five mistakes shows five at once, and each is mended 
     'Line 3: No line starts with “noeds” → nodes',
     'Line 4: There is no parameter “hartbeat” → heartbeat',
     'Line 5: A time is one word. → 4s',
-    'Line 6: There is no action “crahs” → crash',
+    'Line 6: There is no action “crahs”. → crash',
     'Line 9: There is no column “rol” → role',
   ]);
   assert.equal(await page.$eval('#problems [role="status"]', (element) => element.textContent), '5 problems');

@@ -515,7 +515,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
     assert.match(
       await textOf(page, '.compare p'),
-      /^A rule or another setting differs from the start\. What the nodes do first differs at frame \d+ of “main” and frame \d+ of /,
+      /^Different settings from the start; the nodes first act differently at frame \d+ of “main” and frame \d+ of /,
     );
     assert.match(await textOf(page, '.compare caption'), /^First difference, at \d/);
     const [, frame = ''] = /at frame (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];

@@ -89,7 +89,7 @@ fn a_script_needs_a_protocol_that_exists() {
     check_script(
         "protocol watercraft raft\nnodes b",
         expect![[r#"
-        Line 1, column 21: The line should end before “raft”.
+        Line 1, column 21: Remove “raft”: nothing may follow here.
     "#]],
     );
 }
@@ -99,7 +99,7 @@ fn a_script_needs_nodes_but_not_too_many() {
     check_script(
         "protocol watercraft",
         expect![[r#"
-        Line 1: The script has no nodes: write a line with their names, like: nodes b c d
+        Line 1: Which nodes? Add a line such as: nodes a b c
     "#]],
     );
     check_script(
@@ -111,7 +111,7 @@ fn a_script_needs_nodes_but_not_too_many() {
     check_script(
         "protocol watercraft\nnodes b |",
         expect![[r#"
-        Line 2, column 9: A network needs at least one node: nodes b c d | m n o
+        Line 2, column 9: Name at least one node: nodes a b c
     "#]],
     );
     check_script(
@@ -192,7 +192,7 @@ fn a_line_starts_with_a_word_of_the_script() {
     check(
         "run 5s",
         expect![[r#"
-        Line 4, column 1: There is a “run” line already: line 3.
+        Line 4, column 1: Line 3 already sets the run.
     "#]],
     );
     check(
@@ -369,9 +369,11 @@ fn an_action_says_what_and_to_whom() {
     check(
         "at 1s laeve d",
         expect![[r#"
-            Line 4, column 7: There is no action “laeve”: expected spawn, …. Did you mean “leave”?
+            Line 4, column 7: There is no action “laeve”. Did you mean “leave”?
         "#]],
     );
+    let far = read("protocol watercraft\nnodes b\nat 1s xylophone b").expect_err("there is no such action");
+    assert!(far.message.starts_with("There is no action “xylophone”. All actions: spawn, leave, "), "{far}");
     check(
         "at 1s leave",
         expect![[r#"
@@ -387,7 +389,7 @@ fn an_action_says_what_and_to_whom() {
     check(
         "at 1s leave d c",
         expect![[r#"
-        Line 4, column 15: The line should end before “c”.
+        Line 4, column 15: Remove “c”: nothing may follow here.
     "#]],
     );
     check(
@@ -429,7 +431,7 @@ fn an_action_says_what_and_to_whom() {
     check(
         "at 1s merge b",
         expect![[r#"
-        Line 4, column 13: The line should end before “b”.
+        Line 4, column 13: Remove “b”: nothing may follow here.
     "#]],
     );
 }
@@ -677,7 +679,7 @@ fn expectations_speak_of_columns_properties_and_messages() {
     check(
         "expect property one_host b",
         expect![[r#"
-        Line 4, column 26: The line should end before “b”.
+        Line 4, column 26: Remove “b”: nothing may follow here.
     "#]],
     );
     check(
@@ -765,7 +767,7 @@ fn a_verdict_is_about_something_and_its_rules_were_off() {
     check(
         "verdict holds",
         expect![[r#"
-        Line 4, column 9: A verdict needs something to be measured: write an “expect” line.
+        Line 4, column 9: A verdict needs an “expect” line to measure.
     "#]],
     );
     check(
@@ -980,7 +982,7 @@ fn a_line_alone_has_a_column_and_no_number() {
     check_line(
         "at 4s crash c",
         expect![[r#"
-        Column 1: This line is carried out at once: leave out “at” and the time.
+        Column 1: This happens now: remove “at …”.
     "#]],
     );
     check_line(

@@ -27,7 +27,7 @@ fn all_mistakes_are_told_at_once_with_their_places() {
             (3, 8, 16) There is no parameter “hartbeat” → heartbeat
             (4, 8, 15) There is no rule “prevote” → pre_vote
             (5, 4, 7) A time is one word. → 4s
-            (6, 7, 12) There is no action “crahs” → crash
+            (6, 7, 12) There is no action “crahs”. → crash
             (7, 13, 14) There is no node “d” → –
             (9, 8, 11) There is no column “rol” → role
             (11, 9, 13) Expected holds or broken and not “hold”. → holds
@@ -41,14 +41,14 @@ fn what_hangs_on_a_mistake_is_not_told_of() {
         "protocol raft\nnoeds a b c\nat 1s crash a\nat 2s spwan d\nat 3s crash d\nat x spawn e\nat 4s crash e",
         expect![[r#"
             (2, 1, 6) No line starts with “noeds” → nodes
-            (4, 7, 12) There is no action “spwan” → spawn
+            (4, 7, 12) There is no action “spwan”. → spawn
             (6, 4, 5) “x” is no time → –
         "#]],
     );
     check(
         "protocol raft\nat 1s crash a\nat 2s crash b\nrun 3s\nexpect role a is leader",
         expect![[r#"
-        (5, 0, 0) The script has no nodes: write a line with their names, like: nodes b c d → –
+        (5, 0, 0) Which nodes? Add a line such as: nodes a b c → –
     "#]],
     );
     check(

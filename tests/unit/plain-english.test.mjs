@@ -120,6 +120,23 @@ const BANNED = [
   'No rule has these words',
   'Heal all links',
   'What the columns say',
+  'sent it at frame',
+  'A rule or another setting',
+  'What the nodes do first differs',
+  'has the answer of',
+  'waits no longer',
+  'for its host',
+  ' loses its connection with',
+  'stands still',
+  'office goes round',
+  'tells everybody sends',
+  'line should end before',
+  'The script has no nodes',
+  'A network needs at least',
+  '” line already',
+  '} line already',
+  'carried out at once',
+  'something to be measured',
 ];
 
 /** A title that begins so has nobody who does anything. */
@@ -148,7 +165,8 @@ function textsOf(file) {
 
 const PAGE = filesUnder('www', '.js');
 const WORDS = filesUnder('src/protocol', '.rs').filter((file) => /explain|rules/.test(file));
-const SOURCES = [...PAGE, ...WORDS, 'src/lab/words.rs', 'src/scenario/judge.rs', 'src/network/envelope.rs'];
+const COMPLAINTS = filesUnder('src/scenario', '.rs').filter((file) => !/tests/.test(file));
+const SOURCES = [...PAGE, ...WORDS, ...COMPLAINTS, 'src/lab/words.rs', 'src/network/envelope.rs'];
 
 test('no phrase comes back that readers stumbled over', () => {
   const html = readFileSync(path.join(ROOT, 'www', 'index.html'), 'utf8');
@@ -198,6 +216,19 @@ test('tours, missions and the README speak as the page does', () => {
   const isHard = (/** @type {string} */ one) =>
     one.split(' ').length > WORDS_MAX || BANNED.some((old) => one.includes(old));
   assert.deepEqual(sentences.filter(isHard), []);
+});
+
+test('the title of a scenario is as plain as that of a rule', () => {
+  const titles = filesUnder('tests/scenarios', '.txt').flatMap(
+    (file) => /^title +(.*)/m.exec(readFileSync(path.join(ROOT, file), 'utf8'))?.[1] ?? [],
+  );
+  assert.ok(titles.length > 400, 'the scenarios are found');
+  // The name of a view is a question, and has no subject to miss.
+  const hasNoSubject = (/** @type {string} */ title) => SUBJECTS.test(title) && !title.startsWith('Who sees whom');
+  assert.deepEqual(
+    titles.filter((title) => hasNoSubject(title) || BANNED.some((old) => title.includes(old))),
+    [],
+  );
 });
 
 test('no scenario is described by the number that it has in some list', () => {

@@ -142,7 +142,7 @@ function drawReasons(host, { narrated }, send) {
  * @param {Send} send
  */
 function withLink(text, frame, send) {
-  const words = text.replace(` at frame ${frame}`, '').replace(/\.$/, '');
+  const words = text.replace(` (frame ${frame})`, '').replace(/\.$/, '');
   return [`${words} (`, linkTo(frame, `frame ${frame}`, send), ')'];
 }
 

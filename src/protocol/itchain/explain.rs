@@ -122,7 +122,7 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         Note::ComesBack(peers) => format!("{me} comes back and dials the {} peers that it remembers.", peers.len()),
         Note::Dials(node) => format!("{me} dials {}.", name(node)),
         Note::Connected(peer) => format!("{me} is connected with {}.", name(peer)),
-        Note::Disconnected(peer) => format!("{me} loses its connection with {}.", name(peer)),
+        Note::Disconnected(peer) => format!("{me} loses its connection to {}.", name(peer)),
         Note::Closes(peer) => format!("{me} closes its connection with {}.", name(peer)),
         Note::EmptyConnection(peer) => {
             format!("{me} ignores a connection with {}: its id is empty or wrong.", name(peer))

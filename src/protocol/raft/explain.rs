@@ -190,7 +190,7 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
             format!("{me} drops the request: it does not lead, {} does.", name(leader))
         }
         Note::DropsRequest { leader: None } => format!("{me} drops the request: it knows of no leader."),
-        Note::BringsAnswer { leader } => format!("{me} passes the answer of {} to its client.", name(leader)),
+        Note::BringsAnswer { leader } => format!("{me} passes {}’s answer to its client.", name(leader)),
         Note::GetsNoAnswer => format!("{me} has waited too long for a leader’s answer and tells its client so."),
         Note::HasLease { key } => format!("{me} reads {key} at once: a majority heard it lately (thesis §6.4.1)."),
         Note::LeaseEnds { round } => format!("{me} sent round {round} so long ago that it vouches for nothing."),

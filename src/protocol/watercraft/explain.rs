@@ -82,7 +82,7 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         Note::MakesNoSense(peer) => format!("{me} ignores what comes from {}: it makes no sense.", name(peer)),
         Note::KnowsConnection(peer) => format!("{me} uses this connection with {} already.", name(peer)),
         Note::LosesSpare(peer) => format!("{me} loses a second connection with {}: it did not use it.", name(peer)),
-        Note::FallsBack(peer) => format!("{me} loses its connection with {} and goes on over the other.", name(peer)),
+        Note::FallsBack(peer) => format!("{me} loses its connection to {} and goes on over the other.", name(peer)),
         Note::IsDoneWith(peer) => format!("{me} is done with this connection with {} already.", name(peer)),
         Note::TakesForHost { host, .. } => format!("{me} accepts {} as host.", name(host)),
         Note::BecomesHost { .. } => format!("{me} becomes host: nobody it knows ranks higher."),
@@ -146,14 +146,14 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         }
         Note::HasNoHost(node) => format!("{} has no host.", name(node)),
         Note::GoneHost { node, host } => {
-            format!("{} takes {} for its host, which is not there.", name(node), name(host))
+            format!("{} accepts {} as host, but that node is not there.", name(node), name(host))
         }
         Note::WrongTable { node, missing, extra } => wrong_table(name(node), missing, extra, roster),
         Note::DeafPair { one, other } => {
             format!("{} and {} do not use the same connection.", name(one), name(other))
         }
         Note::UnknownHost { node, host } => {
-            format!("{} takes {} for its host without knowing it.", name(node), name(host))
+            format!("{} accepts {} as host without knowing it.", name(node), name(host))
         }
         Note::OtherRegister { node, host } => {
             format!("{} has another register than its host {}.", name(node), name(host))
@@ -226,7 +226,7 @@ fn takes(node: NodeId, host: Option<NodeId>, roster: &Roster) -> String {
     match host {
         None => format!("{} has no host yet", roster.name(node)),
         Some(host) if host == node => format!("{} is host", roster.name(node)),
-        Some(host) => format!("{} takes {} for its host", roster.name(node), roster.name(host)),
+        Some(host) => format!("{} accepts {} as host", roster.name(node), roster.name(host)),
     }
 }
 

@@ -96,7 +96,7 @@ impl ParamBook for Params {
             ParamCard {
                 id: "host",
                 title: "Host",
-                help: "Which of the nodes that a node knows, itself included, it takes for its host.",
+                help: "Which of the nodes that a node knows, itself included, it accepts as host.",
                 unit: "",
                 value: policy.map_or("smallest", |(word, _)| word).to_owned(),
                 choices: &["smallest", "oldest", "largest", "keep-first"],

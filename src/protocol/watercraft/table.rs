@@ -135,7 +135,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
             let (me, them) = (node.name(node.me), node.name(other));
             match node.state.settled_host() {
                 Some(host) if host == other && other == node.me => Pair::marked("H", format!("{me} is host"), "leader"),
-                Some(host) if host == other => Pair::marked("H", format!("{me} takes {them} for its host"), "leader"),
+                Some(host) if host == other => Pair::marked("H", format!("{me} accepts {them} as host"), "leader"),
                 _ => Pair::default(),
             }
         },

@@ -29,7 +29,7 @@ pub fn net_note(note: &NetNote, me: NodeId, roster: &Roster) -> String {
         NetNote::Drains => format!("{me} consumes its sink again."),
         NetNote::CallsTwice => format!("{me} announced a socket as closed that was not open, or one twice."),
         NetNote::Overflows => format!("{me} keeps more than its limits allow."),
-        NetNote::MixesUp { asked } => format!("{me} took something else for the answer of {}.", name(asked)),
+        NetNote::MixesUp { asked } => format!("{me} took something else for {}’s answer.", name(asked)),
         NetNote::Pings(to) => format!("{me} pings {}.", name(to)),
         NetNote::PingEnds { peer, is_alive: true } => format!("{me} knows that {} is alive: it says PONG.", name(peer)),
         NetNote::PingEnds { peer, is_alive: false } => format!("{me} takes {} for dead: it says no PONG.", name(peer)),
@@ -178,10 +178,10 @@ fn socket_note(note: &SocketNote, me: &str, peer: &str) -> String {
         SocketNote::Flushes { bytes } => format!("{me} sends what is left to {peer}: {}.", counted(*bytes, "byte")),
         SocketNote::DropsQueued { bytes } => format!("{me} drops what waited for {peer}: {}.", counted(*bytes, "byte")),
         SocketNote::Asks { nonce } => format!("{me} asks {peer} and waits for the answer to request {nonce}."),
-        SocketNote::HasAnswer { nonce } => format!("{me} has the answer of {peer} to request {nonce}."),
-        SocketNote::TimesOut { nonce } => format!("{me} waits no longer for {peer} to answer request {nonce}."),
+        SocketNote::HasAnswer { nonce } => format!("{me} gets {peer}’s answer to request {nonce}."),
+        SocketNote::TimesOut { nonce } => format!("{me} stops waiting for {peer}’s answer to request {nonce}."),
         SocketNote::DropsLateAnswer { nonce } => {
-            format!("{me} drops the answer of {peer} to request {nonce}: nobody waits for it.")
+            format!("{me} drops {peer}’s answer to request {nonce}: nobody waits for it.")
         }
     }
 }

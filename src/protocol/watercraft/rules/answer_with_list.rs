@@ -8,7 +8,7 @@ pub const CARD: RuleCard = RuleCard {
     id: "answer_with_list",
     title: "Pings that are not the host's are answered with a list",
     source: "WaterCraft README, rules 5, 9 and 13",
-    breaks_without: "An old host, or who still takes one for its host, is not told that there is another.",
+    breaks_without: "An old host, or a node that still follows it, is not told that there is another.",
     default: true,
 };
 
