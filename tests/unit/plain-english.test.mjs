@@ -223,8 +223,8 @@ test('the title of a scenario is as plain as that of a rule', () => {
     (file) => /^title +(.*)/m.exec(readFileSync(path.join(ROOT, file), 'utf8'))?.[1] ?? [],
   );
   assert.ok(titles.length > 400, 'the scenarios are found');
-  // The name of a view is a question, and has no subject to miss.
-  const hasNoSubject = (/** @type {string} */ title) => SUBJECTS.test(title) && !title.startsWith('Who sees whom');
+  // A question has no subject to miss, and the name of one view is a question.
+  const hasNoSubject = (/** @type {string} */ title) => SUBJECTS.test(title) && !/\?$|^Who sees whom/.test(title);
   assert.deepEqual(
     titles.filter((title) => hasNoSubject(title) || BANNED.some((old) => title.includes(old))),
     [],
