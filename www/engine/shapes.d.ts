@@ -776,7 +776,7 @@ export type Pair = {
    */
   mark: string;
   /**
-   * The same in words, for a screen reader and a tooltip: "b takes c for its host".
+   * The same in words, for a screen reader and a tooltip: "b accepts c as host".
    */
   words: string;
   /**
@@ -1017,6 +1017,10 @@ export type ClientCall = {
    * The node that was asked.
    */
   node: string;
+  /**
+   * The client that asked, where the request names one.
+   */
+  client?: string;
   /**
    * As a script writes it, without the node.
    */
