@@ -323,6 +323,92 @@ fn a_figure_is_the_same_each_time_and_can_be_checked() {
 }
 
 #[test]
+fn a_run_is_played_again_from_the_head_of_its_itf() {
+    let file = folder("again", &[]).join("run.itf.json");
+    let written = |script: &str, seed: &str| {
+        let output = call_with(&["run", "--seed", seed, "--itf", &file.to_string_lossy(), "-"], script);
+        assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
+        fs::read_to_string(&file).expect("it was written")
+    };
+    let text = written("title \"One\"\nprotocol raft\nnodes a b\nrun 3s\n", "7");
+    let json: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
+    let field = |name: &str| json["#meta"]["lab"][name].as_str().expect("the head has it");
+    assert_eq!((field("version"), field("seed")), (env!("CARGO_PKG_VERSION"), "7"));
+    assert_eq!(written(field("script"), field("seed")), text);
+}
+
+/// What `render` prints of a script.
+fn figure(options: &str, script: &str) -> String {
+    let args: Vec<&str> = ["render"].into_iter().chain(options.split(' ')).chain(["-"]).collect();
+    let output = call_with(&args, script);
+    assert_eq!(output.status.code(), Some(0), "{options}: {}", errors(&output));
+    out(&output)
+}
+
+#[test]
+fn the_element_of_a_sequence_walks_its_frames() {
+    let html = figure("--frames 7,3,5,7", GOOD);
+    assert!(html.contains("<consensus-lab frame=\"3\" ") && html.contains(" frames=\"3,5,7\""), "{html}");
+    assert_eq!(html.matches("<table>").count(), 3);
+    assert!(!figure("--at 3", GOOD).contains("frames="));
+}
+
+#[test]
+fn each_view_is_drawn_as_what_it_is() {
+    let view_of = |text: &str| match [">Node<", "<circle", "| Node |"].map(|sign| text.contains(sign)) {
+        [true, false, false] | [false, false, true] => "table",
+        [false, true, false] if text.contains("r=\"1.25\"") => "picture",
+        [false, true, false] => "space-time",
+        _ => panic!("{text}"),
+    };
+    for view in ["table", "picture", "space-time"] {
+        for form in ["html", "svg"] {
+            assert_eq!(view_of(&figure(&format!("--at end --as {form} --view {view}"), GOOD)), view, "{form}");
+        }
+        let stack = figure(&format!("--frames 3,5,7 --as svg --view {view}"), GOOD);
+        assert_eq!((view_of(&stack), stack.matches("<svg").count()), (view, 1));
+        let tops = stack.split("<g transform=\"translate(0 ").skip(1).filter_map(|rest| rest.split(')').next());
+        let tops: Vec<f64> = tops.map(|top| top.parse().expect("it is a number")).collect();
+        assert!(tops.len() == 3 && tops[0] < tops[1] && tops[1] < tops[2], "{tops:?}");
+        assert!(["3", "5", "7"].iter().all(|frame| stack.contains(&format!(">frame {frame} of "))), "{stack}");
+    }
+    assert_eq!(view_of(&figure("--at end --as svg", GOOD)), "picture");
+    assert_eq!(view_of(&figure("--at end --as markdown --view table", GOOD)), "table");
+}
+
+#[test]
+fn one_script_is_shown_broken_and_mended_and_the_prose_has_to_say_so() {
+    let script = include_str!("scenarios/raft/a-s20-same-length.txt");
+    let folder = folder("mended", &[("script.txt", script), ("free.txt", "protocol raft\nnodes a\nrun 1s\n")]);
+    let woven = |prose: &str, options: &str| {
+        let text = format!("This run holds.\n~~~consensus-lab\n{GOOD}~~~\n{prose}\n~~~consensus-lab {options}\n~~~\n");
+        fs::write(folder.join("text.md"), text).expect("the file can be written");
+        let output = call(&["render", "--blocks", &folder.join("text.md").to_string_lossy()]);
+        (output.status.code(), out(&output) + &errors(&output))
+    };
+    let (broken, mended) = ("src=script.txt", "src=script.txt rules=+log_term_vote");
+    let breaks = "This run breaks; with `log_term_vote` on it holds.";
+    let holds = "must be: This run holds.";
+    for (prose, options, status, words) in [
+        (breaks, broken, 0, "✗ broken, as declared"),
+        ("This run\nbreaks; with log_term_vote on it holds.", broken, 0, "✗ broken, as declared"),
+        ("This run is short.\n```\nThis run holds.\n```", broken, 0, "✗ broken, as declared"),
+        ("This run holds.", mended, 0, "ladder A9 +log_term_vote&#10;"),
+        ("This run holds.", broken, 1, breaks),
+        (&breaks.replace("log_term", "log_length"), broken, 1, "text.md:12: "),
+        (&format!("{breaks} This run holds."), broken, 1, breaks),
+        (breaks, mended, 1, holds),
+        ("This run holds.", "src=free.txt", 1, "neither holds nor breaks"),
+        ("", "src=free.txt rules=-pre_vote,-no_op", 0, "rules      -pre_vote -no_op&#10;"),
+        ("", "src=script.txt rules=+batching", 1, "declared to hold, but broken"),
+        ("", "src=script.txt rules=+log_trem_vote", 2, "Did you mean “log_term_vote”?"),
+    ] {
+        let found = woven(prose, options);
+        assert!(found.0 == Some(status) && found.1.contains(words), "{prose} {options}: {found:?}");
+    }
+}
+
+#[test]
 fn what_is_not_so_has_no_figure() {
     let broken = GOOD.replace("is b", "is c");
     let folder = folder("no-figure", &[("good.txt", GOOD), ("broken.txt", &broken)]);
@@ -333,6 +419,8 @@ fn what_is_not_so_has_no_figure() {
         (vec!["render", "--at", "first-failure", "good.txt"], 1, "nothing breaks"),
         (vec!["render", "broken.txt"], 1, "declared to hold, but broken"),
         (vec!["render", "--at", "soon", "good.txt"], 2, "“soon” is no moment"),
+        (vec!["render", "--as", "markdown", "--view", "picture", "good.txt"], 2, "Markdown has tables only"),
+        (vec!["render", "--as", "markdown", "--view", "space-time", "good.txt"], 2, "needs svg or html"),
         (vec!["render", "--as", "pdf", "good.txt"], 2, "expected html, markdown, svg or json"),
     ];
     for (mut args, status, words) in refused {
@@ -358,6 +446,9 @@ fn a_book_comes_back_with_its_figures() {
     let output = call_with(&["mdbook"], &book(&chapter.replace("is b", "is c")));
     assert_eq!((output.status.code(), out(&output).as_str()), (Some(1), ""));
     assert!(errors(&output).contains("hosts.md:3: declared to hold"), "{}", errors(&output));
+    let output = call_with(&["mdbook"], &book(&chapter.replace("# Hosts", "This run breaks.")));
+    assert_eq!((output.status.code(), out(&output).as_str()), (Some(1), ""));
+    assert!(errors(&output).contains("must be: This run holds."), "{}", errors(&output));
     assert_eq!(call(&["mdbook", "supports", "html"]).status.code(), Some(0));
     assert_eq!(call(&["mdbook", "supports", "epub"]).status.code(), Some(1));
 }

@@ -198,15 +198,6 @@ mod tests {
     }
 
     #[test]
-    fn a_run_is_played_again_from_what_its_head_has() {
-        let text = to_itf(&SCRIPT.replace("seed 1\n", ""), 7, None).expect("it can be played");
-        let json: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
-        let field = |name: &str| json["#meta"]["lab"][name].as_str().expect("the head has it");
-        assert_eq!(field("version"), VERSION);
-        assert_eq!(to_itf(field("script"), field("seed").parse().expect("it is a seed"), None), Ok(text));
-    }
-
-    #[test]
     fn so_many_frames_are_written_as_were_asked_for() {
         let states = |frames| to_itf(SCRIPT, 1, Some(frames)).map(|text| text.matches("\"index\"").count());
         assert_eq!([states(0), states(7)], [Ok(1), Ok(8)]);

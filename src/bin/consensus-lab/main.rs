@@ -92,10 +92,12 @@ render  prints a moment of a scenario as a figure for documents; none where the 
   --at MOMENT     a frame, a time like 4s, opening, first-failure or end; opening without it
   --frames 3,7,9  several moments, each compared with the one before it
   --as FORM       html (the page's element with the figure in it), markdown, svg or json
-  --view VIEW     table, picture or space-time
+  --view VIEW     table, picture or space-time; without it svg has the picture, and markdown has tables only
+  --rules RULES   as with run: then all that the script expects has to come true
   --controls WORD, --seed N   of the element, and where the script has no seed
   --check FILE    print nothing, and fail unless the file is the figure
-  --blocks        the file is Markdown: print it with each block of the language consensus-lab drawn
+  --blocks        the file is Markdown: print it with each block of the language consensus-lab drawn;
+                  a sentence “This run holds.” or “This run breaks…” before a block has to be so
 mdbook  does that for all chapters of a book, as a preprocessor of mdBook
 sweep   tries each protocol over each transport with many seeds, while the network loses messages, is cut or is slow;
         prints a script of each run in which the nodes do not agree afterwards, then how many passed and failed

@@ -6,8 +6,11 @@
 //! …
 //! ~~~
 //! ```
+//!
+//! What the prose since the last figure says of the run's verdict has to be so.
 
 use std::fs;
+use std::mem;
 use std::path::Path;
 
 use consensus_lab::scenario::Diagnostic;
@@ -48,10 +51,12 @@ impl Fence<'_> {
 pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String, Vec<(usize, FigureError)>> {
     let mut out = String::with_capacity(text.len());
     let mut refusals = Vec::new();
+    let mut prose = String::new();
     let mut lines = (1..).zip(text.split_inclusive('\n'));
     while let Some((number, line)) = lines.next() {
         let Some(open) = fence(line.trim_end()) else {
             out.push_str(line);
+            prose.push_str(line);
             continue;
         };
         let words = open.info.split(|sign: char| sign.is_whitespace() || "{}".contains(sign));
@@ -76,7 +81,7 @@ pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String,
         if !is_ours {
             continue;
         }
-        match figure_of(words, &script, asked.clone(), folder) {
+        match figure_of(words, &script, &mem::take(&mut prose), asked.clone(), folder) {
             Ok(figure) => {
                 let indent = " ".repeat(open.indent);
                 figure.lines().for_each(|line| out.extend([&indent, line, "\n"]));
@@ -90,6 +95,7 @@ pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String,
 fn figure_of<'w>(
     options: impl Iterator<Item = &'w str>,
     script: &str,
+    prose: &str,
     mut asked: FigureOptions,
     folder: &Path,
 ) -> Result<String, FigureError> {
@@ -100,12 +106,12 @@ fn figure_of<'w>(
         };
         asked.set(name, value.trim_matches('"')).map_err(mistake)?;
     }
-    let Some(source) = asked.source.take() else { return draw(script, &asked) };
+    let Some(source) = asked.source.take() else { return draw(script, &asked, prose) };
     let path = folder.join(source);
     let unreadable = |error| mistake(format!("{} cannot be read: {error}.", path.display()));
     let script = fs::read_to_string(&path).map_err(unreadable)?;
     // Its lines are not those of the text.
-    draw(&script, &asked).map_err(|refusal| match refusal {
+    draw(&script, &asked, prose).map_err(|refusal| match refusal {
         FigureError::Mistake(diagnostic) => mistake(format!("{}: {diagnostic}", path.display())),
         FigureError::Untrue(words) => FigureError::Untrue(format!("{}: {words}", path.display())),
     })

@@ -1,10 +1,11 @@
 //! What a document shows of a run: a script and moments come in, the shapes that the page draws from go out.
 
+use std::collections::BTreeSet;
 use std::str::FromStr;
 
 use consensus_lab::lab::{Lab, Limits, Progress, Unit, open};
 use consensus_lab::node::{read_duration_ms, write_duration_ms};
-use consensus_lab::scenario::{Diagnostic, measure, read};
+use consensus_lab::scenario::{Diagnostic, Measured, Scenario, measure, read};
 use consensus_lab::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, StoryLine};
 use serde::Serialize;
 
@@ -18,6 +19,8 @@ const FRAMES_MAX: usize = 1_000_000;
 const MESSAGES_MAX: usize = 200;
 /// A space-time diagram shows so many frames, the page's does too.
 pub const TOLD_MAX: usize = 40;
+/// A table with more columns than this beside the nodes' names is wide, the page's too.
+const WIDE_COLUMNS: usize = 7;
 
 /// Where to look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,6 +74,9 @@ pub struct Figure {
     pub frames: usize,
     /// What came of the run, for people.
     pub verdict: String,
+    /// The same as a sentence of a document, in Markdown; `None` where nothing is expected of the run.
+    pub claim: Option<String>,
+    /// In the order of the run, each once.
     pub moments: Vec<Seen>,
 }
 
@@ -113,16 +119,16 @@ impl Figure {
         let mut lab = open(text, Some(&seed.to_string()), false)?;
         let limits = Limits { until_ms: scenario.end_ms(), events_max: FRAMES_MAX };
         while lab.run(limits)? == Progress::Behind {}
+        let frames = moments.iter().map(|moment| frame_of(&mut *lab, *moment, scenario.end_ms()));
+        let frames = frames.collect::<Result<BTreeSet<usize>, _>>()?;
         let mut seen: Vec<Seen> = Vec::new();
-        for moment in moments {
-            let frame = frame_of(&mut *lab, *moment, scenario.end_ms())?;
+        for frame in frames.iter().copied() {
             lab.seek(frame, None)?;
-            let since = match (seen.last(), moment) {
-                // Of several moments each is compared with the one before it.
-                (Some(before), _) => Some(before.frame.frame),
-                (None, Moment::Opening) => Some(frame),
-                // Key frames are compared with each other, as the page does.
-                (None, _) => lab.frame(None).is_key.then(|| lab.neighbour(-1, Unit::Key)),
+            // As the page does: of several moments each is compared with the one before it, and a key frame that
+            // stands alone with the key frame before it.
+            let since = match seen.last() {
+                Some(before) => Some(before.frame.frame),
+                None => (frames.len() == 1 && lab.frame(None).is_key).then(|| lab.neighbour(-1, Unit::Key)),
             };
             let from = (frame + 1).saturating_sub(TOLD_MAX).max(1);
             seen.push(Seen {
@@ -133,30 +139,41 @@ impl Figure {
         }
         // Few fonts for reading have the coloured signs of a terminal.
         let verdict = measured.words.replace('✅', "✓").replace('❌', "✗");
-        Ok(Self { setup: lab.setup(), frames: lab.status().frames, verdict, moments: seen })
+        let claim = claim_of(&scenario, &measured);
+        Ok(Self { setup: lab.setup(), frames: lab.status().frames, verdict, claim, moments: seen })
     }
 
-    /// The places of the columns that a table shows: those that hold something. A detail is left out unless the script
-    /// asks for it or it proves a failure.
-    pub fn columns(&self) -> Vec<usize> {
+    /// The places of the columns that the table of a moment shows: those that hold something, or did at a moment before
+    /// it. A detail is left out unless the script asks for it or it proves a failure; so are the zeros of a wide table.
+    /// The element chooses alike, in `www/element/columns.js`.
+    pub fn columns(&self, frame: &Frame) -> Vec<usize> {
+        let columns = &self.setup.columns;
+        let cells = |place: usize| {
+            let so_far = self.moments.iter().filter(|seen| seen.frame.frame <= frame.frame);
+            so_far.flat_map(|seen| &seen.frame.rows).filter_map(move |row| Some((row, row.cells.get(place)?)))
+        };
         let lines = self.setup.script.lines().filter(|line| line.starts_with("expect"));
         let expected: Vec<&str> = lines.flat_map(str::split_whitespace).collect();
-        let rows = || self.moments.iter().flat_map(|seen| &seen.frame.rows);
-        let is_failed = |place: usize| rows().any(|row| row.cells.get(place).is_some_and(|cell| cell.is_failed));
+        let is_needed = |place: usize| {
+            let is_failed = frame.rows.iter().any(|row| row.cells.get(place).is_some_and(|cell| cell.is_failed));
+            is_failed || expected.contains(&columns[place].id)
+        };
         let is_used = |place: usize| {
-            rows().any(|row| {
-                let cell = row.cells.get(place);
-                cell.is_some_and(|cell| !cell.values.is_empty() || (cell.is_changed && row.status_was.is_empty()))
+            cells(place).any(|(row, cell)| {
+                !cell.values.is_empty() || cell.is_failed || (cell.is_changed && row.status_was.is_empty())
             })
         };
-        let columns = self.setup.columns.iter().enumerate();
-        columns
-            .filter(|(place, column)| {
-                let is_usual = !column.is_detail || expected.contains(&column.id);
-                is_failed(*place) || (is_used(*place) && is_usual)
-            })
-            .map(|(place, _)| place)
-            .collect()
+        let is_usual = |place: &usize| is_used(*place) && (!columns[*place].is_detail || is_needed(*place));
+        let is_zero = |place: &usize| {
+            !is_needed(*place)
+                && cells(*place).all(|(_, cell)| !cell.is_failed && cell.values.iter().all(|value| value == "0"))
+        };
+        let mut places: Vec<usize> = (0..columns.len()).filter(is_usual).collect();
+        // A single one is a count that has yet to begin.
+        if places.len() > WIDE_COLUMNS && places.iter().copied().filter(is_zero).count() > 1 {
+            places.retain(|place| !is_zero(place));
+        }
+        places
     }
 
     /// The whole as a JSON object, without a line's end.
@@ -179,6 +196,19 @@ impl Figure {
     pub fn place(&self, frame: &Frame) -> String {
         format!("frame {} of {} · {}", frame.frame, self.frames, clock(frame.time_ms))
     }
+}
+
+/// What a document may say of a run that has ended as it declares.
+fn claim_of(scenario: &Scenario, measured: &Measured) -> Option<String> {
+    if scenario.expectations.is_empty() {
+        return None;
+    }
+    if measured.given.standing != "broken" {
+        return Some("This run holds.".to_owned());
+    }
+    let Some(fix) = scenario.fix() else { return Some("This run breaks.".to_owned()) };
+    let word = |(id, is_on): (&str, bool)| format!("`{id}` {}", if is_on { "on" } else { "off" });
+    Some(format!("This run breaks; with {} it holds.", fix.switches().map(word).collect::<Vec<_>>().join(", ")))
 }
 
 /// The frame of a moment.

@@ -16,7 +16,11 @@ pub fn html(figure: &Figure, asked: &FigureOptions) -> String {
     let first = figure.moments.first().map_or(0, |seen| seen.frame.frame);
     let (seed, title) = (escaped(&figure.setup.seed), escaped(&figure.setup.title));
     let mut attributes = format!("frame=\"{first}\" seed=\"{seed}\" label=\"{title}\"");
-    for (name, value) in [("view", asked.view.word()), ("controls", asked.controls.as_str())] {
+    let frames: Vec<String> = figure.moments.iter().map(|seen| seen.frame.frame.to_string()).collect();
+    let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
+    for (name, value) in
+        [("frames", frames.as_str()), ("view", asked.view().word()), ("controls", asked.controls.as_str())]
+    {
         if !value.is_empty() {
             let _ = write!(attributes, " {name}=\"{}\"", escaped(value));
         }
@@ -24,12 +28,11 @@ pub fn html(figure: &Figure, asked: &FigureOptions) -> String {
     // A block of its own for every reader of Markdown: some know the names of all elements, and not this one.
     let _ = writeln!(out, "<div class=\"lab-embed\">\n<consensus-lab {attributes}>\n<figure class=\"lab-figure\">");
     let _ = writeln!(out, "<p class=\"lab-title\">{title}</p>");
-    let columns = figure.columns();
     for seen in &figure.moments {
-        if asked.view == View::Table {
-            table(&mut out, figure, &columns, &seen.frame);
+        if asked.view() == View::Table {
+            table(&mut out, figure, &figure.columns(&seen.frame), &seen.frame);
         } else {
-            let _ = writeln!(out, "<div class=\"lab-scroll\">{}</div>", svg::drawing(figure, seen, asked.view));
+            let _ = writeln!(out, "<div class=\"lab-scroll\">{}</div>", svg::drawing(figure, seen, asked.view()));
         }
         let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escaped(&seen.frame.sentence));
         if !seen.frame.reasons.is_empty() {
@@ -69,9 +72,10 @@ fn cell(cell: &Cell) -> String {
         (false, true) => " class=\"changed\"",
         (false, false) => "",
     };
-    let text = if cell.text.is_empty() { "–".to_owned() } else { escaped(&cell.text) };
+    // As in the element, a dash stands only for what has just gone.
+    let text = if cell.text.is_empty() && cell.is_changed { "–".to_owned() } else { escaped(&cell.text) };
     let sign = if cell.is_failed { "✗ " } else { "" };
-    match cell.was.as_deref().filter(|was| !was.is_empty()) {
+    match cell.was.as_deref().filter(|was| !was.is_empty() && *was != cell.text) {
         Some(was) => format!("<td{class}>{sign}<del>{}</del> → <b>{text}</b></td>", escaped(was)),
         None => format!("<td{class}>{sign}{text}</td>"),
     }

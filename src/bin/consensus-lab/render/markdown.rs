@@ -9,8 +9,8 @@ use super::figure::Figure;
 /// The whole, with a line's end.
 pub fn markdown(figure: &Figure) -> String {
     let mut out = format!("**{}**\n", escaped(&figure.setup.title));
-    let columns = figure.columns();
     for seen in &figure.moments {
+        let columns = figure.columns(&seen.frame);
         let titles = columns.iter().filter_map(|place| figure.setup.columns.get(*place)).map(|column| column.title);
         let heads: Vec<String> = std::iter::once("Node").chain(titles).map(escaped).collect();
         let _ = writeln!(out, "\n| {} |\n|{}", heads.join(" | "), "---|".repeat(heads.len()));

@@ -5,12 +5,14 @@
 //! run that does not end as it declares gives no figure: so a document cannot say what is not so.
 
 mod blocks;
+mod claim;
 mod figure;
 mod html;
 mod markdown;
 mod markup;
 mod mdbook;
 mod svg;
+mod switched;
 
 use std::fs;
 use std::io::Write;
@@ -56,7 +58,10 @@ impl View {
 struct FigureOptions {
     moments: Vec<Moment>,
     form: Form,
-    view: View,
+    /// `None` for what the form usually shows: a picture in SVG, else a table.
+    view: Option<View>,
+    /// Rules that are switched on top of the script's: `+a -b`.
+    rules: Option<String>,
     /// The buttons of the element; empty for the usual ones.
     controls: String,
     seed: u64,
@@ -66,17 +71,31 @@ struct FigureOptions {
 
 impl Default for FigureOptions {
     fn default() -> Self {
-        let (form, view) = (Form::Html, View::Table);
-        Self { moments: vec![Moment::Opening], form, view, controls: String::new(), seed: SEED, source: None }
+        Self {
+            moments: vec![Moment::Opening],
+            form: Form::Html,
+            view: None,
+            rules: None,
+            controls: String::new(),
+            seed: SEED,
+            source: None,
+        }
     }
 }
 
 impl FigureOptions {
+    fn view(&self) -> View {
+        self.view.unwrap_or(if self.form == Form::Svg { View::Picture } else { View::Table })
+    }
+
     /// Sets one option by its name, on the command line or behind the fence of a block.
     fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let no = |expected: &str| Err(format!("“{value}” is nothing for “{name}”: expected {expected}."));
         match name {
             "at" => self.moments = vec![value.parse()?],
+            "frames" if value.split(',').count() > MOMENTS_MAX => {
+                return Err(format!("Choose at most {MOMENTS_MAX} frames."));
+            }
             "frames" => self.moments = value.split(',').map(|one| one.trim().parse()).collect::<Result<_, _>>()?,
             "as" => match value {
                 "html" => self.form = Form::Html,
@@ -86,9 +105,9 @@ impl FigureOptions {
                 _ => return no("html, markdown, svg or json"),
             },
             "view" => match value {
-                "table" => self.view = View::Table,
-                "picture" => self.view = View::Picture,
-                "space-time" => self.view = View::SpaceTime,
+                "table" => self.view = Some(View::Table),
+                "picture" => self.view = Some(View::Picture),
+                "space-time" => self.view = Some(View::SpaceTime),
                 _ => return no("table, picture or space-time"),
             },
             "controls" => match value {
@@ -99,6 +118,7 @@ impl FigureOptions {
                 Ok(seed) => self.seed = seed,
                 Err(_) => return no("a whole number"),
             },
+            "rules" => self.rules = Some(value.replace(',', " ")),
             "src" => self.source = Some(value.into()),
             _ => return Err(format!("There is no option “{name}”: {OPTIONS}.")),
         }
@@ -107,15 +127,23 @@ impl FigureOptions {
 }
 
 /// What stands in a message about a wrong option.
-const OPTIONS: &str = "expected at, frames, as, view, controls, seed or src";
+const OPTIONS: &str = "expected at, frames, as, view, controls, rules, seed or src";
+/// The element walks no more frames than these.
+const MOMENTS_MAX: usize = 100;
 
-/// The figure of a script, as text.
-fn draw(script: &str, asked: &FigureOptions) -> Result<String, FigureError> {
-    let figure = Figure::of(script, &asked.moments, asked.seed)?;
+/// The figure of a script, as text. `prose`: what a document says before it.
+fn draw(script: &str, asked: &FigureOptions, prose: &str) -> Result<String, FigureError> {
+    if asked.form == Form::Markdown && asked.view() != View::Table {
+        let words = format!("Markdown has tables only: the view “{}” needs svg or html.", asked.view().word());
+        return Err(Diagnostic::plain(words).into());
+    }
+    let switched = asked.rules.as_deref().map(|rules| switched::script(script, rules)).transpose()?;
+    let figure = Figure::of(switched.as_deref().unwrap_or(script), &asked.moments, asked.seed)?;
+    claim::check(prose, &figure)?;
     match asked.form {
         Form::Html => Ok(html::html(&figure, asked)),
         Form::Markdown => Ok(markdown::markdown(&figure)),
-        Form::Svg => svg::file(&figure, asked),
+        Form::Svg => Ok(svg::file(&figure, asked.view())),
         Form::Json => Ok(format!("{}\n", figure.json())),
     }
 }
@@ -139,7 +167,7 @@ pub fn read(parser: &mut lexopt::Parser) -> Result<Render, CallError> {
             Long("blocks") => has_blocks = true,
             Long("check") => check = Some(parser.value()?.into()),
             Long("seed") => asked.seed = seed(&parser.value()?.string()?)?,
-            Long(name @ ("at" | "frames" | "as" | "view" | "controls")) => {
+            Long(name @ ("at" | "frames" | "as" | "view" | "controls" | "rules")) => {
                 let name = name.to_owned();
                 asked.set(&name, &parser.value()?.string()?).map_err(CallError::Usage)?;
             }
@@ -160,7 +188,7 @@ impl Render {
         let drawn = if self.has_blocks {
             blocks::weave(&text, &self.asked, folder)
         } else {
-            draw(&text, &self.asked).map_err(|refusal| vec![(0, refusal)])
+            draw(&text, &self.asked, "").map_err(|refusal| vec![(0, refusal)])
         };
         let drawn = match drawn {
             Ok(drawn) => drawn,

@@ -1,14 +1,14 @@
-//! A moment as a drawing: the cluster with the messages under way, or the space-time diagram. Lines and words have the
-//! colour of the text around them, so they are right on light and on dark pages.
+//! A moment as a drawing: the table, the cluster with the messages in flight, or the space-time diagram. Lines and
+//! words have the colour of the text around them, so they are right on light and on dark pages.
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 use std::fmt::Write as _;
 
-use consensus_lab::view::{EnvelopeCard, Frame, Row};
+use consensus_lab::view::{Cell, EnvelopeCard, Frame, Row};
 
-use super::figure::{Figure, FigureError, Seen};
+use super::View;
+use super::figure::{Figure, Seen};
 use super::markup::escaped;
-use super::{FigureOptions, View};
 
 /// With more nodes than this the picture would hide more than it shows.
 const NODES_MAX: usize = 24;
@@ -24,6 +24,13 @@ const WORDS: f64 = 30.0;
 const WORDS_MAX: usize = 58;
 /// A message that has not arrived, or never will, goes so far of its way.
 const SHARE_OF_WAY: f64 = 0.6;
+/// Of words: no font is known here, so a character gets as much room as a wide font's usually takes.
+const CHAR_WIDTH: f64 = 0.66;
+const LINE: f64 = 1.45;
+const PADDING: f64 = 0.5;
+/// So many characters stand in a line of a cell, and in one of the sentence below a moment.
+const CELL_CHARS: usize = 28;
+const CAPTION_CHARS: usize = 60;
 
 const ACCENT: &str = "#3f7fbf";
 const FAILED: &str = "#d0453a";
@@ -36,23 +43,60 @@ struct Point {
     y: f64,
 }
 
-/// The whole as a file of its own, with a line's end; several moments stand below each other in the order of the run.
-///
-/// # Errors
-/// Several moments: a drawing shows one.
-pub fn file(figure: &Figure, asked: &FigureOptions) -> Result<String, FigureError> {
-    let [seen] = figure.moments.as_slice() else {
-        return Err(FigureError::Untrue("A drawing shows one moment: write --at instead of --frames.".to_owned()));
-    };
-    let view = if asked.view == View::Table { View::Picture } else { asked.view };
-    Ok(format!("{}\n", drawing(figure, seen, view)))
+/// Width, height, and the elements in between.
+type Drawn = (f64, f64, String);
+
+/// The whole as a file of its own, with a line's end. Several moments stand below each other in the order of the run,
+/// each with its sentence and its place; a table has these anyway.
+pub fn file(figure: &Figure, view: View) -> String {
+    if let ([seen], View::Picture | View::SpaceTime) = (figure.moments.as_slice(), view) {
+        return format!(
+            "{}
+",
+            drawing(figure, seen, view)
+        );
+    }
+    let (mut width, mut top, mut out) = (CAPTION_CHARS as f64 * CHAR_WIDTH, 0.0, String::new());
+    for seen in &figure.moments {
+        let (own_width, height, body) = moment(figure, seen, view);
+        let _ = write!(out, "<g transform=\"translate(0 {})\">{body}</g>", round(top));
+        width = width.max(own_width);
+        top += height;
+        for words in wrapped(&seen.frame.sentence, CAPTION_CHARS) {
+            top += LINE;
+            text(&mut out, Point { x: PADDING, y: top }, "", "", &words);
+        }
+        let place = figure.place(&seen.frame);
+        text(&mut out, Point { x: PADDING, y: top + LINE }, "", " font-size=\".87\" opacity=\".75\"", &place);
+        top += 2.0 * LINE;
+    }
+    let labels: Vec<String> = figure.moments.iter().map(|seen| label(figure, &seen.frame)).collect();
+    format!(
+        "{}
+",
+        framed(figure, &labels.join(" "), (round(width), round(top), out))
+    )
 }
 
 /// One moment, as one line.
 pub fn drawing(figure: &Figure, seen: &Seen, view: View) -> String {
-    let (width, height, body) =
-        if view == View::SpaceTime { space_time(seen) } else { cluster(&seen.frame, &seen.messages) };
-    let label = format!("{}: {}. {}", figure.setup.title, figure.place(&seen.frame), seen.frame.sentence);
+    framed(figure, &label(figure, &seen.frame), moment(figure, seen, view))
+}
+
+fn moment(figure: &Figure, seen: &Seen, view: View) -> Drawn {
+    match view {
+        View::Table => table(figure, &seen.frame),
+        View::Picture => cluster(&seen.frame, &seen.messages),
+        View::SpaceTime => space_time(seen),
+    }
+}
+
+fn label(figure: &Figure, frame: &Frame) -> String {
+    format!("{}. {}", figure.place(frame), frame.sentence)
+}
+
+fn framed(figure: &Figure, label: &str, (width, height, body): Drawn) -> String {
+    let label = format!("{}: {label}", figure.setup.title);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-label=\"{}\" viewBox=\"0 0 {width} {height}\" \
          width=\"{}\" height=\"{}\" fill=\"none\" stroke=\"currentColor\" stroke-width=\".1\" font-family=\"sans-serif\" \
@@ -83,9 +127,69 @@ fn line(out: &mut String, from: Point, to: Point, look: &str) {
     let _ = write!(out, "<path d=\"M{x1} {y1}L{x2} {y2}\"{look}/>");
 }
 
+/// A text in lines of at most so many characters; a longer word has a line to itself.
+fn wrapped(words: &str, chars_max: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in words.split_whitespace() {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + word.chars().count() < chars_max => line.extend([" ", word]),
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
+
+// ---- the table ----
+
+/// A cell of the table: its lines, and the colour that marks it, if any.
+type Field = (Vec<String>, Option<&'static str>);
+
+fn table(figure: &Figure, frame: &Frame) -> Drawn {
+    let columns = figure.columns(frame);
+    let plain = |words: &str| (wrapped(words, CELL_CHARS), None);
+    let titles = columns.iter().map(|place| figure.setup.columns[*place].title);
+    let mut rows: Vec<Vec<Field>> = vec![std::iter::once("Node").chain(titles).map(plain).collect()];
+    for row in &frame.rows {
+        let name = if row.status == "running" { row.name.clone() } else { format!("{} ({})", row.name, row.status) };
+        let cells = columns.iter().map(|place| row.cells.get(*place).map(field).unwrap_or_default());
+        rows.push(std::iter::once(plain(&name)).chain(cells).collect());
+    }
+    let chars = |at: usize| rows.iter().flat_map(|row| &row[at].0).map(|words| words.chars().count()).max();
+    let widths: Vec<f64> =
+        (0..=columns.len()).map(|at| chars(at).unwrap_or(0) as f64 * CHAR_WIDTH + 3.0 * PADDING).collect();
+    let width: f64 = widths.iter().sum();
+    let (mut top, mut out) = (0.0, String::new());
+    for (number, row) in rows.iter().enumerate() {
+        let bottom = top + row.iter().map(|(lines, _)| lines.len()).max().unwrap_or(1) as f64 * LINE + PADDING;
+        line(&mut out, Point { x: 0.0, y: bottom }, Point { x: width, y: bottom }, " opacity=\".25\"");
+        let mut left = 0.0;
+        for (at, ((lines, colour), room)) in row.iter().zip(&widths).enumerate() {
+            let look = if number == 0 || at == 0 { " font-weight=\"600\"" } else { "" };
+            for (down, words) in (1..).zip(lines) {
+                text(&mut out, Point { x: left + PADDING, y: top + f64::from(down) * LINE - 0.15 }, "", look, words);
+            }
+            if let Some(colour) = colour {
+                let look = format!(" stroke=\"{colour}\" stroke-width=\".18\"");
+                line(&mut out, Point { x: left, y: bottom }, Point { x: left + room, y: bottom }, &look);
+            }
+            left += room;
+        }
+        top = bottom;
+    }
+    (round(width), round(top + PADDING), out)
+}
+
+fn field(cell: &Cell) -> Field {
+    let now = if cell.text.is_empty() && cell.is_changed { "–" } else { cell.text.as_str() };
+    let was = cell.was.as_deref().filter(|was| !was.is_empty() && *was != cell.text);
+    let was = was.map(|was| format!("{was} → ")).unwrap_or_default();
+    let (sign, colour) = if cell.is_failed { ("✗ ", Some(FAILED)) } else { ("", cell.is_changed.then_some(ACCENT)) };
+    (wrapped(&format!("{sign}{was}{now}"), CELL_CHARS), colour)
+}
+
 // ---- the cluster ----
 
-fn cluster(frame: &Frame, messages: &[EnvelopeCard]) -> (f64, f64, String) {
+fn cluster(frame: &Frame, messages: &[EnvelopeCard]) -> Drawn {
     let count = frame.rows.len();
     let mut out = String::new();
     if count == 0 || count > NODES_MAX {
@@ -178,7 +282,7 @@ fn node(out: &mut String, row: &Row, at: Point) {
 
 // ---- space and time ----
 
-fn space_time(seen: &Seen) -> (f64, f64, String) {
+fn space_time(seen: &Seen) -> Drawn {
     let (rows, story) = (&seen.frame.rows, &seen.story);
     let from = story.first().map_or(seen.frame.frame, |one| one.frame);
     let lane = |index: usize| WORDS + (index as f64 + 0.5) * LANE;
