@@ -34,17 +34,18 @@ function slugOf(text) {
 }
 
 /**
- * The words before a figure say how its run ends, in a sentence that begins with “This run”.
+ * The words before each figure say how its run ends. The command line holds such a sentence to what it has measured;
+ * the handbook demands that there is one, and no other sentence that begins like it.
  * @param {string} text - of a chapter, with its figures drawn
- * @returns {string[]} for each figure that has measured something else, what to write
+ * @returns {string[]} for each figure that has none, what to write
  */
-export function wrongVerdicts(text) {
-  const figures = /(.*?)^<div class="lab-embed">.*?label="(.*?)".*?<figcaption>(.*?)<.*?<\/consensus-lab>/gmsy;
-  return [...text.matchAll(figures)].flatMap(([, words = '', title, measured = '']) => {
-    const rules = measured.split('✓ with ')[1]?.replace(/\w+(?= (on|off)\b)/g, '`$&`');
-    const right = `This run ${measured.startsWith('✓') ? 'holds' : 'breaks'}${rules ? `; with ${rules} it holds` : ''}.`;
-    const said = words.replace(/\s+/g, ' ').match(/This run [^.]*\./g) ?? [];
-    return said.join(' ') === right ? [] : [`the one verdict before “${title}” must be: ${right}`];
+export function missingVerdicts(text) {
+  const figures = /(.*?)^<div class="lab-embed">.*?label="(.*?)".*?<\/consensus-lab>/gmsy;
+  return [...text.matchAll(figures)].flatMap(([, words = '', title]) => {
+    const prose = words.replace(/^(```|~~~).*?^\1/gms, '').replace(/\s+/g, ' ');
+    const [first = '', ...more] = prose.match(/This run [^.]*\./g) ?? [];
+    const isOne = /^This run (holds|breaks)/.test(first) && more.length === 0;
+    return isOne ? [] : [`write one verdict before “${title}”: “This run holds.” or “This run breaks.”`];
   });
 }
 
@@ -62,7 +63,7 @@ export async function buildHandbook() {
     const drawn = await run(program, ['render', '--blocks', path.join('docs', chapter.file)], { mode: 'capture' });
     if (drawn.status !== 0) wrong.push(drawn.output.trim());
     else await writeChapter(chapter, drawn.output, all);
-    wrong.push(...wrongVerdicts(drawn.output).map((words) => `docs/${chapter.file}: ${words}`));
+    wrong.push(...missingVerdicts(drawn.output).map((words) => `docs/${chapter.file}: ${words}`));
   }
   if (wrong.length > 0) throw new Stop(`The handbook says what is not so.\n${wrong.join('\n')}`);
   return all.length;

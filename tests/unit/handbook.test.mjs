@@ -1,21 +1,20 @@
-// A sentence of the handbook about a verdict is compared with what the figure behind it has measured.
+// Each figure of the handbook has a sentence about its verdict before it. That it is true, tests/cli.rs holds.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { wrongVerdicts } from '../../xtask/handbook.mjs';
+import { missingVerdicts } from '../../xtask/handbook.mjs';
 
-/** @param {string} words @param {string} measured */
-const told = (words, measured) =>
-  `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n<figcaption>${measured}</figcaption>\n</consensus-lab>\n`;
-const BROKEN = '✗ broken, as declared; ✓ with a on, b off';
+/** @param {string} words */
+const told = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n</consensus-lab>\n`;
 
-test('true sentences pass, wherever their lines end', () => {
-  const text = told('This run holds.', '✓ holds') + told('This run\nbreaks; with `a` on, `b` off it holds.', BROKEN);
-  assert.deepEqual(wrongVerdicts(text), []);
+test('a verdict before each figure passes, wherever its lines end', () => {
+  const text = told('This run holds.') + told('This run\nbreaks; with `a` on, `b` off it holds.');
+  assert.deepEqual(missingVerdicts(text), []);
 });
 
-test('a wrong verdict, a wrong rule, a second verdict and none at all are told with the true sentence', () => {
-  const right = 'This run breaks; with `a` on, `b` off it holds.';
-  for (const words of ['This run holds.', right.replace('`a`', '`c`'), `${right} This run holds.`, 'Look:'])
-    assert.deepEqual(wrongVerdicts(told(words, BROKEN)), [`the one verdict before “Two” must be: ${right}`]);
+test('no verdict, a second one, and one that the command line would not check are told', () => {
+  for (const words of ['Look:', 'This run breaks. This run holds.', 'This run works.', '```\nThis run holds.\n```'])
+    assert.deepEqual(missingVerdicts(told('This run holds.') + told(words)), [
+      'write one verdict before “Two”: “This run holds.” or “This run breaks.”',
+    ]);
 });
