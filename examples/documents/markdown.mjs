@@ -9,10 +9,11 @@ import path from 'node:path';
 
 const LANGUAGE = 'consensus-lab';
 
-/** The figure of a block in a file, as HTML; throws where the run is not as it says. */
-function draw(options, script, file = '.') {
-  const input = `~~~~~~${LANGUAGE} ${options}\n${script.trimEnd()}\n~~~~~~\n`;
-  return execFileSync(LANGUAGE, ['render', '--blocks', '-'], { input, encoding: 'utf8', cwd: path.dirname(file) });
+/** The figure of a block in a file, as HTML; throws where the run is not as it, or the prose before it, says. */
+function draw(prose, options, script, file = '.') {
+  const input = `> ${prose.replace(/\s+/g, ' ')}\n~~~~~~${LANGUAGE} ${options}\n${script.trimEnd()}\n~~~~~~\n`;
+  const text = execFileSync(LANGUAGE, ['render', '--blocks', '-'], { input, encoding: 'utf8', cwd: path.dirname(file) });
+  return text.slice(text.indexOf('\n') + 1);
 }
 
 /** MDX takes no HTML. This is `<div dangerouslySetInnerHTML={{ __html: html }} />`. */
@@ -26,13 +27,14 @@ function asJsx(html) {
 }
 
 export function remarkLab({ jsx = false } = {}) {
-  const visit = (node, file) => {
-    for (const child of node.children ?? []) visit(child, file);
+  const visit = (node, file, prose) => {
+    for (const child of node.children ?? []) visit(child, file, prose);
+    if (node.type === 'text' || node.type === 'inlineCode') prose.push(node.value);
     if (node.type !== 'code' || node.lang !== LANGUAGE) return;
-    const html = draw(node.meta ?? '', node.value, file.path);
+    const html = draw(prose.splice(0).join(' '), node.meta ?? '', node.value, file.path);
     Object.assign(node, jsx ? asJsx(html) : { type: 'html', value: html });
   };
-  return visit;
+  return (tree, file) => visit(tree, file, []);
 }
 
 export function markdownItLab(md) {
@@ -40,7 +42,9 @@ export function markdownItLab(md) {
   md.renderer.rules.fence = (tokens, at, settings, env, ...rest) => {
     const [language, ...options] = tokens[at].info.trim().split(/\s+/);
     if (language !== LANGUAGE) return usual(tokens, at, settings, env, ...rest);
+    const last = tokens.slice(0, at).findLastIndex(({ type, info }) => type === 'fence' && info.trim().startsWith(LANGUAGE));
+    const prose = tokens.slice(last + 1, at).flatMap(({ type, content }) => (type === 'inline' ? content : []));
     // VitePress reads a page as a template of Vue, which would take the element for a component that is missing.
-    return `<div v-pre>${draw(options.join(' '), tokens[at].content, env?.path)}</div>\n`;
+    return `<div v-pre>${draw(prose.join(' '), options.join(' '), tokens[at].content, env?.path)}</div>\n`;
   };
 }

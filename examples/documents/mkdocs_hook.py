@@ -1,10 +1,11 @@
 """MkDocs: draws each fenced block of the language consensus-lab.
 
-In mkdocs.yml:
+With the files of the npm package in docs/lab, in mkdocs.yml:
 
     hooks: [mkdocs_hook.py]
-    extra_css: [embed.css]
-    extra_javascript: [consensus-lab.js]
+    extra_css: [lab/embed.css]
+    extra_javascript: [{path: lab/element.js, type: module}]
+    exclude_docs: lab/*.md
 """
 
 import os

@@ -1,19 +1,22 @@
-"""Sphinx: the directive consensus-lab draws the script that stands in it.
+"""Sphinx: the directive consensus-lab draws the script that stands in it, or the one that :src: names.
 
-In conf.py:
+With the files of the npm package in _static/lab, in conf.py:
 
     extensions = ["sphinx_lab"]
-    html_css_files = ["embed.css"]
-    html_js_files = ["consensus-lab.js"]
+    html_static_path = ["_static"]
+    html_css_files = ["lab/embed.css"]
+    html_js_files = [("lab/element.js", {"type": "module"})]
 """
 
+import os
 import subprocess
+from itertools import takewhile
 
 from docutils import nodes
 from sphinx.errors import ExtensionError
 from sphinx.util.docutils import SphinxDirective
 
-OPTIONS = ("at", "frames", "view", "controls", "seed")
+OPTIONS = ("at", "frames", "view", "controls", "rules", "seed", "src")
 
 
 class Lab(SphinxDirective):
@@ -21,12 +24,19 @@ class Lab(SphinxDirective):
     option_spec = dict.fromkeys(OPTIONS, str)
 
     def run(self):
-        options = [word for name, value in self.options.items() for word in (f"--{name}", value)]
-        command = ["consensus-lab", "render", *options, "-"]
-        done = subprocess.run(command, input="\n".join(self.content), capture_output=True, encoding="utf-8")
+        folder = os.path.dirname(self.env.doc2path(self.env.docname))
+        if "src" in self.options:
+            self.env.note_dependency(os.path.join(folder, self.options["src"]))
+        # The prose of this section since its last figure: the command checks a verdict in it.
+        before = takewhile(lambda node: not isinstance(node, nodes.raw), reversed(self.state.parent.children))
+        prose = " ".join(node.astext() for node in before if isinstance(node, nodes.paragraph))
+        options = [f"{name}={','.join(value.replace(',', ' ').split())}" for name, value in self.options.items()]
+        lines = [" ".join([">", *prose.split()]), " ".join(["~~~~~~consensus-lab", *options]), *self.content, "~~~~~~"]
+        command = ["consensus-lab", "render", "--blocks", "-"]
+        done = subprocess.run(command, input="\n".join(lines), capture_output=True, encoding="utf-8", cwd=folder)
         if done.returncode != 0:
             raise ExtensionError(f"{self.env.docname}, line {self.lineno}: {done.stderr}")
-        return [nodes.raw("", done.stdout, format="html")]
+        return [nodes.raw("", done.stdout.split("\n", 1)[1], format="html")]
 
 
 def setup(app):

@@ -29,8 +29,12 @@ verdict  holds
 `;
 const WRONG = SCRIPT.replace('is b', 'is c');
 
-/** @param {string} script */
-const markdown = (script) => `# Hosts\n\n\`\`\`consensus-lab at=end\n${script}\`\`\`\n\nThe end.\n`;
+const [HOLDS, BREAKS] = ['This run holds.', 'This run breaks.'];
+const MODULE = /<script (?=[^>]*type="module")[^>]*src="[^"]*lab\/element\.js/;
+
+/** @param {string} script @param {string} [claim] */
+const markdown = (script, claim = HOLDS) =>
+  `# Hosts\n\n${claim}\n\n\`\`\`consensus-lab at=end\n${script}\`\`\`\n\nThe end.\n`;
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'consensus-lab-documents-'));
 const python = path.join(scratch, 'python');
@@ -79,24 +83,38 @@ function assertFigure(host, html) {
 
 /**
  * @param {string} name
- * @param {(script: string, name: string) => {status: number | null, words: string, page: () => string}} build
+ * @param {(script: string, name: string, claim?: string) =>
+ *   {status: number | null, words: string, page: () => string}} build
+ * @param {{hasProse?: boolean, hasModule?: boolean}} [options] - whether the command gets the words before a figure,
+ *   and whether the adapter says how the element is loaded
  */
-function tool(name, build) {
+function tool(name, build, { hasProse = true, hasModule = false } = {}) {
   test(`${name} draws a figure, and no figure of what is not so`, () => {
     const good = build(SCRIPT, `${name}-good`);
     assert.equal(good.status, 0, good.words);
     assertFigure(name, good.page());
+    if (hasModule) assert.match(good.page(), MODULE);
     const bad = build(WRONG, `${name}-bad`);
     assert.notEqual(bad.status, 0);
     assert.match(bad.words, /declared to hold, but broken/);
+    if (!hasProse) return;
+    const untrue = build(SCRIPT, `${name}-untrue`, BREAKS);
+    assert.notEqual(untrue.status, 0);
+    assert.match(untrue.words, /must be: This run holds/);
   });
 }
 
-tool('mdBook', (script, name) => {
+/** The settings that an adapter's first lines tell an author to write. @param {string} file */
+function settingsOf(file) {
+  const [, words = ''] = readFileSync(path.join(EXAMPLES, file), 'utf8').split('"""');
+  return `${words.match(/(?<=^ {4}).*/gm)?.join('\n')}\n`;
+}
+
+tool('mdBook', (script, name, claim) => {
   const folder = project(name, {
     'book.toml': '[book]\ntitle = "Hosts"\n[preprocessor.consensus-lab]\ncommand = "consensus-lab mdbook"\n',
     'src/SUMMARY.md': '- [Hosts](hosts.md)\n',
-    'src/hosts.md': markdown(script),
+    'src/hosts.md': markdown(script, claim),
   });
   return {
     ...call('mdbook', ['build'], folder),
@@ -133,50 +151,67 @@ test('itf-py reads what the lab writes as ITF', () => {
   assert.match(words, /itf-py reads \d+ states/);
 });
 
-tool('MkDocs', (script, name) => {
-  const folder = project(name, {
-    'mkdocs.yml': 'site_name: Hosts\nhooks: [mkdocs_hook.py]\n',
-    'docs/index.md': markdown(script),
-  });
-  copyFileSync(path.join(EXAMPLES, 'mkdocs_hook.py'), path.join(folder, 'mkdocs_hook.py'));
-  return {
-    ...call('mkdocs', ['build'], folder),
-    page: () => readFileSync(path.join(folder, 'site/index.html'), 'utf8'),
-  };
-});
+tool(
+  'MkDocs',
+  (script, name, claim) => {
+    const folder = project(name, {
+      'mkdocs.yml': `site_name: Hosts\n${settingsOf('mkdocs_hook.py')}`,
+      'docs/index.md': markdown(script, claim),
+    });
+    copyFileSync(path.join(EXAMPLES, 'mkdocs_hook.py'), path.join(folder, 'mkdocs_hook.py'));
+    return {
+      ...call('mkdocs', ['build'], folder),
+      page: () => readFileSync(path.join(folder, 'site/index.html'), 'utf8'),
+    };
+  },
+  { hasModule: true },
+);
 
-tool('Sphinx', (script, name) => {
-  const inside = script.trimEnd().replace(/^(?=.)/gm, '   ');
-  const folder = project(name, {
-    'conf.py': 'import sys\nsys.path.insert(0, ".")\nextensions = ["sphinx_lab"]\n',
-    'index.rst': `Hosts\n=====\n\n.. consensus-lab::\n   :at: end\n\n${inside}\n`,
-  });
-  copyFileSync(path.join(EXAMPLES, 'sphinx_lab.py'), path.join(folder, 'sphinx_lab.py'));
-  return {
-    ...call('sphinx-build', ['.', 'out'], folder),
-    page: () => readFileSync(path.join(folder, 'out/index.html'), 'utf8'),
-  };
-});
+tool(
+  'Sphinx',
+  (script, name, claim = HOLDS) => {
+    const inside = script.trimEnd().replace(/^(?=.)/gm, '   ');
+    const folder = project(name, {
+      'conf.py': `import sys\nsys.path.insert(0, ".")\n${settingsOf('sphinx_lab.py')}`,
+      '_static/lab/element.js': '',
+      'hosts.txt': script,
+      'index.rst': `Hosts\n=====\n\n${claim}\n\n.. consensus-lab::\n   :at: end\n\n${inside}\n\n.. consensus-lab::\n   :src: hosts.txt\n   :rules: -redial\n`,
+    });
+    copyFileSync(path.join(EXAMPLES, 'sphinx_lab.py'), path.join(folder, 'sphinx_lab.py'));
+    return {
+      ...call('sphinx-build', ['.', 'out'], folder),
+      page: () => readFileSync(path.join(folder, 'out/index.html'), 'utf8'),
+    };
+  },
+  { hasModule: true },
+);
 
-tool('rustdoc', (script, name) => {
-  const folder = path.join(scratch, name);
-  cpSync(path.join(EXAMPLES, 'rustdoc'), folder, { recursive: true });
-  writeFileSync(path.join(folder, 'hosts.txt'), script);
-  return {
-    ...call('cargo', ['doc', '--offline'], folder),
-    page: () => readFileSync(path.join(folder, 'target/doc/hosts/index.html'), 'utf8'),
-  };
-});
+tool(
+  'rustdoc',
+  (script, name) => {
+    const folder = path.join(scratch, name);
+    cpSync(path.join(EXAMPLES, 'rustdoc'), folder, { recursive: true });
+    writeFileSync(path.join(folder, 'hosts.txt'), script);
+    return {
+      ...call('cargo', ['doc', '--offline'], folder),
+      page: () => readFileSync(path.join(folder, 'target/doc/hosts/index.html'), 'utf8'),
+    };
+  },
+  { hasProse: false },
+);
 
 test('remark and markdown-it draw a figure, and no figure of what is not so', async () => {
   const { markdownItLab, remarkLab } = await import(path.join(EXAMPLES, 'markdown.mjs'));
-  const woven = (/** @type {string} */ script) => String(remark().use(remarkLab).processSync(markdown(script)));
-  const made = (/** @type {string} */ script) => markdownIt().use(markdownItLab).render(markdown(script));
+  const woven = (/** @type {string} */ script, claim = HOLDS) =>
+    String(remark().use(remarkLab).processSync(markdown(script, claim)));
+  const made = (/** @type {string} */ script, claim = HOLDS) =>
+    markdownIt().use(markdownItLab).render(markdown(script, claim));
   for (const [host, draw] of /** @type {const} */ ([
     ['remark', woven],
     ['markdown-it', made],
   ])) {
     assertFigure(host, draw(SCRIPT));
     assert.throws(() => draw(WRONG), /declared to hold, but broken/);
+    assert.throws(() => draw(SCRIPT, BREAKS), /must be: This run holds/);
   }
 });

@@ -86,7 +86,8 @@ eachBrowser('a page pays for the lab once it is seen, and little before', async 
   );
   await page.waitForFunction(() => customElements.get('consensus-lab'));
   assertCost('React 19, Vue 3, Svelte 5', await fetched(page, '/pkg/'));
-  assertCost('any page', kilobytes(readFileSync(new URL('../../pkg/consensus-lab.js', import.meta.url))));
+  assertCost('any page', await fetched(page, '/pkg/'));
+  assertCost('a page from a disk', kilobytes(readFileSync(new URL('../../pkg/consensus-lab.js', import.meta.url))));
   await page.evaluate(() => /** @type {any} */ (window).change({ shown: true }));
   await page.waitForSelector('consensus-lab[ready]');
   assertCost('a lab that is seen', await fetched(page, '/pkg/'));
