@@ -1,7 +1,7 @@
 // The package as it is published: nothing to warn of, nothing twice, harmless on a server, and at home on a CDN.
 
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
@@ -17,7 +17,7 @@ const PACKAGE = installPackage(FOLDER);
 test('publint, npm and cargo warn of nothing', async () => {
   assert.deepEqual((await publint({ pkgDir: PACKAGE, pack: false })).messages, []);
   const npm = succeed('npm publish --dry-run', path.join(ROOT, 'pkg'));
-  const cargo = succeed('cargo publish --dry-run --no-verify --allow-dirty', ROOT);
+  const cargo = succeed('cargo publish --dry-run --allow-dirty', ROOT);
   const warnings = `${npm.words}${cargo.words}`.match(/^(npm warn|warning).*/gm) ?? [];
   assert.deepEqual(
     warnings.filter((line) => !/dry.run/.test(line)),
@@ -30,6 +30,17 @@ test('no file is there twice', () => {
   const contents = files.map((file) => readFileSync(file, 'latin1'));
   assert.deepEqual(
     files.filter((_, place) => contents.indexOf(contents[place]) !== place),
+    [],
+  );
+});
+
+test('scripts and cores have their Brotli and gzip beside them', () => {
+  // The one file is compressed already, and the build leaves files of a packet or less alone.
+  const isWorthIt = (file) => !file.endsWith('consensus-lab.js') && statSync(file).size >= 1000;
+  const served = filesUnder(PACKAGE).filter((file) => /\.(js|wasm)$/.test(file) && isWorthIt(file));
+  assert.ok(served.filter((file) => file.endsWith('.wasm')).length >= 7, 'the cores are found');
+  assert.deepEqual(
+    served.flatMap((file) => [`${file}.br`, `${file}.gz`]).filter((file) => !existsSync(file)),
     [],
   );
 });
