@@ -1,0 +1,106 @@
+// A figure of `consensus-lab render` and the element that takes its place show the same, in the same room.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
+import { targetFolder } from '../../xtask/build.mjs';
+import { ROOT } from '../../xtask/shell.mjs';
+import { eachBrowser } from './harness.mjs';
+import { drawn } from './lab.mjs';
+
+/** Cargo builds it with the native run that these tests follow. */
+const PROGRAM = path.join(await targetFolder(), 'debug', 'consensus-lab');
+const PAGE = '/tests/fixture/blank.html';
+const BLOCKS = [
+  'src=raft/fig-8.txt at=first-failure',
+  'src=raft/r-vote-once.txt frames=3,9,13',
+  'src=raft/a-s20-same-length.txt rules=+log_term_vote',
+  'src=pocket/p-06-hello-world.txt at=end',
+];
+
+/**
+ * Within the page: heads, cells and sentence of a table, without what was before and without the timers.
+ * @param {Element} table
+ * @param {Element | null | undefined} sentence
+ */
+function shownIn(table, sentence) {
+  const wordsOf = (/** @type {Element} */ cell) => {
+    const now = /** @type {Element} */ (cell.cloneNode(true));
+    for (const other of now.querySelectorAll('del, small, .status, .durable-sign, .visually-hidden')) other.remove();
+    for (const added of now.querySelectorAll('ins')) added.textContent = added.textContent?.slice(1) ?? '';
+    const words = (now.textContent ?? '').replace(/^[✗→\s]+/, '').replace(/\s+/g, ' ');
+    const marks = ['failed', 'changed'].find((mark) => cell.matches(`td.${mark}`));
+    return marks ? `${words.trim() || '–'} (${marks})` : words.trim();
+  };
+  const rows = [...table.querySelectorAll('tr')].map((row) => [...row.children].map(wordsOf));
+  const timers = rows[0]?.indexOf('Timers');
+  return { rows: rows.map((row) => row.filter((_, at) => at !== timers).join(' | ')), sentence: sentence?.textContent };
+}
+
+eachBrowser(
+  'a figure goes live with its heads, cells and sentences, and nothing moves',
+  async ({ open, intercept }) => {
+    const figures = execFileSync(PROGRAM, ['render', '--blocks', '-'], {
+      input: BLOCKS.map((options) => `~~~consensus-lab ${options}\n~~~\n<p>Words behind it.</p>\n`).join(''),
+      cwd: path.join(ROOT, 'tests', 'scenarios'),
+      encoding: 'utf8',
+    });
+    const body = `<!doctype html><meta charset="utf-8"><link rel="stylesheet" href="/pkg/embed.css">${figures}`;
+    intercept((asked) => (asked === PAGE ? { status: 200, contentType: 'text/html', body } : undefined));
+    const page = await open(PAGE, { height: 2600 });
+    await page.evaluate(`window.shownIn = ${shownIn}`);
+    const written = await page.$$eval('consensus-lab', (labs) =>
+      labs.map((lab) =>
+        [...lab.querySelectorAll('table')].map((table, at) =>
+          shownIn(table, lab.querySelectorAll('.lab-sentence')[at]),
+        ),
+      ),
+    );
+    assert.deepEqual(
+      written.map((moments) => moments.length),
+      [1, 3, 1, 1],
+    );
+
+    await drawn(page);
+    const shift = await page.evaluate(async (script) => {
+      let sum = 0;
+      const add = (/** @type {any} */ entry) => (sum += entry.value);
+      const seen = new PerformanceObserver((list) => list.getEntries().forEach(add));
+      seen.observe({ type: 'layout-shift', buffered: true });
+      await import(script);
+      while (document.querySelector('consensus-lab:not([ready])')) await new Promise(requestAnimationFrame);
+      for (let picture = 0; picture < 3; picture += 1) await new Promise(requestAnimationFrame);
+      seen.takeRecords().forEach(add);
+      return sum;
+    }, '/pkg/element.js');
+    assert.ok(shift <= 0.05, `a layout shift of ${shift}`);
+
+    for (const [place, moments] of written.entries()) {
+      for (const [at, moment] of moments.entries()) {
+        if (at > 0) {
+          await page.click(`.lab-embed:nth-of-type(${place + 1}) consensus-lab >>> .title`);
+          const before = await page.$$eval('consensus-lab', (labs, one) => /** @type {any} */ (labs[one]).frame, place);
+          await page.keyboard.press('ArrowRight');
+          await page.waitForFunction(
+            (one, frame) => /** @type {any} */ (document.querySelectorAll('consensus-lab')[one]).frame !== frame,
+            {},
+            place,
+            before,
+          );
+          await drawn(page);
+        }
+        const live = await page.$$eval(
+          'consensus-lab',
+          (labs, one) => {
+            const part = (/** @type {string} */ selector) => labs[one]?.shadowRoot?.querySelector(selector);
+            return shownIn(/** @type {Element} */ (part('table.state')), part('.story .sentence'));
+          },
+          place,
+        );
+        assert.deepEqual(live, moment, BLOCKS[place]);
+      }
+    }
+  },
+  // Firefox measures no shifts.
+  { browsers: ['chromium'] },
+);
