@@ -221,18 +221,15 @@ fn is_name(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::tests::toy::{Counts, Toy};
 
-    #[cfg(feature = "raft")]
     #[test]
     fn a_context_has_the_defaults_but_for_what_is_given() {
-        use crate::node::RuleBook;
-        use crate::protocol::raft::{Raft, Rules};
-
         let roster = Arc::new(Roster::of_names(["a", "b", "c"]).expect("they are names"));
-        let usual = Context::<Raft>::new(NodeId(2), roster);
+        let usual = Context::<Toy>::new(NodeId(2), roster);
         assert_eq!((usual.name(usual.me), usual.cluster.len(), usual.contact), ("c", 3, None));
-        let mut rules = Rules::default();
-        rules.switch(0, !Rules::cards()[0].default);
+        let rules = Counts::measured();
+        assert_ne!(usual.rules, rules);
         let late = usual.clone().with_cluster([NodeId(0)]).with_contact(NodeId(0)).with_rules(rules.clone());
         assert_eq!(late, Context { cluster: Arc::from([NodeId(0)]), contact: Some(NodeId(0)), rules, ..usual });
     }
