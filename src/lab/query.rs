@@ -81,7 +81,10 @@ impl Query {
         let (mut is_true, mut is_event) = (false, false);
         for all in &mut self.any {
             // A condition sees every frame, whatever the other terms say.
-            let holds = all.iter_mut().fold(true, |holds, term| term.see(here, key, &said) && holds);
+            let mut holds = true;
+            for term in all.iter_mut() {
+                holds &= term.see(here, key, &said);
+            }
             is_true |= holds;
             is_event |= holds && all.iter().any(|term| !matches!(term, Term::Condition(_)));
         }
