@@ -15,8 +15,11 @@ pub const NODES_MAX: usize = 1_000;
 pub const NAME_CHARS_MAX: usize = 24;
 
 /// What surrounds a node's step. Equal contexts give equal steps.
+///
+/// [`Context::new`] makes one, and its `with_` methods change what is not to be the default.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound = "")]
+#[non_exhaustive]
 pub struct Context<P: Protocol> {
     /// The node that takes the step.
     pub me: NodeId,
@@ -39,6 +42,45 @@ pub struct Context<P: Protocol> {
 }
 
 impl<P: Protocol> Context<P> {
+    /// For the node `me`, configured with all nodes of the roster. It has the protocol's default rules and parameters,
+    /// no contact and a disk that is safe at once, and takes no rare branch.
+    pub fn new(me: NodeId, roster: Arc<Roster>) -> Self {
+        Self {
+            me,
+            cluster: roster.ids().collect(),
+            roster,
+            contact: None,
+            rules: P::Rules::default(),
+            params: P::Params::default(),
+            is_disk_slow: false,
+            buggify: Buggify::default(),
+        }
+    }
+
+    /// The same, configured with these nodes alone.
+    #[must_use]
+    pub fn with_cluster(self, cluster: impl IntoIterator<Item = NodeId>) -> Self {
+        Self { cluster: cluster.into_iter().collect(), ..self }
+    }
+
+    /// The same for a node that joins through this member.
+    #[must_use]
+    pub fn with_contact(self, contact: NodeId) -> Self {
+        Self { contact: Some(contact), ..self }
+    }
+
+    /// The same with these rules.
+    #[must_use]
+    pub fn with_rules(self, rules: P::Rules) -> Self {
+        Self { rules, ..self }
+    }
+
+    /// The same with these timeouts, sizes and policies.
+    #[must_use]
+    pub fn with_params(self, params: P::Params) -> Self {
+        Self { params, ..self }
+    }
+
     /// The name of a node.
     pub fn name(&self, node: NodeId) -> &str {
         self.roster.name(node)
@@ -55,15 +97,17 @@ pub struct Roster {
 
 /// Why a name cannot be given to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each says itself in its sentence")]
 #[non_exhaustive]
 pub enum RosterError {
+    /// Another node has this name.
     #[error("There is already a node called “{0}”. Give the new node another name.")]
     NameTaken(String),
+    /// This text is no name; a long one is cut short here.
     #[error(
         "“{0}” cannot be a node's name: use 1 to {NAME_CHARS_MAX} letters, digits, “-”, “_” or “'”, starting with a letter or digit."
     )]
     BadName(String),
+    /// There are [`NODES_MAX`] nodes already.
     #[error("A cluster has at most {NODES_MAX} nodes.")]
     Full,
 }
@@ -177,6 +221,18 @@ fn is_name(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::tests::toy::{Counts, Toy};
+
+    #[test]
+    fn a_context_has_the_defaults_but_for_what_is_given() {
+        let roster = Arc::new(Roster::of_names(["a", "b", "c"]).expect("they are names"));
+        let usual = Context::<Toy>::new(NodeId(2), roster);
+        assert_eq!((usual.name(usual.me), usual.cluster.len(), usual.contact), ("c", 3, None));
+        let rules = Counts::measured();
+        assert_ne!(usual.rules, rules);
+        let late = usual.clone().with_cluster([NodeId(0)]).with_contact(NodeId(0)).with_rules(rules.clone());
+        assert_eq!(late, Context { cluster: Arc::from([NodeId(0)]), contact: Some(NodeId(0)), rules, ..usual });
+    }
 
     #[test]
     fn ranks_follow_the_names_and_not_the_order_of_joining() {
