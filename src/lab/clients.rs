@@ -191,12 +191,15 @@ mod tests {
 
     #[test]
     fn requests_are_numbered_in_an_order_that_explains_their_answers() {
-        let lines = "at 100ms force no_leader at a\nat 2s write x=1 to a\nat 3s read x at a\nat 4s write x=2 to a\n\
+        let lines = "at 500ms force no_leader at a\nat 2s write x=1 to a\nat 3s read x at a\nat 4s write x=2 to a\n\
             at 5s read x at a\nrun 8s\n";
-        assert_eq!(
-            told(lines),
-            "1 write x=1 at a: done x=1\n2 read x at a: done 1\n3 write x=2 at a: done x=2\n4 read x at a: done 2"
-        );
+        for transport in ["direct", "sockets"] {
+            assert_eq!(
+                told(&format!("transport {transport}\n{lines}")),
+                "1 write x=1 at a: done x=1\n2 read x at a: done 1\n3 write x=2 at a: done x=2\n4 read x at a: done 2",
+                "{transport}"
+            );
+        }
     }
 
     #[test]

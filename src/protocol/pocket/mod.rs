@@ -28,6 +28,8 @@ mod youngest;
 #[cfg(test)]
 mod tests;
 
+use std::sync::Arc;
+
 use strum::VariantNames;
 
 use crate::node::{NodeId, Roster};
@@ -176,6 +178,20 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         match request {
             Request::Net(_) => None,
             Request::Inner(request) => P::client_of(request),
+        }
+    }
+
+    fn key_of(request: &Request<P>) -> Option<Arc<str>> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::key_of(request),
+        }
+    }
+
+    fn held_after(request: &Request<P>, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::held_after(request, held, answer),
         }
     }
 
