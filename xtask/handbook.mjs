@@ -97,6 +97,15 @@ async function writeChapter(chapter, text, all) {
   writeFileSync(place, pageOf(chapter, await marked.parse(text), all));
 }
 
+/**
+ * Each figure can be opened in the lab's page.
+ * @param {string} body - of a chapter
+ * @param {string} address - of that page
+ */
+export function withLabPage(body, address) {
+  return body.replace(/^<div class="lab-embed">\n<consensus-lab /gm, (start) => `${start}lab-page="${address}" `);
+}
+
 /** @param {Chapter} chapter @param {string} body @param {Chapter[]} all */
 function pageOf({ title, file }, body, all) {
   const links = all.map((one) => {
@@ -119,7 +128,7 @@ function pageOf({ title, file }, body, all) {
 <body>
 <nav aria-label="Chapters"><ol>${links.join('')}</ol></nav>
 <main>
-${body}</main>
+${withLabPage(body, `${top}/../page/`)}</main>
 </body>
 </html>
 `;

@@ -84,6 +84,10 @@ for (const budget of BUDGETS) {
 eachBrowser('a small element has its room too', async ({ open }) => {
   const page = await open('/tests/fixture/embed.html', { width: 660, height: 700 });
   await ask(page, (element) => element.step(1));
+  const hasLink = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.checkVisibility());
+  assert.equal(await hasLink(), false, 'nobody has said where the lab is');
+  await ask(page, (element, address) => element.setAttribute('lab-page', address), PAGE);
+  assert.equal(await hasLink(), true);
   await drawn(page);
   for (const look of ['light', 'dark', 'wide font']) {
     if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });

@@ -292,7 +292,10 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   await page.locator('.embed .main-button').click();
   await page.waitForFunction(() => /** @type {any} */ (window).copied.length === 1);
   const snippet = await page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).copied[0]));
-  assert.match(snippet, /<consensus-lab scenario="raft\/r-vote-once" controls="mini" frames="11,13" theme="dark">/);
+  assert.match(
+    snippet,
+    /<consensus-lab scenario="raft\/r-vote-once" controls="mini" frames="11,13" theme="dark" lab-page="http[^"#]*\/pkg\/page\/">/,
+  );
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('.embed') === null);
   assert.equal(await ask(page, (element) => element.frame), 13, 'the run stands where it stood');
@@ -313,6 +316,18 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   );
   for (const [index, [, ...cells]] of before.slice(1).entries())
     for (const cell of cells) assert.ok(after?.[index]?.includes(cell ?? ''), `${cell}`);
+  // Its link leads back to the lab, with what was done in it since.
+  const moment = await ask(other, async (element) => {
+    window.open = (url) => Object.assign(window, { opened: url });
+    await element.act('crash Aïcha');
+    return [element.frame, element.lab?.frame().fingerprint, element.status?.branches[1]?.name];
+  });
+  await press(other, '.lab-link');
+  await until(other, () => 'opened' in window);
+  const [address, fragment = ''] = (await other.evaluate(() => `${/** @type {any} */ (window).opened}`)).split('#');
+  const reading = await readLink(fragment, null);
+  assert.ok(reading && 'kept' in reading && address?.endsWith(PAGE), address);
+  assert.deepEqual([reading.kept.frame, reading.kept.fingerprint, reading.kept.seen.branch], moment);
 });
 
 eachBrowser('a cluster is shaken until it breaks, and few faults are found that do', async ({ open }) => {

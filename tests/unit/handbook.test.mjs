@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { wrongVerdicts } from '../../xtask/handbook.mjs';
+import { withLabPage, wrongVerdicts } from '../../xtask/handbook.mjs';
 
 /** @param {string} words @param {string} measured */
 const told = (words, measured) =>
@@ -18,4 +18,9 @@ test('a wrong verdict, a wrong rule, a second verdict and none at all are told w
   const right = 'This run breaks; with `a` on, `b` off it holds.';
   for (const words of ['This run holds.', right.replace('`a`', '`c`'), `${right} This run holds.`, 'Look:'])
     assert.deepEqual(wrongVerdicts(told(words, BROKEN)), [`the one verdict before “Two” must be: ${right}`]);
+});
+
+test('each figure names the lab’s page', () => {
+  const body = withLabPage(told('One.', BROKEN) + told('Two.', BROKEN), '../page/');
+  assert.equal(body.match(/<consensus-lab lab-page="..\/page\/" label="Two">/g)?.length, 2);
 });

@@ -27,6 +27,7 @@ export const ATTRIBUTES = /** @type {const} */ ({
   nohotkeys: { changes: 'look', isFlag: true },
   keys: {},
   label: { changes: 'look' },
+  'lab-page': { changes: 'look', property: 'labPage' },
   theme: {},
   large: { isFlag: true },
 });
@@ -159,6 +160,10 @@ export const WORDS = {
     words: '`page` takes keys while nothing else in the page has the focus, too. It is read when the lab opens.',
   },
   label: { values: 'string', words: 'The element’s name for screen readers.' },
+  'lab-page': {
+    values: 'string',
+    words: 'The address of the lab’s own page. With it, *Open in the lab* carries the run, branch and frame there.',
+  },
   theme: {
     values: "'light' | 'dark' | 'paper'",
     words:

@@ -70,6 +70,8 @@ function headOf(send) {
     title: 'Search this run (/)',
   };
   const findButton = button(send, { do: 'find' }, findLook, icon('lens'));
+  const labLook = { class: 'lab-link', target: '_blank', title: 'Open in the lab', hidden: true };
+  const labLink = h('a', labLook, h('span', { text: 'Open in the lab' }), icon('out'));
   const titles = h('div', { class: 'titles' }, title, protocol);
   const moreLook = { class: 'tab more-tabs', 'aria-haspopup': 'dialog', hidden: true };
   const moreTabs = button(send, { do: 'more-views' }, moreLook, 'More', icon('down'));
@@ -84,9 +86,9 @@ function headOf(send) {
     { class: 'head' },
     titles,
     tabs,
-    h('div', { class: 'head-end' }, outcome, findButton, helpButton),
+    h('div', { class: 'head-end' }, outcome, labLink, findButton, helpButton),
   );
-  return { head, title, protocol, tabs, moreTabs, outcome, helpButton };
+  return { head, title, protocol, tabs, moreTabs, outcome, labLink, helpButton };
 }
 
 /** What the tabs lead to. */

@@ -5,10 +5,15 @@
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {ReturnType<typeof readLook>} Look */
 
-/**
- * Which part of the look an attribute sets. @type {Record<string, 'tab' | 'controls' | 'speed' | 'hasKeys' | 'label'>}
- */
-const LOOK_PARTS = { view: 'tab', controls: 'controls', speed: 'speed', nohotkeys: 'hasKeys', label: 'label' };
+/** Which part of the look an attribute sets. @type {Record<string, keyof Look>} */
+const LOOK_PARTS = {
+  view: 'tab',
+  controls: 'controls',
+  speed: 'speed',
+  nohotkeys: 'hasKeys',
+  label: 'label',
+  'lab-page': 'labPage',
+};
 /** The views by the names that the `view` attribute knows. */
 /** @type {Record<string, import('../view/dom.js').Tab>} */
 const VIEWS = {
@@ -35,6 +40,7 @@ export function readLook(element) {
     hasKeys: !element.nohotkeys,
     hasPageKeys: element.keys === 'page',
     label: element.label,
+    labPage: element.labPage,
   };
 }
 

@@ -6,6 +6,7 @@
 import { carryOut, play, tellEnd } from './commands.js';
 import { createActions } from './actions.js';
 import { createDrawing } from './redraw.js';
+import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
 import { readLook, readPart } from './look.js';
@@ -81,7 +82,7 @@ export function createStage(host, root, given, opened, signal) {
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
   shown.stops = opened.stops;
-  configure(parts, { speed: options.speed, label: options.label });
+  configure(parts, { speed: options.speed, label: options.label, labPage: options.labPage });
   adoptStyle(root);
   root.replaceChildren(layout.body);
   opened.chapter?.showCard(parts);
@@ -91,6 +92,7 @@ export function createStage(host, root, given, opened, signal) {
   // The rail's width is known when it is there.
   if (measure(parts)) drawing.draw();
   listen(parts);
+  followMoment(parts, () => linkOf(parts));
   if (options.hasPageKeys) listenToPage(parts);
   if (host.autoplay && !opened.isPlaced && !isStill()) play(parts);
   return {
@@ -264,7 +266,7 @@ function linkOf({ lab, alone, shown }) {
 }
 
 /** @param {Parts} parts @param {Partial<Look>} changed */
-function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label }) {
+function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage }) {
   if (tab) shown.tab = tabOf(lab, tab);
   if (controls) shown.controls = controls;
   if (speed !== undefined) {
@@ -273,6 +275,7 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
   }
   if (hasKeys !== undefined) shown.hasKeys = hasKeys;
   if (label !== undefined) layout.body.setAttribute('aria-label', label || `Consensus lab: ${lab.setup.title}`);
+  if (labPage !== undefined) pointAtLab(layout, labPage);
   layout.body.dataset['controls'] = shown.controls;
   layout.body.dataset['keys'] = String(shown.hasKeys);
 }

@@ -93,6 +93,15 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .help-button, .find-button {
   flex: none; overflow: visible; border-radius: 50%; width: 1.75em; height: 1.75em; padding: 0; line-height: 1;
 }
+.lab-link {
+  display: inline-flex; gap: .4em; align-items: center; justify-content: center; min-width: 1.75em; height: 1.75em;
+  color: var(--accent); text-underline-offset: .15em;
+}
+@container lab (width < 52em) {
+  .lab-link span { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
+  .lab-link { position: relative; border: 1px solid var(--line-strong); border-radius: 50%; }
+}
+@media print { .head .lab-link { display: none; } }
 
 .about { display: grid; gap: .15em; align-content: start; margin: .7em 0 0; }
 .about .description { font-family: var(--text-face); text-wrap: pretty; }

@@ -90,6 +90,7 @@ export async function openEmbed(offer) {
   const frames = fields['Only these frames'];
   const preview = /** @type {import('../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
   Object.assign(preview, { label: 'Preview' }, run.scenario ? { scenario: run.scenario } : { script: run.script });
+  preview.labPage = location.href;
   // What is opened in the preview stays in it.
   preview.addEventListener('lab-open', (event) => event.stopPropagation());
   const snippet = h('textarea', { readonly: true, rows: 3, wrap: 'off', 'aria-label': 'Snippet' });

@@ -71,7 +71,8 @@ export function toHtml({ heads, rows }, indent = '') {
  * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */
 export function toEmbed({ cells, sentence, title, link, source, scenario, script, frame }, look = {}) {
-  const attributes = Object.entries({ scenario, frame: look['frames'] ? '' : String(frame), controls: 'mini', ...look })
+  const opening = { scenario, frame: look['frames'] ? '' : String(frame), controls: 'mini' };
+  const attributes = Object.entries({ ...opening, ...look, 'lab-page': link.replace(/#.*$/, '') })
     .filter(([, value]) => value !== '')
     .map(([name, value]) => ` ${name}="${escaped(value)}"`);
   return [

@@ -1,0 +1,38 @@
+/**
+ * The link from an element to the lab's own page: that page's address comes in, and goes out with the shown run,
+ * branch and frame.
+ */
+
+import { setAttribute, show } from '../view/dom.js';
+
+/** @typedef {import('./parts.js').Parts} Parts */
+
+/**
+ * Without an address there is no link.
+ * @param {Pick<Parts['layout'], 'labLink'>} layout
+ * @param {string} address - of the lab's page
+ */
+export function pointAtLab({ labLink }, address) {
+  show(labLink, address !== '');
+  setAttribute(labLink, 'href', address || null);
+}
+
+/**
+ * The fragment is written when somebody reaches for the link: to pack the script with each frame would cost too much.
+ * @param {Parts} parts
+ * @param {() => Promise<string>} fragment - of the shown moment
+ */
+export function followMoment({ layout: { labLink }, playback, showError, signal }, fragment) {
+  const write = async () => {
+    labLink.hash = await fragment();
+  };
+  // A run that is too long for a link says so at the press.
+  for (const name of ['pointerenter', 'pointerdown', 'focus'])
+    labLink.addEventListener(name, () => void write().catch(() => {}), { signal });
+  const onClick = (/** @type {MouseEvent} */ event) => {
+    event.preventDefault();
+    playback.pause();
+    write().then(() => window.open(labLink.href, '_blank', 'noopener'), showError);
+  };
+  labLink.addEventListener('click', onClick, { signal });
+}
