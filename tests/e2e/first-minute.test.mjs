@@ -206,21 +206,42 @@ eachBrowser('the story is not told of a run that the reader has changed', async 
   assert.match(verdict ?? '', /the original script works/);
 });
 
-eachBrowser('on a phone the first button stays under the finger when the lab comes', async ({ open, intercept }) => {
-  let letCoreIn = () => {};
-  const allowed = new Promise((resolve) => {
-    letCoreIn = () => resolve(undefined);
-  });
-  intercept((pathname) => (pathname.endsWith('.wasm') ? allowed : undefined));
-  const page = await open(PAGE, { width: 360, height: 740 });
-  const bottomOf = (/** @type {string} */ part) => page.$eval(part, (button) => button.getBoundingClientRect().bottom);
-  const before = await bottomOf('.opening .guide-go');
-  letCoreIn();
-  await page.waitForSelector('[ready] [slot] .guide-go', { visible: true });
-  await drawn(page);
-  const after = await bottomOf('[slot] .guide-go');
-  assert.ok(Math.abs(after - before) < 16, `from ${before} to ${after} px`);
-});
+eachBrowser(
+  'a slow core is told of, and on a phone the first button stays under the finger',
+  async ({ open, intercept }) => {
+    let letCoreIn = () => {};
+    const allowed = new Promise((resolve) => {
+      letCoreIn = () => resolve(undefined);
+    });
+    intercept((pathname) => (pathname.endsWith('.wasm') ? allowed : undefined));
+    const page = await open(PAGE, { width: 360, height: 740 });
+    const bottomOf = (/** @type {string} */ part) =>
+      page.$eval(part, (button) => button.getBoundingClientRect().bottom);
+    const before = await bottomOf('.opening .guide-go');
+    // Its clock is set by hand: what is said while the core is on its way comes by the style alone.
+    const said = await page.$eval('p.waiting', (line) =>
+      [500, 1500, 8500].map((timeMs) => {
+        for (const isHidden of [true, false]) {
+          line.hidden = isHidden;
+          line.getAnimations();
+        }
+        for (const animation of line.getAnimations({ subtree: true })) animation.currentTime = timeMs;
+        const seen = [...line.children].filter((part) => part.checkVisibility({ visibilityProperty: true }));
+        return seen.map((part) => part.textContent).join(' ');
+      }),
+    );
+    assert.deepEqual(said, [
+      '',
+      'Loading Raft …',
+      'Loading Raft … Still loading. The table and the text need nothing more.',
+    ]);
+    letCoreIn();
+    await page.waitForSelector('[ready] [slot] .guide-go', { visible: true });
+    await drawn(page);
+    const after = await bottomOf('[slot] .guide-go');
+    assert.ok(Math.abs(after - before) < 16, `from ${before} to ${after} px`);
+  },
+);
 
 eachBrowser('a sentence of the history leads to its frame, and a menu opens at its node', async ({ open }) => {
   const page = await open(PAGE, { width: 1440, height: 900 });

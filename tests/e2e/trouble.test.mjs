@@ -52,7 +52,7 @@ for (const [what, response] of /** @type {[string, {status: number, contentType:
     async ({ open, intercept }) => {
       const mend = badly(intercept, '.wasm', response);
       const page = await open(PLAIN);
-      assert.match(await panelOf(page), /^The core of the lab could not be loaded\. ?Try again Details/);
+      assert.match(await panelOf(page), /^Raft could not be loaded\. Check your connection\. ?Try again Details/);
       mend();
       await choose(page, 'Try again');
       await until(page, (element) => (element.status?.frames ?? 0) > 0);

@@ -13,6 +13,9 @@ const ROOT = path.resolve(import.meta.dirname, '..', '..');
 
 /** Those that were on the page once; each has a plainer one in its place. */
 const BANNED = [
+  'The core of the lab could not',
+  'Fate',
+  'Do it',
   'Let it go',
   'Go on with it',
   'Take what happened so far',

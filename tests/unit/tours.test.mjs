@@ -21,7 +21,7 @@ const { tourNamed } = await import('../../www/element/tour.js');
 
 /** The dice of scenarios that name none, as in the page. */
 const SEED = '1';
-const SENTENCE_WORDS_MAX = 26;
+const SENTENCE_WORDS_MAX = 25;
 const TEXT_WORDS_MAX = 45;
 const ALIVE = new AbortController().signal;
 const tours = allTours();

@@ -96,7 +96,8 @@ async function load(key) {
   const core = [...protocols, traces].find((one) => one.key === key);
   if (!core) throw new Error('The lab was built without a protocol.');
   const parts = Promise.all([core.glue(), compile(core.module)]);
-  const [glue, module] = await inTime(parts, 'The core of the lab could not be loaded.');
+  const title = protocols.find((one) => one.key === key)?.card.title ?? 'The reader of traces';
+  const [glue, module] = await inTime(parts, `${title} could not be loaded. Check your connection.`);
   await glue.default({ module_or_path: module });
   return { glue, module };
 }

@@ -62,7 +62,7 @@ export async function takeTour(page, id, place = { at: 0, focus: null }) {
   const chapter = tour?.chapters[place.at];
   if (!tour || !chapter || id === FIRST_STEPS) return startHere(page);
   const found = (await shelves.listing).find((one) => one.id === chapter.scenario);
-  if (!found) throw new Error(`There is no scenario ${chapter.scenario}.`);
+  if (!found) throw new Error(`There is no scenario “${chapter.scenario}”.`);
   const [{ createTourCard }, { scriptOf }] = await Promise.all([
     import('../element/tour-card.js'),
     import('../run/tour.js'),

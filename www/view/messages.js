@@ -36,7 +36,7 @@ export function renderMessages(host, data, send) {
     const head = h(
       'tr',
       {},
-      ...['Message', 'From', 'To', 'Sent', 'Fate', ''].map((text) => h('th', { scope: 'col', text })),
+      ...['Message', 'From', 'To', 'Sent', 'Status', ''].map((text) => h('th', { scope: 'col', text })),
     );
     head.lastElementChild?.append(h('span', { class: 'visually-hidden', text: 'Actions' }));
     host.replaceChildren(

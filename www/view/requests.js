@@ -75,7 +75,7 @@ function requestForm({ line, title, help }, names, send) {
       form.append(field);
     }
   }
-  form.append(h('button', { type: 'submit', class: 'quiet', text: 'Do it', 'aria-label': `${title}: do it` }));
+  form.append(h('button', { type: 'submit', class: 'quiet', text: 'Send', 'aria-label': `Send: ${title}` }));
   form.addEventListener('submit', (event) => {
     event.preventDefault();
     send(
