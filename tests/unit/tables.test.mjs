@@ -51,7 +51,10 @@ test('a snippet has the element, and inside it the same table for whoever runs n
     frame: 9,
   };
   const plain = toEmbed({ ...moment, scenario: 'toy/a', script: '' });
-  assert.match(plain, /<consensus-lab scenario="toy\/a" frame="9" controls="mini">\n {2}<figure>/);
+  assert.match(
+    plain,
+    /<consensus-lab scenario="toy\/a" frame="9" controls="mini" lab-page="https:\/\/x\/">\n {2}<figure>/,
+  );
   assert.ok(plain.includes(toHtml(cells, '    ')) && plain.includes('#a&quot;b') && plain.includes('A &amp; B'));
   const own = toEmbed({ ...moment, scenario: '', script: 'nodes a </script><b>' });
   assert.equal(own.match(/<\/script>/g)?.length, 2, 'a script’s text does not end its tag');

@@ -1,0 +1,48 @@
+/**
+ * Branches in the browser's history: the shown run goes to another branch, and an entry goes out, so that Back leads
+ * to the branch before, at the frame at which it was left.
+ */
+
+/** Tells this visit's entries from those before a reload, which has numbered the branches anew. */
+const VISIT = performance.timeOrigin;
+
+/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element'>} shown */
+export function followBranches(shown) {
+  /** The branch of each run that was drawn last, and where each stood. */
+  const seen = /** @type {WeakMap<object, {branch: number, frames: Map<number, number>}>} */ (new WeakMap());
+  /** So many ways back or forward are not at their end: they make no entries. */
+  let returning = 0;
+
+  /** @param {Event} event */
+  function note({ target }) {
+    const { id, element } = shown();
+    if (target !== element || !element.lab) return;
+    const { branch, frame } = element;
+    const { branch: before, frames } = seen.get(element.lab) ?? { branch, frames: new Map() };
+    seen.set(element.lab, { branch, frames: frames.set(branch, frame) });
+    if (branch === before || returning > 0) return;
+    history.replaceState({ run: id, branch: before, visit: VISIT }, '');
+    history.pushState({ run: id, branch, visit: VISIT }, '');
+  }
+  for (const name of ['lab-ready', 'lab-framechange']) document.addEventListener(name, note);
+
+  /**
+   * Shows the branch of an entry, whose run is shown.
+   * @param {{branch?: number, visit?: number}} entry
+   * @returns {boolean} whether it is still there
+   */
+  return ({ branch, visit }) => {
+    const { element } = shown();
+    if (branch === undefined) return true;
+    const frame = element.lab ? seen.get(element.lab)?.frames.get(branch) : undefined;
+    if (visit !== VISIT || frame === undefined) return false;
+    if (branch === element.branch && returning === 0) return true;
+    returning += 1;
+    const arrive = () => {
+      returning -= 1;
+    };
+    // The element itself tells of what it refuses.
+    element.show(branch, frame).then(arrive, arrive);
+    return true;
+  };
+}
