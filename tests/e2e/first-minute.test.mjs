@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, press, textOf, until, untilHead } from './lab.mjs';
+import { ask, drawn, press, textOf, textsOf, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -109,6 +109,8 @@ eachBrowser('one button tells the story: an election, a write, a crash, another 
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
   await page.locator('.guide-head button').click();
   assert.equal(await page.$('[slot="guide"]'), null);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try:last-child')?.checkVisibility());
+  assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Aïcha', 'Split 3 | 2']);
 });
 
 for (const [width, height] of [

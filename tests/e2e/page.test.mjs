@@ -391,6 +391,9 @@ eachBrowser('a scenario that breaks is marked where it breaks, and one press rep
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await settle(page);
   assert.equal(await textOf(page, '.outcome'), 'works now; the original script fails');
+  assert.match(await textOf(page, '.try'), /^Crash /, 'at its end the cluster is the reader’s');
+  await ask(page, (element) => element.seek(5));
+  assert.equal(await textOf(page, '.try'), '');
 });
 
 eachBrowser('what is said of a scenario follows the shown branch', async ({ open }) => {

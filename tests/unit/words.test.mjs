@@ -47,8 +47,12 @@ test('of two sides one has a majority that runs, whoever is down', async () => {
     'partition a | b c d e',
     'three of five that run are on one side, and who is down is with them',
   );
+  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Split 4 | 1');
   await lab.act('crash a');
-  assert.equal(partition(), undefined, 'with just a majority left each cut would take it away');
+  assert.equal(partition(), 'partition b | a c d e');
+  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Split the network (no side will have a majority)');
+  for (const name of ['b', 'c']) await lab.act(`crash ${name}`);
+  assert.equal(partition(), undefined, 'one node has nobody to lose');
 });
 
 test('one is invited to crash whoever leads, then to restart it', async () => {

@@ -219,8 +219,13 @@ function suggestionsOf(scene) {
   const { lab, shown, model } = scene;
   const { status } = model;
   if (shown.controls === 'none') return [];
-  if (shown.isFree) return isInteractive(scene) ? suggest(model.frame, lab.setup.requests) : [];
-  return status.outcome.standing === 'broken' ? suggestRepair(lab.setup, model.frame) : [];
+  const isBroken = !shown.isFree && status.outcome.standing === 'broken';
+  const repairs = isBroken ? suggestRepair(lab.setup, model.frame) : [];
+  if (repairs.length > 0) return repairs;
+  // A scenario is told first: until its end, or until the reader puts its guide away.
+  const isOver = !model.isToRun && status.frame === status.frames;
+  const isReaders = shown.isFree || shown.isExplored || isOver;
+  return isReaders && isInteractive(scene) ? suggest(model.frame, lab.setup.requests) : [];
 }
 
 /** @param {Scene} scene */

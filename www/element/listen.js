@@ -109,7 +109,9 @@ export function measure({ host, lab, layout, shown }) {
 /** Whether a guide stands beside the run. @param {Pick<Parts, 'layout' | 'shown'>} parts */
 export function lookForGuide({ layout, shown }) {
   const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
-  shown.isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
+  const isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
+  shown.isExplored ||= shown.isGuided && !isGuided;
+  shown.isGuided = isGuided;
   layout.body.toggleAttribute('data-guided', shown.isGuided);
 }
 

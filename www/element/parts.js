@@ -67,6 +67,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isSpeedChosen: false,
     hasPlayed: false,
     isGuided: false,
+    isExplored: false,
     isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
     hasActions: isLinked,
     hasKeys: options.hasKeys,

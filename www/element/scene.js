@@ -37,6 +37,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {boolean} isSpeedChosen - by the reader or the page; until then it goes by the view
  * @property {boolean} hasPlayed
  * @property {boolean} isGuided - the page has put a guide beside the run, with a button of its own
+ * @property {boolean} isExplored - a guide was there, and the reader has put it away
  * @property {boolean} hasActions - something was done by hand, or the link that was opened may hold such actions
  * @property {boolean} isFree - no scenario was asked for: the cluster just runs, and nothing is expected of it
  * @property {{description: string, claim: string}} about - what the scenario shows, in sentences

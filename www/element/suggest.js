@@ -47,11 +47,12 @@ export function suggest({ rows, cuts }, requests = []) {
   if (cuts.length > 0) {
     all.push({ command: 'merge', title: 'Reconnect everything', help: 'All links work again.' });
   } else if (sides) {
-    const [one, other] = sides;
+    const { one, other, hasMajority } = sides;
+    const where = `${one.join(', ')} on one side, ${other.join(', ')} on the other`;
     all.push({
       command: `partition ${one.join(' ')} | ${other.join(' ')}`,
-      title: `Split ${other.length} | ${one.length}`,
-      help: `${one.join(', ')} on one side, ${other.join(', ')} on the other, which has a majority that runs.`,
+      title: hasMajority ? `Split ${other.length} | ${one.length}` : 'Split the network (no side will have a majority)',
+      help: hasMajority ? `${where}, which has a majority that runs.` : `${where}. Too few run for a majority.`,
     });
   }
   return all.slice(0, SUGGESTIONS_MAX);
@@ -60,19 +61,20 @@ export function suggest({ rows, cuts }, requests = []) {
 /**
  * Two sides of the network, of which the second has a majority of all nodes running, and those that are down with it.
  * The leader is on the first, so that the others have to elect another.
- * Nothing where a side would be empty, or where too few run for a majority.
+ * Where too few run for that, the first side is one node. Nothing where fewer than two run.
  * @param {Frame['rows']} rows
  * @param {string | undefined} leader
- * @returns {[string[], string[]] | null}
+ * @returns {{one: string[], other: string[], hasMajority: boolean} | null}
  */
 function sidesOf(rows, leader) {
   const present = rows.filter((row) => row.status !== 'left');
   const running = present.filter((row) => row.status === 'running').map((row) => row.name);
   const majority = Math.floor(present.length / 2) + 1;
-  const alone = Math.min(Math.floor(running.length / 2), running.length - majority);
-  if (running.length < 3 || alone < 1) return null;
-  const first = running.toSorted((one, other) => Number(other === leader) - Number(one === leader)).slice(0, alone);
-  return [first, present.map((row) => row.name).filter((name) => !first.includes(name))];
+  if (running.length < 2) return null;
+  const alone = Math.max(1, Math.min(Math.floor(running.length / 2), running.length - majority));
+  const one = running.toSorted((one, other) => Number(other === leader) - Number(one === leader)).slice(0, alone);
+  const other = present.map((row) => row.name).filter((name) => !one.includes(name));
+  return { one, other, hasMajority: running.length - alone >= majority };
 }
 
 /**
