@@ -624,6 +624,7 @@ eachBrowser(
     await pauseLed(page);
     await runOn(page, 3000);
     await ask(page, (element) => element.seek('50%'));
+    const left = await ask(page, (element) => element.frame);
     await press(page, '.try');
     await until(page, (element) => element.branch === 1);
     await runOn(page, 1000);
@@ -648,6 +649,13 @@ eachBrowser(
     await until(page, (element) => element.lab?.setup.title === 'A draft');
     await page.evaluate(() => history.back());
     await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
+    assert.deepEqual(await state(), before);
+    // Before that lies the branch from which this one was made.
+    await page.evaluate(() => history.back());
+    await until(page, (element) => element.branch === 0);
+    assert.equal(await ask(page, (element) => element.frame), left);
+    await page.evaluate(() => history.forward());
+    await until(page, (element) => element.branch === 1);
     assert.deepEqual(await state(), before);
     await page.evaluate(() => history.forward());
     await until(page, (element) => element.lab?.setup.title === 'A draft');

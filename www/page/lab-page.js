@@ -4,6 +4,7 @@
  */
 
 import '../element.js';
+import { followBranches } from './branches.js';
 import { createChecking } from './checking.js';
 import { createEditor } from './editor.js';
 import { createKeep } from './kept-run.js';
@@ -447,9 +448,10 @@ for (const [id, by] of /** @type {const} */ ([
 ]))
   byId(id).addEventListener('click', () => void choose(scenarioMenu.neighbour(by)));
 
-// Back and Forward walk through the runs that were opened. One that has ended since is opened again by its address.
+const showBranchOf = followBranches(runs.shown);
+// Back and Forward walk through the runs and branches that were shown. What has ended since is opened by its address.
 window.addEventListener('popstate', ({ state }) => {
-  if (state?.run !== undefined && !comeBack(state.run)) location.reload();
+  if (state?.run !== undefined && !(comeBack(state.run) && showBranchOf(state))) location.reload();
 });
 document.addEventListener('lab-address', (event) => {
   // The address has come with a run that is open; without this its element would open it anew.
