@@ -440,6 +440,11 @@ eachBrowser(
           active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
         };
       });
+    assert.deepEqual(
+      (await look()).groups.filter((title) => !title?.startsWith('Tours: ')),
+      ['Missions'],
+    );
+    await page.keyboard.press('ArrowRight');
     const all = await look();
     assert.deepEqual([all.isOpen, all.active, all.value], ['true', 'Live cluster', 'Live cluster']);
     assert.ok(all.options.length > 150 && all.groups.includes('Raft: the talk, step by step'), all.groups.join());
@@ -459,7 +464,7 @@ eachBrowser(
     await page.keyboard.press('ArrowDown');
     const tour = await look();
     assert.equal(tour.active, tour.options[1]);
-    // The scenarios stand behind the tours.
+    await page.keyboard.press('ArrowRight');
     for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
       await page.keyboard.press('ArrowDown');
     const second = await look();
@@ -661,6 +666,7 @@ eachBrowser(
     await until(page, (element) => element.lab?.setup.title === 'A draft');
     // The list has them too, with what they hold; there they can be discarded.
     await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
     const listedRuns = () =>
       page.$$eval('#scenarios [data-id^="run "]', (all) => all.map((one) => one.textContent ?? ''));
     const listed = await listedRuns();

@@ -30,3 +30,13 @@ test('a scenario that is found names its protocol', () => {
   const groups = [{ title: 'Raft: Elections', entries: [{ ...entry('raft/a', 'Two win'), about: 'Both lead.' }] }];
   assert.equal(filterGroups(groups, 'win')[0]?.entries[0]?.about, 'Raft · Both lead.');
 });
+
+test('a tab shows its own shelf and what stands on all; what is typed is looked for everywhere', () => {
+  const shelves = /** @type {const} */ ([undefined, 'tours', 'scenarios']);
+  const groups = GROUPS.map((group, at) => Object.assign({ ...group }, at > 0 && { shelf: shelves[at] }));
+  const ids = (/** @type {string} */ wanted, /** @type {'tours' | 'runs'} */ shelf) =>
+    filterGroups(groups, wanted, shelf).flatMap(({ entries }) => entries.map(({ id }) => id));
+  assert.deepEqual(ids('', 'tours'), ['', 'one/a-1', 'one/a-1-more']);
+  assert.deepEqual(ids('', 'runs'), ['']);
+  assert.deepEqual(ids('aicha', 'runs'), ['one/a-1', 'two/a-1']);
+});

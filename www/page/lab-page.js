@@ -67,7 +67,7 @@ const shelves = emptyShelves();
 // Asked for at once, so that the menu is whole when the first run is there.
 fetchScenarios(shelves, say);
 /** @type {import('./guides.js').Page} */
-const guided = { shelves, shown, run, library: () => scenarioMenu.open(), onDone: () => void listScenarios() };
+const guided = { shelves, shown, run, library: () => scenarioMenu.open('tours'), onDone: () => void listScenarios() };
 const sharing = createSharing(
   {
     link: byId('share'),
@@ -148,7 +148,9 @@ async function showRun() {
   const id = scenarioOf(scenarios, setup);
   runs.shown().scenario = id;
   await listScenarios();
-  scenarioMenu.show(id, setup.title);
+  // Tours come first, but for whoever is browsing the scenarios.
+  const isBrowsed = id !== STORY && !element.hasAttribute('data-guided') && scenarios.some((one) => one.id === id);
+  scenarioMenu.show(id, setup.title, isBrowsed ? 'scenarios' : 'tours');
   const isOurs = !showsTrace({ setup });
   const size = isOurs ? count(clusterNames().length, 'node') : count((element.status?.frames ?? 0) + 1, 'state');
   byId('set-up-words').textContent = `${setup.protocol.title} · ${size}`;
@@ -395,7 +397,7 @@ async function choose(id) {
   if (id === AGAIN) {
     fetchScenarios(shelves, say);
     await showRun();
-    return scenarioMenu.open();
+    return scenarioMenu.open('scenarios');
   }
   if (id === STORY) return startHere(guided);
   if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));

@@ -1,12 +1,12 @@
 /**
  * The menu of scenarios: a field that shows the chosen one, and under it, while it is open, the list of those that fit
- * what is written. A combobox as WAI-ARIA has it: the focus stays in the field. Groups of entries come in, the id of
- * what is chosen goes out.
+ * what is written; while nothing is, those of one tab. A combobox as WAI-ARIA has it: the focus stays in the field,
+ * and the arrows to the left and right choose the tab. Groups of entries come in, the id of what is chosen goes out.
  */
 
 import { plain, search } from './library.js';
 import { placeSheet } from './looks.js';
-import { h, setText, show } from '../view/dom.js';
+import { h, setAttribute, setText, show } from '../view/dom.js';
 
 /**
  * `search`: what else it is found by, `rules`: the rules that it is about; `isOpen`: a run that is open, which can be
@@ -14,7 +14,15 @@ import { h, setText, show } from '../view/dom.js';
  * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, tours?: string[],
  *   hint?: string, about?: string}} Entry
  */
-/** @typedef {{title: string, entries: Entry[]}} Group  without a title: entries that stand by themselves */
+/**
+ * Without a title: entries that stand by themselves. Without a shelf: they stand on each.
+ * @typedef {{title: string, entries: Entry[], shelf?: Shelf}} Group
+ */
+/** @typedef {keyof typeof SHELVES} Shelf */
+
+/** The tabs, in their order. */
+const SHELVES = { tours: 'Tours', scenarios: 'Scenarios', runs: 'Open runs' };
+const SHELF_IDS = /** @type {Shelf[]} */ (Object.keys(SHELVES));
 
 /** How far Page Up and Page Down go. */
 const PAGE = 10;
@@ -22,11 +30,12 @@ const PAGE = 10;
 /**
  * What fits, the best first; a group's title counts for its entries. Who writes a whole id gets that alone.
  * @param {Group[]} groups
- * @param {string} wanted
+ * @param {string} wanted - is looked for on all shelves
+ * @param {Shelf} [shelf] - that is shown while nothing is wanted
  * @returns {Group[]}
  */
-export function filterGroups(groups, wanted) {
-  if (plain(wanted) === '') return groups;
+export function filterGroups(groups, wanted, shelf) {
+  if (plain(wanted) === '') return groups.filter((group) => [undefined, shelf].includes(group.shelf));
   const all = groups.flatMap(({ title, entries }) =>
     entries.map((entry) => ({
       ...entry,
@@ -44,12 +53,15 @@ export function filterGroups(groups, wanted) {
  * @typedef {object} Picker
  * @property {HTMLInputElement} field
  * @property {HTMLElement} room - of the list
+ * @property {HTMLElement} tabs
  * @property {HTMLElement} list
  * @property {HTMLElement} count
  * @property {(id: string) => void} onChoose
  * @property {(id: string) => void} onDiscard - an open run is to end
  * @property {Group[]} groups
  * @property {{id: string, words: string}} chosen
+ * @property {Shelf} shelf - the shown one
+ * @property {Shelf} home - the one that it opens with
  * @property {HTMLElement | null} active - the option that Enter would choose
  */
 
@@ -59,19 +71,24 @@ export function filterGroups(groups, wanted) {
 export function createPicker({ field, room, onChoose, onDiscard }) {
   const list = h('div', { id: `${field.id}-list`, role: 'listbox', 'aria-label': 'Scenarios' });
   const count = h('p', { class: 'picker-count', 'aria-live': 'polite' });
+  const tabs = h('div', { class: 'picker-tabs', role: 'tablist', 'aria-label': 'Library' });
   /** @type {Picker} */
   const picker = {
     field,
     room,
+    tabs,
     list,
     count,
     onChoose,
     onDiscard,
     groups: [],
     chosen: { id: '', words: '' },
+    shelf: 'tours',
+    home: 'tours',
     active: null,
   };
-  room.replaceChildren(list, count);
+  tabs.append(...SHELF_IDS.map((shelf) => tabOf(picker, shelf)));
+  room.replaceChildren(tabs, list, count);
   field.setAttribute('aria-controls', list.id);
   field.addEventListener('keydown', (event) => onKey(picker, event));
   field.addEventListener('input', () => open(picker, field.value));
@@ -92,9 +109,13 @@ export function createPicker({ field, room, onChoose, onDiscard }) {
     /** @param {Group[]} groups */
     fill(groups) {
       picker.groups = groups;
-      if (isOpen(picker)) open(picker, field.value === picker.chosen.words ? '' : field.value);
+      if (isOpen(picker)) open(picker, typed(picker));
     },
-    open: () => openAll(picker),
+    /** @param {Shelf} shelf */
+    open(shelf) {
+      field.focus();
+      turnTo(picker, shelf);
+    },
     /** The id of the scenario so many places away from the chosen one. @param {number} by */
     neighbour(by) {
       const entries = picker.groups.flatMap((group) => group.entries);
@@ -102,8 +123,14 @@ export function createPicker({ field, room, onChoose, onDiscard }) {
       const at = ids.indexOf(picker.chosen.id);
       return ids[at < 0 && by < 0 ? ids.length - 1 : (at + by + ids.length) % ids.length] ?? '';
     },
-    /** @param {string} id @param {string} words - for one that is not in the list */
-    show(id, words) {
+    /**
+     * @param {string} id
+     * @param {string} words - for one that is not in the list
+     * @param {Shelf} [home]
+     */
+    show(id, words, home = picker.home) {
+      picker.home = home;
+      if (!isOpen(picker)) picker.shelf = home;
       const entry = picker.groups.flatMap(({ entries }) => entries).find((one) => one.id === id);
       picker.chosen = { id, words: entry?.words ?? words };
       field.dataset['id'] = id;
@@ -117,6 +144,49 @@ function isOpen({ room }) {
   return !room.hidden;
 }
 
+/** What somebody has written into the field. @param {Picker} picker */
+function typed({ field, chosen }) {
+  return field.value === chosen.words ? '' : field.value;
+}
+
+/** @param {Picker} picker @param {Shelf} shelf */
+function tabOf(picker, shelf) {
+  const look = { type: 'button', role: 'tab', tabindex: -1, 'aria-controls': picker.list.id, 'data-shelf': shelf };
+  const tab = h('button', { ...look, text: SHELVES[shelf] });
+  tab.addEventListener('click', () => turnTo(picker, shelf));
+  return tab;
+}
+
+/** Shows a tab; what was written is put away. @param {Picker} picker @param {Shelf} shelf */
+function turnTo(picker, shelf) {
+  picker.shelf = shelf;
+  picker.field.value = picker.chosen.words;
+  picker.field.select();
+  picker.list.scrollTop = 0;
+  open(picker, '');
+}
+
+/**
+ * The line below the list.
+ * @param {Group[]} groups - all
+ * @param {Group[]} left - those that are shown
+ * @param {Shelf | null} shelf - none while something is looked for
+ */
+function countWords(groups, left, shelf) {
+  const [some, all] = [left, groups].map(
+    (one) =>
+      one.flatMap(({ entries }) => entries).filter(({ id, isOpen }) => id.includes('/') || (shelf && isOpen)).length,
+  );
+  const signs = '✗: breaks on purpose, ✓: holds.';
+  if (shelf === null) return `${some} of ${all} scenarios, tours and missions. ${signs}`;
+  const words = {
+    tours: `${some} tours and missions.`,
+    scenarios: `${some} scenarios. ${signs}`,
+    runs: some === 0 ? 'No other run is open.' : `Other open runs: ${some}.`,
+  };
+  return `${words[shelf]} Type to search all; ← → change the tab.`;
+}
+
 /** @param {Picker} picker */
 function optionsOf({ list }) {
   return /** @type {HTMLElement[]} */ ([...list.querySelectorAll('[role="option"]')]);
@@ -124,17 +194,15 @@ function optionsOf({ list }) {
 
 /** @param {Picker} picker @param {string} wanted */
 function open(picker, wanted) {
-  const { field, room, list, count, groups, chosen } = picker;
-  const left = filterGroups(groups, wanted);
+  const { field, room, tabs, list, count, groups, chosen } = picker;
+  const left = filterGroups(groups, wanted, picker.shelf);
+  const shelf = plain(wanted) === '' ? picker.shelf : null;
+  for (const tab of tabs.querySelectorAll('button'))
+    setAttribute(tab, 'aria-selected', String(tab.dataset['shelf'] === shelf));
+  list.setAttribute('aria-label', shelf === null ? 'Matches' : SHELVES[shelf]);
   list.replaceChildren(...left.map((group, index) => groupOf(group, `${list.id}-${index}`, list.id, chosen.id)));
   const found = optionsOf(picker);
-  const [some = 0, all = 0] = [left, groups].map(
-    (one) => one.flatMap(({ entries }) => entries).filter(({ id }) => id.includes('/')).length,
-  );
-  setText(
-    count,
-    `${some === all ? all : `${some} of ${all}`} scenarios, tours and missions. ✗: breaks on purpose, ✓: holds.`,
-  );
+  setText(count, countWords(groups, left, shelf));
   show(list, found.length > 0);
   show(room, true);
   placeSheet(room, field);
@@ -202,6 +270,7 @@ function move(picker, by) {
 /** The list closes, and the field shows what is chosen. @param {Picker} picker */
 function close(picker) {
   show(picker.room, false);
+  picker.shelf = picker.home;
   activate(picker, null);
   picker.field.setAttribute('aria-expanded', 'false');
   picker.field.value = picker.chosen.words;
@@ -220,9 +289,13 @@ function choose(picker, option) {
 function onKey(picker, event) {
   const { field, active, chosen } = picker;
   const by = { ArrowDown: 1, ArrowUp: -1, PageDown: PAGE, PageUp: -PAGE }[event.key];
+  const aside = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  const isModified = event.altKey || event.shiftKey || event.ctrlKey || event.metaKey;
   if (by !== undefined) {
     if (event.altKey && by < 0) close(picker);
     else move(picker, by);
+  } else if (aside !== undefined && !isModified && isOpen(picker) && typed(picker) === '') {
+    turnTo(picker, SHELF_IDS.at((SHELF_IDS.indexOf(picker.shelf) + aside) % SHELF_IDS.length) ?? picker.shelf);
   } else if (event.key === 'Enter' && isOpen(picker)) {
     if (active) choose(picker, active);
   } else if (event.key === 'Delete' && active?.querySelector('.discard')) {

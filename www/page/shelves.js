@@ -72,6 +72,7 @@ export async function fetchTours(shelves) {
  * @param {Shelves} shelves
  * @param {import('../engine/messages.js').Setup} setup - of the shown run
  * @param {import('./runs.js').Run[]} others
+ * @returns {import('./picker.js').Group[]}
  */
 export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others) {
   // What belongs to the shown protocol comes first, and of each its stories.
@@ -82,8 +83,10 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
   const titleOf = (/** @type {Scenario} */ { protocol, group }) =>
     `${setup.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
   const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
+  /** @param {import('./picker.js').Shelf} shelf @param {import('./picker.js').Group[]} groups */
+  const on = (shelf, groups) => groups.flatMap((group) => (group.entries.length === 0 ? [] : [{ ...group, shelf }]));
   return [
-    ...(open.length === 0 ? [] : [{ title: 'Open runs', entries: open }]),
+    ...on('runs', [{ title: 'Open runs', entries: open }]),
     {
       title: '',
       entries: [
@@ -94,21 +97,25 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
     ...(whyNoList === ''
       ? []
       : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
-    ...[...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
-      title: `Tours: ${setup.protocols.find((one) => one.key === key)?.title ?? key}`,
-      entries: tours
-        .filter(({ id }) => id.startsWith(`${key}/`))
-        .map((tour) => tourEntry(tour, chaptersDone(tour.id).length)),
-    })),
-    ...(missions.length === 0
-      ? []
-      : [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) }]),
-    ...[...new Set(scenarios.map(titleOf))].map((title) => ({
-      title,
-      entries: scenarios
-        .filter((one) => titleOf(one) === title)
-        .map((scenario) => scenarioEntry(scenario, ruleTitles, tours)),
-    })),
+    ...on(
+      'tours',
+      [...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
+        title: `Tours: ${setup.protocols.find((one) => one.key === key)?.title ?? key}`,
+        entries: tours
+          .filter(({ id }) => id.startsWith(`${key}/`))
+          .map((tour) => tourEntry(tour, chaptersDone(tour.id).length)),
+      })),
+    ),
+    ...on('tours', [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) }]),
+    ...on(
+      'scenarios',
+      [...new Set(scenarios.map(titleOf))].map((title) => ({
+        title,
+        entries: scenarios
+          .filter((one) => titleOf(one) === title)
+          .map((scenario) => scenarioEntry(scenario, ruleTitles, tours)),
+      })),
+    ),
   ];
 }
 
