@@ -103,7 +103,7 @@ eachBrowser('one button tells the story: an election, a write, a crash, another 
   await follow(page, 'Go back and crash Jean too');
   assert.match((await row(page, 'Noé')).join(), /leader/);
   assert.equal(await ask(page, (element) => element.status?.branches.length), 2);
-  assert.deepEqual((await guide(page)).buttons, ['Next tour: Build Raft', 'All tours']);
+  assert.deepEqual((await guide(page)).buttons, ['Next tour: Build Raft', 'Play with this cluster', 'All tours']);
   // Whoever moves the slider reads what belongs to that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');

@@ -48,6 +48,15 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
     await page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? ''),
     /1 of 4 done/,
   );
+  await page.keyboard.press('Escape');
+  for (const place of ['2 of 4', '3 of 4', '4 of 4']) {
+    await page.locator('#lab [aria-label="next chapter"][aria-disabled="false"]').click();
+    await page.waitForSelector(`#lab .guide-head ::-p-text(${place})`);
+  }
+  await page.locator(`#lab ${go}`).click();
+  await page.locator('#lab .guide button:not([hidden])::-p-text(Play with this cluster)').click();
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
+  assert.match(await textOf(page, '.try'), /^Crash /);
 });
 
 /** How the reader of a mission stands. @param {Page} page @param {string} words */

@@ -6,7 +6,7 @@
 import { FOLLOW } from '../run/playback.js';
 import { isSo, readTime, toMoment } from '../run/moment.js';
 import { comesTrue, turnOf } from '../run/tour.js';
-import { h, setText, show } from '../view/dom.js';
+import { h, handOver, setText, show } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
@@ -42,10 +42,11 @@ function partsOf() {
   const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
   const go = h('button', { type: 'button', class: 'guide-go' });
   const more = h('button', { type: 'button', text: 'All tours' });
+  const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const end = h('button', { type: 'button', class: 'plain', text: 'Explore freely' });
   const back = h('button', { type: 'button', 'aria-label': 'previous chapter', title: 'previous chapter', text: '‹' });
   const skip = h('button', { type: 'button', 'aria-label': 'next chapter', title: 'next chapter', text: '›' });
-  const buttons = h('p', { class: 'guide-buttons' }, go, more, h('span', { class: 'guide-hops' }, back, skip));
+  const buttons = h('p', { class: 'guide-buttons' }, go, own, more, h('span', { class: 'guide-hops' }, back, skip));
   const room = h(
     'section',
     { class: 'guide', slot: 'guide', 'aria-label': 'Tour' },
@@ -53,7 +54,7 @@ function partsOf() {
     text,
     buttons,
   );
-  return { room, count, text, go, more, end, back, skip };
+  return { room, count, text, go, own, more, end, back, skip };
 }
 
 /**
@@ -70,6 +71,7 @@ export function createTourCard(element, tour, { at, focus }, owner) {
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
   card.more.addEventListener('click', () => owner.library?.());
   card.end.addEventListener('click', () => card.room.remove());
+  card.own.addEventListener('click', () => handOver(element, card.room));
   show(card.end, owner.library !== undefined);
   draw(card);
   const begin = () => {
@@ -106,7 +108,7 @@ function draw(card) {
   show(go, go.textContent !== '');
   card.back.setAttribute('aria-disabled', String(isBusy || at === 0));
   card.skip.setAttribute('aria-disabled', String(isBusy || isLast));
-  show(more, hasSeen && isLast && owner.library !== undefined);
+  for (const button of [card.own, more]) show(button, hasSeen && isLast && owner.library !== undefined);
 }
 
 /**

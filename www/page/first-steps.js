@@ -6,7 +6,7 @@
 
 import { unscripted } from '../run/marks.js';
 import { CHANGE, END, OWN, STEPS } from '../text/first-steps.js';
-import { h, setText, show } from '../view/dom.js';
+import { h, handOver, setText, show } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -27,6 +27,7 @@ function partsOf() {
   const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
   const go = h('button', { type: 'button', class: 'guide-go' });
   const on = h('button', { type: 'button', text: 'Next tour: Build Raft' });
+  const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const more = h('button', { type: 'button', text: 'All tours' });
   const end = h('button', { type: 'button', class: 'plain', text: 'Explore freely' });
   const room = h(
@@ -34,9 +35,9 @@ function partsOf() {
     { class: 'guide', slot: 'guide', 'aria-label': 'First steps' },
     h('p', { class: 'guide-head' }, count, end),
     text,
-    h('p', { class: 'guide-buttons' }, go, on, more),
+    h('p', { class: 'guide-buttons' }, go, on, own, more),
   );
-  return { room, count, text, go, on, more, end };
+  return { room, count, text, go, on, own, more, end };
 }
 
 /**
@@ -49,6 +50,7 @@ export function createFirstSteps(element, { onNext, onLibrary, onDone }) {
   const guide = { element, untilMs: null, isStopping: false, onDone, ...partsOf() };
   guide.go.addEventListener('click', () => void next(guide));
   guide.on.addEventListener('click', onNext);
+  guide.own.addEventListener('click', () => handOver(element, guide.room));
   guide.more.addEventListener('click', onLibrary);
   guide.end.addEventListener('click', () => {
     stop(guide);
@@ -74,7 +76,7 @@ function placeOf({ element }) {
 
 /** @param {Guide} guide */
 function draw(guide) {
-  const { count, text, go, on, more } = guide;
+  const { count, text, go, on, own, more } = guide;
   const { isOver, at, step, end } = placeOf(guide);
   const isPlaying = guide.untilMs !== null;
   setText(count, `First steps · ${at + 1} of ${STEPS.length + 1}`);
@@ -86,7 +88,7 @@ function draw(guide) {
   go.toggleAttribute('data-playing', isPlaying);
   go.setAttribute('aria-disabled', String(isPlaying));
   show(go, !isOver || isPlaying);
-  for (const button of [on, more]) show(button, isOver && !isPlaying);
+  for (const button of [on, own, more]) show(button, isOver && !isPlaying);
 }
 
 /** Does what the button says. @param {Guide} guide */

@@ -377,3 +377,13 @@ export function statusIcon(status) {
       return null;
   }
 }
+
+/**
+ * A guide has ended: its card goes, and the run takes the keys.
+ * @param {HTMLElement} element
+ * @param {HTMLElement} card
+ */
+export function handOver(element, card) {
+  card.remove();
+  /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
+}
