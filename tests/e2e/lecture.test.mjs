@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, focused, press, textOf, textsOf, until } from './lab.mjs';
+import { ask, drawn, focused, press, textOf, textsOf, until } from './lab.mjs';
 
 /**
  * A page with nothing but the packaged element.
@@ -64,6 +64,10 @@ eachBrowser('an element leads through a tour and on to the next, on a phone too'
 eachBrowser('chosen frames are walked like slides, and all are printed', async ({ open, browserName }) => {
   // As wide as what is printed on A4.
   const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39', speed: 'top' }, 700);
+  await ask(page, (element) => element.setAttribute('columns', 'term,role'));
+  await drawn(page);
+  assert.match((await textsOf(page, '.state thead th')).join(), /^Node,Term[^,]*,Role,Timers$/);
+  await ask(page, (element) => element.removeAttribute('columns'));
   assert.equal(await textOf(page, '.clock'), '1 of 3 · 0.00 s');
   await press(page, '.play');
   await until(page, (element) => element.frame > 5 && element.hasAttribute('paused'));

@@ -4,7 +4,15 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { addColumn, computeAgain, removeColumn, shownColumns } from '../../www/element/columns.js';
+import {
+  addColumn,
+  columnsAt,
+  computeAgain,
+  namedColumns,
+  noteUsedColumns,
+  removeColumn,
+  shownColumns,
+} from '../../www/element/columns.js';
 
 // What the lab fetches lies beside it here.
 Object.assign(globalThis, {
@@ -58,4 +66,28 @@ test('a mistake is told with the word that was probably meant, and changes nothi
   assert.deepEqual(one.shown.computed, ['log is 3']);
   addColumn(one, 'term > 0');
   assert.equal(one.shown.columnError, '');
+});
+
+test('seven columns are shown by default: those that came first, and what is expected or fails', () => {
+  const ids = [...'abcdefghij'];
+  const setup = /** @type {any} */ ({ columns: ids.map((id) => ({ id })), script: 'expect j everyone is 1' });
+  const frameOf = (/** @type {string} */ filled, failed = '') =>
+    /** @type {any} */ ({
+      rows: [{ cells: ids.map((id) => ({ values: filled.includes(id) ? [1] : [], isFailed: id === failed })) }],
+    });
+  const shown = { usedColumns: new Set(), columnChoice: new Map(), computed: [] };
+  const wordOf = (/** @type {number[]} */ places) => places.map((place) => ids[place]).join('');
+  const at = (/** @type {string} */ filled, failed = '') => {
+    const scene = /** @type {any} */ ({ lab: { setup }, shown, model: { frame: frameOf(filled, failed) } });
+    noteUsedColumns(scene);
+    return wordOf(shownColumns(scene));
+  };
+  assert.equal(at('bcdefghi'), 'bcdefg');
+  assert.equal(at('abcdefghij'), 'bcdefgj');
+  assert.equal(at('abcdefghij', 'i'), 'bcdefij');
+  shown.columnChoice.set(0, true).set(1, false);
+  assert.equal(at('abcdefghij'), 'acdefgj');
+  // An author's columns stand in the author's order, empty or not.
+  assert.equal(wordOf(columnsAt(setup, frameOf('abc'), 'h, a x')), 'ha');
+  assert.match(namedColumns(setup, 'h, a x').mistake, /^There is no column “x”\. This table has: a, b, /);
 });

@@ -23,6 +23,7 @@ export const ATTRIBUTES = /** @type {const} */ ({
   autoplay: { changes: 'look', isFlag: true },
   speed: { changes: 'look' },
   view: { changes: 'look' },
+  columns: { changes: 'look' },
   controls: { changes: 'look' },
   nohotkeys: { changes: 'look', isFlag: true },
   keys: {},
@@ -148,6 +149,11 @@ export const WORDS = {
     values:
       "'table' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' | 'logs'",
     words: 'What is shown. `inside` is for protocols that have such tables, `clients` for those that answer them.',
+  },
+  columns: {
+    values: 'string',
+    words:
+      'The table’s columns, by their words in scripts: `role,term,log`. Without it: up to seven that hold something.',
   },
   controls: {
     values: "'mini' | 'full' | 'none'",

@@ -8,6 +8,7 @@
 /** Which part of the look an attribute sets. @type {Record<string, keyof Look>} */
 const LOOK_PARTS = {
   view: 'tab',
+  columns: 'columns',
   controls: 'controls',
   speed: 'speed',
   nohotkeys: 'hasKeys',
@@ -36,6 +37,7 @@ export function readLook(element) {
   return {
     tab: VIEWS[element.view] ?? 'state',
     controls: /** @type {'full' | 'mini' | 'none'} */ (controls === 'full' || controls === 'none' ? controls : 'mini'),
+    columns: element.columns,
     speed: readSpeed(element.speed),
     hasKeys: !element.nohotkeys,
     hasPageKeys: element.keys === 'page',

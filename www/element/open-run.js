@@ -71,7 +71,8 @@ function outliner(host, signal) {
  * @param {AbortSignal} signal
  */
 export async function showWritten(host, { scenario, startAt, text, frame, src, rules, seed, transport }, signal) {
-  // The build has seen no other run of it, and no other moment.
+  // The build has seen no other run of it, no other moment and no other columns.
+  if (host.getAttribute('columns')) return;
   if (!scenario || text !== null || frame !== null || src || rules || seed || transport) return;
   const preview = (await loadWritten(scenario))?.tables[startAt];
   if (preview && !signal.aborted) showPreview(host, /** @type {import('./preview.js').Preview} */ (preview));
@@ -89,7 +90,7 @@ export async function showOpened(host, lab) {
   showPreview(host, {
     title: setup.title,
     sentence: frame.sentence,
-    ...cellsOf(setup, frame, columnsAt(setup, frame)),
+    ...cellsOf(setup, frame, columnsAt(setup, frame, host.getAttribute('columns') ?? '')),
   });
   await new Promise((painted) => {
     const late = setTimeout(painted, PAINT_MAX_MS);

@@ -53,6 +53,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     logFrom: null,
     logNode: '',
     columnChoice: choiceFor(module),
+    named: [],
     computed: computeAgain(lab),
     columnError: '',
     usedColumns: new Set(),

@@ -22,9 +22,10 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {number | null} logFrom - where the window of the logs starts; null: it follows the frame
  * @property {string} logNode - whose steps the logs show; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that a person has switched on or off
+ * @property {number[]} named - the columns that the author has named; none: those that there are to see
  * @property {string[]} computed - the conditions that were added as columns; they stand behind the others
  * @property {string} columnError - what is wrong with the one that was added last; '' for nothing
- * @property {Set<number>} usedColumns - those that hold something or once did
+ * @property {Set<number>} usedColumns - those that hold something or once did, in the order in which they came
  * @property {number | null} menuNode
  * @property {boolean} isFollowing
  * @property {boolean} isNarrow

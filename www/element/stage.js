@@ -4,6 +4,7 @@
  */
 
 import { carryOut, play, tellEnd } from './commands.js';
+import { namedColumns } from './columns.js';
 import { createActions } from './actions.js';
 import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
@@ -82,7 +83,7 @@ export function createStage(host, root, given, opened, signal) {
   const { shown, layout, playback, drawing } = parts;
   for (const words of opened.notices) note(shown, words);
   shown.stops = opened.stops;
-  configure(parts, { speed: options.speed, label: options.label, labPage: options.labPage });
+  configure(parts, { speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
   adoptStyle(root);
   root.replaceChildren(layout.body);
   opened.chapter?.showCard(parts);
@@ -266,7 +267,7 @@ function linkOf({ lab, alone, shown }) {
 }
 
 /** @param {Parts} parts @param {Partial<Look>} changed */
-function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage }) {
+function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage, columns }) {
   if (tab) shown.tab = tabOf(lab, tab);
   if (controls) shown.controls = controls;
   if (speed !== undefined) {
@@ -275,6 +276,11 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
   }
   if (hasKeys !== undefined) shown.hasKeys = hasKeys;
   if (label !== undefined) layout.body.setAttribute('aria-label', label || `Consensus lab: ${lab.setup.title}`);
+  if (columns !== undefined) {
+    const { places, mistake } = namedColumns(lab.setup, columns);
+    shown.named = places;
+    if (mistake !== '') note(shown, mistake, 'error');
+  }
   if (labPage !== undefined) pointAtLab(layout, labPage);
   layout.body.dataset['controls'] = shown.controls;
   layout.body.dataset['keys'] = String(shown.hasKeys);
