@@ -440,17 +440,28 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   await assertAccessible(slides);
 });
 
-eachBrowser('a talk begins with a button in the head, and the space bar then plays', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/story-first-minute`);
-  await standAt(page, 13);
-  await page.locator('#present').click();
-  await page.waitForSelector('html[data-present]');
-  await drawn(page);
-  await page.keyboard.press(' ');
-  await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
-  await page.keyboard.press('Escape');
-  await page.waitForFunction(() => document.activeElement?.id === 'present');
-});
+eachBrowser(
+  'a wide table is printed in landscape; a talk begins with a button in the head',
+  async ({ open, browserName }) => {
+    const page = await open(`${PAGE}#raft/story-first-minute`);
+    await standAt(page, 13);
+    // Only Chromium can be told that it prints.
+    for (const columns of browserName === 'chromium' ? ['role,term', ''] : []) {
+      await ask(page, (element, words) => element.setAttribute('columns', words), columns);
+      await drawn(page);
+      const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
+      const [, width, height] = /\/MediaBox \[0 0 ([\d.]+) ([\d.]+)/.exec(pdf) ?? [];
+      assert.equal(Number(width) > Number(height), columns === '', `${width} × ${height}`);
+    }
+    await page.locator('#present').click();
+    await page.waitForSelector('html[data-present]');
+    await drawn(page);
+    await page.keyboard.press(' ');
+    await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
+    await page.keyboard.press('Escape');
+    await page.waitForFunction(() => document.activeElement?.id === 'present');
+  },
+);
 
 eachBrowser('whoever presents has notes in a window of their own', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);

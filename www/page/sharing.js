@@ -6,6 +6,9 @@
 import { controlOf } from '../element/keys.js';
 import { placeSheet } from './looks.js';
 
+/** A table with more columns beside the names is printed in landscape. */
+const PORTRAIT_COLUMNS_MAX = 6;
+
 /**
  * @param {Record<'link' | 'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - `setUp`: the menu opens below
  *   it where the head has no room for `more`
@@ -71,6 +74,9 @@ export function createSharing({ link, more, menu, setUp, presenter }, { shown, s
   });
   window.addEventListener('beforeprint', () => {
     document.documentElement.style.setProperty('--address', JSON.stringify(address()));
+    const table = shown().shadowRoot?.querySelector('.pane:not([hidden]) :is(.state, .sheet)');
+    const columns = (table?.querySelectorAll('thead th').length ?? 0) - 1;
+    document.documentElement.toggleAttribute('data-landscape', columns > PORTRAIT_COLUMNS_MAX);
   });
   return { nameLink, copyLink };
 }
