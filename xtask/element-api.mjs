@@ -93,7 +93,7 @@ export const EVENTS = [
   { name: 'lab-ruleschange', detail: '{ line: string }', words: 'A rule was switched.' },
   {
     name: 'lab-open',
-    detail: '{ scenario: string | null; script: string }',
+    detail: '{ scenario: string | null; script: string; tour: string | null }',
     words: 'Another run is to take the place of this one. `preventDefault()` keeps it.',
   },
   { name: 'lab-error', detail: '{ message: string; detail: Diagnostic | null }', words: 'Something was refused.' },

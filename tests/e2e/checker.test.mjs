@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, settle, until, view } from './lab.mjs';
+import { ask, press, settle, until, view } from './lab.mjs';
 
 /**
  * The lab page with the panel open, and a rule turned off there.
@@ -114,4 +114,8 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   );
   await card.evaluate((line) => line.querySelector('button')?.click());
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
+  await settle(page);
+  await press(page, '.panel-rules > summary');
+  await press(page, '[data-search^="durable_vote "] .toured button');
+  await page.waitForSelector('#lab .guide-head ::-p-text(One vote each · 1 of 4)');
 });

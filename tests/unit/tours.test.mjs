@@ -16,7 +16,7 @@ Object.assign(globalThis, {
 });
 const { openLab } = await import('../../www/engine/lab.js');
 const { toMoment } = await import('../../www/run/moment.js');
-const { scriptOf, tryOut, turnOf } = await import('../../www/run/tour.js');
+const { scriptOf, toursByRule, tryOut, turnOf } = await import('../../www/run/tour.js');
 const { tourNamed } = await import('../../www/element/tour.js');
 
 /** The dice of scenarios that name none, as in the page. */
@@ -86,16 +86,22 @@ test('a line that no tour has is refused, and a rule is switched by the fewest l
 });
 
 test('every rule is switched in some tour, or it is written down why not', async () => {
-  const [rules, toured] = [new Set(), new Set()];
+  const [rules, toured, switched, listed] = [new Set(), new Set(), new Set(), new Set()];
   for (const chapter of tours.flatMap(({ chapters }) => chapters)) {
+    const tour = tours.find(({ chapters }) => chapters.includes(chapter));
     const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { engine: 'in-page', seed: SEED });
     const { key } = lab.setup.protocol;
     for (const { id } of lab.setup.rules) rules.add(`${key} ${id}`);
     const turns = chapter.tries.map((line) => turnOf(line, lab.setup, lab.frame().rules));
-    for (const line of turns.flatMap((turn) => (turn.do === 'replay' ? turn.lines : [])))
+    for (const line of turns.flatMap((turn) => (turn.do === 'replay' ? turn.lines : []))) {
       toured.add(`${key} ${line.split(' ')[1]}`);
+      switched.add(`${key} ${line.split(' ')[1]} in ${tour?.id}`);
+    }
+    for (const [rule, using] of Object.entries(toursByRule(tours, lab.setup)))
+      for (const { id } of using) listed.add(`${key} ${rule} in ${id}`);
     lab.dispose();
   }
+  assert.deepEqual([...listed].sort(), [...switched].sort(), 'a rule’s card lists just the tours that switch it');
   const reasons = readFileSync(new URL('../fixture/rules-without-tour.txt', import.meta.url), 'utf8');
   const excused = [...reasons.matchAll(/^(\w+): \S.*\.\n((?: {2}.*\n)+)/gm)].flatMap(([, key, ids = '']) =>
     ids

@@ -11,6 +11,7 @@ import { nameOf } from './scene.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
 import { nextStop, stopsOf, withinStops } from '../run/stops.js';
+import { toursByRule } from '../run/tour.js';
 import { isScriptsRun } from '../run/marks.js';
 import { verdictOf } from '../run/verdict.js';
 import { withPlainTitle } from '../text/about.js';
@@ -61,12 +62,13 @@ export const COMMANDS = {
     play(parts);
   },
   'replay-with': ({ actions }, { lines, name }) => actions.replayWith(lines, name),
-  open: ({ host, lab }, { scenario, script: found }) => {
+  open: ({ host, lab }, { scenario, script: found, tour = null }) => {
     const script = withPlainTitle(found, lab.setup);
-    const options = { detail: { scenario, script }, bubbles: true, composed: true, cancelable: true };
+    const options = { detail: { scenario, script, tour }, bubbles: true, composed: true, cancelable: true };
     // A page that has room for more runs than one says so.
     if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;
-    Object.assign(host, { tour: null, frames: null }, scenario === null ? { script } : { scenario });
+    if (tour !== null) Object.assign(host, { tour });
+    else Object.assign(host, { tour: null, frames: null }, scenario === null ? { script } : { scenario });
   },
   strike: ({ actions }, { frame, line }) => actions.strike(frame, line),
   rename: ({ lab, alone }, { branch, name }) => alone(() => lab.rename(branch, name)),
@@ -109,9 +111,10 @@ export const COMMANDS = {
   shake: async (parts) => (await extras()).fillShake(parts),
   harms: async ({ lab, shown }) => {
     shown.harms = {};
-    const { listHarms } = await loadEngine();
+    const { listHarms, listTours } = await loadEngine();
     // Without them the cards say what they always say.
-    const harms = await listHarms?.().catch(() => null);
+    const [harms, tours] = await Promise.all([listHarms?.().catch(() => null), listTours?.().catch(() => null)]);
+    shown.tours = toursByRule(tours ?? [], lab.setup);
     shown.harms = harms?.[lab.setup.protocol.key] ?? {};
   },
 

@@ -123,6 +123,7 @@ function drawRules({ layout: { panels }, lab, model: { frame }, send, shown }) {
         fixedBy: lab.setup.verdict?.fixedBy ?? [],
         fixedWithout: lab.setup.verdict?.fixedWithout ?? [],
         harms: shown.harms ?? {},
+        tours: shown.tours,
         harmWords: (harm) => harmWords(harm, (id) => titleOf(lab, id)),
       },
       send,

@@ -88,6 +88,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     noticesMade: 0,
     verdicts: new Map(),
     harms: null,
+    tours: {},
   };
 }
 

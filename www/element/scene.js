@@ -62,6 +62,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {number} noticesMade - how many there have been
  * @property {Record<string, import('../engine/messages.js').Harm> | null} harms - what breaks without each rule; null:
  *   nobody has opened the rules yet
+ * @property {Record<string, import('../engine/messages.js').Tour[]>} tours - those that use each rule
  * @property {boolean} isOpening - nobody has touched the story yet that begins at a certain time
  */
 

@@ -561,6 +561,8 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .rules .source { color: var(--muted); font-size: .87em; }
 .rules .off .rule-title { text-decoration: line-through; text-decoration-thickness: 1px; }
 .rules .harm { padding-left: 1.5em; font-size: .87em; }
+.rules .toured { display: grid; justify-items: start; padding-left: 1.4em; font-size: .87em; }
+.toured .link { min-height: 24px; white-space: normal; text-align: left; }
 .rules .breaks { padding-left: 1.5em; color: var(--failed); font-size: .87em; }
 .rules [data-fixes] { box-shadow: -.6em 0 0 var(--bg), -.75em 0 0 var(--failed); }
 .networks { margin: 0 0 .7em; }

@@ -463,8 +463,9 @@ document.addEventListener('lab-address', (event) => {
 document.addEventListener('lab-open', (event) => {
   // The run that is shown stays open, too.
   event.preventDefault();
-  const { scenario, script } = /** @type {CustomEvent} */ (event).detail;
-  if (scenario === null) checking.play(script);
+  const { scenario, script, tour } = /** @type {CustomEvent} */ (event).detail;
+  if (tour) void takeTour(guided, tour);
+  else if (scenario === null) checking.play(script);
   else void choose(scenario);
 });
 byId('edit').addEventListener('click', () => editor.open(!editor.isOpen()));

@@ -9,6 +9,7 @@ import { isSo, readTime, toMoment, untilSo } from './moment.js';
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
+/** @typedef {import('../engine/messages.js').Tour} Tour */
 
 /**
  * One thing that a button does. `replay`: the whole run again with rules switched at its start.
@@ -44,6 +45,28 @@ export function ladderLines({ rules, presets }, standing, id) {
     const isOn = wanted.rules.includes(index);
     return isOn === standing[index] ? [] : [`rule ${rule.id} ${isOn ? 'on' : 'off'}`];
   });
+}
+
+/**
+ * The tours that switch each rule: by its name, or as the next card of a ladder.
+ * @param {Tour[]} tours
+ * @param {Pick<Setup, 'protocol' | 'rules' | 'presets'>} setup
+ * @returns {Record<string, Tour[]>} by the ids of the rules
+ */
+export function toursByRule(tours, setup) {
+  const { protocol, rules, presets } = setup;
+  const switched = (/** @type {string} */ line) => {
+    const card = presets.findIndex(({ id }) => line === `ladder ${id}`);
+    const standing = rules.map((_, index) => presets[card - 1]?.rules.includes(index) ?? false);
+    const turn = turnOf(line, setup, standing);
+    return turn.do === 'replay' ? turn.lines.map((one) => one.split(' ')[1]) : [];
+  };
+  const used = tours.map(({ chapters }) =>
+    chapters
+      .filter(({ scenario }) => scenario.startsWith(`${protocol.key}/`))
+      .flatMap(({ tries }) => tries.flatMap(switched)),
+  );
+  return Object.fromEntries(rules.map(({ id }) => [id, tours.filter((_, at) => used[at]?.includes(id))]));
 }
 
 /**

@@ -23,7 +23,7 @@
  *   | {do: 'hit', by: -1 | 1}
  *   | {do: 'harms'}
  *   | {do: 'shake'}
- *   | {do: 'open', scenario: string | null, script: string}
+ *   | {do: 'open', scenario: string | null, script: string, tour?: string}
  *   | {do: 'speed', speed: number}
  *   | {do: 'switch-follow'}
  *   | {do: 'faster', by: -1 | 1}

@@ -18,6 +18,7 @@ import { button, h, keep, onPress, setAttribute, setText, show } from './dom.js'
  * @property {string[]} fixedBy - rules that repair the scenario once they are on
  * @property {string[]} fixedWithout - rules that repair it once they are off
  * @property {Record<string, Harm>} harms - what the checker has found without each rule
+ * @property {Record<string, {id: string, title: string}[]>} tours - those that use each rule
  * @property {(harm: Harm) => string} harmWords
  */
 
@@ -61,6 +62,7 @@ export function renderRules(host, data, send) {
         (item, rule) => {
           drawRule(item, rule, data);
           drawHarm(item, data.harms[rule.id], data, send);
+          drawTours(item, data.tours[rule.id] ?? [], send);
         },
       );
     },
@@ -178,7 +180,7 @@ function drawRule(item, rule, { rules, standing, isInteractive, fixedBy, fixedWi
  * @param {Send} send
  */
 function drawHarm(item, harm, { harmWords }, send) {
-  const line = /** @type {HTMLElement} */ (item.lastElementChild);
+  const line = /** @type {HTMLElement} */ (item.querySelector('.harm'));
   const [words, see] = /** @type {HTMLElement[]} */ ([...line.children]);
   show(line, harm !== undefined);
   if (!harm || !words || !see) return;
@@ -187,6 +189,24 @@ function drawHarm(item, harm, { harmWords }, send) {
   show(see, isFound || harm.scenario !== null);
   const where = isFound ? { scenario: null, script: harm.script } : { scenario: harm.scenario, script: '' };
   onPress(see, send, { do: 'open', ...where });
+}
+
+/**
+ * The tours that use the rule.
+ * @param {HTMLElement} item
+ * @param {RulesData['tours'][string]} tours
+ * @param {Send} send
+ */
+function drawTours(item, tours, send) {
+  const line = /** @type {HTMLElement} */ (item.querySelector('.toured'));
+  show(line, tours.length > 0);
+  keep(
+    line,
+    tours,
+    ({ id }) => id,
+    ({ id, title }) =>
+      button(send, { do: 'open', scenario: null, script: '', tour: id }, { class: 'link', text: `Tour: ${title}` }),
+  );
 }
 
 /**
@@ -225,6 +245,7 @@ function makeRule(rule, send) {
         text: 'See it',
       }),
     ),
+    h('p', { class: 'toured', hidden: true }),
   );
 }
 
