@@ -69,7 +69,7 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
   await assertAccessible(page);
 });
 
-eachBrowser('what was found is compared with the same run with the rule on', async ({ open }) => {
+eachBrowser('what was found is compared with the same run with the rule on, and made a mission', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');
   await search(page);
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
@@ -81,6 +81,11 @@ eachBrowser('what was found is compared with the same run with the rule on', asy
       document.getElementById('lab')?.shadowRoot?.querySelector('.differences')?.textContent ?? '',
     ),
   );
+  await page.click('#find');
+  await page.locator('.checker-buttons ::-p-text(Make it a mission)').click();
+  await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
+  await press(page, '.choose[title="force no_leader at a"]');
+  await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');
 });
 
 eachBrowser('a run in which something happens is found from the moment that is shown', async ({ open }) => {

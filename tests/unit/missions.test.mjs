@@ -13,7 +13,7 @@ Object.assign(globalThis, {
     new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
 });
 const { openLab } = await import('../../www/engine/lab.js');
-const { followMission, missionScript, starsFor } = await import('../../www/run/mission.js');
+const { followMission, missionOf, missionScript, starsFor } = await import('../../www/run/mission.js');
 const { doneWords, hintsOf } = await import('../../www/text/missions.js');
 const { initSync, Checker } = await import('../../pkg/checker/core.js');
 initSync({ module: readFileSync(new URL('../../pkg/checker/core_bg.wasm', import.meta.url)) });
@@ -135,4 +135,34 @@ test('missions say what to do in few words, and a file without a goal is refused
   assert.throws(() => readMission('a/b', 'mission x\ntext y\nallow cut 1\n'), /a\/b has no line “goal”/);
   const whole = 'mission x\ntext y\nallow cut 1\ngoal broken z\npar 1 sure\nshow at 1s cut b\n';
   assert.throws(() => readMission('a/b', whole), /does not say how sure its par is: shortest, fewest, short/);
+});
+
+test('what the checker finds becomes a mission, which its lines win at par', async () => {
+  const questions = [
+    { protocol: 'raft', off: ['vote_once'] },
+    // This one begins after an opening, and the next runs on a clock.
+    {
+      protocol: 'raft',
+      off: ['read_index'],
+      script:
+        'protocol raft\nnodes a b c\nspacing 0s\nrules ladder paper\nseed 1\nat 0s force no_leader at a\nat 100ms write x=1 to a\nrun 200ms',
+      requests: ['read x'],
+      steps: [
+        ['timers', 1],
+        ['requests', 1],
+      ],
+    },
+    { protocol: 'watercraft', off: ['leave_silent_host'], states: 0, moves: 0 },
+  ];
+  const kinds = [];
+  for (const question of questions) {
+    const checker = new Checker('hunt', question);
+    while (!checker.advance() && !checker.known().found);
+    const { found, ending } = checker.known();
+    const mission = { ...missionOf(found, ending), title: 'Found', text: '', hints: [], because: '' };
+    assert.deepEqual(await played(mission, true), { actions: found.lines.length, spoiled: '', isDone: true });
+    assert.deepEqual(await played(mission, false), { actions: 0, spoiled: '', isDone: false });
+    kinds.push(mission.from.replace(/[\d.]+m?s$/, 'time').replace(/\d\d+/, 'later'));
+  }
+  assert.deepEqual(kinds, ['frame 3', 'frame later', 'time']);
 });

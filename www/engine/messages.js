@@ -117,10 +117,10 @@
 /**
  * Something to bring about. `from`: when it is the reader's turn; `allowed`: what may be done by hand, and how often;
  * `goal`: `broken` and a property, or a condition; `par`: with how many actions it can be done, and how sure that is;
- * `show`: lines of a script that do it so.
+ * `show`: lines of a script that do it so; `after`: behind this frame every event counts, whatever the proof.
  * @typedef {{id: string, title: string, text: string, from: string, allowed: Record<string, number>, goal: string,
  *   par: number, proof: 'shortest' | 'fewest' | 'short', because: string, hints: string[], show: string[], script:
- *   string}} Mission
+ *   string, after?: number}} Mission
  */
 
 /**

@@ -24,6 +24,7 @@ const PATIENCE_MS = 6_000;
  * @property {(script: string) => void} play - opens what was found
  * @property {(script: string, rules: string[]) => void} compare - plays it without the rules and with them
  * @property {(script: string) => void} share - opens it, and copies its link
+ * @property {(find: import('./missions.js').Find) => void} challenge - makes a mission of it
  */
 
 /**
@@ -120,13 +121,16 @@ function createResult(host, search) {
     ' ',
     press('Play that run', () => search.play(other)),
   );
+  /** The same schedule may be proved later. @type {HuntKnown['ending']} */
+  let ending = 'short';
   host.replaceChildren(head, proof, purpose, way, others);
   return (known) => {
+    ({ ending } = known);
     const { sign, title, words } = endingWords(known, titleOf);
     setText(head, `${sign} ${title}`);
     setText(proof, `${words} ${effortWords(known)}`);
     show(purpose, !known.found && cards.length > 0);
-    if (known.found && known.found.script !== drawn) way.replaceChildren(...wayOf(known.found, search));
+    if (known.found && known.found.script !== drawn) way.replaceChildren(...wayOf(known.found, search, () => ending));
     [drawn, other] = [known.found?.script ?? '', known.other?.script ?? ''];
     show(others, other !== '');
     setText(othersText, known.other ? othersWords(known.others, titleOf(known.other.property)) : '');
@@ -138,8 +142,10 @@ function createResult(host, search) {
  * The lines that were found, and what one can do with them.
  * @param {HuntFound} found
  * @param {Search} search
+ * @param {() => HuntKnown['ending']} ending - as it is known by now
  */
-function wayOf({ property, lines, script }, { play, compare, share, rules, showRoads }) {
+function wayOf(found, { play, compare, share, challenge, setup, rules, showRoads }, ending) {
+  const { property, lines, script } = found;
   const item = (/** @type {HuntFound['lines'][number]} */ { words, sentence, without, before }) => {
     const small = h('small', { text: `${without} ` });
     const line = h('li', {}, h('span', { text: sentence }), ' ', h('code', { text: words }), small);
@@ -159,6 +165,9 @@ function wayOf({ property, lines, script }, { play, compare, share, rules, showR
       property !== null && rules.length > 0 && press(withRules, () => compare(script, rules)),
       press('Save as a scenario', () => save(script)),
       press('Play it and copy its link', () => share(script)),
+      property !== null &&
+        lines.length > 0 &&
+        press('Make it a mission', () => challenge({ found, ending: ending(), setup, rules })),
     ),
     h('details', {}, h('summary', { text: 'As a scenario' }), h('pre', {}, h('code', { text: script }))),
   ];

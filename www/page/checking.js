@@ -13,6 +13,7 @@ import { withPlainTitle } from '../text/about.js';
  * @property {HTMLElement} opener
  * @property {() => ConsensusLab} shown
  * @property {(script: string) => void} run - it takes the place of the shown run
+ * @property {(find: import('./missions.js').Find) => Promise<void>} takeMission - makes one of it
  * @property {() => Promise<void>} copyLink - of the shown run
  * @property {(words: string) => void} say
  */
@@ -20,7 +21,7 @@ import { withPlainTitle } from '../text/about.js';
 const NO_CHECKER = 'The checker could not be loaded. Check the connection and try again.';
 
 /** @param {Page} page */
-export function createChecking({ room, opener, shown, run, copyLink, say }) {
+export function createChecking({ room, opener, shown, run, takeMission, copyLink, say }) {
   /** @type {Promise<ReturnType<typeof import('./checker.js').createChecker>> | null} */
   let checker = null;
 
@@ -41,6 +42,10 @@ export function createChecking({ room, opener, shown, run, copyLink, say }) {
         room,
         play,
         compare: (script, rules) => void compareWith(play(script), rules).catch(tellFailure),
+        challenge: (find) => {
+          open(false);
+          takeMission(find).catch(tellFailure);
+        },
         share: (script) => void play(script).ready.then(copyLink).catch(tellFailure),
       }),
     );

@@ -80,16 +80,22 @@ export async function takeTour(page, id, place = { at: 0, focus: null }) {
   element.append(card);
 }
 
-/** Begins a mission. @param {Page} page @param {string} id */
-export async function takeMission(page, id) {
+/**
+ * Begins a mission.
+ * @param {Page} page
+ * @param {string | import('./missions.js').Find} wanted - the id of one in the library, or what one is to be made of
+ */
+export async function takeMission(page, wanted) {
   const { missions } = page.shelves;
-  const place = missions.findIndex((one) => one.id === id);
-  const mission = missions[place];
-  if (!mission) return;
+  const place = missions.findIndex((one) => one.id === wanted);
   const panels = await import('./missions.js');
+  const mission = typeof wanted === 'string' ? missions[place] : panels.missionFrom(wanted);
+  if (!mission) return;
+  const { id } = mission;
   await panels.takeMission(mission, {
     open: (script, at) => openGuided(page, script, `mission ${id}`, at),
     done: (stars) => {
+      if (place < 0) return;
       noteStars(id, stars);
       page.onDone();
     },

@@ -83,6 +83,7 @@ const checking = createChecking({
   opener: byId('find'),
   shown,
   run: (script) => run(script, { isEdited: true, scenario: OWN }),
+  takeMission: (find) => takeMission(guided, find),
   copyLink: sharing.copyLink,
   say,
 });

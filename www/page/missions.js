@@ -3,8 +3,8 @@
  * that counts what was done and compares it with par.
  */
 
-import { followMission, missionScript, panelFor, starsFor } from '../run/mission.js';
-import { doneWords, hintsOf, scoreWords, starWords } from '../text/missions.js';
+import { followMission, missionOf, missionScript, panelFor, starsFor } from '../run/mission.js';
+import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../text/missions.js';
 import { h, setText, show } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -44,6 +44,23 @@ function partsOf() {
     h('p', { class: 'guide-buttons' }, next, ask, look, again, more),
   );
   return { room, score, end, text, hint, ask, look, again, next, more };
+}
+
+/**
+ * What the checker has found, and what it was asked.
+ * @typedef {object} Find
+ * @property {import('../engine/messages.js').HuntFound} found
+ * @property {import('../engine/messages.js').HuntKnown['ending']} ending
+ * @property {import('../engine/messages.js').Setup} setup
+ * @property {string[]} rules - the ids of those that were turned off
+ */
+
+/** The mission to find it again. @param {Find} find @returns {Mission} */
+export function missionFrom({ found, ending, setup, rules }) {
+  const mission = missionOf(found, ending);
+  const property = setup.properties.find(({ id }) => id === found.property)?.title ?? '';
+  const off = setup.rules.filter(({ id }) => rules.includes(id));
+  return { ...mission, ...foundWords(mission, property, off) };
 }
 
 /**

@@ -28,6 +28,45 @@ export function missionScript({ title, script, goal, show }, isShown = false) {
   return `title ${title}\n${[script.trimEnd(), ...(isShown ? show : []), ...expected].join('\n')}\n`;
 }
 
+/**
+ * What the checker has found, as a mission: the same run without the lines that were found, and their number as par.
+ * @param {import('../engine/messages.js').HuntFound} found - in which a property breaks
+ * @param {import('../engine/messages.js').HuntKnown['ending']} ending
+ * @returns {Omit<Mission, 'title' | 'text' | 'hints' | 'because'>}
+ */
+export function missionOf({ property, lines, script }, ending) {
+  const kept = script.split('\n').filter((line) => !/^(title|expect|verdict)\b/.test(line));
+  /** @type {string[]} */
+  const show = [];
+  /** @type {Mission['allowed']} */
+  const allowed = {};
+  // What led to where the search began may have the same words, and stands before them.
+  for (const { words } of lines.toReversed()) {
+    const at = kept.findLastIndex((line) => line.replace(/^at \S+\s+/, '') === words.replace(/^at \S+\s+/, ''));
+    if (at < 0) throw new Error(`The run that was found has no line “${words}”.`);
+    show.unshift(...kept.splice(at, 1).map((line) => line.replace(/\s+/g, ' ')));
+  }
+  for (const [, , verb = ''] of show.map((line) => line.split(' ')))
+    if (verb !== 'deliver') allowed[verb] = (allowed[verb] ?? 0) + 1;
+  // Where the clock stands the reader chooses each event; where it goes on, what is done by hand counts.
+  const after = lines[0]?.before?.frame;
+  return {
+    id: 'found',
+    ...(after === undefined ? { from: show[0]?.split(' ')[1] ?? '0s' } : { from: `frame ${after}`, after }),
+    allowed,
+    goal: `broken ${property}`,
+    par: lines.length,
+    proof: ending === 'shortest' || ending === 'fewest' ? ending : 'short',
+    show,
+    script: kept.join('\n'),
+  };
+}
+
+/** Whether each event counts, and not only what is done by hand. @param {Pick<Mission, 'proof' | 'after'>} mission */
+function countsAll({ proof, after }) {
+  return proof === 'shortest' || after !== undefined;
+}
+
 /** The id of the property that is to break; null where something else is to come true. @param {string} goal */
 function brokenBy(goal) {
   return /^broken (\S+)$/.exec(goal)?.[1] ?? null;
@@ -72,15 +111,15 @@ export function followMission(lab, mission) {
     const decided = wanted?.standing === 'holds' ? (wanted.frame ?? frame) : Infinity;
     const end = property === null ? decided : (failure ?? Infinity);
     const last = Math.min(end, frame);
-    const events =
-      mission.proof === 'shortest'
-        ? Array.from({ length: Math.min(last, EVENTS_MAX) }, (_, index) => index + 1)
-        : marks.filter((mark) => mark.frame <= last).map((mark) => mark.frame);
+    const { after = 0 } = mission;
+    const events = countsAll(mission)
+      ? Array.from({ length: Math.min(last - after, EVENTS_MAX) }, (_, index) => after + index + 1)
+      : marks.filter((mark) => mark.frame <= last).map((mark) => mark.frame);
     const lines = events
       .map((event) => look(branch, event))
-      .filter(({ isByHand }) => isByHand || mission.proof === 'shortest')
+      .filter(({ isByHand }) => isByHand || countsAll(mission))
       .map(({ line }) => line);
-    const own = linesOf(mission);
+    const own = after > 0 ? [] : linesOf(mission);
     const done = lines.filter((line) => !isOwn(own, line));
     return { actions: done.length, spoiled: spoiledBy(done, mission), isDone: end <= frame };
   };
@@ -120,10 +159,10 @@ function spoiledBy(done, { allowed }) {
 
 /**
  * The panel of the lab in which one does what a mission allows.
- * @param {Pick<Mission, 'proof' | 'allowed'>} mission
+ * @param {Pick<Mission, 'proof' | 'allowed' | 'after'>} mission
  * @returns {'choices' | 'links' | 'requests'}
  */
-export function panelFor({ proof, allowed }) {
-  if (proof === 'shortest') return 'choices';
-  return 'cut' in allowed ? 'links' : 'requests';
+export function panelFor(mission) {
+  if (countsAll(mission)) return 'choices';
+  return 'cut' in mission.allowed ? 'links' : 'requests';
 }

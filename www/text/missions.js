@@ -39,3 +39,21 @@ export function hintsOf({ hints, show }) {
   const [first = ''] = show;
   return [...hints, `Begin with: ${first.replace(/^at \S+ /, '')}`];
 }
+
+/**
+ * The words of a mission that is made of what the checker has found.
+ * @param {Pick<Mission, 'allowed' | 'after'>} mission
+ * @param {string} property - its title
+ * @param {Pick<import('../engine/messages.js').RuleCard, 'title' | 'breaksWithout'>[]} off - the rules that are
+ * @returns {Pick<Mission, 'title' | 'text' | 'hints' | 'because'>}
+ */
+export function foundWords({ allowed, after }, property, off) {
+  const means = Object.entries(allowed).map(([verb, times]) => `${times} × “${verb}”`);
+  const where = after === undefined ? '' : ' You decide under “What can happen next”; each event counts.';
+  return {
+    title: `Break “${property}”`,
+    text: `Break “${property}”. Allowed: ${[...means, 'any deliveries'].join(', ')}.${where}`,
+    hints: off.map(({ title, breaksWithout }) => `“${title}” is off. ${breaksWithout}`),
+    because: 'The checker has found no shorter way, but there may be one.',
+  };
+}
