@@ -8,6 +8,7 @@ import {
   addColumn,
   columnsAt,
   computeAgain,
+  freshColumns,
   namedColumns,
   noteUsedColumns,
   removeColumn,
@@ -68,26 +69,26 @@ test('a mistake is told with the word that was probably meant, and changes nothi
   assert.equal(one.shown.columnError, '');
 });
 
-test('seven columns are shown by default: those that came first, and what is expected or fails', () => {
+test('a table of more than seven columns hides its zeros, and an author names any columns', () => {
   const ids = [...'abcdefghij'];
   const setup = /** @type {any} */ ({ columns: ids.map((id) => ({ id })), script: 'expect j everyone is 1' });
-  const frameOf = (/** @type {string} */ filled, failed = '') =>
-    /** @type {any} */ ({
-      rows: [{ cells: ids.map((id) => ({ values: filled.includes(id) ? [1] : [], isFailed: id === failed })) }],
-    });
-  const shown = { usedColumns: new Set(), columnChoice: new Map(), computed: [] };
+  /** @param {string} row - a sign a cell; a blank is an empty one */
+  const frameOf = (row) =>
+    /** @type {any} */ ({ rows: [{ cells: [...row].map((sign) => ({ values: sign === ' ' ? [] : [sign] })) }] });
+  const shown = freshColumns();
   const wordOf = (/** @type {number[]} */ places) => places.map((place) => ids[place]).join('');
-  const at = (/** @type {string} */ filled, failed = '') => {
-    const scene = /** @type {any} */ ({ lab: { setup }, shown, model: { frame: frameOf(filled, failed) } });
+  const at = (/** @type {string} */ row) => {
+    const scene = /** @type {any} */ ({ lab: { setup }, shown, model: { frame: frameOf(row) } });
     noteUsedColumns(scene);
     return wordOf(shownColumns(scene));
   };
-  assert.equal(at('bcdefghi'), 'bcdefg');
-  assert.equal(at('abcdefghij'), 'bcdefgj');
-  assert.equal(at('abcdefghij', 'i'), 'bcdefij');
-  shown.columnChoice.set(0, true).set(1, false);
-  assert.equal(at('abcdefghij'), 'acdefgj');
+  assert.equal(at('1000001   '), 'abcdefg');
+  assert.equal(at('1000001  0'), 'agj');
+  assert.equal(at('1200001  0'), 'abgj');
+  assert.equal(at('1000001  0'), 'abgj', 'what has counted stays');
+  shown.columnChoice.set(0, false).set(2, true);
+  assert.equal(at('1000001  0'), 'bcgj');
   // An author's columns stand in the author's order, empty or not.
-  assert.equal(wordOf(columnsAt(setup, frameOf('abc'), 'h, a x')), 'ha');
+  assert.equal(wordOf(columnsAt(setup, frameOf('111       '), 'h, a x')), 'ha');
   assert.match(namedColumns(setup, 'h, a x').mistake, /^There is no column “x”\. This table has: a, b, /);
 });

@@ -156,9 +156,10 @@ test('what the checker finds becomes a mission, which its lines win at par', asy
   ];
   const kinds = [];
   for (const question of questions) {
+    const ending = question.protocol === 'raft' ? 'shortest' : 'fewest';
     const checker = new Checker('hunt', question);
-    while (!checker.advance() && !checker.known().found);
-    const { found, ending } = checker.known();
+    while (!checker.advance() && checker.known().ending !== ending);
+    const { found } = checker.known();
     const mission = { ...missionOf(found, ending), title: 'Found', text: '', hints: [], because: '' };
     assert.deepEqual(await played(mission, true), { actions: found.lines.length, spoiled: '', isDone: true });
     assert.deepEqual(await played(mission, false), { actions: 0, spoiled: '', isDone: false });

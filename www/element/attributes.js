@@ -152,8 +152,7 @@ export const WORDS = {
   },
   columns: {
     values: 'string',
-    words:
-      'The table’s columns, by their words in scripts: `role,term,log`. Without it: up to seven that hold something.',
+    words: 'The table’s columns, by their words in scripts: `role,term,log`. Without it: those that hold something.',
   },
   controls: {
     values: "'mini' | 'full' | 'none'",

@@ -5,8 +5,8 @@
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Scene} Scene */
 
-/** So many columns a table has by itself, beside the names and the timers. */
-const COLUMNS_MAX = 7;
+/** A table with more columns than this, beside the names and the timers, is wide. */
+const WIDE_COLUMNS = 7;
 
 /**
  * What was chosen, by module: it stays while the page is open, and goes into no link.
@@ -89,12 +89,18 @@ function compute({ lab, shown }, conditions) {
  * @param {Pick<Scene, 'shown'> & {model: Pick<Scene['model'], 'frame'>}} scene
  */
 export function noteUsedColumns({ model, shown }) {
-  const { rows } = model.frame;
-  for (let index = 0; rows.some(({ cells }) => index < cells.length); index += 1) {
-    const holds = (/** @type {(typeof rows)[number]} */ { cells: { [index]: cell }, statusWas }) =>
-      cell && (cell.values.length > 0 || cell.isFailed || (cell.isChanged && statusWas === ''));
-    if (rows.some(holds)) shown.usedColumns.add(index);
+  for (const row of model.frame.rows) {
+    for (const [index, cell] of row.cells.entries()) {
+      const isStirred = cell.isFailed || (cell.isChanged && row.statusWas === '');
+      if (cell.values.length > 0 || isStirred) shown.usedColumns.add(index);
+      if (cell.isFailed || cell.values.some((value) => value !== '0')) shown.nonzeroColumns.add(index);
+    }
   }
+}
+
+/** What is known of the columns of a table that nobody has seen yet. */
+export function freshColumns() {
+  return { usedColumns: new Set(), nonzeroColumns: new Set(), columnChoice: new Map(), computed: [], named: [] };
 }
 
 /**
@@ -128,8 +134,8 @@ export function shownColumns(scene) {
 }
 
 /**
- * A detail is left out unless the scenario asks for it, or it proves a failure. These two kinds always have room; the
- * rest goes to the columns that came first, so that none makes way for a later one.
+ * A detail is left out unless the scenario asks for it, or it proves a failure. So are the zeros of a wide table. What
+ * has held something else stays, however wide that makes it: the sentences speak of those cells.
  * @param {Parameters<typeof shownColumns>[0]} scene
  * @param {number} own - so many columns are the protocol's
  */
@@ -139,16 +145,15 @@ function usualColumns({ lab: { setup }, model, shown }, own) {
     .filter((line) => line.startsWith('expect'))
     .join(' ')
     .split(/\s+/);
-  const needed = setup.columns
-    .slice(0, own)
-    .flatMap(({ id }, index) =>
-      expected.includes(id) || model.frame.rows.some((row) => row.cells[index]?.isFailed) ? [index] : [],
-    );
-  const others = [...shown.usedColumns].filter(
-    (index) => index < own && !needed.includes(index) && !setup.columns[index]?.isDetail,
+  const isNeeded = (/** @type {number} */ index) =>
+    expected.includes(setup.columns[index]?.id ?? '') || model.frame.rows.some((row) => row.cells[index]?.isFailed);
+  const used = [...shown.usedColumns].filter(
+    (index) => index < own && (!setup.columns[index]?.isDetail || isNeeded(index)),
   );
-  const room = Math.max(0, COLUMNS_MAX - needed.length);
-  return [...needed.filter((index) => shown.usedColumns.has(index)), ...others.slice(0, room)];
+  if (used.length <= WIDE_COLUMNS) return used;
+  const zeros = used.filter((index) => !shown.nonzeroColumns.has(index) && !isNeeded(index));
+  // A single one is a count that has yet to begin, and would only go to come again.
+  return zeros.length > 1 ? used.filter((index) => !zeros.includes(index)) : used;
 }
 
 /**
@@ -161,7 +166,7 @@ export function columnsAt(setup, frame, text = '') {
   const scene = /** @type {any} */ ({
     lab: { setup },
     model: { frame },
-    shown: { usedColumns: new Set(), columnChoice: new Map(), computed: [], named: namedColumns(setup, text).places },
+    shown: { ...freshColumns(), named: namedColumns(setup, text).places },
   });
   noteUsedColumns(scene);
   return shownColumns(scene);

@@ -57,6 +57,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     computed: computeAgain(lab),
     columnError: '',
     usedColumns: new Set(),
+    nonzeroColumns: new Set(),
     menuNode: null,
     isFollowing: !isPlaced,
     isNarrow: false,

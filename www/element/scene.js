@@ -25,7 +25,8 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {number[]} named - the columns that the author has named; none: those that there are to see
  * @property {string[]} computed - the conditions that were added as columns; they stand behind the others
  * @property {string} columnError - what is wrong with the one that was added last; '' for nothing
- * @property {Set<number>} usedColumns - those that hold something or once did, in the order in which they came
+ * @property {Set<number>} usedColumns - those that hold something or once did
+ * @property {Set<number>} nonzeroColumns - those of them that have held more than zeros
  * @property {number | null} menuNode
  * @property {boolean} isFollowing
  * @property {boolean} isNarrow

@@ -3,7 +3,7 @@
  * own page, tables, pictures, and the moment on paper or on a wall.
  */
 
-import { noteUsedColumns, shownColumns } from '../element/columns.js';
+import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
 import { showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
 import { linkAt } from '../run/link.js';
@@ -45,7 +45,7 @@ const LOG = { frames: 2_000, messages: 1_000 };
  * @param {import('../engine/messages.js').Frame[]} frames
  */
 function columnsOf(lab, frames) {
-  const shown = { usedColumns: new Set(), columnChoice: new Map(), computed: [] };
+  const shown = freshColumns();
   const scenes = frames.map((frame) => /** @type {any} */ ({ lab, model: { frame }, shown }));
   scenes.forEach(noteUsedColumns);
   return shownColumns(scenes[0]);
