@@ -23,6 +23,16 @@ const SHEET = `
 /* As light or dark as the page says that it is: the colour scheme is inherited. */
 :host([theme="light"]) { color-scheme: light; }
 :host([theme="dark"]) { color-scheme: dark; }
+/* In a hall all text has a contrast of 7:1, on each ground. */
+@media screen {
+  :host([large]) {
+    --muted: var(--lab-muted, light-dark(#4a4a46, #c2c1b9)); --accent: var(--lab-accent, light-dark(#094a85, #96c6f4));
+    --changed: var(--lab-changed, light-dark(#094a85, #96c6f4));
+    --failed: var(--lab-failed, light-dark(#94160e, #ffaaa1)); --ok: var(--lab-ok, light-dark(#15552b, #86d29d));
+    --leader: light-dark(#6a4100, #efc06a); --candidate: light-dark(#5a3290, #d2b8f5);
+    --joining: light-dark(#095353, #7ed0d0);
+  }
+}
 /* For beamers that wash out all that is not black or white. */
 :host([theme="paper"]) {
   color-scheme: light; --fg: #000; --bg: #fff; --soft: #fff; --muted: #222; --line: #888; --line-strong: #444;
