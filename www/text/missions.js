@@ -48,7 +48,7 @@ export function hintsOf({ hints, show }) {
  * @returns {Pick<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
 export function foundWords({ allowed, after }, property, off) {
-  const means = Object.entries(allowed).map(([verb, times]) => `${times} × “${verb}”`);
+  const means = Object.entries(allowed).map(([verb, times]) => `${times}\u00a0×\u00a0“${verb}”`);
   const where = after === undefined ? '' : ' You decide under “What can happen next”; each event counts.';
   return {
     title: `Break “${property}”`,
