@@ -1,27 +1,11 @@
 // How much of a screen the table gets: the budgets of each size, and that nothing that opens leaves the window.
 
 import assert from 'node:assert/strict';
+import { BUDGETS, SMALL } from './budgets.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drawn, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
-
-/**
- * `above`: so many px lie above the table at most; `player`: so high is the row that plays; `rows`: so many nodes of
- * five are in sight, with the sentence; on a phone so many fields.
- * @typedef {{name: string, width: number, height: number, above: number, player: number, rows: number, isLarge?:
- *   boolean, scrolls?: boolean}} Budget
- */
-/** @type {Budget[]} */
-const BUDGETS = [
-  { name: '1440 × 900', width: 1440, height: 900, above: 92, player: 72, rows: 5 },
-  { name: '1366 × 650', width: 1366, height: 650, above: 88, player: 64, rows: 5 },
-  { name: '1024 × 768', width: 1024, height: 768, above: 88, player: 64, rows: 5 },
-  // A window of 1400 × 800 at a zoom of 200 %: head and views scroll away.
-  { name: 'a zoom of 200 %', width: 700, height: 400, above: 44, player: 48, rows: 3, scrolls: true },
-  { name: 'a hall, 1280 × 720', width: 1280, height: 720, above: 90, player: 56, rows: 5, isLarge: true },
-  { name: '360 × 740', width: 360, height: 740, above: 156, player: 112, rows: 5 },
-];
 
 /** As wide as Verdana, on every machine. */
 const WIDE_FONT = 'body, button, input { letter-spacing: .05em; }';
@@ -45,6 +29,31 @@ function measure(page) {
       hasSentence: sentence.height > 0 && sentence.top >= 0 && sentence.bottom <= innerHeight,
       isOneRow: play.top < rail.bottom && rail.top < play.bottom,
     };
+  });
+}
+
+/** The element's colours of text that have less than 7:1 on one of its grounds. @param {Page} page */
+function faintColours(page) {
+  return ask(page, ({ shadowRoot }) => {
+    const probe = document.createElement('i');
+    shadowRoot?.append(probe);
+    const lightOf = (/** @type {string} */ name) => {
+      probe.style.color = `var(--${name})`;
+      const [red = 0, green = 0, blue = 0] = (getComputedStyle(probe).color.match(/\d+/g) ?? []).map((part) => {
+        const share = Number(part) / 255;
+        return share <= 0.04045 ? share / 12.92 : ((share + 0.055) / 1.055) ** 2.4;
+      });
+      return 0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05;
+    };
+    const texts = ['fg', 'muted', 'accent', 'changed', 'failed', 'ok', 'leader', 'candidate', 'joining'];
+    const faint = texts.flatMap((text) =>
+      ['bg', 'soft', 'changed-bg', 'failed-bg'].flatMap((ground) => {
+        const ratio = Math.max(lightOf(text) / lightOf(ground), lightOf(ground) / lightOf(text));
+        return ratio < 7 ? [`${text} on ${ground}: ${ratio.toFixed(1)}`] : [];
+      }),
+    );
+    probe.remove();
+    return faint;
   });
 }
 
@@ -76,13 +85,14 @@ for (const budget of BUDGETS) {
       assert.ok(found.player <= player, `${look}: the player is ${found.player} px high, ${player} at most`);
       assert.ok(found.rows >= rows, `${look}: ${found.rows} of 5 rows are in sight, ${rows} at least`);
       assert.ok(found.hasSentence, 'the sentence is in sight');
+      if (isLarge) assert.deepEqual(await faintColours(page), [], `${look}: a hall wants a contrast of 7:1`);
       if (width >= 480) assert.ok(found.isOneRow, 'the player is one row');
     }
   });
 }
 
 eachBrowser('a small element has its room too', async ({ open }) => {
-  const page = await open('/tests/fixture/embed.html', { width: 660, height: 700 });
+  const page = await open('/tests/fixture/embed.html', SMALL);
   await ask(page, (element) => element.step(1));
   const hasLink = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.checkVisibility());
   assert.equal(await hasLink(), false, 'nobody has said where the lab is');
@@ -120,7 +130,8 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
         ? 'inside'
         : JSON.stringify({ left, right, top, bottom });
     }, selector);
-  for (const width of [320, 360, 480, 600, 768, 900, 1024, 1280, 1366, 1536, 1920]) {
+  const widths = [320, 360, 480, 600, 768, 900, 1024, 1280, 1366, 1536, 1920];
+  for (const width of widths) {
     await resize(page, { width, height: 700 });
     await page.locator('#scenario').click();
     assert.equal(await isInside('#scenarios'), 'inside', `the list of scenarios at ${width} px`);
@@ -131,14 +142,31 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
     for (const [opener, menu] of [
       ['.help-button', '.help-panel'],
       ['.state .node-name', '.menu'],
+      ['.find-button', '.find'],
     ]) {
       await press(page, opener ?? '');
+      await page.waitForSelector(`#lab >>> ${menu}`, { visible: true });
       assert.equal(await isInside(menu ?? ''), 'inside', `${menu} at ${width} px`);
       await page.keyboard.press('Escape');
     }
+    // In a narrow window its button lies in the sheet.
+    await page.$eval('button#share-more', (button) => button.click());
+    await page.waitForSelector('#share-menu:popover-open');
+    assert.equal(await isInside('#share-menu'), 'inside', `the share menu at ${width} px`);
+    await page.keyboard.press('Escape');
     const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     assert.equal(over, 0, `${width} px`);
   }
+  // Its preview is a run of its own, so it is opened once; its style alone places it.
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu ::-p-text(Embed)').click();
+  await page.waitForSelector('.embed[open]');
+  for (const width of widths) {
+    await resize(page, { width, height: 700 });
+    assert.equal(await isInside('.embed'), 'inside', `the embed dialog at ${width} px`);
+    assert.ok(await page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth), `${width} px`);
+  }
+  await page.keyboard.press('Escape');
   await page.locator('#set-up').click();
   await assertAccessible(page);
 });

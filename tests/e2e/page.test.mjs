@@ -455,8 +455,9 @@ eachBrowser(
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('log_length fell behind');
     const few = await look();
-    assert.deepEqual([few.options.length, few.active], [1, '✗ a-s12 · A node that fell behind must not win']);
-    assert.match(few.count, /^1 of \d+ scenarios/);
+    assert.deepEqual(few.options, [few.active, '●○○ Build Raft, card by card · 15 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ a-s12 · A node that fell behind must not win');
+    assert.match(few.count, /^2 of \d+ scenarios/);
     // What was only looked at is not chosen.
     await page.keyboard.press('Escape');
     assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Live cluster']);

@@ -410,9 +410,24 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(PNG)').click();
   await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
-  await page.locator('#share-more').click();
-  await page.locator('#share-menu [aria-label$="over time"] button').click();
-  await until(page, async () => /^<svg/.test(await /** @type {any} */ (window).saved));
+  const exported = async (/** @type {string} */ part) => {
+    await page.evaluate(() => {
+      const writeText = async (/** @type {string} */ saved) => Object.assign(window, { saved });
+      Object.defineProperty(navigator, 'clipboard', { value: { writeText }, configurable: true });
+      Object.assign(window, { saved: null });
+    });
+    await page.locator('#share-more').click();
+    await page.locator(`#share-menu:popover-open ${part}`).click();
+    await until(page, () => /** @type {any} */ (window).saved);
+    return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
+  };
+  assert.match(await exported('::-p-text(Markdown)'), /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v1\./s);
+  assert.match(
+    await exported('::-p-text(CSV)'),
+    /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s,
+  );
+  for (const drawing of ['picture', 'space-time diagram', 'over time'])
+    assert.match(await exported(`[aria-label$="${drawing}"] button`), /^<svg.*<title>.*>Jean-Pierre</s, drawing);
   const history = await page.evaluate(async () => {
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
