@@ -1,6 +1,7 @@
 // `npm test`: sets up what is missing, runs every part, adds up. With words behind it, only the parts they name.
 //
 //   node xtask/test.mjs [lint] [audit] [rust] [swarm] [fuzz] [wasm] [handbook] [modules] [types] [unit] [e2e]
+//   node xtask/test.mjs access    axe in every view, at every size; takes minutes, so only when named
 //   node xtask/test.mjs hosts     the element in other people's pages; fetches their frameworks, so only when named
 
 import { mkdtempSync, readFileSync, readdirSync, rmSync, existsSync } from 'node:fs';
@@ -50,6 +51,12 @@ const PARTS = {
     title: 'The page in Chromium and Firefox',
     needs: ['rust', 'core', 'packages', 'bundle', 'browsers'],
     run: endToEnd,
+  },
+  access: {
+    title: 'axe in every view, at every size',
+    needs: ['rust', 'core', 'packages', 'bundle', 'browsers'],
+    run: () => nodeTests('tests/access'),
+    isAside: true,
   },
   hosts: {
     title: 'The element in other people’s pages',

@@ -53,6 +53,12 @@ for (const scheme of ['light', 'dark']) {
       await page.setViewport({ width: 360, height: 740 });
       await until(page, (element) => element.shadowRoot?.querySelector('.bar > .story'));
       await assertAccessible(page);
+      // Over sockets there is something inside a node. `npm run test:access` has all views at all sizes.
+      await page.select('#transport', 'sockets');
+      await until(page, (element) => element.lab?.setup.transport === 'sockets');
+      await pauseLed(page);
+      await view(page, 'inside');
+      await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.pane-inside'] } });
     },
     { browsers: scheme === 'light' ? ['chromium', 'firefox'] : ['chromium'] },
   ); // only Chromium can be told that it is dark

@@ -1,0 +1,151 @@
+// axe finds nothing in any view, at any size, light and dark, with every panel and each menu open. It takes minutes,
+// and is no part of `npm test`:
+//
+//   npm run test:access
+
+import assert from 'node:assert/strict';
+import { TABS } from '../../www/element/layout.js';
+import { BUDGETS, SMALL } from '../e2e/budgets.mjs';
+import { PAGE, assertAccessible, eachBrowser } from '../e2e/harness.mjs';
+import { ask, drawn, press, until, untilHead, view } from '../e2e/lab.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+/** @typedef {(what: string, part?: Parameters<typeof assertAccessible>[1]) => Promise<void>} Look */
+
+/** Over sockets Raft has something for each view. */
+const SCRIPT = `title     All views
+protocol  raft
+transport sockets
+nodes     Aïcha Jean Michel
+seed      1
+at 1s     force no_leader at Aïcha
+at 3s     write x=1 to Aïcha
+at 4s     cut Aïcha -> Jean
+run       5s
+`;
+
+/** What opens above the element: the button, and what it opens. */
+const MENUS = {
+  '.state .node-name': '.menu:popover-open',
+  '.more-columns button': '.column-menu:popover-open',
+  '.more-tabs': '.view-menu:popover-open',
+  '.find-button': '.find:popover-open',
+  '.help-button': '.help-panel:popover-open',
+};
+
+/** The panels are the same beside each view, and most of the page. */
+const WITHOUT_PANELS = { exclude: { fromShadowDom: ['consensus-lab', '.panels'] } };
+
+/** A run with something to see: a link is cut, a node is down, there is a branch. @param {Page} page */
+async function setStage(page) {
+  await ask(
+    page,
+    async (element, script) => {
+      element.removeAttribute('autoplay');
+      element.script = script;
+      await (await element.ready).finish();
+      await element.seek('90%');
+      await element.act('crash Michel');
+    },
+    SCRIPT,
+  );
+}
+
+/** @param {Page} page @param {Look} look */
+async function sweepElement(page, look) {
+  for (const { id } of TABS.toReversed()) {
+    await view(page, id);
+    await drawn(page);
+    await look(id, id === 'state' ? 'html' : WITHOUT_PANELS);
+  }
+  for (const [opener, menu] of Object.entries(MENUS)) {
+    const isThere = await ask(
+      page,
+      ({ shadowRoot }, part) =>
+        shadowRoot?.querySelector(part)?.matches('button') && shadowRoot.querySelector(part)?.checkVisibility(),
+      opener,
+    );
+    if (!isThere) continue;
+    await press(page, opener);
+    await page.waitForSelector(`consensus-lab >>> ${menu}`, { visible: true });
+    await look(menu, { include: { fromShadowDom: ['consensus-lab', menu] } });
+    await page.keyboard.press('Escape');
+  }
+}
+
+/** What the lab's page has around the element. @param {Page} page @param {Look} look */
+async function sweepPage(page, look) {
+  // In a narrow window most buttons lie in the sheet.
+  const click = (/** @type {string} */ part) =>
+    page.$eval(part, (button) => /** @type {HTMLElement} */ (button).click());
+  await click('#scenario');
+  for (const shelf of ['tours', 'scenarios', 'runs']) {
+    await click(`[data-shelf="${shelf}"]`);
+    await look(`the library’s ${shelf}`, '.picker');
+  }
+  await page.keyboard.press('Escape');
+  await click('#set-up');
+  await look('the setup', '#more-tools');
+  await page.keyboard.press('Escape');
+  await click('#share-more');
+  await page.waitForSelector('#share-menu button', { visible: true });
+  await look('the share menu', '#share-menu');
+  await click('#share-menu button:nth-of-type(2)');
+  await page.waitForSelector('.embed[open]');
+  await page.$eval('.embed consensus-lab', (preview) => /** @type {any} */ (preview).pause());
+  await look('the embed dialog', '.embed');
+  await page.keyboard.press('Escape');
+  for (const [opener, room, ready] of /** @type {const} */ ([
+    ['#edit', '#editor', '#code >>> .cm-content'],
+    ['#find', '#checker', '.checker-form'],
+  ])) {
+    await click(opener);
+    await page.waitForSelector(ready, { visible: true });
+    await look(room, room);
+    await click(opener);
+  }
+}
+
+/** Looks in both themes, and tells all that was found at the end. @param {Page} page @param {(look: Look) => Promise<void>} walk */
+async function sweep(page, walk) {
+  /** @type {string[]} */
+  const findings = [];
+  await walk(async (what, part) => {
+    for (const theme of ['light', 'dark']) {
+      await page.evaluate((word) => {
+        document.documentElement.style.colorScheme = word;
+      }, theme);
+      await assertAccessible(page, part).catch((error) =>
+        findings.push(`${what}, ${theme}: ${error.actual?.join('\n') ?? error}`),
+      );
+    }
+  });
+  assert.ok(findings.length === 0, findings.join('\n'));
+}
+
+for (const { name, width, height, isLarge } of BUDGETS) {
+  eachBrowser(`axe finds nothing: ${name}`, async ({ open }) => {
+    const page = await open(`${PAGE}#raft/r-vote-once`, { width, height });
+    await untilHead(page);
+    if (isLarge) await page.select('#size', 'large');
+    await setStage(page);
+    await ask(page, ({ shadowRoot }) => {
+      for (const panel of shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
+    });
+    await until(
+      page,
+      ({ shadowRoot }) => shadowRoot?.querySelector('.panel-shake form') && shadowRoot.querySelector('.toured button'),
+    );
+    await sweep(page, async (look) => {
+      await sweepElement(page, look);
+      await sweepPage(page, look);
+    });
+  });
+}
+
+eachBrowser('axe finds nothing: a small element', async ({ open }) => {
+  const page = await open('/tests/fixture/embed.html', SMALL);
+  await ask(page, (element, address) => element.setAttribute('lab-page', address), PAGE);
+  await setStage(page);
+  await sweep(page, (look) => sweepElement(page, look));
+});
