@@ -98,6 +98,7 @@ eachBrowser('a small element has its room too', async ({ open }) => {
   assert.equal(await hasLink(), false, 'nobody has said where the lab is');
   await ask(page, (element, address) => element.setAttribute('lab-page', address), PAGE);
   assert.equal(await hasLink(), true);
+  assert.ok(await page.$('#one >>> .story[tabindex="0"]'), 'what scrolls is reached by Tab');
   await drawn(page);
   for (const look of ['light', 'dark', 'wide font']) {
     if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });

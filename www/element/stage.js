@@ -282,6 +282,8 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
     if (mistake !== '') note(shown, mistake, 'error');
   }
   if (labPage !== undefined) pointAtLab(layout, labPage);
+  // In a small element what happened scrolls by itself.
+  layout.story.tabIndex = shown.controls === 'full' ? -1 : 0;
   layout.body.dataset['controls'] = shown.controls;
   layout.body.dataset['keys'] = String(shown.hasKeys);
 }

@@ -762,7 +762,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .lab:not([data-controls="full"]) .bar { position: relative; margin-top: auto; }
 .keys-hint { color: var(--muted); font-size: .87em; padding: .6em 0; }
 .lab[data-keys="false"] .keys-hint { display: none; }
-.story:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus { outline: none; }
+.story[tabindex="-1"]:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus { outline: none; }
 
 /* How much room there is */
 .lab[data-controls="full"] .pane { max-height: max(15em, calc(100dvh - 10.5em)); }
