@@ -106,7 +106,11 @@ async function sweepPage(page, look) {
   }
 }
 
-/** Looks in both themes, and tells all that was found at the end. @param {Page} page @param {(look: Look) => Promise<void>} walk */
+/**
+ * Looks in both themes, and tells all that was found at the end.
+ * @param {Page} page
+ * @param {(look: Look) => Promise<void>} walk
+ */
 async function sweep(page, walk) {
   /** @type {string[]} */
   const findings = [];

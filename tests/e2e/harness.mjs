@@ -185,7 +185,7 @@ function watch(page, errors) {
 /**
  * Looks for what keeps people with a screen reader, a keyboard or weak eyes out, and fails with the findings.
  * @param {Page} page
- * @param {string | Partial<Record<'include' | 'exclude', {fromShadowDom: string[]}>>} [selector]  the part that is looked at
+ * @param {string | Partial<Record<'include' | 'exclude', {fromShadowDom: string[]}>>} [selector]  what is looked at
  */
 export async function assertAccessible(page, selector = 'html') {
   const { default: axe } = await import('axe-core');
