@@ -18,7 +18,10 @@ const SOURCES = ['scenario', 'src'];
 
 /** Room is kept for the lab before it is there: what stands below does not move, and what is far away stays there. */
 const SHELL_STYLE =
-  ':host{display:block;overflow:auto}:host(:not([controls=full])){height:var(--lab-height,34em)}:host([controls=none]){height:var(--lab-height,28em)}:host([hidden]){display:none}.trouble{margin:1em 0;padding:.6em .9em;border-left:3px solid #b3261e;font:inherit}.trouble pre{overflow:auto;margin:.5em 0 0}';
+  ':host{display:block;overflow:auto}:host(:not([controls=full])){height:var(--lab-height,34em)}' +
+  ':host([controls=none]){height:var(--lab-height,28em)}:host([hidden]){display:none}' +
+  '.trouble{margin:1em 0;padding:.6em .9em;border-left:3px solid #b3261e;font:inherit}' +
+  '.trouble pre{overflow:auto;margin:.5em 0 0}';
 
 /** So near to the viewport a lab is opened. */
 const NEAR = '300px';

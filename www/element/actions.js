@@ -68,16 +68,17 @@ export function createActions(parts) {
       if (after.branch === before.branch) return;
       after = lab.rename(after.branch, branchName(what, clock(atMs ?? before.timeMs)));
       forks.set(after.branch, atMs ?? before.timeMs);
+      const [made, left] = [nameOf(after, after.branch), nameOf(after, before.branch)];
       shown.branched = {
-        words: `${why}, so this is a new branch, “${nameOf(after, after.branch)}”. “${nameOf(after, before.branch)}” is unchanged.`,
-        name: nameOf(after, before.branch),
+        words: `${why}, so this is a new branch, “${made}”. “${left}” is unchanged.`,
+        name: left,
         branch: before.branch,
         frame: before.frame,
       };
       emit('lab-branch', {
         branch: after.branch,
         parent: before.branch,
-        name: nameOf(after, after.branch),
+        name: made,
         line: what,
       });
     });

@@ -106,13 +106,16 @@ export const WORDS = {
   scenario: {
     values: 'string',
     words:
-      'The id of a scenario that comes with the lab, like `raft/fig-8`. A child `<script type="text/consensus-lab">` has one that stands in the page. Without any, a cluster runs freely.',
+      'The id of a scenario that comes with the lab, like `raft/fig-8`. ' +
+      'A child `<script type="text/consensus-lab">` has one that stands in the page. ' +
+      'Without any, a cluster runs freely.',
   },
   src: { values: 'string', words: 'The address of a scenario’s text.' },
   tour: {
     values: 'string',
     words:
-      'A guided tour that comes with the lab, like `1-first-steps` or `raft/4-one-vote-each`. Its chapters choose the scenario, the rules and the moment.',
+      'A guided tour that comes with the lab, like `1-first-steps` or `raft/4-one-vote-each`. ' +
+      'Its chapters choose the scenario, the rules and the moment.',
   },
   rules: { values: 'string', words: 'Switches rules before the first moment: `vote_once:off persist:on`.' },
   seed: {
@@ -131,19 +134,23 @@ export const WORDS = {
   'start-at': {
     values: 'string',
     words:
-      'Where to open: `first-failure`, `end`, or a time like `4s`. Without it and without `frame`: where all nodes run and one leads.',
+      'Where to open: `first-failure`, `end`, or a time like `4s`. Without it and without `frame`: ' +
+      'where all nodes run and one leads.',
   },
   frame: { values: 'string | number', words: 'The frame to open at. As a property, the shown frame.' },
   frames: {
     values: 'string',
     words:
-      'Frames to show like slides: `3,7,9`. Buttons, arrow keys and clickers go from one to the next. Each is compared with the one before it, and all are printed.',
+      'Frames to show like slides: `3,7,9`. Buttons, arrow keys and clickers go from one to the next. ' +
+      'Each is compared with the one before it, and all are printed.',
   },
   autoplay: { values: 'boolean', words: 'Plays once it is in view, unless the reader wants reduced motion.' },
   speed: {
     values: "string | number | 'top' | 'follow'",
     words:
-      'Times real time, like `0.25` or `64`; `top` is as fast as it goes, `follow` slows down while messages are in flight. Without it: `follow` where the picture is shown, else `1`.',
+      'Times real time, like `0.25` or `64`; ' +
+      '`top` is as fast as it goes, `follow` slows down while messages are in flight. Without it: ' +
+      '`follow` where the picture is shown, else `1`.',
   },
   view: {
     values:
@@ -157,7 +164,8 @@ export const WORDS = {
   controls: {
     values: "'mini' | 'full' | 'none'",
     words:
-      '`mini`, the default, walks and plays; `full` acts on the cluster as well; `none` has the table and its sentence.',
+      '`mini`, the default, walks and plays; `full` acts on the cluster as well; ' +
+      '`none` has the table and its sentence.',
   },
   nohotkeys: { values: 'boolean', words: 'Takes no keys.' },
   keys: {

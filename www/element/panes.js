@@ -45,10 +45,8 @@ export const PANES = {
       (sum, row) => sum + row.cells.filter((cell, index) => cell.isChanged && !columns.includes(index)).length,
       0,
     );
-    const changed =
-      frame.changed === 0
-        ? 'nothing changed'
-        : `${count(frame.changed, 'change')}${hidden === 0 || scene.shown.isNarrow ? '' : `, ${hidden} in hidden columns`}`;
+    const unseen = hidden === 0 || scene.shown.isNarrow ? '' : `, ${hidden} in hidden columns`;
+    const changed = frame.changed === 0 ? 'nothing changed' : `${count(frame.changed, 'change')}${unseen}`;
     const since = sinceOf(scene.model);
     renderState(
       scene.layout.panes.state,

@@ -41,8 +41,8 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
  * @property {string} frames - those to show like slides: "3,7,9"
  * @property {() => void} renew - has the element open its run anew
  * @property {boolean} ownsHash
- * @property {(broken: BrokenCoreError, run: import('../run/record.js').Record) => void} onBroken - the core is of no use any
- *   more; with the run as it was last seen
+ * @property {(broken: BrokenCoreError, run: import('../run/record.js').Record) => void} onBroken - the core is of
+ *   no use any more; with the run as it was last seen
  */
 
 /**

@@ -66,8 +66,8 @@
  * @property {(sheet: string, options?: {node?: number, frame?: number, since?: number}) => Listing} sheet - of all
  *   nodes or of one
  * @property {(from: number, count: number) => Moment[]} overTime - from the from-th key frame of the branch on
- * @property {(from: number, count: number) => StoryLine[]} story - what so many frames of the branch have to say, from frame
- *   `from` on, 1 being the first
+ * @property {(from: number, count: number) => StoryLine[]} story - what so many frames of the branch have to say,
+ *   from frame `from` on, 1 being the first
  * @property {(count: number) => Message[]} messages - the last messages up to the shown frame, newest last
  * @property {(count: number) => Choice[]} choices - what can happen next at the shown frame, soonest first
  * @property {(from: number) => Mark[]} marks - of the branch, from the from-th on

@@ -12,6 +12,8 @@ import { escaped } from '../text/tables.js';
 
 /** An em of the picture, in px. */
 const EM = 16;
+const NAMESPACE = 'xmlns="http://www.w3.org/2000/svg"';
+const FONT = 'font-family="system-ui, sans-serif" font-size="14"';
 const MARGIN = 24;
 const LANE = 110;
 const ROW = 28;
@@ -46,7 +48,7 @@ function sheet({ title, words, address }, { width, height }, body) {
   const foot = lines.map(
     (line, at) => `<text x="${MARGIN}" y="${top + at * LINE}" fill="#444">${escaped(line)}</text>`,
   );
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${w}" height="${h}" viewBox="0 0 ${w} ${h}" font-family="system-ui, sans-serif" font-size="14">
+  return `<svg ${NAMESPACE} width="${w}" height="${h}" viewBox="0 0 ${w} ${h}" ${FONT}>
 <title>${escaped(title)}</title>
 <rect width="100%" height="100%" fill="#fff"/>
 <text x="${MARGIN}" y="${1.4 * MARGIN}" font-size="17" font-weight="600">${escaped(title)}</text>
@@ -70,8 +72,8 @@ export function pictureSvg(moment) {
 /** The same without any words around it, as wide as it is given room. @param {Parameters<typeof drawRing>[0]} moment */
 export function pictureAlone(moment) {
   const { width, height, body } = drawRing(moment);
-  const view = `viewBox="0 0 ${Math.ceil(width)} ${Math.ceil(height)}" font-family="system-ui, sans-serif" font-size="14"`;
-  return `<svg xmlns="http://www.w3.org/2000/svg" role="img" aria-label="The nodes and their messages" ${view}>${body}</svg>`;
+  const view = `viewBox="0 0 ${Math.ceil(width)} ${Math.ceil(height)}" ${FONT}`;
+  return `<svg ${NAMESPACE} role="img" aria-label="The nodes and their messages" ${view}>${body}</svg>`;
 }
 
 /** @param {{frame: Frame, messages: Message[], atMs: number}} moment */
@@ -88,13 +90,18 @@ function drawRing({ frame, messages, atMs }) {
     const { word, tone } = roleOf(row);
     const colour = /** @type {Record<string, string>} */ (COLOURS)[tone] ?? '#333';
     const isDown = row.status === 'crashed' || row.status === 'left';
-    return `<g text-anchor="middle"><circle cx="${at(x)}" cy="${at(y)}" r="20" fill="#f4f4ef" stroke="${isDown ? COLOURS.lost : colour}" stroke-width="${tone === 'leader' ? 4 : 2}"${isDown ? ' stroke-dasharray="5 4"' : ''}/>
-<text x="${at(x)}" y="${at(y) + 37}" font-weight="600">${escaped(row.name)}</text><text x="${at(x)}" y="${at(y) + 53}" font-size="12" fill="${colour}">${escaped(word)}</text></g>`;
+    const stroke = `stroke="${isDown ? COLOURS.lost : colour}" stroke-width="${tone === 'leader' ? 4 : 2}"`;
+    const dashes = isDown ? ' stroke-dasharray="5 4"' : '';
+    const disc = `<circle cx="${at(x)}" cy="${at(y)}" r="20" fill="#f4f4ef" ${stroke}${dashes}/>`;
+    const name = `<text x="${at(x)}" y="${at(y) + 37}" font-weight="600">${escaped(row.name)}</text>`;
+    const role = `<text x="${at(x)}" y="${at(y) + 53}" font-size="12" fill="${colour}">${escaped(word)}</text>`;
+    return `<g text-anchor="middle">${disc}\n${name}${role}</g>`;
   });
-  const darts = placeDarts({ messages, atMs, frame }, ring.places).map(
-    ({ x, y, turn, look, kind }) =>
-      `<g transform="translate(${at(x)} ${at(y)})"><title>${escaped(kind)}</title><path transform="rotate(${turn})" d="M-10 0H8M3 -5L9 0L3 5" fill="none" stroke="${look === 'lost' ? COLOURS.lost : COLOURS.line}" stroke-width="2"/></g>`,
-  );
+  const darts = placeDarts({ messages, atMs, frame }, ring.places).map(({ x, y, turn, look, kind }) => {
+    const stroke = `stroke="${look === 'lost' ? COLOURS.lost : COLOURS.line}" stroke-width="2"`;
+    const arrow = `<path transform="rotate(${turn})" d="M-10 0H8M3 -5L9 0L3 5" fill="none" ${stroke}/>`;
+    return `<g transform="translate(${at(x)} ${at(y)})"><title>${escaped(kind)}</title>${arrow}</g>`;
+  });
   return { width: at(ring.width), height: at(ring.height) + 20, body: [...cuts, ...nodes, ...darts].join('\n') };
 }
 
@@ -134,7 +141,8 @@ export function spaceTimeSvg({ frame, messages, story, ...margins }) {
   );
   const sentences = story.map(({ frame: number, sentence }) => {
     const short = sentence.length > 54 ? `${sentence.slice(0, 53)}…` : sentence;
-    return `<text x="0" y="${(number - from + 0.7) * ROW}" font-size="12"><tspan fill="#666">${number} </tspan>${escaped(short)}</text>`;
+    const words = `<tspan fill="#666">${number} </tspan>${escaped(short)}`;
+    return `<text x="0" y="${(number - from + 0.7) * ROW}" font-size="12">${words}</text>`;
   });
   const lines = placeLines(data, LANE)
     .filter(({ status }) => status === 'running' || status === 'paused')
@@ -143,7 +151,8 @@ export function spaceTimeSvg({ frame, messages, story, ...margins }) {
     const [angle, colour] = [Math.atan2(y2 - y1, x2 - x1), look === 'lost' ? COLOURS.lost : COLOURS.line];
     const tip = (/** @type {number} */ turn) =>
       `${(x2 - 8 * Math.cos(angle + turn)).toFixed(1)} ${(y2 - 8 * Math.sin(angle + turn)).toFixed(1)}`;
-    return `<path d="M${x1} ${y1}L${x2} ${y2}M${tip(0.4)}L${x2} ${y2}L${tip(-0.4)}" fill="none" stroke="${colour}"><title>${escaped(said)}</title></path>`;
+    const way = `M${x1} ${y1}L${x2} ${y2}M${tip(0.4)}L${x2} ${y2}L${tip(-0.4)}`;
+    return `<path d="${way}" fill="none" stroke="${colour}"><title>${escaped(said)}</title></path>`;
   });
   const size = { width: LEFT + frame.rows.length * LANE, height: (story.length + 1) * ROW };
   const drawing = `<g transform="translate(${LEFT} 10)">${[...lines, ...arrows].join('\n')}</g>`;

@@ -27,10 +27,8 @@ export function createSharing({ link, more, menu, setUp, presenter }, { shown, s
   async function copyLink() {
     const url = await shown().toURL();
     const others = (shown().status?.branches.length ?? 1) - 1;
-    const rest =
-      others === 0
-        ? ''
-        : ` It carries the shown branch only: ${others === 1 ? 'the other branch stays' : `the other ${others} branches stay`} here.`;
+    const staying = others === 1 ? 'the other branch stays' : `the other ${others} branches stay`;
+    const rest = others === 0 ? '' : ` It carries the shown branch only: ${staying} here.`;
     if (await copy(url)) {
       say(`Copied: the link to this moment is in the clipboard.${rest}`);
     } else {

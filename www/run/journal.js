@@ -103,7 +103,8 @@ export async function replay(lab, record, signal) {
   const { branches } = lab.status();
   if (branches.length !== record.branches.length) {
     throw new Error(
-      `played again it has ${branches.length} branches, and ${record.branches.length} when it was kept${olderThan(lab, record)}.`,
+      `played again it has ${branches.length} branches, ` +
+        `and ${record.branches.length} when it was kept${olderThan(lab, record)}.`,
     );
   }
   for (const [branch, { frames, isDecided: wasDecided }] of record.branches.entries()) {

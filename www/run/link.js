@@ -109,7 +109,9 @@ async function unpack(packed, version) {
     if (!isWhole) return { error: 'This link does not point into a run.' };
     if (version !== null && made !== version) {
       return {
-        error: `This link was made with version ${made} of the lab; this is version ${version}, in which the same run may go another way.`,
+        error:
+          `This link was made with version ${made} of the lab; ` +
+          `this is version ${version}, in which the same run may go another way.`,
       };
     }
     return {

@@ -53,9 +53,10 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
   }
   if (broken.length > 0) {
     const names = broken.length > NAMED_MAX ? `${broken.length} properties` : list(broken);
+    const but = isMeasured && outcome.standing === 'holds' ? 'the script got what it expected, but ' : '';
     return {
       standing: 'broken',
-      words: `${isMeasured && outcome.standing === 'holds' ? 'the script got what it expected, but ' : ''}${names} failed at frame ${frame}`,
+      words: `${but}${names} failed at frame ${frame}`,
       frame,
     };
   }

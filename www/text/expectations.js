@@ -71,9 +71,8 @@ function claimOf(text, { columns, properties }) {
   }
   if (head === 'count') {
     const count = /^(\S+) (\S+) -> (\S+) is (at least |at most )?(\d+)$/.exec(words.join(' '));
-    return count
-      ? `${count[1]} from ${count[2]} to ${count[3]} is sent ${count[4] ?? ''}${count[5]} ${count[5] === '1' ? 'time' : 'times'}`
-      : null;
+    const unit = count?.[5] === '1' ? 'time' : 'times';
+    return count ? `${count[1]} from ${count[2]} to ${count[3]} is sent ${count[4] ?? ''}${count[5]} ${unit}` : null;
   }
   const column = columns.find((one) => one.id === head);
   const verbAt = words.findIndex((word) => Object.hasOwn(VERBS, word));

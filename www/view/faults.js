@@ -76,7 +76,9 @@ function formsOfLinks({ names, kinds }) {
     },
     {
       title: 'Messages',
-      help: 'Each that is sent from now on, or the next alone, is lost or arrives twice. With a 3 behind it, “next” is the third.',
+      help:
+        'Each that is sent from now on, or the next alone, is lost or arrives twice. ' +
+        'With a 3 behind it, “next” is the third.',
       parts: [
         { label: 'what', words: ['drop', 'duplicate'] },
         ' ',
@@ -93,7 +95,9 @@ function formsOfLinks({ names, kinds }) {
     },
     {
       title: 'Late messages',
-      help: 'Each that is sent from now on, or the next alone, arrives so much later. With a 3 behind it, “next” is the third.',
+      help:
+        'Each that is sent from now on, or the next alone, arrives so much later. ' +
+        'With a 3 behind it, “next” is the third.',
       parts: [
         'delay ',
         which,
@@ -168,7 +172,9 @@ function formsOfMachines({ names, up, down, params }) {
     },
     {
       title: 'Faults at random',
-      help: 'From a seed, for a time; then all is mended. Without more words crashes, cuts, pauses and lost messages take turns.',
+      help:
+        'From a seed, for a time; then all is mended. ' +
+        'Without more words crashes, cuts, pauses and lost messages take turns.',
       parts: [
         'chaos seed=',
         { label: 'seed', text: '7', size: 4 },

@@ -134,7 +134,9 @@ function linkTable(names, send) {
   if (names.length > LINK_NODES_MAX)
     return h('p', {
       class: 'help',
-      text: `A table of single links is offered up to ${LINK_NODES_MAX} nodes; the lines “cut a -> b” and “heal a -> b” work with any number.`,
+      text:
+        `A table of single links is offered up to ${LINK_NODES_MAX} nodes; ` +
+        `the lines “cut a -> b” and “heal a -> b” work with any number.`,
     });
   const head = h(
     'tr',

@@ -37,11 +37,12 @@ export function renderLogs(host, data, send) {
   const wanted = node === '' ? story : story.filter((one) => String(one.node) === node);
   const end = Math.min(frames, from + window - 1);
   const name = data.nodes.find((one) => String(one.node) === node)?.name;
+  const whose = name ? `: ${wanted.length} steps of ${name}` : '';
   setText(
     /** @type {Element} */ (table.querySelector('caption')),
     frames === 0
       ? 'Nothing has happened yet.'
-      : `Frames ${from} to ${end} of ${frames}${name ? `: ${wanted.length} steps of ${name}` : ''}. Choose a time to go there.`,
+      : `Frames ${from} to ${end} of ${frames}${whose}. Choose a time to go there.`,
   );
   keep(
     /** @type {HTMLElement} */ (table.querySelector('tbody')),

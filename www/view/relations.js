@@ -46,10 +46,8 @@ export function renderRelations(host, data, send) {
   );
   const relation = data.relations.find((one) => one.id === data.grid.relation);
   const changed = data.grid.pairs.flat().filter((pair) => pair.isChanged).length;
-  setText(
-    help,
-    `${relation?.help ?? ''} ${changed === 0 ? '' : `${changed} ${changed === 1 ? 'pair has' : 'pairs have'} changed.`}`,
-  );
+  const pairs = changed === 1 ? 'pair has' : 'pairs have';
+  setText(help, `${relation?.help ?? ''} ${changed === 0 ? '' : `${changed} ${pairs} changed.`}`);
   drawGrid(room, data.grid, relation?.title ?? '');
   show(strip, data.before.length > 0);
   once(strip, data.before.map((grid) => `${grid.relation}${grid.frame}`).join(), () => {

@@ -21,7 +21,7 @@ const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 
  * @param {Send} send
  */
 export function renderRequests(host, { requests, names, all, isInteractive }, send) {
-  const signature = `${requests.map((request) => request.line).join('|')}#${names.join('|')}#${all.length}#${isInteractive}`;
+  const signature = [requests.map(({ line }) => line).join('|'), names.join('|'), all.length, isInteractive].join('#');
   if (host.dataset['drawn'] === signature) return;
   host.dataset['drawn'] = signature;
   const typed = [...host.querySelectorAll('input')].map((field) => field.value);

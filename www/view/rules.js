@@ -216,8 +216,8 @@ function drawTours(item, tours, send) {
 function makeRule(rule, send) {
   const box = h('input', { type: 'checkbox' });
   box.addEventListener('change', () => send(`rule ${rule.id} ${box.checked ? 'on' : 'off'}`));
-  const search =
-    `${rule.id} ${rule.id.replaceAll('_', ' ')} ${rule.title} ${rule.source} ${rule.breaksWithout} ${rule.group ?? ''}`.toLowerCase();
+  const words = [rule.id, rule.id.replaceAll('_', ' '), rule.title, rule.source, rule.breaksWithout, rule.group ?? ''];
+  const search = words.join(' ').toLowerCase();
   return h(
     'li',
     { 'data-search': search },

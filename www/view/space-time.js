@@ -66,7 +66,9 @@ export function placeArrows({ messages, from, frame, nodes }, lanePx) {
     const toY = message.fateFrame === null ? rowY(frame + 1, from) : Math.max(rowY(end, from), y1 + ROW_PX * 0.7);
     const look = message.fate === 'delivered' ? 'delivered' : message.fate === 'lost' ? 'lost' : 'under-way';
     const share = look === 'delivered' ? 1 : SHARE_OF_WAY;
-    const words = `${message.kind} ${message.from} → ${message.to}: ${message.fate}${message.cause === '' ? '' : `, ${message.cause}`}${message.words === '' ? '' : ` (${message.words})`}`;
+    const cause = message.cause === '' ? '' : `, ${message.cause}`;
+    const content = message.words === '' ? '' : ` (${message.words})`;
+    const words = `${message.kind} ${message.from} → ${message.to}: ${message.fate}${cause}${content}`;
     return [
       {
         id: message.id,
@@ -142,7 +144,8 @@ export function renderSpaceTime(host, data, send) {
     words,
     data.story.length === 0
       ? 'Nothing has happened yet.'
-      : `Frames ${data.from} to ${data.frame}, the shown one at the bottom. Time runs down. Arrows are messages: ✕ where one was lost, dashed while in flight. Click anything to go there.`,
+      : `Frames ${data.from} to ${data.frame}, the shown one at the bottom. Time runs down. ` +
+          `Arrows are messages: ✕ where one was lost, dashed while in flight. Click anything to go there.`,
   );
   show(diagram, data.story.length > 0);
   diagram.style.setProperty('--lane', `${lanePx}px`);
@@ -175,7 +178,9 @@ export function renderSpaceTime(host, data, send) {
       );
     },
   );
-  const signature = `${data.branch}.${data.from}.${data.frame}.${lanePx}.${data.messages.map((message) => `${message.id}${message.fate}`).join()}.${data.nodes.map(({ status }) => status).join()}`;
+  const fates = data.messages.map((message) => `${message.id}${message.fate}`);
+  const statuses = data.nodes.map(({ status }) => status);
+  const signature = `${data.branch}.${data.from}.${data.frame}.${lanePx}.${fates}.${statuses}`;
   once(room, signature, () => room.replaceChildren(draw(data, lanePx, lost, send, said)));
 }
 
@@ -188,7 +193,9 @@ export function renderSpaceTime(host, data, send) {
  */
 function draw(data, lanePx, lost, send, said) {
   const [width, height] = [data.nodes.length * lanePx, data.story.length * ROW_PX];
-  const label = `Space-time diagram of ${data.nodes.length} nodes and ${data.messages.length} messages, ${lost} of them lost. The tab Messages has them as a table.`;
+  const label =
+    `Space-time diagram of ${data.nodes.length} nodes and ${data.messages.length} messages, ${lost} of them lost. ` +
+    `The tab Messages has them as a table.`;
   const drawing = svg('svg', { width, height, viewBox: `0 0 ${width} ${height}`, role: 'group', 'aria-label': label });
   for (const { x, y1, y2, status } of placeLines(data, lanePx)) {
     if (status === 'running' || status === 'paused')
