@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, settle, until, view } from './lab.mjs';
+import { ask, press, settle, until, view } from './lab.mjs';
 
 /**
  * The lab page with the panel open, and a rule turned off there.
@@ -69,7 +69,7 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
   await assertAccessible(page);
 });
 
-eachBrowser('what was found is compared with the same run with the rule on', async ({ open }) => {
+eachBrowser('what was found is compared with the same run with the rule on, and made a mission', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');
   await search(page);
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
@@ -81,6 +81,11 @@ eachBrowser('what was found is compared with the same run with the rule on', asy
       document.getElementById('lab')?.shadowRoot?.querySelector('.differences')?.textContent ?? '',
     ),
   );
+  await page.click('#find');
+  await page.locator('.checker-buttons ::-p-text(Make it a mission)').click();
+  await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
+  await press(page, '.choose[title="force no_leader at a"]');
+  await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');
 });
 
 eachBrowser('a run in which something happens is found from the moment that is shown', async ({ open }) => {
@@ -114,4 +119,8 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   );
   await card.evaluate((line) => line.querySelector('button')?.click());
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
+  await settle(page);
+  await press(page, '.panel-rules > summary');
+  await press(page, '[data-search^="durable_vote "] .toured button');
+  await page.waitForSelector('#lab .guide-head ::-p-text(One vote each · 1 of 4)');
 });

@@ -391,6 +391,9 @@ eachBrowser('a scenario that breaks is marked where it breaks, and one press rep
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await settle(page);
   assert.equal(await textOf(page, '.outcome'), 'works now; the original script fails');
+  assert.match(await textOf(page, '.try'), /^Crash /, 'at its end the cluster is the reader’s');
+  await ask(page, (element) => element.seek(5));
+  assert.equal(await textOf(page, '.try'), '');
 });
 
 eachBrowser('what is said of a scenario follows the shown branch', async ({ open }) => {
@@ -437,6 +440,11 @@ eachBrowser(
           active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
         };
       });
+    assert.deepEqual(
+      (await look()).groups.filter((title) => !title?.startsWith('Tours: ')),
+      ['Missions'],
+    );
+    await page.keyboard.press('ArrowRight');
     const all = await look();
     assert.deepEqual([all.isOpen, all.active, all.value], ['true', 'Live cluster', 'Live cluster']);
     assert.ok(all.options.length > 150 && all.groups.includes('Raft: the talk, step by step'), all.groups.join());
@@ -447,8 +455,9 @@ eachBrowser(
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('log_length fell behind');
     const few = await look();
-    assert.deepEqual([few.options.length, few.active], [1, '✗ a-s12 · A node that fell behind must not win']);
-    assert.match(few.count, /^1 of \d+ scenarios/);
+    assert.deepEqual(few.options, [few.active, '●○○ Build Raft, card by card · 15 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ a-s12 · A node that fell behind must not win');
+    assert.match(few.count, /^2 of \d+ scenarios/);
     // What was only looked at is not chosen.
     await page.keyboard.press('Escape');
     assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Live cluster']);
@@ -456,7 +465,7 @@ eachBrowser(
     await page.keyboard.press('ArrowDown');
     const tour = await look();
     assert.equal(tour.active, tour.options[1]);
-    // The scenarios stand behind the tours.
+    await page.keyboard.press('ArrowRight');
     for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
       await page.keyboard.press('ArrowDown');
     const second = await look();
@@ -621,6 +630,7 @@ eachBrowser(
     await pauseLed(page);
     await runOn(page, 3000);
     await ask(page, (element) => element.seek('50%'));
+    const left = await ask(page, (element) => element.frame);
     await press(page, '.try');
     await until(page, (element) => element.branch === 1);
     await runOn(page, 1000);
@@ -646,10 +656,18 @@ eachBrowser(
     await page.evaluate(() => history.back());
     await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
     assert.deepEqual(await state(), before);
+    // Before that lies the branch from which this one was made.
+    await page.evaluate(() => history.back());
+    await until(page, (element) => element.branch === 0);
+    assert.equal(await ask(page, (element) => element.frame), left);
+    await page.evaluate(() => history.forward());
+    await until(page, (element) => element.branch === 1);
+    assert.deepEqual(await state(), before);
     await page.evaluate(() => history.forward());
     await until(page, (element) => element.lab?.setup.title === 'A draft');
     // The list has them too, with what they hold; there they can be discarded.
     await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
     const listedRuns = () =>
       page.$$eval('#scenarios [data-id^="run "]', (all) => all.map((one) => one.textContent ?? ''));
     const listed = await listedRuns();

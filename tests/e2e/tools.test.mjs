@@ -48,6 +48,15 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
     await page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? ''),
     /1 of 4 done/,
   );
+  await page.keyboard.press('Escape');
+  for (const place of ['2 of 4', '3 of 4', '4 of 4']) {
+    await page.locator('#lab [aria-label="next chapter"][aria-disabled="false"]').click();
+    await page.waitForSelector(`#lab .guide-head ::-p-text(${place})`);
+  }
+  await page.locator(`#lab ${go}`).click();
+  await page.locator('#lab .guide button:not([hidden])::-p-text(Play with this cluster)').click();
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
+  assert.match(await textOf(page, '.try'), /^Crash /);
 });
 
 /** How the reader of a mission stands. @param {Page} page @param {string} words */
@@ -333,7 +342,10 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   await page.locator('.embed .main-button').click();
   await page.waitForFunction(() => /** @type {any} */ (window).copied.length === 1);
   const snippet = await page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).copied[0]));
-  assert.match(snippet, /<consensus-lab scenario="raft\/r-vote-once" controls="mini" frames="11,13" theme="dark">/);
+  assert.match(
+    snippet,
+    /<consensus-lab scenario="raft\/r-vote-once" controls="mini" frames="11,13" theme="dark" lab-page="http[^"#]*\/pkg\/page\/">/,
+  );
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('.embed') === null);
   assert.equal(await ask(page, (element) => element.frame), 13, 'the run stands where it stood');
@@ -354,6 +366,18 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   );
   for (const [index, [, ...cells]] of before.slice(1).entries())
     for (const cell of cells) assert.ok(after?.[index]?.includes(cell ?? ''), `${cell}`);
+  // Its link leads back to the lab, with what was done in it since.
+  const moment = await ask(other, async (element) => {
+    window.open = (url) => Object.assign(window, { opened: url });
+    await element.act('crash Aïcha');
+    return [element.frame, element.lab?.frame().fingerprint, element.status?.branches[1]?.name];
+  });
+  await press(other, '.lab-link');
+  await until(other, () => 'opened' in window);
+  const [address, fragment = ''] = (await other.evaluate(() => `${/** @type {any} */ (window).opened}`)).split('#');
+  const reading = await readLink(fragment, null);
+  assert.ok(reading && 'kept' in reading && address?.endsWith(PAGE), address);
+  assert.deepEqual([reading.kept.frame, reading.kept.fingerprint, reading.kept.seen.branch], moment);
 });
 
 eachBrowser('a cluster is shaken until it breaks, and few faults are found that do', async ({ open }) => {
@@ -427,9 +451,24 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(PNG)').click();
   await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
-  await page.locator('#share-more').click();
-  await page.locator('#share-menu [aria-label$="over time"] button').click();
-  await until(page, async () => /^<svg/.test(await /** @type {any} */ (window).saved));
+  const exported = async (/** @type {string} */ part) => {
+    await page.evaluate(() => {
+      const writeText = async (/** @type {string} */ saved) => Object.assign(window, { saved });
+      Object.defineProperty(navigator, 'clipboard', { value: { writeText }, configurable: true });
+      Object.assign(window, { saved: null });
+    });
+    await page.locator('#share-more').click();
+    await page.locator(`#share-menu:popover-open ${part}`).click();
+    await until(page, () => /** @type {any} */ (window).saved);
+    return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
+  };
+  assert.match(await exported('::-p-text(Markdown)'), /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v1\./s);
+  assert.match(
+    await exported('::-p-text(CSV)'),
+    /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s,
+  );
+  for (const drawing of ['picture', 'space-time diagram', 'over time'])
+    assert.match(await exported(`[aria-label$="${drawing}"] button`), /^<svg.*<title>.*>Jean-Pierre</s, drawing);
   const history = await page.evaluate(async () => {
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
@@ -457,17 +496,28 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
   await assertAccessible(slides);
 });
 
-eachBrowser('a talk begins with a button in the head, and the space bar then plays', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/story-first-minute`);
-  await standAt(page, 13);
-  await page.locator('#present').click();
-  await page.waitForSelector('html[data-present]');
-  await drawn(page);
-  await page.keyboard.press(' ');
-  await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
-  await page.keyboard.press('Escape');
-  await page.waitForFunction(() => document.activeElement?.id === 'present');
-});
+eachBrowser(
+  'a wide table is printed in landscape; a talk begins with a button in the head',
+  async ({ open, browserName }) => {
+    const page = await open(`${PAGE}#raft/story-first-minute`);
+    await standAt(page, 13);
+    // Only Chromium can be told that it prints.
+    for (const columns of browserName === 'chromium' ? ['role,term', ''] : []) {
+      await ask(page, (element, words) => element.setAttribute('columns', words), columns);
+      await drawn(page);
+      const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
+      const [, width, height] = /\/MediaBox \[0 0 ([\d.]+) ([\d.]+)/.exec(pdf) ?? [];
+      assert.equal(Number(width) > Number(height), columns === '', `${width} × ${height}`);
+    }
+    await page.locator('#present').click();
+    await page.waitForSelector('html[data-present]');
+    await drawn(page);
+    await page.keyboard.press(' ');
+    await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
+    await page.keyboard.press('Escape');
+    await page.waitForFunction(() => document.activeElement?.id === 'present');
+  },
+);
 
 eachBrowser('whoever presents has notes in a window of their own', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);

@@ -4,7 +4,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { addColumn, computeAgain, removeColumn, shownColumns } from '../../www/element/columns.js';
+import {
+  addColumn,
+  columnsAt,
+  computeAgain,
+  freshColumns,
+  namedColumns,
+  noteUsedColumns,
+  removeColumn,
+  shownColumns,
+} from '../../www/element/columns.js';
 
 // What the lab fetches lies beside it here.
 Object.assign(globalThis, {
@@ -58,4 +67,28 @@ test('a mistake is told with the word that was probably meant, and changes nothi
   assert.deepEqual(one.shown.computed, ['log is 3']);
   addColumn(one, 'term > 0');
   assert.equal(one.shown.columnError, '');
+});
+
+test('a table of more than seven columns hides its zeros, and an author names any columns', () => {
+  const ids = [...'abcdefghij'];
+  const setup = /** @type {any} */ ({ columns: ids.map((id) => ({ id })), script: 'expect j everyone is 1' });
+  /** @param {string} row - a sign a cell; a blank is an empty one */
+  const frameOf = (row) =>
+    /** @type {any} */ ({ rows: [{ cells: [...row].map((sign) => ({ values: sign === ' ' ? [] : [sign] })) }] });
+  const shown = freshColumns();
+  const wordOf = (/** @type {number[]} */ places) => places.map((place) => ids[place]).join('');
+  const at = (/** @type {string} */ row) => {
+    const scene = /** @type {any} */ ({ lab: { setup }, shown, model: { frame: frameOf(row) } });
+    noteUsedColumns(scene);
+    return wordOf(shownColumns(scene));
+  };
+  assert.equal(at('1000001   '), 'abcdefg');
+  assert.equal(at('1000001  0'), 'agj');
+  assert.equal(at('1200001  0'), 'abgj');
+  assert.equal(at('1000001  0'), 'abgj', 'what has counted stays');
+  shown.columnChoice.set(0, false).set(2, true);
+  assert.equal(at('1000001  0'), 'bcgj');
+  // An author's columns stand in the author's order, empty or not.
+  assert.equal(wordOf(columnsAt(setup, frameOf('111       '), 'h, a x')), 'ha');
+  assert.match(namedColumns(setup, 'h, a x').mistake, /^There is no column “x”\. This table has: a, b, /);
 });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { missingVerdicts } from '../../xtask/handbook.mjs';
+import { missingVerdicts, withLabPage } from '../../xtask/handbook.mjs';
 
 /** @param {string} words */
 const told = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n</consensus-lab>\n`;
@@ -17,4 +17,9 @@ test('no verdict, a second one, and one that the command line would not check ar
     assert.deepEqual(missingVerdicts(told('This run holds.') + told(words)), [
       'write one verdict before “Two”: “This run holds.” or “This run breaks.”',
     ]);
+});
+
+test('each figure names the lab’s page', () => {
+  const body = withLabPage(told('One.') + told('Two.'), '../page/');
+  assert.equal(body.match(/<consensus-lab lab-page="..\/page\/" label="Two">/g)?.length, 2);
 });

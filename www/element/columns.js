@@ -5,6 +5,9 @@
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Scene} Scene */
 
+/** A table with more columns than this, beside the names and the timers, is wide. */
+const WIDE_COLUMNS = 7;
+
 /**
  * What was chosen, by module: it stays while the page is open, and goes into no link.
  * @type {Map<string, Map<number, boolean>>}
@@ -88,47 +91,82 @@ function compute({ lab, shown }, conditions) {
 export function noteUsedColumns({ model, shown }) {
   for (const row of model.frame.rows) {
     for (const [index, cell] of row.cells.entries()) {
-      if (cell.values.length > 0 || cell.isFailed || (cell.isChanged && row.statusWas === ''))
-        shown.usedColumns.add(index);
+      const isStirred = cell.isFailed || (cell.isChanged && row.statusWas === '');
+      if (cell.values.length > 0 || isStirred) shown.usedColumns.add(index);
+      if (cell.isFailed || cell.values.some((value) => value !== '0')) shown.nonzeroColumns.add(index);
     }
   }
 }
 
+/** What is known of the columns of a table that nobody has seen yet. */
+export function freshColumns() {
+  return { usedColumns: new Set(), nonzeroColumns: new Set(), columnChoice: new Map(), computed: [], named: [] };
+}
+
 /**
- * The places of the columns that are shown. A detail is left out until somebody wants it, the scenario asks for it, or
- * it proves a failure.
+ * The columns that an author has named.
+ * @param {Pick<Lab['setup'], 'columns'>} setup
+ * @param {string} text - "role,term,log"
+ * @returns {{places: number[], mistake: string}} `mistake`: of the first word that names none, or nothing
+ */
+export function namedColumns({ columns }, text) {
+  const ids = columns.map(({ id }) => id);
+  const words = [...new Set(text.split(/[\s,]+/))].filter((word) => word !== '');
+  const wrong = words.find((word) => !ids.includes(word));
+  return {
+    places: words.map((word) => ids.indexOf(word)).filter((place) => place >= 0),
+    mistake: wrong === undefined ? '' : `There is no column “${wrong}”. This table has: ${ids.join(', ')}.`,
+  };
+}
+
+/**
+ * The places of the columns that are shown: what a reader has chosen, else what the author has named, else the usual.
  * @param {Pick<Scene, 'lab' | 'shown'> & {model: Pick<Scene['model'], 'frame'>}} scene
  */
-export function shownColumns({ lab: { setup }, model, shown }) {
+export function shownColumns(scene) {
+  const { named = [], computed, columnChoice } = scene.shown;
+  const places = scene.lab.setup.columns.map((_, index) => index);
+  const own = places.length - computed.length;
+  const usual = named.length > 0 ? named : usualColumns(scene, own);
+  const isShown = (/** @type {number} */ index) => columnChoice.get(index) ?? usual.includes(index);
+  // Whoever has added a column wants to see it: it comes first.
+  return [...new Set([...places.slice(own), ...[...named, ...places.slice(0, own)].filter(isShown)])];
+}
+
+/**
+ * A detail is left out unless the scenario asks for it, or it proves a failure. So are the zeros of a wide table. What
+ * has held something else stays, however wide that makes it: the sentences speak of those cells.
+ * @param {Parameters<typeof shownColumns>[0]} scene
+ * @param {number} own - so many columns are the protocol's
+ */
+function usualColumns({ lab: { setup }, model, shown }, own) {
   const expected = setup.script
     .split('\n')
     .filter((line) => line.startsWith('expect'))
     .join(' ')
     .split(/\s+/);
-  const isUsual = (/** @type {number} */ index) => {
-    const column = setup.columns[index];
-    if (!shown.usedColumns.has(index)) return false;
-    return (
-      !column?.isDetail || expected.includes(column.id) || model.frame.rows.some((row) => row.cells[index]?.isFailed)
-    );
-  };
-  // Whoever has added a column wants to see it: it comes first.
-  const own = setup.columns.length - shown.computed.length;
-  const places = setup.columns.map((_, index) => index);
-  const isShown = (/** @type {number} */ index) => shown.columnChoice.get(index) ?? isUsual(index);
-  return [...places.slice(own), ...places.slice(0, own).filter(isShown)];
+  const isNeeded = (/** @type {number} */ index) =>
+    expected.includes(setup.columns[index]?.id ?? '') || model.frame.rows.some((row) => row.cells[index]?.isFailed);
+  const used = [...shown.usedColumns].filter(
+    (index) => index < own && (!setup.columns[index]?.isDetail || isNeeded(index)),
+  );
+  if (used.length <= WIDE_COLUMNS) return used;
+  const zeros = used.filter((index) => !shown.nonzeroColumns.has(index) && !isNeeded(index));
+  // A single one is a count that has yet to begin, and would only go to come again.
+  return zeros.length > 1 ? used.filter((index) => !zeros.includes(index)) : used;
 }
 
 /**
  * The places of the columns that an element shows which opens at a frame.
  * @param {import('../engine/messages.js').Setup} setup
  * @param {import('../engine/messages.js').Frame} frame
+ * @param {string} [text] - its attribute `columns`
  */
-export function columnsAt(setup, frame) {
+export function columnsAt(setup, frame, text = '') {
   const scene = /** @type {any} */ ({
     lab: { setup },
     model: { frame },
-    shown: { usedColumns: new Set(), columnChoice: new Map(), computed: [] },
+    shown: { ...freshColumns(), named: namedColumns(setup, text).places },
   });
   noteUsedColumns(scene);
   return shownColumns(scene);

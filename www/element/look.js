@@ -5,10 +5,16 @@
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {ReturnType<typeof readLook>} Look */
 
-/**
- * Which part of the look an attribute sets. @type {Record<string, 'tab' | 'controls' | 'speed' | 'hasKeys' | 'label'>}
- */
-const LOOK_PARTS = { view: 'tab', controls: 'controls', speed: 'speed', nohotkeys: 'hasKeys', label: 'label' };
+/** Which part of the look an attribute sets. @type {Record<string, keyof Look>} */
+const LOOK_PARTS = {
+  view: 'tab',
+  columns: 'columns',
+  controls: 'controls',
+  speed: 'speed',
+  nohotkeys: 'hasKeys',
+  label: 'label',
+  'lab-page': 'labPage',
+};
 /** The views by the names that the `view` attribute knows. */
 /** @type {Record<string, import('../view/dom.js').Tab>} */
 const VIEWS = {
@@ -31,10 +37,12 @@ export function readLook(element) {
   return {
     tab: VIEWS[element.view] ?? 'state',
     controls: /** @type {'full' | 'mini' | 'none'} */ (controls === 'full' || controls === 'none' ? controls : 'mini'),
+    columns: element.columns,
     speed: readSpeed(element.speed),
     hasKeys: !element.nohotkeys,
     hasPageKeys: element.keys === 'page',
     label: element.label,
+    labPage: element.labPage,
   };
 }
 

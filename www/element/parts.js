@@ -55,9 +55,11 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     logFrom: null,
     logNode: '',
     columnChoice: choiceFor(module),
+    named: [],
     computed: computeAgain(lab),
     columnError: '',
     usedColumns: new Set(),
+    nonzeroColumns: new Set(),
     menuNode: null,
     isFollowing: !isPlaced,
     isNarrow: false,
@@ -69,6 +71,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isSpeedChosen: false,
     hasPlayed: false,
     isGuided: false,
+    isExplored: false,
     isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
     hasActions: isLinked,
     hasKeys: options.hasKeys,
@@ -89,6 +92,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     noticesMade: 0,
     verdicts: new Map(),
     harms: null,
+    tours: {},
   };
 }
 

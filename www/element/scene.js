@@ -24,9 +24,11 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {number | null} logFrom - where the window of the logs starts; null: it follows the frame
  * @property {string} logNode - whose steps the logs show; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that a person has switched on or off
+ * @property {number[]} named - the columns that the author has named; none: those that there are to see
  * @property {string[]} computed - the conditions that were added as columns; they stand behind the others
  * @property {string} columnError - what is wrong with the one that was added last; '' for nothing
  * @property {Set<number>} usedColumns - those that hold something or once did
+ * @property {Set<number>} nonzeroColumns - those of them that have held more than zeros
  * @property {number | null} menuNode
  * @property {boolean} isFollowing
  * @property {boolean} isNarrow
@@ -39,6 +41,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {boolean} isSpeedChosen - by the reader or the page; until then it goes by the view
  * @property {boolean} hasPlayed
  * @property {boolean} isGuided - the page has put a guide beside the run, with a button of its own
+ * @property {boolean} isExplored - a guide was there, and the reader has put it away
  * @property {boolean} hasActions - something was done by hand, or the link that was opened may hold such actions
  * @property {boolean} isFree - no scenario was asked for: the cluster just runs, and nothing is expected of it
  * @property {{description: string, claim: string}} about - what the scenario shows, in sentences
@@ -63,6 +66,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {number} noticesMade - how many there have been
  * @property {Record<string, import('../engine/messages.js').Harm> | null} harms - what breaks without each rule; null:
  *   nobody has opened the rules yet
+ * @property {Record<string, import('../engine/messages.js').Tour[]>} tours - those that use each rule
  * @property {boolean} isOpening - nobody has touched the story yet that begins at a certain time
  */
 

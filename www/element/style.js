@@ -23,6 +23,16 @@ const SHEET = `
 /* As light or dark as the page says that it is: the colour scheme is inherited. */
 :host([theme="light"]) { color-scheme: light; }
 :host([theme="dark"]) { color-scheme: dark; }
+/* In a hall all text has a contrast of 7:1, on each ground. */
+@media screen {
+  :host([large]) {
+    --muted: var(--lab-muted, light-dark(#4a4a46, #c2c1b9)); --accent: var(--lab-accent, light-dark(#094a85, #96c6f4));
+    --changed: var(--lab-changed, light-dark(#094a85, #96c6f4));
+    --failed: var(--lab-failed, light-dark(#94160e, #ffaaa1)); --ok: var(--lab-ok, light-dark(#15552b, #86d29d));
+    --leader: light-dark(#6a4100, #efc06a); --candidate: light-dark(#5a3290, #d2b8f5);
+    --joining: light-dark(#095353, #7ed0d0);
+  }
+}
 /* For beamers that wash out all that is not black or white. */
 :host([theme="paper"]) {
   color-scheme: light; --fg: #000; --bg: #fff; --soft: #fff; --muted: #222; --line: #888; --line-strong: #444;
@@ -95,6 +105,15 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .help-button, .find-button {
   flex: none; overflow: visible; border-radius: 50%; width: 1.75em; height: 1.75em; padding: 0; line-height: 1;
 }
+.lab-link {
+  display: inline-flex; gap: .4em; align-items: center; justify-content: center; min-width: 1.75em; height: 1.75em;
+  color: var(--accent); text-underline-offset: .15em;
+}
+@container lab (width < 52em) {
+  .lab-link span { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
+  .lab-link { position: relative; border: 1px solid var(--line-strong); border-radius: 50%; }
+}
+@media print { .head .lab-link { display: none; } }
 
 .about { display: grid; gap: .15em; align-content: start; margin: .7em 0 0; }
 .about .description { font-family: var(--text-face); text-wrap: pretty; }
@@ -585,6 +604,8 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .rules .source { color: var(--muted); font-size: .87em; }
 .rules .off .rule-title { text-decoration: line-through; text-decoration-thickness: 1px; }
 .rules .harm { padding-left: 1.5em; font-size: .87em; }
+.rules .toured { display: grid; justify-items: start; padding-left: 1.4em; font-size: .87em; }
+.toured .link { min-height: 24px; white-space: normal; text-align: left; }
 .rules .breaks { padding-left: 1.5em; color: var(--failed); font-size: .87em; }
 .rules [data-fixes] { box-shadow: -.6em 0 0 var(--bg), -.75em 0 0 var(--failed); }
 .networks { margin: 0 0 .7em; }
@@ -780,7 +801,7 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .lab:not([data-controls="full"]) .bar { position: relative; margin-top: auto; }
 .keys-hint { color: var(--muted); font-size: .87em; padding: .6em 0; }
 .lab[data-keys="false"] .keys-hint { display: none; }
-.story:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus { outline: none; }
+.story[tabindex="-1"]:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus { outline: none; }
 
 /* How much room there is */
 .lab[data-controls="full"] .pane { max-height: max(15em, calc(100dvh - 10.5em)); }

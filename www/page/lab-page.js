@@ -4,6 +4,7 @@
  */
 
 import '../element.js';
+import { followBranches } from './branches.js';
 import { createChecking } from './checking.js';
 import { createEditor } from './editor.js';
 import { createKeep } from './kept-run.js';
@@ -66,7 +67,7 @@ const shelves = emptyShelves();
 // Asked for at once, so that the menu is whole when the first run is there.
 fetchScenarios(shelves, say);
 /** @type {import('./guides.js').Page} */
-const guided = { shelves, shown, run, library: () => scenarioMenu.open(), onDone: () => void listScenarios() };
+const guided = { shelves, shown, run, library: () => scenarioMenu.open('tours'), onDone: () => void listScenarios() };
 const sharing = createSharing(
   {
     link: byId('share'),
@@ -82,6 +83,7 @@ const checking = createChecking({
   opener: byId('find'),
   shown,
   run: (script) => run(script, { isEdited: true, scenario: OWN }),
+  takeMission: (find) => takeMission(guided, find),
   copyLink: sharing.copyLink,
   say,
 });
@@ -147,7 +149,9 @@ async function showRun() {
   const id = scenarioOf(scenarios, setup);
   runs.shown().scenario = id;
   await listScenarios();
-  scenarioMenu.show(id, setup.title);
+  // Tours come first, but for whoever is browsing the scenarios.
+  const isBrowsed = id !== STORY && !element.hasAttribute('data-guided') && scenarios.some((one) => one.id === id);
+  scenarioMenu.show(id, setup.title, isBrowsed ? 'scenarios' : 'tours');
   const isOurs = !showsTrace({ setup });
   const size = isOurs ? count(clusterNames().length, 'node') : count((element.status?.frames ?? 0) + 1, 'state');
   byId('set-up-words').textContent = `${setup.protocol.title} · ${size}`;
@@ -394,7 +398,7 @@ async function choose(id) {
   if (id === AGAIN) {
     fetchScenarios(shelves, say);
     await showRun();
-    return scenarioMenu.open();
+    return scenarioMenu.open('scenarios');
   }
   if (id === STORY) return startHere(guided);
   if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));
@@ -447,9 +451,10 @@ for (const [id, by] of /** @type {const} */ ([
 ]))
   byId(id).addEventListener('click', () => void choose(scenarioMenu.neighbour(by)));
 
-// Back and Forward walk through the runs that were opened. One that has ended since is opened again by its address.
+const showBranchOf = followBranches(runs.shown);
+// Back and Forward walk through the runs and branches that were shown. What has ended since is opened by its address.
 window.addEventListener('popstate', ({ state }) => {
-  if (state?.run !== undefined && !comeBack(state.run)) location.reload();
+  if (state?.run !== undefined && !(comeBack(state.run) && showBranchOf(state))) location.reload();
 });
 document.addEventListener('lab-address', (event) => {
   // The address has come with a run that is open; without this its element would open it anew.
@@ -459,8 +464,9 @@ document.addEventListener('lab-address', (event) => {
 document.addEventListener('lab-open', (event) => {
   // The run that is shown stays open, too.
   event.preventDefault();
-  const { scenario, script } = /** @type {CustomEvent} */ (event).detail;
-  if (scenario === null) checking.play(script);
+  const { scenario, script, tour } = /** @type {CustomEvent} */ (event).detail;
+  if (tour) void takeTour(guided, tour);
+  else if (scenario === null) checking.play(script);
   else void choose(scenario);
 });
 byId('edit').addEventListener('click', () => editor.open(!editor.isOpen()));

@@ -25,7 +25,7 @@
  *   | {do: 'hit', by: -1 | 1}
  *   | {do: 'harms'}
  *   | {do: 'shake'}
- *   | {do: 'open', scenario: string | null, script: string}
+ *   | {do: 'open', scenario: string | null, script: string, tour?: string}
  *   | {do: 'speed', speed: number}
  *   | {do: 'switch-follow'}
  *   | {do: 'faster', by: -1 | 1}
@@ -307,6 +307,7 @@ const PATHS = {
   lens: 'M6.8 2.6a4.2 4.2 0 1 1 0 8.4 4.2 4.2 0 0 1 0-8.4zM10 10l4 4',
   more: '!M2 6.7h2.6v2.6H2zM6.7 6.7h2.6v2.6H6.7zM11.4 6.7H14v2.6h-2.6z',
   arrow: 'M2 8h11M9 4l4 4-4 4',
+  out: 'M6.5 3.5h-4v10h10v-4M9.5 2.5h4v4M13.5 2.5l-6 6',
   alert: 'M8 2.4 14.4 13.5H1.6zM8 6.6v3M8 11.6v.1',
   branch: 'M4.5 2v12M4.5 8.5c0-3 6.5-1.5 6.5-5M9 5l2-2.2L13 5',
 };
@@ -393,4 +394,14 @@ export function statusIcon(status) {
     default:
       return null;
   }
+}
+
+/**
+ * A guide has ended: its card goes, and the run takes the keys.
+ * @param {HTMLElement} element
+ * @param {HTMLElement} card
+ */
+export function handOver(element, card) {
+  card.remove();
+  /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
 }

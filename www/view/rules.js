@@ -18,6 +18,7 @@ import { button, h, keep, onPress, setAttribute, setText, show } from './dom.js'
  * @property {string[]} fixedBy - rules that repair the scenario once they are on
  * @property {string[]} fixedWithout - rules that repair it once they are off
  * @property {Record<string, Harm>} harms - what the checker has found without each rule
+ * @property {Record<string, {id: string, title: string}[]>} tours - those that use each rule
  * @property {(harm: Harm) => string} harmWords
  */
 
@@ -61,6 +62,7 @@ export function renderRules(host, data, send) {
         (item, rule) => {
           drawRule(item, rule, data);
           drawHarm(item, data.harms[rule.id], data, send);
+          drawTours(item, data.tours[rule.id] ?? [], send);
         },
       );
     },
@@ -178,7 +180,7 @@ function drawRule(item, rule, { rules, standing, isInteractive, fixedBy, fixedWi
  * @param {Send} send
  */
 function drawHarm(item, harm, { harmWords }, send) {
-  const line = /** @type {HTMLElement} */ (item.lastElementChild);
+  const line = /** @type {HTMLElement} */ (item.querySelector('.harm'));
   const [words, see] = /** @type {HTMLElement[]} */ ([...line.children]);
   show(line, harm !== undefined);
   if (!harm || !words || !see) return;
@@ -190,14 +192,32 @@ function drawHarm(item, harm, { harmWords }, send) {
 }
 
 /**
+ * The tours that use the rule.
+ * @param {HTMLElement} item
+ * @param {RulesData['tours'][string]} tours
+ * @param {Send} send
+ */
+function drawTours(item, tours, send) {
+  const line = /** @type {HTMLElement} */ (item.querySelector('.toured'));
+  show(line, tours.length > 0);
+  keep(
+    line,
+    tours,
+    ({ id }) => id,
+    ({ id, title }) =>
+      button(send, { do: 'open', scenario: null, script: '', tour: id }, { class: 'link', text: `Tour: ${title}` }),
+  );
+}
+
+/**
  * @param {RuleCard} rule
  * @param {Send} send
  */
 function makeRule(rule, send) {
   const box = h('input', { type: 'checkbox' });
   box.addEventListener('change', () => send(`rule ${rule.id} ${box.checked ? 'on' : 'off'}`));
-  const search =
-    `${rule.id} ${rule.id.replaceAll('_', ' ')} ${rule.title} ${rule.source} ${rule.breaksWithout} ${rule.group ?? ''}`.toLowerCase();
+  const words = [rule.id, rule.id.replaceAll('_', ' '), rule.title, rule.source, rule.breaksWithout, rule.group ?? ''];
+  const search = words.join(' ').toLowerCase();
   return h(
     'li',
     { 'data-search': search },
@@ -225,6 +245,7 @@ function makeRule(rule, send) {
         text: 'See it',
       }),
     ),
+    h('p', { class: 'toured', hidden: true }),
   );
 }
 
