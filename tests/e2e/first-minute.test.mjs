@@ -205,7 +205,7 @@ eachBrowser('the story is not told of a run that the reader has changed', async 
   });
   assert.match((await guide(page)).text, /^This is your own story/);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.head .outcome')?.textContent);
-  assert.match(verdict ?? '', /the original script works/);
+  assert.match(verdict ?? '', /^the script expected something else at frame \d+$/);
 });
 
 eachBrowser(
