@@ -9,11 +9,11 @@ use super::rust::{text, tokens};
 
 const COLUMNS_MAX: usize = 120;
 
-/// The lines that are too long: comments everywhere, and in the page all but those that hold a text in quotes.
+/// The lines that are too long: comments everywhere, and in the page all.
 pub fn long_lines(source: &Source) -> Vec<String> {
     let is_page = source.path.starts_with("www/");
     let is_too_long = |line: &str| {
-        let is_breakable = is_comment(line) || is_page && !line.contains(['"', '\'', '`']);
+        let is_breakable = is_comment(line) || is_page;
         is_breakable && line.chars().count() > COLUMNS_MAX
     };
     let lines = source.text.lines().enumerate().filter(|(_, line)| is_too_long(line));

@@ -461,7 +461,7 @@ mod the_checker {
         assert_eq!(long_lines(&Source::new("xtask/a.mjs", &format!("\n    // {words}"))).len(), 1);
         assert_eq!(long_lines(&Source::new("xtask/a.mjs", &format!("say('{text}');"))).len(), 0);
         assert_eq!(long_lines(&Source::new("www/page/page.css", &format!("a {{ {words} }}"))).len(), 1);
-        assert_eq!(long_lines(&Source::new("www/view/dom.js", &format!("const a = '{text}';"))).len(), 0);
+        assert_eq!(long_lines(&Source::new("www/view/dom.js", &format!("const a = '{text}';"))).len(), 1);
         assert_eq!(long_lines(&Source::new("www/view/dom.js", &format!(" * {}", "ä".repeat(100)))).len(), 0);
     }
 

@@ -15,7 +15,8 @@ const SHEET = `
   --ok: var(--lab-ok, light-dark(#1d6b38, #86d29d));
   --leader: light-dark(#7a4b00, #efc06a); --candidate: light-dark(#6a3fa0, #c9abf2);
   --joining: light-dark(#0d6a6a, #7ed0d0);
-  --text-face: var(--lab-font, Charter, "Bitstream Charter", "Iowan Old Style", "Source Serif 4", Palatino, Georgia, "Liberation Serif", serif);
+  --text-face: var(--lab-font, Charter, "Bitstream Charter", "Iowan Old Style", "Source Serif 4", Palatino, Georgia,
+    "Liberation Serif", serif);
   --table-face: var(--lab-mono, "Inter", "Segoe UI", Roboto, "Helvetica Neue", Arial, "Liberation Sans", sans-serif);
   --edge: light-dark(#0002, #000b); --radius: var(--lab-radius, 4px); --size: var(--lab-size, 15px);
   display: block; container-type: inline-size; container-name: lab;
@@ -38,7 +39,9 @@ const SHEET = `
   color-scheme: light; --fg: #000; --bg: #fff; --soft: #fff; --muted: #222; --line: #888; --line-strong: #444;
   --changed: #000; --changed-bg: #fff; --failed: #a00000; --failed-bg: #fff;
 }
-:host([theme="paper"]) :is(tr.is-shown > *, li.is-shown, .is-new > *) { box-shadow: inset 0 2px 0 #000, inset 0 -2px 0 #000; }
+:host([theme="paper"]) :is(tr.is-shown > *, li.is-shown, .is-new > *) {
+  box-shadow: inset 0 2px 0 #000, inset 0 -2px 0 #000;
+}
 /* An embed is as high as the page has made room for, whatever it shows: so nothing around it moves. */
 :host(:not([controls="full"])) { height: var(--lab-height, 34em); }
 :host([controls="none"]) { height: var(--lab-height, 28em); }
@@ -68,7 +71,10 @@ button {
 }
 button:hover:not(:disabled) { background: var(--soft); }
 button:disabled { color: var(--muted); cursor: default; }
-select, input:is([type="text"], [type="search"]) { background: var(--bg); border: 1px solid var(--line-strong); border-radius: var(--radius); padding: .2em .4em; min-width: 0; max-width: 100%; }
+select, input:is([type="text"], [type="search"]) {
+  background: var(--bg); border: 1px solid var(--line-strong); border-radius: var(--radius); padding: .2em .4em;
+  min-width: 0; max-width: 100%;
+}
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 1px; }
 .quiet { border-color: var(--line-strong); }
 .link {
@@ -203,7 +209,10 @@ select, input:is([type="text"], [type="search"]) { background: var(--bg); border
 .lab[data-split] .cluster { font-size: calc(100cqi / 21.3); margin-top: .5em; }
 .lab[data-controls="full"] .state .status { display: flex; margin: 0; }
 .lab[data-split] :is(.cluster-caption, .cluster-signs) { display: none; }
-.pane-frame::before, .pane-frame::after { content: ""; position: absolute; top: 0; bottom: 0; width: 1em; pointer-events: none; opacity: 0; z-index: 4; transition: opacity .12s; }
+.pane-frame::before, .pane-frame::after {
+  content: ""; position: absolute; top: 0; bottom: 0; width: 1em; pointer-events: none; opacity: 0; z-index: 4;
+  transition: opacity .12s;
+}
 .pane-frame::before { left: 0; background: linear-gradient(to right, var(--edge), transparent); }
 .pane-frame::after { right: 0; background: linear-gradient(to left, var(--edge), transparent); }
 .pane-frame[data-more~="left"]::before, .pane-frame[data-more~="right"]::after { opacity: 1; }
@@ -712,7 +721,9 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .lane.is-shown .lane-name { font-weight: 600; }
 .lane-track { position: relative; height: 10px; margin: 0 8px; }
 .lane-track i { position: absolute; top: 4px; height: 2px; background: var(--line-strong); }
-.lane-track i::before { content: ""; position: absolute; left: -1px; top: -4px; width: 2px; height: 10px; background: inherit; }
+.lane-track i::before {
+  content: ""; position: absolute; left: -1px; top: -4px; width: 2px; height: 10px; background: inherit;
+}
 .lane.is-shown .lane-track i { background: var(--fg); height: 3px; }
 .lane-track i.standing-broken { background: var(--failed); }
 .lane-actions { text-align: right; white-space: nowrap; }
@@ -785,7 +796,9 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 /* How much there is */
 :host([large]) .head { min-height: 2em; }
 :host([large]) .tab { padding: .2em 0 .15em; }
-.lab:not([data-controls="full"]) .bar { padding: 0; grid-template-columns: max-content 0 0 minmax(6em, 1fr) max-content minmax(8em, 32%); }
+.lab:not([data-controls="full"]) .bar {
+  padding: 0; grid-template-columns: max-content 0 0 minmax(6em, 1fr) max-content minmax(8em, 32%);
+}
 .lab:not([data-controls="full"]) .rail { height: 42px; }
 .lab:not([data-controls="full"]) :is(.panels, .protocol, .about, .guide-room) { display: none; }
 .lab[data-controls="none"] :is(.tabs, .help-button, .find-button, .player, .timeline) { display: none; }
@@ -801,16 +814,24 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 .lab:not([data-controls="full"]) .bar { position: relative; margin-top: auto; }
 .keys-hint { color: var(--muted); font-size: .87em; padding: .6em 0; }
 .lab[data-keys="false"] .keys-hint { display: none; }
-.story[tabindex="-1"]:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus { outline: none; }
+.story[tabindex="-1"]:focus, .bar:focus, .panel-body:focus, .main:focus, .notices:focus, .compare:focus {
+  outline: none;
+}
 
 /* How much room there is */
 .lab[data-controls="full"] .pane { max-height: max(15em, calc(100dvh - 10.5em)); }
 @container lab (min-width: 640px) {
-  .lab[data-controls="full"] { --story: clamp(14.5em, 22cqw, 20em); align-content: stretch; grid-template-columns: minmax(0, 1fr) var(--story); grid-template-rows: auto auto auto auto auto 1fr auto; }
+  .lab[data-controls="full"] {
+    --story: clamp(14.5em, 22cqw, 20em); align-content: stretch; grid-template-columns: minmax(0, 1fr) var(--story);
+    grid-template-rows: auto auto auto auto auto 1fr auto;
+  }
   .head, .bar, .compare { grid-column: 1 / -1; }
   .lab[data-controls="full"] :is(.guide-room, .about, .story, .panels) { grid-column: 2; }
-  .lab[data-controls="full"] .main { grid-column: 1; grid-row: 3 / 7; align-self: start; position: sticky; top: 0; background: var(--bg); z-index: 1; }
-  .compare { grid-row: 2; } .guide-room { grid-row: 3; } .about { grid-row: 4; } .lab[data-controls="full"] .story { grid-row: 5; } .panels { grid-row: 6; }
+  .lab[data-controls="full"] .main {
+    grid-column: 1; grid-row: 3 / 7; align-self: start; position: sticky; top: 0; background: var(--bg); z-index: 1;
+  }
+  .compare { grid-row: 2; } .guide-room { grid-row: 3; } .about { grid-row: 4; }
+  .lab[data-controls="full"] .story { grid-row: 5; } .panels { grid-row: 6; }
   .lab[data-controls="full"] > .bar { grid-row: 7; }
 }
 @container lab (max-width: 1299px) {
@@ -827,7 +848,9 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 }
 /* The page's own head names the run; for whoever has it read, it is still here. */
 @container lab (max-width: 899px) {
-  .lab[data-controls="full"] .titles { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
+  .lab[data-controls="full"] .titles {
+    position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%);
+  }
   .lab[data-controls="full"] .head { grid-template-columns: minmax(0, 1fr) max-content; }
 }
 @container lab (max-width: 639px) {
@@ -966,7 +989,9 @@ kbd { font: inherit; border: 1px solid var(--line-strong); border-radius: 3px; p
 @media (forced-colors: active) {
   td.changed { outline: 2px dashed Highlight; outline-offset: -2px; }
   td.failed { outline: 3px double CanvasText; outline-offset: -3px; }
-  .segment[aria-pressed="true"], .side[aria-pressed="true"], .tab[aria-pressed="true"] { background: Highlight; color: HighlightText; forced-color-adjust: none; }
+  .segment[aria-pressed="true"], .side[aria-pressed="true"], .tab[aria-pressed="true"] {
+    background: Highlight; color: HighlightText; forced-color-adjust: none;
+  }
   .timer-bar i, .lane-track i { background: CanvasText; forced-color-adjust: none; }
   .rail input { appearance: auto; }
   .track { outline: 1px solid CanvasText; }

@@ -6,10 +6,7 @@
 
 import { button, h, icon, keep, once, setText } from './dom.js';
 
-/**
- * `client`: its name, where the request has one.
- * @typedef {import('../engine/messages.js').ClientCall & {client?: string | null}} ClientCall
- */
+/** @typedef {import('../engine/messages.js').ClientCall} ClientCall */
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
@@ -102,7 +99,8 @@ function summary(calls) {
   const order = calls.some(({ place }) => place !== null)
     ? misfits === 0
       ? ' The numbers are an order that explains all answers.'
-      : ` The numbers are the longest order that fits; ${misfits === 1 ? 'one answer fits' : `${misfits} answers fit`} no order.`
+      : ' The numbers are the longest order that fits; ' +
+        `${misfits === 1 ? 'one answer fits' : `${misfits} answers fit`} no order.`
     : '';
   return `Each bar goes from a question to its answer. Click one to see the answer.${order}`;
 }

@@ -237,10 +237,9 @@ export function renderCluster(host, data, send) {
   if (!isDrawn) {
     drawn.delete(host);
     for (const part of [flights, said]) show(part, false);
-    return setText(
-      caption,
-      `${data.caption} · ${frame.rows.length === 0 ? 'No node has started yet.' : `The picture is for up to ${NODES_MAX} nodes; here are ${frame.rows.length}, and the table has them all.`}`,
-    );
+    const { length } = frame.rows;
+    const crowd = `The picture is for up to ${NODES_MAX} nodes; here are ${length}, and the table has them all.`;
+    return setText(caption, `${data.caption} · ${length === 0 ? 'No node has started yet.' : crowd}`);
   }
   const ring = placeNodes(frame.rows.length, isNarrow);
   const darts = placeDarts(data, ring.places);
@@ -285,7 +284,8 @@ export function renderCluster(host, data, send) {
   setText(cutWords, cutsInWords(links));
   setText(
     signs,
-    `Double ring: the node that just acted. Arrow: a message in flight; click it to read it. Fading arrow: a fast message, shown again.${isInteractive ? ' Click a node to act on it.' : ''}`,
+    'Double ring: the node that just acted. Arrow: a message in flight; click it to read it. ' +
+      `Fading arrow: a fast message, shown again.${isInteractive ? ' Click a node to act on it.' : ''}`,
   );
 }
 

@@ -54,7 +54,8 @@ export function renderOverTime(host, data, send) {
     /** @type {HTMLElement} */ (table.tBodies[0]),
     rows,
     (moment) =>
-      `${data.branch}:${moment.frame}+${'also' in moment ? moment.also.length : 'steps' in moment}${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
+      `${data.branch}:${moment.frame}+${'also' in moment ? moment.also.length : 'steps' in moment}` +
+      `${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
     (moment) => ('steps' in moment ? stretchOf(moment, data, send) : rowOf(moment, data, send)),
     (row, moment) => {
       if ('steps' in moment) return drawStretch(row, moment, data);

@@ -360,7 +360,9 @@ function drawValue(element, row, index, setup, memory) {
   const isUnfolded = memory.unfolded.has(key);
   const isDurable = setup.columns[index]?.isDurable ?? false;
   const isSpent = !isDurable && isSpentBy(cell, row);
-  const signature = `${isSpent}|${cell?.text}|${cell?.was}|${cell?.tone}|${cell?.isChanged}|${cell?.isFailed}|${row.status}|${isUnfolded}`;
+  const signature =
+    `${isSpent}|${cell?.text}|${cell?.was}|${cell?.tone}|` +
+    `${cell?.isChanged}|${cell?.isFailed}|${row.status}|${isUnfolded}`;
   if (memory.drawn.get(element) === signature) return;
   memory.drawn.set(element, signature);
   const isGone = row.status === 'left' || (row.status === 'crashed' && !isDurable);
