@@ -395,6 +395,8 @@ fn one_script_is_shown_broken_and_mended_and_the_prose_has_to_say_so() {
         ("This run is short.\n```\nThis run holds.\n```", broken, 0, "✗ broken, as declared"),
         ("This run holds.", mended, 0, "ladder A9 +log_term_vote&#10;"),
         ("This run holds.", broken, 1, breaks),
+        ("This run **holds**.", broken, 1, breaks),
+        ("", "src=script.txt rules=,", 2, "expected rules like"),
         (&breaks.replace("log_term", "log_length"), broken, 1, "text.md:12: "),
         (&format!("{breaks} This run holds."), broken, 1, breaks),
         (breaks, mended, 1, holds),

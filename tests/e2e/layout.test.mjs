@@ -96,7 +96,12 @@ eachBrowser('a small element has its room too', async ({ open }) => {
   await ask(page, (element) => element.step(1));
   const hasLink = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.checkVisibility());
   assert.equal(await hasLink(), false, 'nobody has said where the lab is');
-  await ask(page, (element, address) => element.setAttribute('lab-page', address), PAGE);
+  for (const address of [PAGE, ' javascript:alert(1)//', PAGE]) {
+    await ask(page, (element, value) => element.setAttribute('lab-page', value), address);
+    await drawn(page);
+    const href = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.getAttribute('href'));
+    assert.equal(href, address === PAGE ? PAGE : null, 'only a page is linked to');
+  }
   assert.equal(await hasLink(), true);
   assert.ok(await page.$('#one >>> .story[tabindex="0"]'), 'what scrolls is reached by Tab');
   await drawn(page);

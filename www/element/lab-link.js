@@ -8,13 +8,15 @@ import { setAttribute, show } from '../view/dom.js';
 /** @typedef {import('./parts.js').Parts} Parts */
 
 /**
- * Without an address there is no link.
+ * Without the address of a page there is no link: one like `javascript:` would run what an attribute says.
  * @param {Pick<Parts['layout'], 'labLink'>} layout
  * @param {string} address - of the lab's page
  */
 export function pointAtLab({ labLink }, address) {
-  show(labLink, address !== '');
   setAttribute(labLink, 'href', address || null);
+  const isPage = /^(https?|file):$/.test(labLink.protocol);
+  if (!isPage) setAttribute(labLink, 'href', null);
+  show(labLink, isPage);
 }
 
 /**
@@ -30,6 +32,8 @@ export function followMoment({ layout: { labLink }, playback, showError, signal 
   for (const name of ['pointerenter', 'pointerdown', 'focus'])
     labLink.addEventListener(name, () => void write().catch(() => {}), { signal });
   const onClick = (/** @type {MouseEvent} */ event) => {
+    // With a key held the browser knows where to open it.
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     playback.pause();
     write().then(() => window.open(labLink.href, '_blank', 'noopener'), showError);

@@ -48,7 +48,7 @@ function columnsOf(lab, frames) {
   const shown = freshColumns();
   const scenes = frames.map((frame) => /** @type {any} */ ({ lab, model: { frame }, shown }));
   scenes.forEach(noteUsedColumns);
-  return shownColumns(scenes[0]);
+  return [...new Set(scenes.flatMap((scene) => shownColumns(scene)))].sort((a, b) => a - b);
 }
 
 /** Of what every form tells. @param {ConsensusLab} element */

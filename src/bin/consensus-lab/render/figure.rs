@@ -18,7 +18,7 @@ const FRAMES_MAX: usize = 1_000_000;
 /// So many messages up to a moment are looked at.
 const MESSAGES_MAX: usize = 200;
 /// A space-time diagram shows so many frames, the page's does too.
-pub const TOLD_MAX: usize = 40;
+pub const STORY_LINES_MAX: usize = 40;
 /// A table with more columns than this beside the nodes' names is wide, the page's too.
 const WIDE_COLUMNS: usize = 7;
 
@@ -130,7 +130,7 @@ impl Figure {
                 Some(before) => Some(before.frame.frame),
                 None => (frames.len() == 1 && lab.frame(None).is_key).then(|| lab.neighbour(-1, Unit::Key)),
             };
-            let from = (frame + 1).saturating_sub(TOLD_MAX).max(1);
+            let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
             seen.push(Seen {
                 frame: lab.frame(since),
                 messages: lab.messages(MESSAGES_MAX),

@@ -118,6 +118,7 @@ impl FigureOptions {
                 Ok(seed) => self.seed = seed,
                 Err(_) => return no("a whole number"),
             },
+            "rules" if value.replace(',', " ").trim().is_empty() => return no("rules like +vote_once,-pre_vote"),
             "rules" => self.rules = Some(value.replace(',', " ")),
             "src" => self.source = Some(value.into()),
             _ => return Err(format!("There is no option “{name}”: {OPTIONS}.")),

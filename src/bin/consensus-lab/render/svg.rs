@@ -50,11 +50,7 @@ type Drawn = (f64, f64, String);
 /// each with its sentence and its place; a table has these anyway.
 pub fn file(figure: &Figure, view: View) -> String {
     if let ([seen], View::Picture | View::SpaceTime) = (figure.moments.as_slice(), view) {
-        return format!(
-            "{}
-",
-            drawing(figure, seen, view)
-        );
+        return format!("{}\n", drawing(figure, seen, view));
     }
     let (mut width, mut top, mut out) = (CAPTION_CHARS as f64 * CHAR_WIDTH, 0.0, String::new());
     for seen in &figure.moments {
@@ -71,11 +67,7 @@ pub fn file(figure: &Figure, view: View) -> String {
         top += 2.0 * LINE;
     }
     let labels: Vec<String> = figure.moments.iter().map(|seen| label(figure, &seen.frame)).collect();
-    format!(
-        "{}
-",
-        framed(figure, &labels.join(" "), (round(width), round(top), out))
-    )
+    format!("{}\n", framed(figure, &labels.join(" "), (round(width), round(top), out)))
 }
 
 /// One moment, as one line.
