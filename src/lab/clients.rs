@@ -29,6 +29,14 @@ pub struct Clients<P: Protocol> {
     calls: Vec<ClientCall>,
 }
 
+/// What takes effect once: a request, with those that only send it again.
+struct Operation {
+    /// Which of them was answered first, or else asked first.
+    call: usize,
+    /// When the first of them was asked.
+    asked_frame: usize,
+}
+
 impl<P: Exhibit> Clients<P> {
     /// Begins to look through the shown branch.
     ///
@@ -100,20 +108,16 @@ impl<P: Exhibit> Clients<P> {
         keys.dedup();
         let mut placed: Vec<(usize, usize, usize)> = Vec::new();
         for key in keys {
-            let is_of_it = |at: &usize| {
-                ["done", "open"].contains(&self.calls[*at].standing)
-                    && P::key_of(&self.asked[*at].1).is_some_and(|other| other == key)
-            };
-            let calls: Vec<usize> = (0..self.calls.len()).filter(is_of_it).take(ORDERED_MAX).collect();
-            let order = self.longest(&calls);
-            let answered = calls.iter().filter(|at| self.calls[**at].standing == "done");
-            let misfits: Vec<usize> = answered.filter(|at| !order.contains(at)).copied().collect();
-            misfits.into_iter().for_each(|at| self.calls[at].fits = false);
+            let operations = self.operations(&key);
+            let order = self.longest(&operations);
+            for (index, &Operation { call, .. }) in operations.iter().enumerate() {
+                self.calls[call].fits &= self.calls[call].standing != "done" || order.contains(&index);
+            }
             // Each takes effect as early as it can.
             let mut frame = 0;
-            for (place, at) in order.into_iter().enumerate() {
-                frame = frame.max(self.calls[at].asked_frame);
-                placed.push((frame, place, at));
+            for (place, index) in order.into_iter().enumerate() {
+                frame = frame.max(operations[index].asked_frame);
+                placed.push((frame, place, operations[index].call));
             }
         }
         placed.sort_unstable();
@@ -122,10 +126,31 @@ impl<P: Exhibit> Clients<P> {
         }
     }
 
-    /// The longest order of these requests about one key in which each finds what the one before has left.
-    fn longest(&self, calls: &[usize]) -> Vec<usize> {
-        let answered = |order: &[usize]| order.iter().filter(|at| self.calls[**at].standing == "done").count();
-        let all = answered(calls);
+    /// What may have taken effect on a key, in the order in which it was first asked.
+    fn operations(&self, key: &str) -> Vec<Operation> {
+        let mut operations: Vec<Operation> = Vec::new();
+        let returned = |at: usize| self.calls[at].answered_frame.unwrap_or(usize::MAX);
+        for (at, ((_, request), call)) in self.asked.iter().zip(&self.calls).enumerate() {
+            if !["done", "open"].contains(&call.standing) || P::key_of(request).as_deref() != Some(key) {
+                continue;
+            }
+            let is_repeated = |one: &Operation| P::takes_effect_once(request) && self.asked[one.call].1 == *request;
+            match operations.iter().position(is_repeated) {
+                Some(index) if returned(at) < returned(operations[index].call) => operations[index].call = at,
+                None if operations.len() < ORDERED_MAX => {
+                    operations.push(Operation { call: at, asked_frame: call.asked_frame });
+                }
+                _ => {}
+            }
+        }
+        operations
+    }
+
+    /// The longest order of these operations, by their places, in which each finds what the one before has left.
+    fn longest(&self, operations: &[Operation]) -> Vec<usize> {
+        let call = |place: usize| &self.calls[operations[place].call];
+        let answered = |order: &[usize]| order.iter().filter(|place| call(**place).standing == "done").count();
+        let all = (0..operations.len()).filter(|place| call(*place).standing == "done").count();
         let mut best: Vec<usize> = Vec::new();
         let mut seen: SortedSet<(u64, Option<Arc<str>>)> = SortedSet::new();
         let mut ways: Vec<(u64, Option<Arc<str>>, Vec<usize>)> = vec![(0, None, Vec::new())];
@@ -138,16 +163,16 @@ impl<P: Exhibit> Clients<P> {
             }
             let is_left = |place: &usize| done & (1 << place) == 0;
             // Nothing takes effect after something that was asked when its answer was there already.
-            let returned = |at: usize| self.calls[at].answered_frame.unwrap_or(usize::MAX);
-            let first = (0..calls.len()).filter(is_left).map(|place| returned(calls[place])).min().unwrap_or(0);
-            let may = |place: &usize| is_left(place) && self.calls[calls[*place]].asked_frame <= first;
+            let returned = |place: usize| call(place).answered_frame.unwrap_or(usize::MAX);
+            let first = (0..operations.len()).filter(is_left).map(returned).min().unwrap_or(0);
+            let may = |place: &usize| is_left(place) && operations[*place].asked_frame <= first;
             // The one that was asked first is tried first.
-            for place in (0..calls.len()).rev().filter(may) {
-                let (at, done) = (calls[place], done | (1 << place));
+            for place in (0..operations.len()).rev().filter(may) {
+                let (at, done) = (operations[place].call, done | (1 << place));
                 let answer = Some(&*self.calls[at].answer).filter(|_| self.calls[at].standing == "done");
                 let Some(held) = P::held_after(&self.asked[at].1, held.as_deref(), answer) else { continue };
                 if seen.insert((done, held.clone())) {
-                    ways.push((done, held, [&order[..], &[at]].concat()));
+                    ways.push((done, held, [&order[..], &[place]].concat()));
                 }
             }
         }
@@ -212,6 +237,17 @@ mod tests {
             let clients: Vec<Option<&str>> = calls.iter().map(|call| call.client.as_deref()).collect();
             assert_eq!(clients, [Some("alice"), Some("bob"), None], "{transport}");
         }
+    }
+
+    #[test]
+    fn a_command_that_is_sent_again_is_one_operation() {
+        let lines = "at 100ms force no_leader at a\nat 2s write x+=1 as alice#1 to a\n";
+        let twice = told(&format!("{lines}at 3s write x+=1 as alice#1 to a\nat 4s read x at a\nrun 6s\n"));
+        assert!(!twice.contains('!') && twice.ends_with("2 read x at a: done 1"), "{twice}");
+        let lost = format!("{lines}at 2.015s crash a\nat 20s write x+=1 as alice#1 to b\nrun 26s\n");
+        assert!(told(&lost).ends_with("1 write x+=1 as alice#1 at b: done x=1"), "{}", told(&lost));
+        let without = told(&format!("rules -client_sessions\n{lost}"));
+        assert!(without.ends_with("-! write x+=1 as alice#1 at b: done x=2"), "{without}");
     }
 
     #[test]

@@ -499,3 +499,17 @@ fn what_no_node_can_answer_alone_is_refused_and_changes_nothing() {
     assert!(asked.lab.compute(&["host is c"; 9]).is_err(), "there is an end to it");
     assert_eq!(asked.answers(None), [[""], ["✓"], ["✓"]]);
 }
+
+#[test]
+fn a_vote_is_told_before_the_term_that_came_with_it() {
+    for transport in ["direct", "sockets"] {
+        let script =
+            format!("protocol raft\ntransport {transport}\nnodes a b\nrules -pre_vote\nat 1s force no_leader at a");
+        let mut lab = open(&script, Some("1"), false).expect("the script is right");
+        lab.run(Limits { until_ms: 2_000, events_max: 1_000 }).expect("the history has room");
+        let story = lab.story(1, 1_000);
+        let moves = |line: &&StoryLine| line.reasons.iter().any(|reason| reason.text.starts_with("b moves from term"));
+        let sentence = story.iter().find(moves).map_or("", |line| &line.sentence);
+        assert!(sentence.starts_with("b votes for a"), "{transport}: {sentence}");
+    }
+}

@@ -86,9 +86,9 @@ pub fn explain<P: Exhibit>(step: &Step<P>, world: &World<P>) -> (String, Vec<Rea
     let sentence = if notes.is_empty() || (is_from_outside(step) && !step.is_cut_short) {
         happened
     } else {
-        let first = notes.remove(0).text;
+        let outranking = step.notes.iter().position(|note| !step.is_cut_short && P::outranks(note, &step.notes[0]));
         reasons.push(Reason { text: happened, frame: None });
-        first
+        notes.remove(outranking.unwrap_or(0)).text
     };
     let mut all = notes;
     all.append(&mut reasons);

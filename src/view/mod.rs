@@ -320,9 +320,19 @@ pub trait Exhibit: Protocol {
     /// A sentence that says what was expected.
     fn read_request(words: &[&str], roster: &Roster) -> Result<Self::Request, String>;
 
+    /// Whether a later note of a step says more than its first one, and so is the frame's sentence.
+    fn outranks(_later: &Self::Note, _first: &Self::Note) -> bool {
+        false
+    }
+
     /// The name of the client that a request is from, where it names one.
     fn client_of(_request: &Self::Request) -> Option<&str> {
         None
+    }
+
+    /// Whether a request that is sent again, to whichever node, is still one operation.
+    fn takes_effect_once(_request: &Self::Request) -> bool {
+        false
     }
 
     /// The key of a store that a request is about, where one order has to explain what clients are answered.

@@ -174,11 +174,19 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
+    fn outranks(later: &Note<P>, first: &Note<P>) -> bool {
+        matches!((later, first), (Note::Inner(later), Note::Inner(first)) if P::outranks(later, first))
+    }
+
     fn client_of(request: &Request<P>) -> Option<&str> {
         match request {
             Request::Net(_) => None,
             Request::Inner(request) => P::client_of(request),
         }
+    }
+
+    fn takes_effect_once(request: &Request<P>) -> bool {
+        matches!(request, Request::Inner(request) if P::takes_effect_once(request))
     }
 
     fn key_of(request: &Request<P>) -> Option<Arc<str>> {

@@ -302,11 +302,19 @@ impl Exhibit for Raft {
         script::read(words, roster)
     }
 
+    fn outranks(later: &Note, first: &Note) -> bool {
+        matches!((first, later), (Note::AdoptsTerm { .. }, Note::VotesFor(_)))
+    }
+
     fn client_of(request: &Request) -> Option<&str> {
         match request {
             Request::Write { session, .. } | Request::Read { session, .. } => Some(&session.as_ref()?.client),
             Request::Transfer { .. } | Request::Change(_) | Request::Compact { .. } => None,
         }
+    }
+
+    fn takes_effect_once(request: &Request) -> bool {
+        matches!(request, Request::Write { session: Some(_), .. })
     }
 
     fn key_of(request: &Request) -> Option<Arc<str>> {
