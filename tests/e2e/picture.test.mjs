@@ -198,7 +198,7 @@ eachBrowser(
     await untilFrame(found.sentFrame);
     // A cut link has the colour of a lost message only while it stops one.
     assert.deepEqual(await redAt(page, frame), [0, 0]);
-    const [red, lost] = await redAt(page, found.lostFrame);
+    const [red = 0, lost] = await redAt(page, found.lostFrame);
     assert.ok(red > 0 && red === lost, `${red} red links, ${lost} lost messages`);
   },
 );

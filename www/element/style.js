@@ -84,6 +84,7 @@ select, input:is([type="text"], [type="search"]) {
 .tiny { font-size: .78em; padding: .05em .4em; border-color: var(--line); color: var(--muted); }
 .tiny:hover { color: var(--fg); }
 .help { color: var(--muted); font-size: .87em; }
+.bracket { white-space: nowrap; }
 .checkbox { display: flex; gap: .4em; align-items: center; min-height: max(24px, 1.9em); }
 .checkbox input { margin: 0; }
 .icon { width: .85em; height: .85em; flex: none; vertical-align: -.06em; overflow: visible; }

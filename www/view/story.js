@@ -143,7 +143,7 @@ function drawReasons(host, { narrated }, send) {
  */
 function withLink(text, frame, send) {
   const words = text.replace(` (frame ${frame})`, '').replace(/\.$/, '');
-  return [`${words} (`, linkTo(frame, `frame ${frame}`, send), ')'];
+  return [`${words} `, h('span', { class: 'bracket' }, '(', linkTo(frame, `frame ${frame}`, send), ')')];
 }
 
 /** @param {number} frame @param {string} text @param {Send} send */
