@@ -3,7 +3,7 @@
  */
 
 import { readTime } from '../run/moment.js';
-import { roleCell } from '../view/cluster.js';
+import { hasNewLeader } from '../view/cluster.js';
 
 /** @typedef {import('./parts.js').Parts} Parts */
 
@@ -37,10 +37,9 @@ export async function aimAtPauses(parts) {
   const marks = new Set(pauses.has('leader') ? [...pauses, 'failure'] : pauses);
   const wanted = [...[...marks].map((mark) => `mark ${mark}`), words].filter(Boolean).join(' or ');
   return aim(parts, wanted, async () => {
-    const { frame, mark, rows } = lab.frame();
-    // The mark of a leader stands at each new term and vote, too.
-    if (pauses.has('leader') && rows.map(roleCell).some((cell) => cell?.tone === 'leader' && cell.isChanged))
-      return true;
+    const there = lab.frame();
+    const { frame, mark } = there;
+    if (pauses.has('leader') && hasNewLeader(there)) return true;
     if ((mark === 'commit' || mark === 'failure') && pauses.has(mark)) return true;
     return words !== '' && (await lab.search(words)).some((hit) => hit.frame === frame);
   });

@@ -9,6 +9,7 @@ import { sentenceOf } from '../run/open.js';
 import { readStops } from '../run/stops.js';
 import { worthMost } from '../text/slides.js';
 import { toEmbed } from '../text/tables.js';
+import { lesserOf } from './slides.js';
 import { h, setAttribute, setText } from '../view/dom.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
@@ -39,7 +40,7 @@ function keyFramesOf(lab) {
   const { frames } = lab.status();
   const first = Math.min(lab.frame({ frame: frames }).rows.length, frames);
   const marks = lab.marks(0).filter(({ frame }) => frame >= first);
-  return worthMost(marks, MOMENTS_MAX).map(({ frame }) => frame);
+  return worthMost(marks, MOMENTS_MAX, lesserOf(lab, marks)).map(({ frame }) => frame);
 }
 
 /**

@@ -4,6 +4,7 @@
 
 import { worthMost } from '../text/slides.js';
 import { clock, count } from '../text/words.js';
+import { hasNewLeader } from '../view/cluster.js';
 import { h, setText } from '../view/dom.js';
 
 /** So many moments are offered, and so many of them are chosen already. */
@@ -15,8 +16,10 @@ const [OFFERED_MAX, CHOSEN_MAX] = [60, 20];
  * @param {(frames: number[]) => void} onChosen
  */
 export function fillSlides(room, lab, onChosen) {
-  const offered = worthMost(lab.marks(0), OFFERED_MAX);
-  const chosen = new Set(worthMost(offered, CHOSEN_MAX).map(({ frame }) => frame));
+  const marks = lab.marks(0);
+  const lesser = lesserOf(lab, marks);
+  const offered = worthMost(marks, OFFERED_MAX, lesser);
+  const chosen = new Set(worthMost(offered, CHOSEN_MAX, lesser).map(({ frame }) => frame));
   const save = h('button', { type: 'submit', class: 'main-button' });
   const tell = () => {
     setText(save, `Save ${count(chosen.size, 'slide')} as HTML`);
@@ -47,4 +50,21 @@ export function fillSlides(room, lab, onChosen) {
   tell();
   room.replaceChildren(form);
   (chosen.size > 0 ? save : list).focus();
+}
+
+/** So many marks of leaders are looked at: each takes a frame to be made. */
+const LOOKED_AT_MAX = 200;
+
+/**
+ * The marks that only lead up to another or repeat it: the votes of an election, and who hears of its winner or of a
+ * commit.
+ * @param {Pick<import('../engine/messages.js').Lab, 'frame'>} lab
+ * @param {import('../engine/messages.js').Mark[]} marks
+ */
+export function lesserOf(lab, marks) {
+  const votes = marks
+    .filter(({ kind }) => kind === 'leader')
+    .filter(({ frame }, index) => index >= LOOKED_AT_MAX || !hasNewLeader(lab.frame({ frame })));
+  const echoes = marks.filter(({ kind }, index) => kind === 'commit' && marks[index - 1]?.kind === 'commit');
+  return new Set([...votes, ...echoes]);
 }

@@ -32,9 +32,11 @@ const WEIGHTS = {
  * The marks that are worth the most, in their order.
  * @param {Mark[]} marks
  * @param {number} max
+ * @param {Set<Mark>} [lesser] - these are worth what news is, whatever their kind
  */
-export function worthMost(marks, max) {
-  const ranked = marks.toSorted((one, other) => WEIGHTS[one.kind] - WEIGHTS[other.kind] || one.frame - other.frame);
+export function worthMost(marks, max, lesser = new Set()) {
+  const weightOf = (/** @type {Mark} */ mark) => WEIGHTS[lesser.has(mark) ? 'news' : mark.kind];
+  const ranked = marks.toSorted((one, other) => weightOf(one) - weightOf(other) || one.frame - other.frame);
   return ranked.slice(0, max).toSorted((one, other) => one.frame - other.frame);
 }
 

@@ -160,8 +160,13 @@ function wordsOf({ kind, from, to, dueMs, cause, words }, look, atMs) {
 const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];
 
 /** The cell that tells what a node is. @param {Pick<Row, 'cells'>} row */
-export function roleCell({ cells }) {
+function roleCell({ cells }) {
   return cells.find(({ tone }) => ROLE_TONES.includes(tone));
+}
+
+/** Whether a node begins to lead: the mark of a leader stands at each new term and vote, too. @param {Frame} frame */
+export function hasNewLeader({ rows }) {
+  return rows.map(roleCell).some((cell) => cell?.tone === 'leader' && cell.isChanged);
 }
 
 /**
