@@ -396,6 +396,7 @@ fn one_script_is_shown_broken_and_mended_and_the_prose_has_to_say_so() {
         ("This run holds.", mended, 0, "ladder A9 +log_term_vote&#10;"),
         ("This run holds.", broken, 1, breaks),
         ("This run **holds**.", broken, 1, breaks),
+        ("> This run\n> _holds_.", broken, 1, breaks),
         ("", "src=script.txt rules=,", 2, "expected rules like"),
         (&breaks.replace("log_term", "log_length"), broken, 1, "text.md:12: "),
         (&format!("{breaks} This run holds."), broken, 1, breaks),

@@ -163,6 +163,14 @@ test('what the checker finds becomes a mission, which its lines win at par', asy
     const mission = { ...missionOf(found, ending), title: 'Found', text: '', hints: [], because: '' };
     assert.deepEqual(await played(mission, true), { actions: found.lines.length, spoiled: '', isDone: true });
     assert.deepEqual(await played(mission, false), { actions: 0, spoiled: '', isDone: false });
+    if (mission.after) {
+      const lab = await openLab(missionScript(mission, false), { engine: 'in-page', seed: SEED });
+      await lab.advance({ untilMs: 60_000, eventsMax: mission.after });
+      lab.seek(1);
+      await lab.act('network latency=1ms');
+      assert.match(followMission(lab, mission)().spoiled, /before this mission begins/);
+      lab.dispose();
+    }
     kinds.push(mission.from.replace(/[\d.]+m?s$/, 'time').replace(/\d\d+/, 'later'));
   }
   assert.deepEqual(kinds, ['frame 3', 'frame later', 'time']);

@@ -1,12 +1,14 @@
-// What playing pauses on, with the real cores and a clock made by hand.
+// What playing pauses on and what slides stop at, with the real cores and a clock made by hand.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { aimAtPauses, dropAim } from '../../www/element/goal.js';
+import { lesserOf } from '../../www/page/slides.js';
 import { createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
+import { worthMost } from '../../www/text/slides.js';
 
 // What the lab fetches lies beside it here.
 Object.assign(globalThis, {
@@ -72,4 +74,19 @@ test('it pauses on a commit, and on a failure', async () => {
 test('the words of a search count beside them, also while somebody leads', async () => {
   const said = await pausesOf(STORY, ['leader'], 'store some has x=1');
   assert.deepEqual(subjects(said).slice(0, 2), ['Aïcha becomes leader', 'Aïcha commits entry']);
+});
+
+test('the few moments that are offered of a story are its turns, not the votes of its first election', async () => {
+  const script = readFileSync(new URL(`../scenarios/${STORY}.txt`, import.meta.url), 'utf8');
+  const lab = await openLab(script, { engine: 'in-page' });
+  await lab.finish();
+  const marks = lab.marks(0);
+  const said = worthMost(marks, 4, lesserOf(lab, marks)).map(({ frame }) => lab.frame({ frame }).sentence);
+  lab.dispose();
+  assert.deepEqual(subjects(said), [
+    'Aïcha becomes leader',
+    'Aïcha crashes. Its',
+    'Noé becomes leader',
+    'Aïcha restarts from',
+  ]);
 });

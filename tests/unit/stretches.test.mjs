@@ -25,6 +25,13 @@ test('messages are the steps that say something new, heartbeats those that come 
   assert.equal(between([1, 4, 8], { messages: true, heartbeats: true }).told, '2 3 5 6 7');
 });
 
+test('what is said again in another election is no heartbeat', () => {
+  const read = (from) => [{ frame: from, sentence: 'a gets a yes.' }];
+  const messages = (mark) =>
+    stretchesBetween([{ frame: 1 }, { frame: 3, mark }, { frame: 5 }], { messages: true }, new Set(), read).length;
+  assert.deepEqual([messages('commit'), messages('leader')], [1, 2]);
+});
+
 test('of a long stretch only the ends are read', () => {
   const { read, told } = between([30, 100_000], { heartbeats: true });
   assert.equal(read, 24);

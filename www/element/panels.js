@@ -5,7 +5,7 @@
 import { rulesOf } from '../text/about.js';
 import { plainly } from '../text/expectations.js';
 import { harmWords } from '../text/harm.js';
-import { left } from '../text/words.js';
+import { count, left } from '../text/words.js';
 import { setText, show } from '../view/dom.js';
 import { renderChecks } from '../view/outcome.js';
 import { renderChoices } from '../view/choices.js';
@@ -132,7 +132,7 @@ function drawRules({ layout: { panels }, lab, model: { frame }, send, shown }) {
 
 /** @param {Scene} scene @param {string[]} names - of the nodes that are there */
 function drawLinks({ layout: { panels }, model: { frame }, send }, names) {
-  setText(panels.links.note, frame.cuts.length === 0 ? '' : `${frame.cuts.length} cut`);
+  setText(panels.links.note, frame.cuts.length === 0 ? '' : `${count(frame.cuts.length, 'direction')} cut`);
   panels.links.note.classList.toggle('bad', frame.cuts.length > 0);
   if (panels.links.details.open)
     renderLinks(

@@ -280,6 +280,7 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
     const { places, mistake } = namedColumns(lab.setup, columns);
     shown.named = places;
     if (mistake !== '') note(shown, mistake, 'error');
+    else if (shown.notice?.words.startsWith('There is no column')) shown.notice = null;
   }
   if (labPage !== undefined) pointAtLab(layout, labPage);
   // In a small element what happened scrolls by itself.

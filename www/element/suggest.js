@@ -31,7 +31,7 @@ export function suggest({ rows, cuts }, requests = []) {
     const role = leads(leader)?.values[0] ?? 'leader';
     all.push({
       command: `crash ${leader.name}`,
-      title: `Crash ${leader.name}, the ${role}`,
+      title: `Crash ${leader.name}, ${running.filter(leads).length > 1 ? 'a' : 'the'} ${role}`,
       help: 'See how long the others take to notice, and who takes its place.',
     });
   }

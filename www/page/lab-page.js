@@ -47,7 +47,7 @@ const RUN = /^run (\d+)$/;
 const runOf = (/** @type {string} */ id) => Number(RUN.exec(id)?.[1]);
 
 const runs = createRuns(byId('lab'), Number(history.state?.run ?? 1));
-history.replaceState({ run: runs.shown().id }, '');
+history.replaceState({ ...history.state, run: runs.shown().id }, '');
 const editor = createEditor({
   room: byId('editor'),
   field: byId('script'),

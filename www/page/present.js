@@ -25,6 +25,8 @@ export function present(element, say) {
     end();
     return false;
   }
+  // A speaker sets the pace, and has no button to stop a run that plays.
+  element.pause().catch(() => {});
   const opener = document.activeElement;
   const wasLarge = element.hasAttribute('large');
   /** @type {ReturnType<typeof openNotes>} */

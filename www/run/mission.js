@@ -104,7 +104,7 @@ export function followMission(lab, mission) {
     look(branch, frame).properties.some(({ id, standing }) => id === property && standing === 'broken');
 
   return () => {
-    const { branch, frame, outcome } = lab.status();
+    const { branch, branches, frame, outcome } = lab.status();
     const marks = lab.marks(0).filter((mark) => mark.frame <= frame);
     const failure = marks.find((mark) => mark.kind === 'failure' && isBroken(branch, mark.frame))?.frame;
     const [wanted] = outcome.expectations;
@@ -121,8 +121,23 @@ export function followMission(lab, mission) {
       .map(({ line }) => line);
     const own = after > 0 ? [] : linesOf(mission);
     const done = lines.filter((line) => !isOwn(own, line));
-    return { actions: done.length, spoiled: spoiledBy(done, mission), isDone: end <= frame };
+    const spoiled = partsBefore(branches, branch, after) ? TOO_EARLY : spoiledBy(done, mission);
+    return { actions: done.length, spoiled, isDone: end <= frame };
   };
+}
+
+const TOO_EARLY = 'Something was done before this mission begins.';
+
+/**
+ * Whether a branch, or one that it comes from, leaves the first run before a frame.
+ * @param {import('../engine/messages.js').Status['branches']} branches
+ * @param {number} id
+ * @param {number} frame
+ * @returns {boolean}
+ */
+function partsBefore(branches, id, frame) {
+  const { parent = null, fork = 0 } = branches.find((one) => one.id === id) ?? {};
+  return parent !== null && (fork < frame || partsBefore(branches, parent, frame));
 }
 
 /** What the script of a mission does itself. @param {Mission} mission */

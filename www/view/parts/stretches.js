@@ -4,7 +4,7 @@
  */
 
 /** @typedef {import('../../engine/messages.js').StoryLine} StoryLine */
-/** @typedef {{frame: number, timeMs: number}} Edge */
+/** @typedef {{frame: number, timeMs: number, mark?: string}} Edge */
 /** @typedef {{changes: boolean, messages: boolean, heartbeats: boolean}} Wanted */
 /**
  * Steps from `frame` on, none of them a key frame.
@@ -28,13 +28,16 @@ const UNFOLDED_MAX = 40;
  * @returns {(StoryLine | Stretch)[]} in order
  */
 export function stretchesBetween(edges, { messages, heartbeats }, unfolded, read) {
-  const ends = messages || heartbeats ? pairsOf(edges).flatMap(([a, b]) => endsOf(a.frame + 1, b.frame, read)) : [];
   /** @type {Set<string>} */
   const said = new Set();
-  const steps = ends.filter(({ node, sentence }) => {
-    const isAgain = said.has(`${node} ${sentence}`);
-    said.add(`${node} ${sentence}`);
-    return isAgain ? heartbeats : messages;
+  const steps = (messages || heartbeats ? pairsOf(edges) : []).flatMap(([a, b]) => {
+    // A new election has the words of the last one, and repeats nothing.
+    if (a.mark === 'leader') said.clear();
+    return endsOf(a.frame + 1, b.frame, read).filter(({ node, sentence }) => {
+      const isAgain = said.has(`${node} ${sentence}`);
+      said.add(`${node} ${sentence}`);
+      return isAgain ? heartbeats : messages;
+    });
   });
   const quiet = pairsOf(inOrder([...edges, ...steps])).flatMap(([a, b]) =>
     b.frame - a.frame > QUIET_MIN ? rowsOf(a, b, unfolded, read) : [],
