@@ -180,6 +180,8 @@ async function send(parts, command) {
   try {
     await carryOut(parts, command);
   } catch (error) {
+    // Whoever has called the element is told the nearest word, too.
+    if (error instanceof Error) error.message = sentenceOf(error);
     refused = error;
     showError(parts, error);
   }
