@@ -311,7 +311,7 @@ ins { color: var(--changed); font-weight: 600; text-decoration: none; }
 .timer-left { min-width: 3.3em; text-align: right; margin-left: auto; }
 .more-columns { padding: .6em 0 .2em; }
 .lab[data-controls="none"] .more-columns { display: none; }
-.column-menu { width: min(30rem, calc(100vw - 16px)); }
+.column-menu { width: min(30rem, calc(100% - 16px)); }
 .column-choices { display: grid; gap: .4em; }
 .column-choices label { display: grid; grid-template-columns: 1.7em 1fr; align-items: start; }
 .column-choices input { margin: .25em 0 0; justify-self: start; }
@@ -734,13 +734,13 @@ details[open] > summary .icon { transform: rotate(90deg); }
 
 /* Things that open */
 .menu {
-  position: fixed; inset: auto; margin: 0; width: min(22rem, calc(100vw - 16px)); max-height: min(80vh, 36rem);
+  position: fixed; inset: auto; margin: 0; width: min(22rem, calc(100% - 16px)); max-height: min(80vh, 36rem);
   overflow: auto; background: var(--bg); color: var(--fg); border: 1px solid var(--line-strong);
   border-radius: var(--radius); padding: .8em 1em; font: var(--size)/1.45 var(--table-face);
   font-variant-numeric: tabular-nums;
 }
 .find {
-  inset: 6.2em 8px auto auto; display: none; gap: .45em; width: min(25rem, calc(100vw - 16px)); padding: .7em .8em;
+  inset: 6.2em 8px auto auto; display: none; gap: .45em; width: min(25rem, calc(100% - 16px)); padding: .7em .8em;
 }
 .find:popover-open { display: grid; }
 .find-row { display: flex; flex-wrap: wrap; gap: .4em .9em; align-items: center; }
@@ -752,7 +752,7 @@ details[open] > summary .icon { transform: rotate(90deg); }
 .hit-line { stroke: var(--accent); stroke-width: 2; }
 .pause-menu { width: max-content; }
 .pause-menu .link { min-height: 2em; }
-.help-panel { inset: 0; margin: auto; width: min(34rem, calc(100vw - 16px)); height: fit-content; }
+.help-panel { inset: 0; margin: auto; width: min(34rem, calc(100% - 16px)); height: fit-content; }
 .menu-head { display: flex; justify-content: space-between; align-items: center; margin-bottom: .4em; }
 .menu-head h3 { font: 600 1.1em var(--text-face); color: var(--fg); letter-spacing: 0; }
 .menu-head .quiet { border: 0; }
