@@ -497,6 +497,9 @@ async function bundle() {
       moduleBesideIt({ glue: 'inside', pkg: './' }),
     ],
   });
+  // A page on a disk may name no encoding, and esbuild leaves regular expressions as they are written.
+  const escaped = (/** @type {string} */ sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  writeFileSync(SINGLE, readFileSync(SINGLE, 'utf8').replace(/[\x80-\uffff]/g, escaped));
   await writeTypes(PKG);
   writeCores(PKG, [...(await moduleKeys()), TRACE_FEATURE]);
   for (const paper of ['LICENSE-MIT', 'LICENSE-APACHE', 'CHANGELOG.md']) {
