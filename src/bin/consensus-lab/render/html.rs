@@ -54,7 +54,10 @@ fn table(out: &mut String, figure: &Figure, columns: &[usize], frame: &Frame) {
     let heads = std::iter::once("Node").chain(titles).map(|title| format!("<th scope=\"col\">{}</th>", escaped(title)));
     let _ = write!(out, "<thead><tr>{}</tr></thead><tbody>", heads.collect::<String>());
     for row in &frame.rows {
-        let cells = columns.iter().map(|place| row.cells.get(*place).map_or_else(String::new, cell));
+        let cells = columns.iter().map(|place| match (row.cells.get(*place), figure.setup.columns.get(*place)) {
+            (Some(one), Some(column)) if !column.is_durable && is_spent(one, row) => SPENT.to_owned(),
+            (one, _) => one.map_or_else(String::new, cell),
+        });
         let _ = write!(out, "<tr><th scope=\"row\">{}</th>{}</tr>", node(row), cells.collect::<String>());
     }
     out.push_str("</tbody></table></div>\n");
@@ -64,6 +67,14 @@ fn table(out: &mut String, figure: &Figure, columns: &[usize], frame: &Frame) {
 fn node(row: &Row) -> String {
     let name = escaped(&row.name);
     if row.status == "running" { name } else { format!("{name} <small>{}</small>", row.status) }
+}
+
+const SPENT: &str = "<td class=\"changed\"><i>no longer needed</i></td>";
+
+/// As in the element: struck out, the votes that a node has just won with would look lost.
+fn is_spent(cell: &Cell, row: &Row) -> bool {
+    let is_emptied = cell.was.as_deref().is_some_and(|was| !was.is_empty()) && ["", "–"].contains(&&*cell.text);
+    is_emptied && !cell.is_failed && row.cells.iter().any(|other| other.tone == "leader" && other.is_changed)
 }
 
 fn cell(cell: &Cell) -> String {
