@@ -181,7 +181,7 @@ async function send(parts, command) {
     await carryOut(parts, command);
   } catch (error) {
     // Whoever has called the element is told the nearest word, too.
-    if (error instanceof Error) error.message = sentenceOf(error);
+    if (error instanceof Error && diagnosticOf(error)?.nearest) error.message = sentenceOf(error);
     refused = error;
     showError(parts, error);
   }
