@@ -149,6 +149,8 @@ for (const { name, width, height, isLarge } of BUDGETS) {
 
 eachBrowser('axe finds nothing: a small element', async ({ open }) => {
   const page = await open('/tests/fixture/embed.html', SMALL);
+  // In Firefox axe takes a page without a background for white, also in the dark.
+  await page.addStyleTag({ content: 'html { background: Canvas; }' });
   await ask(page, (element, address) => element.setAttribute('lab-page', address), PAGE);
   await setStage(page);
   await sweep(page, (look) => sweepElement(page, look));
