@@ -106,7 +106,7 @@ eachBrowser('a link that leads far says how far it is, and one may stop on the w
   const script = 'protocol raft\nnodes a b c d e\nseed 1\n';
   const seen = { frames: 1_000_000, isEnded: false, branch: '', tab: 'state' };
   const link = await writeLink({
-    version: '0.1.0',
+    version: '0.2.0',
     script,
     frame: 1_000_000,
     fingerprint: '',
