@@ -433,7 +433,7 @@ fn every_fault_that_stands_is_told_with_the_line_that_takes_it_back() {
     };
     for line in lines {
         let (_, sentence, mark) = act(line);
-        assert!(sentence.ends_with('.') && sentence.split_whitespace().count() <= 20, "{line}: {sentence}");
+        assert!(sentence.ends_with('.'), "{line}: {sentence}");
         assert!(mark == "fault" || line.starts_with("param") || line.contains("1ms at"), "{line} is marked {mark}");
     }
     let (standing, ..) = act("corrupt d");

@@ -284,7 +284,7 @@ pub trait Exhibit: Protocol {
         &[]
     }
 
-    /// A note as a sentence of at most 20 words with the node as its subject.
+    /// A note as a sentence with the node as its subject.
     fn explain(note: &Self::Note, me: NodeId, roster: &Roster) -> String;
 
     /// The kind of a note, for a script that says what happened without its words: `"BecomesLeader"`.

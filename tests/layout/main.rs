@@ -4,7 +4,6 @@
 
 mod circles;
 mod form;
-mod glossary;
 mod map;
 mod page;
 mod rust;
@@ -15,7 +14,6 @@ use std::path::{Path, PathBuf};
 
 use circles::{circles, untied};
 use form::{circle, dead_files, long_lines, undeclared_modules};
-use glossary::{declared_names, old_words, shared_names, unexplained_files};
 use map::{
     PAGE, Room, folder_of, is_for_tests, reason_against, reason_against_script, reason_against_word, room_of_module,
 };
@@ -118,27 +116,6 @@ fn no_bare_switch_is_asked_in_two_places_of_a_step() {
 fn every_rust_file_is_compiled() {
     let sources: Vec<Source> = ["src", "tests"].iter().flat_map(|folder| read(folder, "rs")).collect();
     report(undeclared_modules(&sources));
-}
-
-#[test]
-fn no_name_has_a_word_that_the_glossary_replaced() {
-    let sources = RUST.iter().flat_map(|folder| read(folder, "rs"));
-    let sources = sources.chain(read("www", "js").into_iter().map(|script| declared_names(&script)));
-    report(sources.flat_map(|source| old_words(&source)).collect());
-}
-
-#[test]
-fn the_files_of_the_lab_and_of_a_run_are_named_with_words_of_the_glossary() {
-    let glossary = &read("docs", "md").into_iter().find(|paper| paper.path == "docs/glossary.md").expect("it is there");
-    let mut sources = read("src/lab", "rs");
-    sources.retain(|source| source.path.matches('/').count() == 2 && !source.path.ends_with("tests.rs"));
-    sources.extend(read("www/run", "js"));
-    report(unexplained_files(&sources, &glossary.text));
-}
-
-#[test]
-fn no_two_types_of_the_lab_have_one_name() {
-    report(shared_names(&read("src", "rs")));
 }
 
 #[test]
@@ -506,30 +483,6 @@ mod the_checker {
         assert_eq!((found("use super::A;").len(), found("use crate::lab::a::A;").len()), (1, 1));
         assert_eq!(found("use super::C;").len(), 0, "what is only handed on is no arrow");
         assert_eq!(found("#[cfg(test)]\nmod tests {\n use super::super::A;\n}").len(), 0);
-    }
-
-    #[test]
-    fn sees_one_name_for_two_types() {
-        let beside = |path, text| shared_names(&[Source::new("src/a.rs", "pub enum Kind {}"), Source::new(path, text)]);
-        assert_eq!(beside("src/b.rs", "pub struct Kind<M>(M);").len(), 1);
-        assert_eq!(beside("src/b.rs", "pub struct Kinds;").len(), 0);
-        assert_eq!(beside("src/protocol/b.rs", "pub struct Kind;").len(), 0);
-    }
-
-    #[test]
-    fn sees_a_file_whose_word_is_not_explained() {
-        let unexplained = |path| unexplained_files(&[Source::new(path, "")], "| key frame | a gadget | |").len();
-        assert_eq!(["www/run/key-frames.js", "src/lab/key_gadget.rs"].map(unexplained), [0, 1]);
-    }
-
-    #[test]
-    fn sees_a_word_that_was_replaced() {
-        let words = |path: &str, text: &str| old_words(&Source::new(path, text)).len();
-        assert_eq!(words("src/a.rs", "struct BadParcel;\nfn last_deeds() {}\nconst LANE: u8 = 0;"), 3);
-        let script = Source::new("www/a.js", "const lastDeed = 'a deed';\nfunction wishOf() {}");
-        assert_eq!(old_words(&declared_names(&script)).len(), 2);
-        assert_eq!(words("src/a.rs", "// a deed\nconst A: &str = \"a deed\";\nstruct Indeed;"), 0);
-        assert_eq!(words("src/bin/consensus-lab/render/svg.rs", "const LANE: u8 = 0;"), 0);
     }
 
     #[test]

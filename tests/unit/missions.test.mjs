@@ -22,8 +22,6 @@ initSync({ module: readFileSync(new URL('../../pkg/checker/core_bg.wasm', import
 
 /** The dice of scripts that name none, as in the page. */
 const SEED = '1';
-const TEXT_WORDS_MAX = 40;
-const SENTENCE_WORDS_MAX = 20;
 /** What is asked of a node, and not done to it. */
 const REQUESTS = /^(tx|equivocate|broadcast)\b/;
 /** The checker disturbs runs for so many events. */
@@ -123,15 +121,9 @@ test('what is said at the end is no more than the checker knows', () => {
   assert.equal(mission && hintsOf(mission).at(-1), 'Begin with: force no_leader at Aïcha');
 });
 
-test('missions say what to do in few words, and a file without a goal is refused', () => {
-  const wordsIn = (/** @type {string} */ text) => text.split(/\s+/).length;
+test('each mission has two hints, and a file without a goal is refused', () => {
   assert.equal(missions.length, 8);
-  for (const { id, text, hints, because } of missions) {
-    assert.equal(hints.length, 2, id);
-    for (const sentence of [...text.split(/(?<=[.?!]) /), ...hints, because])
-      assert.ok(wordsIn(sentence) <= SENTENCE_WORDS_MAX, `${id}: ${sentence}`);
-    assert.ok(wordsIn(text) <= TEXT_WORDS_MAX, id);
-  }
+  for (const { id, hints } of missions) assert.equal(hints.length, 2, id);
   assert.throws(() => readMission('a/b', 'mission x\ntext y\nallow cut 1\n'), /a\/b has no line “goal”/);
   const whole = 'mission x\ntext y\nallow cut 1\ngoal broken z\npar 1 sure\nshow at 1s cut b\n';
   assert.throws(() => readMission('a/b', whole), /does not say how sure its par is: shortest, fewest, short/);

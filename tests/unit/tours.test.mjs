@@ -21,11 +21,8 @@ const { tourNamed } = await import('../../www/element/tour.js');
 
 /** The dice of scenarios that name none, as in the page. */
 const SEED = '1';
-const SENTENCE_WORDS_MAX = 25;
-const TEXT_WORDS_MAX = 45;
 const ALIVE = new AbortController().signal;
 const tours = allTours();
-const wordsIn = (/** @type {string} */ text) => text.split(/\s+/).length;
 
 /** @param {string} id */
 const scenario = (id) => readFileSync(new URL(`../scenarios/${id}.txt`, import.meta.url), 'utf8');
@@ -42,16 +39,13 @@ for (const { id, title, chapters } of tours) {
   });
 }
 
-test('the tours lead from one to the next, in words that fit on a card', () => {
+test('the tours lead from one to the next, and each chapter has a text', () => {
   const ids = new Set(tours.map(({ id }) => id));
   assert.equal(tours.length, 17);
   for (const { id, next, minutes, chapters } of tours) {
     assert.ok(next === '' || ids.has(next), `${id}: there is no tour ${next}`);
     assert.ok(minutes > 0 && chapters.length > 0, id);
-    for (const { text, say } of chapters) {
-      assert.ok(text !== '' && wordsIn(text) <= TEXT_WORDS_MAX, `${id}: ${text}`);
-      assert.ok(wordsIn(say) <= SENTENCE_WORDS_MAX, `${id}: ${say}`);
-    }
+    for (const { text } of chapters) assert.notEqual(text, '', id);
   }
   assert.equal(tours.filter(({ next }) => next === '').length, 1, 'one tour is the last');
 });

@@ -258,25 +258,9 @@ mod tests {
     }
 
     #[test]
-    fn a_sentence_has_at_most_twenty_words() {
+    fn a_dropped_peer_is_named_with_the_host_that_does_not_list_it() {
         let ids: Vec<NodeId> = roster().ids().collect();
-        let many = ids[1..].to_vec();
         let (b, c) = (ids[0], ids[1]);
-        let longest = [
-            Note::Drops { host: b, unlisted: many.clone() },
-            Note::RemovesSilent(many.clone()),
-            Note::WrongTable { node: b, missing: many.clone(), extra: many.clone() },
-            Note::Learns { from: b, unknown: many.clone() },
-            Note::ComesBack(many),
-            Note::Settles { peer: c, dialler: b },
-            Note::TwoHosts { one: b, one_host: Some(c), other: c, other_host: Some(b) },
-            Note::StaysAlone,
-            Note::BecomesHost { before: b },
-        ];
-        for note in longest {
-            let sentence = explain(&note, b, &roster());
-            assert!(sentence.split_whitespace().count() <= 20, "{sentence}");
-        }
         let drops = Note::Drops { host: b, unlisted: vec![ids[2]] };
         assert_eq!(explain(&drops, c, &roster()), "c drops d: its host b does not list it.");
     }

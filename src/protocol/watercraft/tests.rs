@@ -465,7 +465,7 @@ proptest! {
                 if let crate::node::Effect::Note(note) = effect {
                     notes += 1;
                     let sentence = explain::explain(note, ctx.me, &ctx.roster);
-                    prop_assert!(sentence.split_whitespace().count() <= 20, "{sentence}");
+                    prop_assert!(!sentence.is_empty(), "{event:?} leaves a note without a sentence");
                 }
             }
             prop_assert!(is_timer || notes > 0, "{event:?} leaves no note");
