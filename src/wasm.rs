@@ -144,6 +144,11 @@ impl Core {
         self.lab.enqueue(&composed(line), at_ms.map(whole)).map_err(|error| diagnostic(&error))
     }
 
+    /// @deprecated Use `enqueue`.
+    pub fn wish(&mut self, line: &str, at_ms: Option<f64>) -> Result<(), JsValue> {
+        self.enqueue(line, at_ms)
+    }
+
     /// Takes the pending actions, then runs on from the last frame of the branch. `"events"` or `"time"` for the
     /// limit that was reached, `"quiet"` if nothing is left, `"waiting"` for the answers to `commands`, `"behind"` if
     /// frames of a new branch are to be judged first, or `"found"` at a frame that `watch` looks for. With `slice_ms`
@@ -187,6 +192,11 @@ impl Core {
     /// What the bus is to do: `{kind: 'post', node, ticket, bytes}` or `{kind: 'stop', node}`.
     pub fn commands(&mut self) -> Result<js_sys::Array, JsValue> {
         self.lab.take_commands().into_iter().map(command).collect()
+    }
+
+    /// @deprecated Use `commands`.
+    pub fn orders(&mut self) -> Result<js_sys::Array, JsValue> {
+        self.commands()
     }
 
     /// The answer to a posted batch.

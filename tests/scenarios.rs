@@ -22,7 +22,8 @@ const SEED: u64 = 1;
 fn every_scenario_ends_as_it_declares() {
     let scripts = scripts();
     let failure = |(name, script): &(String, String)| match measured(script) {
-        Ok(measured) if measured.is_as_declared => None,
+        // An unneeded rule in a fix does not fail every script, but ours must not have one.
+        Ok(measured) if measured.is_as_declared && !measured.words.contains("one too many") => None,
         Ok(measured) => Some(format!("{name}: {}", measured.words)),
         Err(diagnostic) => Some(format!("{name}: {diagnostic}")),
     };

@@ -1,5 +1,6 @@
 //! Action lines and actions: a line in a world comes in and its action goes out, and the other way round.
 
+use super::aliases::is_old_timer_word;
 use super::diagnostic::{Diagnostic, choices, quoted};
 use super::lexer::{Line, Word};
 use super::parsed_action::{EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
@@ -284,7 +285,8 @@ fn find_timer<P: Exhibit>(
     let roster = world.roster();
     let timers = world.machine(node).into_iter().flat_map(|machine| machine.alarms().map(|(timer, _)| timer));
     let timers: Vec<(P::Timer, String)> = timers.map(|timer| (timer, P::timer_word(&timer, roster))).collect();
-    if let Some((timer, _)) = timers.iter().find(|(_, name)| name == word.text) {
+    let is_meant = |name: &str| name == word.text || is_old_timer_word(P::KEY, word.text, name);
+    if let Some((timer, _)) = timers.iter().find(|(_, name)| is_meant(name)) {
         return Ok(*timer);
     }
     let names = || timers.iter().map(|(_, name)| name.as_str());

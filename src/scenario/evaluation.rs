@@ -128,6 +128,12 @@ fn is_either(content: &Content, values: &[String]) -> bool {
 }
 
 pub(super) fn compares(relation: Operator, content: &Content, values: &[String]) -> bool {
+    // The reader turns `->` into an arrow, but a cell may hold a user's text with the two characters themselves.
+    let has_typed_arrow = || content.values.iter().any(|value| value.contains("->"));
+    if values.iter().any(|value| value == ARROW) && has_typed_arrow() {
+        let typed = |value: &String| if value == ARROW { "->".to_owned() } else { value.clone() };
+        return compares(relation, content, &values.iter().map(typed).collect::<Vec<_>>());
+    }
     // A cell whose one value has blanks in it, the text of a message say, is meant as a whole.
     let wanted = values.join(" ");
     // What one reads can always be written: “a b c → a b d”, “a b (c)”.

@@ -1,5 +1,6 @@
 //! What a script expects: an `expect` line comes in, a checked [`Expectation`] goes out.
 
+use super::aliases::renamed_column;
 use super::completion::List;
 use super::diagnostic::{Diagnostic, choices, quoted};
 use super::lexer::{Reader, Word};
@@ -247,7 +248,11 @@ impl Known<'_> {
         let id = words.word("a column, property or count")?;
         let columns = || self.vocabulary.columns.iter().copied();
         words.line.seek(id, List::Columns);
-        let Some(column) = columns().position(|column| column == id.text) else {
+        let renamed = renamed_column(self.vocabulary.protocol, id.text);
+        if let Some(current) = renamed {
+            words.line.warn(id, format!("The column {} has been renamed.", quoted(id.text)), Some(current.to_owned()));
+        }
+        let Some(column) = columns().position(|column| column == renamed.unwrap_or(id.text)) else {
             let message = format!("There is no column {}: expected {}.", quoted(id.text), choices(columns()));
             let right = columns().chain(BEFORE_COLUMNS);
             return Err(words.line.wrong(id, message, right));

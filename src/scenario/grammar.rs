@@ -389,8 +389,8 @@ impl<'a> Draft<'a> {
         Ok(Some(verdict))
     }
 
-    /// Which of several expectations breaks is marked where no rule says what it hangs on, and nowhere but in a script
-    /// that is to break.
+    /// `expect broken` needs `verdict broken`. A bare `verdict broken` over several unmarked expectations is met by any
+    /// of them failing, which is rarely meant, so it gets a warning.
     fn check_marks(&self, scenario: &Scenario) -> Result<(), Diagnostic> {
         let marked = scenario.marked_lines();
         match &scenario.verdict {
@@ -398,9 +398,10 @@ impl<'a> Draft<'a> {
                 let message = format!(
                     "Say what breaks: write “expect {TO_BREAK} …” in each such line, or “broken, fixed by” and a rule here."
                 );
-                let line = self.heads.get("verdict").or(self.expects.first());
-                Err(line
-                    .map_or_else(|| Diagnostic::plain(message.as_str()), |line| line.diagnose(None, message.as_str())))
+                if let Some(line) = self.heads.get("verdict") {
+                    line.warn(line.words[line.words.len() - 1], message, None);
+                }
+                Ok(())
             }
             Some(Verdict::Broken(_)) => Ok(()),
             Some(Verdict::Holds) | None => {
@@ -466,7 +467,8 @@ fn read_fix(
                     return Err(line.diagnose(Some(word), message));
                 }
                 if fix.switches().any(|(other, _)| other == id) {
-                    return Err(line.diagnose(Some(word), format!("{} stands here twice.", quoted(id))));
+                    line.warn(word, format!("{} is listed twice.", quoted(id)), None);
+                    continue;
                 }
                 if on { &mut fix.by } else { &mut fix.without }.push(id.to_owned());
             }

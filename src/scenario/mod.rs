@@ -51,8 +51,9 @@
 //! it to hold throughout writes `expect from 1s property one_host`.
 //!
 //! **The verdict.** `holds`: all are met. `broken`: just those that are marked with `expect broken …` are not met, or
-//! the only one, and all others are. `broken, fixed by a without b`: the run holds once `a` is on and `b` is off, and
-//! stays broken if any of these rules is left as it is; a mark is possible there too, and must be right.
+//! at least one if none is marked. `broken, fixed by a without b`: the run holds once `a` is on and `b` is off; a mark
+//! is possible there too, and must be right. A rule that the fix does not need is reported, and fails the verdict if
+//! the script has a mark or a `without`.
 //!
 //! **When.** `at T` looks at the state after all that happens at or before T; `by T` wants one frame not later than T;
 //! `from A until B` wants the state at A and every frame up to B; without any of them the state at the end of the run
@@ -62,6 +63,7 @@
 //! speak of the nodes that run, paused ones included unless `awake` stands behind them; `everyone` needs at least one.
 
 mod act;
+mod aliases;
 #[cfg(feature = "check")]
 mod asked;
 mod chosen;

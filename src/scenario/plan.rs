@@ -54,7 +54,7 @@ pub enum Verdict {
     Broken(Fix),
 }
 
-/// What a verdict says mends a run. No rule in it is one too many: without any of them the run stays broken.
+/// The rules that a verdict names as the fix of a broken run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fix {
     /// Rules that are switched on.

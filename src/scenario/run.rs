@@ -145,8 +145,8 @@ pub struct Measured {
     pub disturbances: usize,
 }
 
-/// Plays a scenario to its end, and again with the mending rules if it is declared broken: with all of them it holds,
-/// and without any one of them it does not. Compares with its verdict.
+/// Plays a scenario to its end and compares the outcome with its verdict. If the verdict names a fix, the run has to
+/// hold with all of its rules, and is also played without each of them to find those that are not needed.
 ///
 /// # Errors
 /// As [`play`].
@@ -187,10 +187,16 @@ pub(super) fn measure_as<P: Exhibit>(scenario: &Scenario, seed: u64) -> Result<M
             (None, Some((fix, mended))) if mended.standing == "broken" => {
                 broken(format!("broken with {}, too: {}", fix.standing(), why(mended)))
             }
-            (None, Some((fix, _))) => match one_too_many::<P>(scenario, fix, seed)? {
-                Some(why) => broken(why),
-                None => (true, format!("❌ broken, as declared; ✅ with {}", fix.standing())),
-            },
+            (None, Some((fix, _))) => {
+                let words = format!("❌ broken, as declared; ✅ with {}", fix.standing());
+                // Released scripts without marks and `without` were never required to name a minimal fix.
+                let must_be_minimal = !scenario.marked_lines().is_empty() || !fix.without.is_empty();
+                match one_too_many::<P>(scenario, fix, seed)? {
+                    Some(why) if must_be_minimal => broken(why),
+                    Some(why) => (true, format!("{words} ({why})")),
+                    None => (true, words),
+                }
+            }
         },
         (_, _) if given.standing == "broken" => broken(format!("declared to hold, but broken: {}", why(&given))),
         (Some(Verdict::Holds), _) => (true, "✅ holds".to_owned()),

@@ -9,6 +9,8 @@ pub(super) const NETWORK_KINDS: [&str; 4] = ["dial", "accept", "refuse", "close"
 
 /// The words of one protocol.
 pub(super) struct Vocabulary {
+    /// The protocol's key, the same over every transport.
+    pub protocol: &'static str,
     pub columns: Vec<&'static str>,
     /// What each of them shows.
     pub column_helps: Vec<&'static str>,
@@ -32,6 +34,7 @@ impl Vocabulary {
     /// The words of this protocol.
     pub fn of<P: Exhibit>() -> Self {
         Self {
+            protocol: P::KEY,
             columns: P::columns().iter().map(|column| column.id).collect(),
             column_helps: P::columns().iter().map(|column| column.help).collect(),
             properties: P::properties().iter().map(|property| property.id).collect(),

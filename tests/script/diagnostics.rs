@@ -807,12 +807,6 @@ fn a_verdict_is_about_something_and_its_rules_were_off() {
     "#]],
     );
     check(
-        "rules -redial\nexpect role b is host\nverdict broken, fixed by redial redial",
-        expect![[r#"
-        Line 6, column 33: “redial” stands here twice.
-    "#]],
-    );
-    check(
         "rules -redial\nexpect role b is host\nverdict broken, fixed by redial without take_over",
         expect![[r#"
         fine
@@ -852,12 +846,6 @@ fn a_verdict_is_about_something_and_its_rules_were_off() {
 
 #[test]
 fn what_breaks_is_marked_where_it_is_declared_to_break() {
-    check(
-        "expect role b is host\nexpect role c is host\nverdict broken",
-        expect![[r#"
-        Line 6, column 9: Say what breaks: write “expect broken …” in each such line, or “broken, fixed by” and a rule here.
-    "#]],
-    );
     check(
         "expect role b is host\nverdict broken",
         expect![[r#"

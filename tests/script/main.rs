@@ -5,6 +5,7 @@
 #[path = "../runs/mod.rs"]
 mod runs;
 
+mod aliases;
 mod diagnostics;
 mod faults;
 mod hindrances;
