@@ -1,0 +1,54 @@
+// Checks `consensus-lab judge` on the public histories.
+
+import assert from 'node:assert/strict';
+import { UNSUPPORTED_HISTORIES } from './catalog.mjs';
+
+/** @typedef {import('../public-data.mjs').Check} Check */
+/** @typedef {import('../public-data.mjs').Context} Context */
+
+/** How long one history may take, including the start of the process. */
+const LIMIT_MS = 1000;
+
+/**
+ * @param {Context} context
+ * @param {import('./catalog.mjs').History[]} histories
+ * @returns {Check[]}
+ */
+export function historyChecks({ cli, read }, histories) {
+  const verdicts = histories.map(({ file, isLinearizable }) => ({
+    name: file,
+    run() {
+      const { status, output, elapsed_ms } = cli('judge', read(file));
+      assert.match(output, isLinearizable ? /^-: linearizable,/ : /^-: not linearizable:/);
+      assert.equal(status, isLinearizable ? 0 : 1);
+      assert.ok(elapsed_ms < LIMIT_MS, `took ${elapsed_ms} ms`);
+    },
+  }));
+  const changed = {
+    name: 'histories/kv/c01-ok.txt with one changed response',
+    run() {
+      const lines = read('histories/kv/c01-ok.txt').split('\n');
+      const at = lines.findLastIndex((line) => line.includes(':type :ok, :f :get'));
+      const text = lines.with(at, String(lines[at]).replace(/:value .*/, ':value "never written"}')).join('\n');
+      assert.match(cli('judge', text).output, new RegExp(`^-: not linearizable: .* line ${at + 1}\n`));
+    },
+  };
+  return [...verdicts, changed];
+}
+
+/**
+ * Each of these succeeds if the lab refuses the file, so the list cannot go stale when it learns a format.
+ * @param {Context} context
+ * @returns {Check[]}
+ */
+export function unsupportedChecks({ cli, read }) {
+  return UNSUPPORTED_HISTORIES.map(({ file }) => ({
+    name: file,
+    isUnsupported: true,
+    run() {
+      const { status, output } = cli('judge', read(file));
+      assert.equal(status, 2, `listed as unsupported in catalog.mjs, but not refused: ${output}`);
+      assert.match(output, /^-: Line \d+: /);
+    },
+  }));
+}
