@@ -492,17 +492,17 @@ fn the_parts_of_a_sweep_become_one_report() {
 
 #[test]
 fn a_trace_of_another_tool_is_printed_state_by_state() {
-    let output = call(&["trace", "tests/traces/missionaries.itf.json"]);
+    let output = call(&["trace", "tests/traces/token-lock.itf.json"]);
     assert_eq!(output.status.code(), Some(0));
     let text = out(&output);
-    assert!(text.starts_with("Trace of MC_MissionariesAndCannibalsTyped.tla\n"), "{text}");
-    assert!(text.contains("who_is_on_bank of E becomes c1_OF_PERSON m1_OF_PERSON;"), "{text}");
-    assert!(text.contains("E → W\n"), "{text}");
-    let etcd = fs::read_to_string("tests/traces/etcd-raft.ndjson").expect("the log is there");
-    let forged = etcd.replacen("\"nid\":\"5\",\"state\":{\"term\":2", "\"nid\":\"5\",\"state\":{\"term\":0", 1);
+    assert!(text.starts_with("Trace of TokenLock.tla\n"), "{text}");
+    assert!(text.contains("jobs of queue becomes lint_OF_JOB test_OF_JOB;"), "{text}");
+    assert!(text.contains("free → held\n"), "{text}");
+    let etcd = fs::read_to_string("tests/traces/raft-election.ndjson").expect("the log is there");
+    let forged = etcd.replacen("\"nid\":\"1\",\"state\":{\"term\":2", "\"nid\":\"1\",\"state\":{\"term\":0", 1);
     let output = call_with(&["trace", "-"], &forged);
     assert_eq!(output.status.code(), Some(1));
-    assert!(out(&output).contains("✗ Terms grow  5 went from term 1 back to term 0 at line"), "{}", out(&output));
+    assert!(out(&output).contains("✗ Terms grow  1 went from term 1 back to term 0 at line"), "{}", out(&output));
     let output = call_with(&["trace", "-"], "{\"vars\": [],\n \"states\": [1]}");
     assert_eq!((output.status.code(), out(&output).starts_with("-: Line 2, column 13: A state is")), (Some(2), true));
     assert_eq!(call_with(&["trace", "-"], GOOD).status.code(), Some(2));

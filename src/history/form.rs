@@ -1,7 +1,7 @@
 //! The texts in which histories are kept: lines come in, a judgement goes out.
 //!
 //! - Jepsen's log of a register, as that of etcd: `INFO  jepsen.util - 3  :invoke  :cas  [1 2]`
-//! - maps of a store of texts: `{:process 0, :type :invoke, :f :append, :key "4", :value "x 0 1 y"}`
+//! - maps of a store of texts: `{:process 0, :type :invoke, :f :append, :key "red", :value "item 1;"}`
 //!
 //! `:invoke` calls, `:ok` returns, `:fail` returns without having had an effect, `:info` tells that nobody knows. Lines
 //! of other programs in a log are passed over.

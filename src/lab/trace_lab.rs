@@ -525,23 +525,23 @@ mod tests {
     }
 
     fn etcd() -> Box<dyn Lab> {
-        opened(include_str!("../../tests/traces/etcd-raft.ndjson"))
+        opened(include_str!("../../tests/traces/raft-election.ndjson"))
     }
 
     #[test]
     fn a_trace_is_walked_like_a_run() {
-        let mut lab = opened(include_str!("../../tests/traces/missionaries.itf.json"));
-        assert_eq!((lab.status().frames, lab.status().keys), (5, 5));
+        let mut lab = opened(include_str!("../../tests/traces/token-lock.itf.json"));
+        assert_eq!((lab.status().frames, lab.status().keys), (4, 4));
         lab.seek(2, None).expect("there is one branch");
         let frame = lab.frame(None);
-        let boat = frame.rows.last().and_then(|row| row.cells.last()).expect("the world has a boat");
-        assert_eq!((&*boat.text, boat.was.as_deref(), boat.is_changed), ("E", Some("W"), true));
+        let lock = frame.rows.last().and_then(|row| row.cells.last()).expect("the world has a lock");
+        assert_eq!((&*lock.text, lock.was.as_deref(), lock.is_changed), ("free", Some("held"), true));
         assert_eq!(
             (lab.neighbour(-1, Unit::Key), lab.neighbour(9, Unit::All), lab.frame_at(3_500, Unit::All)),
-            (1, 5, 3)
+            (1, 4, 3)
         );
         let moments = lab.over_time(0, 10);
-        assert_eq!((moments.len(), moments[1].frame, moments[1].cells.len()), (5, 2, 3));
+        assert_eq!((moments.len(), moments[1].frame, moments[1].cells.len()), (4, 2, 3));
     }
 
     #[test]
@@ -563,10 +563,10 @@ mod tests {
             Ok(Found::Frames(hits)) => hits.iter().map(|hit| hit.frame).collect::<Vec<_>>(),
             other => panic!("{other:?}"),
         };
-        assert_eq!(found("role some is leader"), [102]);
-        assert_eq!(found("role 2 is leader and term some > 1"), [102]);
-        assert_eq!(found("leads term"), [102]);
-        assert_eq!(found("leads term and not nothing says this"), [102]);
+        assert_eq!(found("role some is leader"), [20]);
+        assert_eq!(found("role 3 is leader and term some > 1"), [20]);
+        assert_eq!(found("leads term"), [20]);
+        assert_eq!(found("leads term and not nothing says this"), [20]);
         assert!(found("leads term and not leads").is_empty() && found("not role some is leader") == [0]);
         assert!(found("role 1 is leader").is_empty() && found("role everyone is follower").len() == 1);
         assert!(lab.complete(Job::Search { words: " or ".to_owned() }).is_err());

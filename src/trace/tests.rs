@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-const ETCD: &str = include_str!("../../tests/traces/etcd-raft.ndjson");
+const ETCD: &str = include_str!("../../tests/traces/raft-election.ndjson");
 
 /// The cells of a row at a state, with their headings.
 fn row(trace: &Trace, moment: usize, name: &str) -> String {
@@ -47,13 +47,13 @@ fn a_map_of_records_has_their_fields_as_columns_wherever_it_stands() {
 }
 
 #[test]
-fn traces_as_quint_writes_them_are_read() {
-    let trace = read(include_str!("../../tests/traces/consensus.itf.json")).expect("Quint has written it");
-    assert_eq!((&*trace.title, trace.moments.len()), ("Trace of consensus.qnt", 36));
-    assert_eq!(trace.rows, ["Josef", "world"]);
-    assert!(row(&trace, 5, "Josef").starts_with("height=1 | lockedRound=0 | lockedValue=block"));
-    let sum = read(include_str!("../../tests/traces/sum-types.itf.json")).expect("Quint has written it");
-    assert_eq!([0, 1].map(|moment| row(&sum, moment, "world")), ["value=None", "value=Some(40)"]);
+fn traces_in_the_style_of_quint_are_read() {
+    let trace = read(include_str!("../../tests/traces/acceptor.itf.json")).expect("it is a trace");
+    assert_eq!((&*trace.title, trace.moments.len()), ("Trace of acceptor.qnt", 6));
+    assert_eq!(trace.rows, ["north", "world"]);
+    assert_eq!(row(&trace, 5, "north"), "promised=4 | votedBallot=1 | votedValue=tea");
+    let sum = read(include_str!("../../tests/traces/lease.itf.json")).expect("it is a trace");
+    assert_eq!([0, 1].map(|moment| row(&sum, moment, "world")), ["lease=Vacant", "lease=Until(1500)"]);
 }
 
 #[test]
@@ -126,10 +126,10 @@ fn more_variables_than_there_are_columns_are_refused_at_once() {
 fn the_log_of_etcd_is_a_run_of_its_nodes() {
     let trace = read(ETCD).expect("it is a log");
     assert_eq!(trace.moments.len(), ETCD.lines().count() + 1);
-    assert_eq!(trace.rows, ["1", "2", "3", "4", "5"]);
+    assert_eq!(trace.rows, ["1", "2", "3", "4"]);
     let leads = trace.moments.iter().position(|moment| moment.mark == "leader").expect("somebody leads");
-    assert_eq!(trace.moments[leads].sentence, "Node 2 leads term 2.");
-    assert!(row(&trace, leads, "2").starts_with("Role=♛ leader | Term=2 | Voted for=2 | Commit=5"));
+    assert_eq!(trace.moments[leads].sentence, "Node 3 leads term 2.");
+    assert!(row(&trace, leads, "3").starts_with("Role=♛ leader | Term=2 | Voted for=3 | Commit=3"));
     assert!(trace.laws.iter().all(|law| law.breach.is_none()), "{:?}", trace.laws);
     assert!(trace.envelopes.iter().filter(|envelope| envelope.arrived.is_some()).count() > 10);
 }
@@ -155,16 +155,16 @@ fn broken(trace: &Trace) -> Vec<(&'static str, String)> {
 
 #[test]
 fn the_laws_of_raft_are_judged_on_what_was_imported() {
-    let is_follower = |line: &str| line.contains(r#""nid":"5","state":{"term":2"#);
+    let is_follower = |line: &str| line.contains(r#""nid":"1","state":{"term":2"#);
     let two = broken(&forged(is_follower, "StateFollower", "StateLeader"));
     assert_eq!(two[0].0, "election_safety");
-    assert!(two[0].1.starts_with("Two leaders in term 2: 5 at line "), "{two:?}");
-    let vote = broken(&forged(is_follower, r#""vote":"2""#, r#""vote":"3""#));
+    assert!(two[0].1.starts_with("Two leaders in term 2: 1 at line "), "{two:?}");
+    let vote = broken(&forged(is_follower, r#""vote":"3""#, r#""vote":"2""#));
     assert!(vote.iter().any(|(id, _)| *id == "one_vote"), "{vote:?}");
     let back = broken(&forged(is_follower, r#""state":{"term":2"#, r#""state":{"term":9"#));
     assert!(back.iter().any(|(id, words)| *id == "terms_grow" && words.contains("from term 9 back to term 2")));
     let leads = |line: &str| line.contains("BecomeLeader");
-    let poor = broken(&forged(leads, r#""log":5"#, r#""log":4"#));
+    let poor = broken(&forged(leads, r#""log":3"#, r#""log":2"#));
     assert_eq!(poor.iter().map(|(id, _)| *id).collect::<Vec<_>>(), ["leader_completeness", "commit_in_log"]);
     let sends = |line: &str| line.contains("MsgApp\"") && line.contains("StateLeader");
     let other = broken(&forged(sends, r#""logTerm":1"#, r#""logTerm":7"#));
@@ -186,7 +186,7 @@ proptest! {
     /// Whatever is cut out of a trace or put into it, an answer comes.
     #[test]
     fn a_damaged_trace_is_read_or_refused(at in 0usize..4_000, cut in 0usize..40, put in "[\\[\\]{}\",:#a-z0-9é\\\\-]{0,12}", is_log in any::<bool>()) {
-        const ITF: &str = include_str!("../../tests/traces/missionaries.itf.json");
+        const ITF: &str = include_str!("../../tests/traces/token-lock.itf.json");
         let text: Vec<char> = if is_log { ETCD } else { ITF }.chars().take(6_000).collect();
         let at = at.min(text.len());
         let (before, after) = (&text[..at], &text[(at + cut).min(text.len())..]);

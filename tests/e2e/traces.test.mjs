@@ -23,20 +23,20 @@ function sample(page, name) {
 
 eachBrowser('a trace that is dropped on the page is a run that nobody can change', async ({ open }) => {
   const page = await open(PAGE);
-  await drop(page, await sample(page, 'missionaries.itf.json'));
+  await drop(page, await sample(page, 'token-lock.itf.json'));
   await until(page, (element) => element.lab?.setup.module === 'trace');
-  assert.equal(await textOf(page, '.title'), 'Trace of MC_MissionariesAndCannibalsTyped.tla');
+  assert.equal(await textOf(page, '.title'), 'Trace of TokenLock.tla');
   await ask(page, async (element) => {
     await element.pause();
     await element.seek(1);
   });
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   const table = await textOf(page, '.pane-state table');
-  assert.match(table, /world.*E.*W/, 'what was and what is');
+  assert.match(table, /world.*free.*held/, 'what was and what is');
   for (const id of ['edit', 'find', 'nodes-tool', 'seed-tool', 'protocol-tool'])
     assert.equal(await page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden), true, id);
   assert.deepEqual(await textsOf(page, '.panel:not([hidden]) summary'), []);
-  const refused = await ask(page, (element) => element.act('crash E').catch((error) => error.message));
+  const refused = await ask(page, (element) => element.act('crash worker').catch((error) => error.message));
   assert.match(String(refused), /can be looked at, not changed/);
   await assertAccessible(page);
   const url = await ask(page, (element) => element.toURL());
@@ -46,16 +46,16 @@ eachBrowser('a trace that is dropped on the page is a run that nobody can change
 
 eachBrowser('Raft’s laws are judged on a log of etcd’s raft', async ({ open }) => {
   const page = await open(PAGE);
-  const log = await sample(page, 'etcd-raft.ndjson');
+  const log = await sample(page, 'raft-election.ndjson');
   // The first follower of the second term says that it leads it, too.
-  await drop(page, log.replace(/("nid":"5","state":{"term":2.*?)StateFollower/, '$1StateLeader'));
+  await drop(page, log.replace(/("nid":"1","state":{"term":2.*?)StateFollower/, '$1StateLeader'));
   await until(page, (element) => element.lab?.setup.module === 'trace');
   await ask(page, async (element) => {
     await element.pause();
     await element.seek({ marker: 'failure' });
   });
   await until(page, (element) => element.hasAttribute('failed'));
-  assert.match(await textOf(page, '.story'), /Two leaders in term 2: 5 at line \d+, and 2 at line 102\./);
+  assert.match(await textOf(page, '.story'), /Two leaders in term 2: 1 at line \d+, and 3 at line 20\./);
 });
 
 eachBrowser('a file with a mistake is complained of with its place, and the run stays', async ({ open }) => {

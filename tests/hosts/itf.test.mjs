@@ -13,10 +13,10 @@ const read = (/** @type {string} */ file) => readFileSync(new URL(file, import.m
 const isValid = new Ajv({ strictTypes: false }).compile(JSON.parse(read('itf.schema.json')));
 initSync({ module: read('../../pkg/checker/core_bg.wasm') });
 
-test('the schema takes what other tools have written', () => {
-  // Some were written while plain numbers were allowed.
+test('the schema accepts traces in the styles of Quint and Apalache', () => {
+  // The fixtures use plain numbers too, as older versions of the format allowed.
   const renew = (_, value) => (typeof value === 'number' ? { '#bigint': String(value) } : value);
-  for (const name of ['consensus', 'missionaries', 'sum-types']) {
+  for (const name of ['acceptor', 'lease', 'token-lock']) {
     assert.ok(
       isValid(JSON.parse(read(`../traces/${name}.itf.json`), renew)),
       `${name}: ${JSON.stringify(isValid.errors)}`,
