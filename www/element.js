@@ -18,7 +18,8 @@ const SOURCES = ['scenario', 'src'];
 
 /** Room is kept for the lab before it is there: what stands below does not move, and what is far away stays there. */
 const SHELL_STYLE =
-  ':host{display:block;overflow:auto}:host(:not([controls=full])){height:var(--lab-height,34em)}' +
+  ':host{display:block;overflow:auto}' +
+  ':host(:not([controls=full])){height:var(--lab-height,34em);min-height:var(--lab-min-height,auto)}' +
   ':host([controls=none]){height:var(--lab-height,28em)}:host([hidden]){display:none}' +
   '.trouble{margin:1em 0;padding:.6em .9em;border-left:3px solid #b3261e;font:inherit}' +
   '.trouble pre{overflow:auto;margin:.5em 0 0}';

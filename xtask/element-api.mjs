@@ -117,7 +117,7 @@ export const STYLES = [
     words:
       'The height, whatever is shown: 34em, or 28em with `controls="none"`. What is longer scrolls inside; with `auto` the element grows.',
   },
-  { name: '--lab-min-height', words: 'The least height of an element with `controls="full"`, which grows.' },
+  { name: '--lab-min-height', words: 'The minimum height. It takes precedence over `--lab-height`.' },
 ];
 
 /** For `::part()`. */

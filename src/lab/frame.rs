@@ -12,6 +12,9 @@ use crate::view::{
 };
 use crate::world::{Machine, Status, World};
 
+#[doc(hidden)]
+pub use self::{Contents as Snapshot, contents as snapshot};
+
 /// What the State table shows of each node at one frame, before it is compared with another.
 pub type Contents = SortedMap<NodeId, (&'static str, Vec<Content>)>;
 

@@ -7,6 +7,7 @@ mod branch_progress;
 #[cfg(feature = "check")]
 pub mod checker;
 mod clients;
+mod compat;
 pub mod frame;
 #[cfg(feature = "check")]
 pub mod itf;
@@ -42,6 +43,9 @@ pub use query::{HITS_MAX, Hit};
 pub use remote::{BATCH_BYTES_MAX, Host, RemoteError, open_host};
 pub use remote_calls::WorkerCommand;
 pub use session::{Limits, Progress};
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// The version of the core. Frames of different versions are not compared.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -128,6 +132,12 @@ pub trait Lab {
     /// A line that is wrong or cannot be done now.
     fn enqueue(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic>;
 
+    /// The former name of [`enqueue`](Self::enqueue).
+    #[doc(hidden)]
+    fn wish(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
+        self.enqueue(line, at_ms)
+    }
+
     /// Takes the pending actions, then runs on from the last frame of the branch.
     ///
     /// # Errors
@@ -145,6 +155,12 @@ pub trait Lab {
 
     /// What the bus is to do; each order is given once.
     fn take_commands(&mut self) -> Vec<WorkerCommand>;
+
+    /// The former name of [`take_commands`](Self::take_commands).
+    #[doc(hidden)]
+    fn take_orders(&mut self) -> Vec<WorkerCommand> {
+        self.take_commands()
+    }
 
     /// The answer to a posted batch has come.
     fn answer(&mut self, node: u16, ticket: u32, bytes: &[u8]);

@@ -10,6 +10,9 @@ use crate::timeline::{Key, KeyKind};
 use crate::view::{Exhibit, Reason};
 use crate::world::{Action, CLOCK_RIGHT, CrashCause, Status, Step, World};
 
+#[doc(hidden)]
+pub use self::envelope_words as letter_words;
+
 /// The most characters of a message's words in a sentence.
 const WORDS_MAX: usize = 120;
 

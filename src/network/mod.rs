@@ -3,6 +3,7 @@
 //! What comes in: messages to post, connections to dial and to close, links to cut. What goes out: messages as they
 //! fall due, and what becomes of each. The network never calls a node: it is asked.
 
+mod compat;
 mod dice;
 mod envelope;
 mod options;
@@ -20,6 +21,9 @@ pub use envelope::{Cause, Envelope, EnvelopeId, Payload};
 pub use options::{DELAY_MS_MAX, Options, read_percent, write_percent};
 pub use own::OwnOptions;
 pub use trap::{MessageKind, TRAPS_MAX, Trap, Treatment, Who};
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// The most messages that are under way at a time; one more is lost, and so is a second one that chance or a person
 /// makes.

@@ -6,6 +6,7 @@
 //! which the world draws.
 
 mod buggify;
+mod compat;
 mod context;
 mod driver;
 mod effect;
@@ -36,6 +37,9 @@ pub use property::{ClusterView, Demand, Finding, Groups, KeyFields, Observation,
 pub use rules::{
     RULES_MAX, RuleBook, RuleCard, RuleGroup, RulePreset, groups_are_known, presets_are_known, rule_bits, rules_of_bits,
 };
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// What every value of a protocol must be able to do: be compared, hashed, copied and sent as bytes.
 pub trait Data: Clone + Debug + Eq + Hash + Serialize + DeserializeOwned + 'static {}

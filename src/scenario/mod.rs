@@ -67,6 +67,7 @@ mod aliases;
 #[cfg(feature = "check")]
 mod asked;
 mod chosen;
+mod compat;
 mod completion;
 mod condition;
 mod diagnostic;
@@ -113,6 +114,9 @@ pub use sweep::{Trial, Weather};
 pub use typing::{complete, diagnose};
 pub use watch::Watch;
 pub use write_script::write_script;
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// The most bytes of a script.
 pub const TEXT_BYTES_MAX: usize = 64 << 10;

@@ -7,6 +7,7 @@
 
 mod branch;
 mod compare;
+mod compat;
 mod cursor;
 mod key;
 mod observed;
@@ -29,6 +30,9 @@ pub use key::{Key, KeyKind};
 pub use observed::{Standing, observe};
 pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineError};
 pub use strike::{Read, Strike};
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// So many waypoints are kept, and a way of more frames than this leaves one.
 const WAYPOINTS_MAX: usize = 4;

@@ -1,6 +1,7 @@
 //! What a page or a terminal shows: frames, tables, rows, cells. Plain data, no behaviour; and [`Exhibit`], how a
 //! protocol shows itself. Everything here is made for reading: texts are finished, nodes have their names.
 
+mod compat;
 mod frame;
 mod sheet;
 
@@ -16,6 +17,9 @@ pub use frame::{
     Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer, VerdictCard,
 };
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// What a protocol's own columns may look at when they show one running node.
 pub struct Showing<'a, P: Protocol> {

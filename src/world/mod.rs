@@ -5,6 +5,7 @@
 //! elsewhere.
 
 mod action;
+mod compat;
 mod disk;
 mod fault_weights;
 mod machine;
@@ -32,6 +33,9 @@ pub use fault_weights::{Chaos, Weights};
 pub use machine::{Alarm, CLOCK_RANGE, CLOCK_RIGHT, Machine, Own, Status};
 pub use parts::InFlight;
 pub use random_faults::{Faults, mending};
+
+#[doc(hidden)]
+pub use compat::*;
 
 /// The longest time for which faults at random go on: as long as a run lasts, a year.
 pub const CHAOS_MS_MAX: u64 = 365 * 24 * 60 * 60 * 1_000;

@@ -43,7 +43,7 @@ const SHEET = `
   box-shadow: inset 0 2px 0 #000, inset 0 -2px 0 #000;
 }
 /* An embed is as high as the page has made room for, whatever it shows: so nothing around it moves. */
-:host(:not([controls="full"])) { height: var(--lab-height, 34em); }
+:host(:not([controls="full"])) { height: var(--lab-height, 34em); min-height: var(--lab-min-height, auto); }
 :host([controls="none"]) { height: var(--lab-height, 28em); }
 :host([hidden]) { display: none; }
 :host([large]) { --size: calc(var(--lab-size, 15px) * 22 / 15); }

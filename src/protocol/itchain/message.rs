@@ -42,6 +42,7 @@ impl Leader {
 }
 
 /// A peer as a table lists it. `None` stands for a field that is empty.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Listed {
     pub id: Option<NodeId>,
@@ -56,6 +57,7 @@ impl Listed {
 }
 
 /// A PLTable (peer-leader table) as it is delivered.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PlTable {
     pub leader: Option<Leader>,
@@ -63,6 +65,7 @@ pub struct PlTable {
 }
 
 /// What is wrong with a table or a list of peers.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TableError {
@@ -77,6 +80,7 @@ pub enum TableError {
 }
 
 /// Names one attempt to agree on a block: who proposed it, at which height, and in which term.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct StateId {
     pub height: Height,
@@ -85,6 +89,7 @@ pub struct StateId {
 }
 
 /// A leader's proposal.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Propose {
     pub id: StateId,
@@ -96,6 +101,7 @@ pub struct Propose {
 }
 
 /// A block for which a node saw a quorum of Prevotes, and the term of these.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Lock {
     pub term: Term,
@@ -103,6 +109,7 @@ pub struct Lock {
 }
 
 /// What a node says when it gives up on a leader.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct GivenUp {
     pub term: Term,
@@ -114,6 +121,7 @@ pub struct GivenUp {
 }
 
 /// A vote for a block: the first of the two, or the second.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Stage {
     Prevote,
@@ -224,6 +232,7 @@ pub enum Tampering {
 }
 
 /// What a node that misbehaves sends.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Forgery {
     /// A table without peers.

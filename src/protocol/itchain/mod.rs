@@ -11,6 +11,7 @@ mod agreement;
 mod api;
 mod bus;
 mod byzantine;
+mod compat;
 mod explain;
 mod ledger;
 mod message;
@@ -52,10 +53,17 @@ pub use params::{Engine, Params};
 pub use rules::{Rules, Switches};
 pub use state::{Consensus, Link, Peers, Source, State, Sync};
 
-use ledger::contracts::WorldState;
-use note::Note;
-use properties::Observer;
-use state::{Blockchain, Gateway, Pooled, TxPool};
+#[doc(hidden)]
+pub use compat::*;
+
+#[doc(hidden)]
+pub use ledger::contracts::WorldState;
+#[doc(hidden)]
+pub use note::Note;
+#[doc(hidden)]
+pub use properties::Observer;
+#[doc(hidden)]
+pub use state::{Blockchain, Gateway, Pooled, TxPool};
 
 /// The it-chain protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -12,6 +12,7 @@ use super::ledger::transaction::{TransactionError, TransactionId};
 use super::message::{Leader, Stage, StateId, TableError, Term};
 
 /// What a step of a node, or a look at a property, leaves as its reason. `explain` makes sentences of these.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
 pub enum Note {
     // ---- the bus ----

@@ -41,6 +41,7 @@ pub struct State {
 }
 
 /// The gateway: who is connected, and over what.
+#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Gateway {
     pub links: SortedMap<NodeId, Link>,
@@ -61,6 +62,7 @@ pub struct Link {
 }
 
 /// How far an election is for this node.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Phase {
     Normal,
@@ -144,6 +146,7 @@ impl Peers {
 }
 
 /// A transaction in a pool.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Pooled {
     pub transaction: Transaction,
@@ -154,6 +157,7 @@ pub struct Pooled {
 }
 
 /// The txpool component.
+#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct TxPool {
     pub pool: SortedMap<TransactionId, Pooled>,
@@ -164,6 +168,7 @@ pub struct TxPool {
 }
 
 /// One attempt to agree on a block.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Round {
     pub id: StateId,
@@ -178,6 +183,7 @@ pub struct Round {
 }
 
 /// A vote that came before the proposal to which it belongs.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Early {
     pub id: StateId,
@@ -251,6 +257,7 @@ impl Sync {
 }
 
 /// The blockchain component.
+#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Blockchain {
     pub chain: Chain,

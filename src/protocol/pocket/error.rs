@@ -8,6 +8,9 @@ use crate::node::NodeId;
 use super::socket::SocketState;
 use super::wire::handshake::HelloError;
 
+#[doc(hidden)]
+pub use self::StreamError as Broken;
+
 /// Whom an error concerns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Class {

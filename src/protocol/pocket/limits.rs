@@ -14,6 +14,7 @@ const NONE: &str = "none";
 const ALL: &str = "all";
 
 /// A field that a configuration must have. The first one in this order that is missing is named.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum ConfigField {
     Protocol,

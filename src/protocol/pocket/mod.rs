@@ -7,6 +7,7 @@
 
 mod adapter;
 mod broadcast;
+mod compat;
 #[doc(hidden)]
 pub mod error;
 mod explain;
@@ -43,9 +44,16 @@ pub use params::Params;
 pub use request::Order;
 pub use rules::{Rules, Switches};
 
-use adapter::socketed::Note;
-use net::note::{BroadcastNote, NetNote};
-use socket::note::SocketNote;
+#[doc(hidden)]
+pub use compat::*;
+
+#[doc(hidden)]
+pub use adapter::socketed::Note;
+use net::note::BroadcastNote;
+#[doc(hidden)]
+pub use net::note::NetNote;
+#[doc(hidden)]
+pub use socket::note::SocketNote;
 
 use adapter::{null_sink, static_cache};
 use wire::Wire;

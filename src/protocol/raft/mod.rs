@@ -9,6 +9,7 @@
 //! rule is asked of `rules`. `note` → `explain` puts reasons into words, `table` shows states.
 
 mod clients;
+mod compat;
 mod elections;
 mod explain;
 mod members;
@@ -54,8 +55,13 @@ pub use storage::entry::{ClientSession, Command, Entry, Proposal};
 pub use storage::log::{Base, Log};
 pub use storage::store::{Client, Outcome, Part, Store};
 
-use note::Note;
-use properties::Observer;
+#[doc(hidden)]
+pub use compat::*;
+
+#[doc(hidden)]
+pub use note::Note;
+#[doc(hidden)]
+pub use properties::Observer;
 
 /// The Raft protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

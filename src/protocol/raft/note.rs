@@ -13,6 +13,7 @@ use super::message::Request;
 use super::numbers::{Index, Term};
 
 /// A reason. The node that takes the step is its subject.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
 pub enum Note {
     Starts {

@@ -20,6 +20,7 @@ pub const VALUE_CHARS_MAX: usize = 80;
 
 /// The ids that a node knows, its own included, in ascending order; and whom it takes for its host, unless it still
 /// waits for its introduction. Only the policy `keep-first` reads the host: the others compute it from the ids.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct List {
     pub peers: Arc<[NodeId]>,
@@ -53,6 +54,7 @@ pub enum Message {
 }
 
 /// A user message and its way.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum User {
     /// From a member to its host, which relays it.

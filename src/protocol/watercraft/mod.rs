@@ -9,6 +9,7 @@
 //! `explain` puts reasons into words, `table` shows states.
 
 mod addresses;
+mod compat;
 mod explain;
 mod hear;
 mod hosts;
@@ -37,12 +38,18 @@ pub use params::{HostPolicy, Params};
 pub use rules::{Rules, Switches};
 pub use state::{Role, State};
 
+#[doc(hidden)]
+pub use compat::*;
+
 use addresses::address::Address;
 use addresses::{address_book, redial};
-use message::{Addresses, User};
-use note::Note;
+#[doc(hidden)]
+pub use message::{Addresses, User};
+#[doc(hidden)]
+pub use note::Note;
 use peers::{connect, members};
-use properties::Met;
+#[doc(hidden)]
+pub use properties::Met;
 use users::user;
 
 /// The WaterCraft protocol.

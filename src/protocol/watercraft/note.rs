@@ -6,6 +6,7 @@ use strum::{IntoStaticStr, VariantNames};
 use crate::node::NodeId;
 
 /// What a step of a node, or a look at a property, leaves as its reason. `explain` makes sentences of these.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
 pub enum Note {
     // ---- beginning ----

@@ -44,6 +44,7 @@ pub enum Role {
 }
 
 /// What a node was at its previous tick.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Previously {
     /// There was no tick since it was introduced.
@@ -62,6 +63,7 @@ pub enum Meeting {
 }
 
 /// A known node.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Peer {
     /// The connection that this node uses. `None`: it is not open yet, or not any more.
@@ -84,6 +86,7 @@ impl Peer {
 }
 
 /// A user message that was received.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Received {
     pub author: NodeId,

@@ -11,6 +11,7 @@ use crate::protocol::itchain::ledger::transaction::{Call, Transaction};
 use crate::protocol::itchain::message::{Leader, Message, Request};
 
 /// An independent part of a node.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Component {
     Api,
@@ -79,6 +80,7 @@ pub enum Topic {
 }
 
 /// The name of a topic, without what it carries.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum TopicName {
     ConnectionCreated,

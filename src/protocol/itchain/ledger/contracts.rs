@@ -18,6 +18,7 @@ pub const ACCOUNT_CHARS_MAX: usize = 24;
 pub const FAILURES_MAX: usize = 8;
 
 /// Why a transaction or a query fails. The block that has it is stored all the same.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ContractError {

@@ -13,6 +13,7 @@ use super::chain::Chain;
 use super::transaction::{Transaction, TransactionId};
 
 /// For whom a node voted last, and in which term.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Ballot {
     pub term: Term,
@@ -20,6 +21,7 @@ pub struct Ballot {
 }
 
 /// What a node has bound itself to in agreeing on a block.
+#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Promise {
     /// Its last Prevote, with the block.

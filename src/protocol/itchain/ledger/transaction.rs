@@ -16,6 +16,7 @@ pub const TRANSACTION_BYTES_MAX: usize = 1_024;
 pub const ARGUMENTS_MAX: usize = 16;
 
 /// A sortable id: who published the transaction, and which of its transactions it is, from 1.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct TransactionId {
     pub publisher: NodeId,

@@ -97,6 +97,7 @@ pub enum Request<P: Protocol> {
 }
 
 /// Why a step did what it did.
+#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound = "")]
 pub enum Note<P: Protocol> {

@@ -38,6 +38,12 @@ pub use types::{
     WriteReason,
 };
 
+#[doc(hidden)]
+pub use self::{
+    recent::Recent as Record,
+    types::{QueuedWrite as Job, ReceivedPacket as Heard, WAITING_BYTES_MAX, WriteReason as Errand},
+};
+
 /// The most packets in the sink. A reader whose packet finds no room waits.
 pub const SINK_MAX: usize = 100;
 /// So many bytes in the sink fill it too.

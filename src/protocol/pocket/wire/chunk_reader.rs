@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 use super::{Chunk, Encoding, HEADER_BYTES, Header, HeaderError};
 use crate::protocol::pocket::error::SocketError;
 
+#[doc(hidden)]
+pub use self::{ChunkError as Rejected, StreamPosition as Place};
+
 /// The most bytes of a payload, put together of all its parts.
 pub const PAYLOAD_BYTES_MAX: u32 = 1 << 22;
 

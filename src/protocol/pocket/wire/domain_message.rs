@@ -4,6 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::node::NodeId;
 
+#[doc(hidden)]
+pub use self::DomainMessage as Parcel;
+
 /// The most characters of a text.
 pub const TEXT_CHARS_MAX: usize = 200;
 

@@ -11,6 +11,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use self::HeaderError as BadHeader;
+
 /// The bytes of a header.
 pub const HEADER_BYTES: u32 = 9;
 

@@ -1,0 +1,4 @@
+//! Public names of earlier releases. They keep working, and the documentation does not show them.
+
+pub use super::property::{ClusterView as Scene, KeyFields as Vital, Observation as Sight};
+pub use crate::collections::{SortedMap, SortedSet, sort_by_key};
