@@ -38,6 +38,18 @@ pub fn version() -> String {
     lab::VERSION.to_owned()
 }
 
+/// Every rule and parameter with which a script starts, for a link or a saved run to record.
+#[wasm_bindgen(js_name = settingsOf)]
+pub fn settings_of(script: &str) -> Result<String, JsValue> {
+    lab::stored::settings_of(&composed(script)).map_err(|error| diagnostic(&error))
+}
+
+/// Prepares the script of a link or a saved run for this version: `{script, warnings}`. Format 1 has no `settings`.
+#[wasm_bindgen(js_name = restoreScript)]
+pub fn restore_script(script: &str, settings: Option<String>) -> Result<JsValue, JsValue> {
+    shown(&lab::stored::restore_script(&composed(script), settings.as_deref()).map_err(|error| diagnostic(&error))?)
+}
+
 /// Text as people mean it: a letter with its accent is one character, however it was typed.
 fn composed(text: &str) -> String {
     if text.is_ascii() { text.to_owned() } else { JsString::from(text).normalize("NFC").into() }
@@ -269,6 +281,20 @@ impl Core {
 
     pub fn rename(&mut self, branch: f64, name: &str) -> Result<(), JsValue> {
         self.lab.rename(position(branch), name).map_err(|error| diagnostic(&error))
+    }
+
+    /// The fingerprints of what a reader sees at these frames of a branch, in the columns with these ids.
+    #[wasm_bindgen(js_name = viewFingerprints)]
+    pub fn view_fingerprints(
+        &mut self,
+        branch: f64,
+        columns: Vec<String>,
+        frames: &[u32],
+    ) -> Result<Vec<u32>, JsValue> {
+        let columns: Vec<&str> = columns.iter().map(String::as_str).collect();
+        let frames: Vec<usize> = frames.iter().map(|frame| *frame as usize).collect();
+        lab::stored::view_fingerprints(self.lab.as_mut(), position(branch), &columns, &frames)
+            .map_err(|error| diagnostic(&error))
     }
 
     /// The shown branch as a script that plays it again.

@@ -23,6 +23,7 @@ mod session;
 mod shapes;
 pub mod slice;
 mod standing;
+pub mod stored;
 mod task;
 #[cfg(feature = "trace")]
 mod trace_lab;
