@@ -10,6 +10,7 @@ mod merge;
 mod notes;
 mod render;
 mod report;
+mod saved_run;
 mod shard;
 mod sweep;
 mod trace;
@@ -27,7 +28,7 @@ use consensus_lab::lab::listing::{Filled, fill, listing};
 use consensus_lab::lab::words::{explain, mark_word};
 use consensus_lab::node::{RuleBook, write_duration_ms};
 use consensus_lab::protocol::{self, Transport, Visitor};
-use consensus_lab::scenario::{Scenario, TEXT_BYTES_MAX, play, sift};
+use consensus_lab::scenario::{Scenario, play, sift};
 use consensus_lab::timeline::{Key, Timeline};
 use consensus_lab::view::{Cell, Exhibit, Listing, Row, Sheet};
 use consensus_lab::world::World;
@@ -52,7 +53,7 @@ Usage:
   consensus-lab merge [--json] FILE…
 
 run     plays each scenario file, and each .txt file in a folder; ends with “N passed, N failed”; the file
-        - is the standard input
+        - is the standard input; a run downloaded from the page is verified, and its shown branch is played
   --tables        print the table of every key frame: what was → what is now, and the sentence; and of
                   the protocol's other tables the rows that changed
   --notes         print what every node did and answered, each with the word that “expect count note” has for it
@@ -125,6 +126,8 @@ const TABLES_MAX: usize = 2_000;
 const SEED: u64 = 1;
 /// The name of the standard input among the files.
 const STDIN: &str = "-";
+/// The most bytes that are read from the standard input.
+const STDIN_BYTES_MAX: u64 = 256 << 20;
 
 /// Why nothing could be done.
 enum CallError {
@@ -318,7 +321,7 @@ fn run_all(run: &Run, out: &mut dyn Write) -> Result<Done, CallError> {
         }
     }
     // All files are read before the first is played: a wrong name at the end costs no run.
-    let texts = files.iter().map(|path| read_file(path)).collect::<Result<Vec<String>, CallError>>()?;
+    let texts = files.iter().map(|path| read_verbatim(path)).collect::<Result<Vec<String>, CallError>>()?;
     let unwritable =
         |path: &Path, error: io::Error| CallError::Usage(format!("{} cannot be written: {error}.", path.display()));
     let junit = run.junit.as_deref().map(|path| match fs::File::create(path) {
@@ -377,16 +380,25 @@ fn find_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<(), CallError> {
 }
 
 fn read_file(path: &Path) -> Result<String, CallError> {
+    read_verbatim(path).map(|text| composed(&text))
+}
+
+/// Normalises text to NFC, so that a name is the same however its accents were typed.
+fn composed(text: &str) -> String {
+    if text.is_ascii() { text.to_owned() } else { text.nfc().collect() }
+}
+
+fn read_verbatim(path: &Path) -> Result<String, CallError> {
     let text = if path.as_os_str() == STDIN { read_stdin() } else { fs::read_to_string(path) };
-    let text = text.map(|text| if text.is_ascii() { text } else { text.nfc().collect() });
     text.map_err(|error| CallError::Usage(format!("{} cannot be read: {error}.", path.display())))
 }
 
-/// The standard input, up to a byte more than a script may have.
 fn read_stdin() -> io::Result<String> {
-    let mut text = String::new();
-    io::stdin().lock().take(TEXT_BYTES_MAX as u64 + 1).read_to_string(&mut text)?;
-    Ok(text)
+    let mut bytes = Vec::new();
+    if io::stdin().lock().take(STDIN_BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > STDIN_BYTES_MAX {
+        return Err(io::Error::other(format!("it is longer than {} MiB", STDIN_BYTES_MAX >> 20)));
+    }
+    String::from_utf8(bytes).map_err(io::Error::other)
 }
 
 // ---- sift ----

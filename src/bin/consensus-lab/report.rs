@@ -7,7 +7,8 @@ use std::path::Path;
 use serde::Serialize;
 
 use super::notes::Notes;
-use super::{Done, Run, SEED, Tables};
+use super::saved_run::{self, Replayed, Summary};
+use super::{Done, Run, SEED, Tables, composed};
 use consensus_lab::protocol;
 use consensus_lab::scenario::{Diagnostic, Fix, Measured, Scenario, Verdict, diagnose, measure, read, read_over};
 use consensus_lab::view::Outcome;
@@ -24,6 +25,8 @@ pub struct Report {
     outcome: Result<Played, Diagnostic>,
     /// What else is wrong with the script, and what it may not mean.
     others: Vec<Diagnostic>,
+    /// Where a saved run stood, if the file is one.
+    saved: Option<Summary>,
 }
 
 /// A scenario that was played.
@@ -35,8 +38,33 @@ struct Played {
     measured: Measured,
 }
 
-/// Plays one file.
+/// Plays one file: a script or a saved run.
 pub fn play_file(run: &Run, path: &Path, text: &str) -> Report {
+    match saved_run::parse(text).map(|saved| saved?.replay()) {
+        None => play_script(run, path, &composed(text)),
+        Some(Ok(Replayed { script, summary, warnings })) => {
+            let warning = |message| Diagnostic { is_warning: true, ..Diagnostic::plain(message) };
+            let others = warnings.into_iter().map(warning).collect();
+            let mut report = Report { others, ..play_script(run, path, &script) };
+            if let Ok(Played { scenario, measured, .. }) = &mut report.outcome {
+                // A user who crashes nodes by hand does not claim that the scenario's expectations still hold.
+                if scenario.verdict.is_none() && run.rules.is_none() && !measured.is_as_declared {
+                    (report.done, measured.words) = (Done::Passed, measured.given.words.clone());
+                }
+                if summary.differs {
+                    (report.done, measured.words) = (Done::Failed, "it does not play as it was saved".to_owned());
+                }
+            }
+            Report { saved: Some(summary), ..report }
+        }
+        Some(Err(error)) => {
+            let file = path.display().to_string();
+            Report { file, done: Done::Mistaken, tables: None, outcome: Err(error), others: Vec::new(), saved: None }
+        }
+    }
+}
+
+fn play_script(run: &Run, path: &Path, text: &str) -> Report {
     let outcome = prepare(run, text).and_then(|(scenario, seed, seed_words)| {
         let measured = measure(&scenario, seed)?;
         Ok(Played { scenario, seed, seed_words, measured })
@@ -56,7 +84,7 @@ pub fn play_file(run: &Run, path: &Path, text: &str) -> Report {
     let mut others = diagnose(text, run.transport);
     others
         .retain(|diagnostic| diagnostic.is_warning || outcome.as_ref().err().is_some_and(|first| first != diagnostic));
-    Report { file: path.display().to_string(), done, tables, outcome, others }
+    Report { file: path.display().to_string(), done, tables, outcome, others, saved: None }
 }
 
 /// The scenario as it is to be played, its seed, and the seed in words where the script has none.
@@ -91,6 +119,8 @@ struct Line<'r> {
     /// What else is wrong with it, and what it may not mean.
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     others: &'r [Diagnostic],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    saved: Option<&'r Summary>,
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     run: Option<RunOf<'r>>,
 }
@@ -138,7 +168,8 @@ impl Report {
             format!("{sign}{diagnostic}\n")
         };
         let others: String = self.others.iter().map(other).collect();
-        format!("{standing}  {}: {}{details}\n{others}{warnings}", self.file, self.words())
+        let saved = self.saved.as_ref().map(Summary::line).unwrap_or_default();
+        format!("{standing}  {}: {}{details}\n{saved}{others}{warnings}", self.file, self.words())
     }
 
     /// What became of it, as a JSON object without a line's end.
@@ -165,6 +196,7 @@ impl Report {
             words: self.words(),
             error: self.outcome.as_ref().err(),
             others: &self.others,
+            saved: self.saved.as_ref(),
             run,
         })
     }

@@ -10,12 +10,23 @@ use consensus_lab::lab::itf::to_itf;
 use consensus_lab::lab::{Lab, open};
 use consensus_lab::trace::{BYTES_MAX, is_trace};
 
-use super::{CallError, Done, SEED, STDIN, TABLES_MAX, aligned, read_file, row_of};
+use super::{CallError, Done, SEED, STDIN, TABLES_MAX, aligned, composed, read_verbatim, row_of, saved_run};
 
 /// Plays a scenario and writes its run into a file.
 pub fn write_itf(itf: &Path, paths: &[PathBuf], seed: Option<u64>, out: &mut dyn Write) -> Result<Done, CallError> {
     for path in paths {
-        let text = match to_itf(&read_file(path)?, seed.unwrap_or(SEED), None) {
+        let text = read_verbatim(path)?;
+        let script = match saved_run::parse(&text) {
+            None => Ok(composed(&text)),
+            Some(saved) => match saved.and_then(|saved| saved.replay()) {
+                Ok(replayed) => {
+                    replayed.warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
+                    Ok(replayed.script)
+                }
+                Err(error) => Err(error),
+            },
+        };
+        let text = match script.and_then(|script| to_itf(&script, seed.unwrap_or(SEED), None)) {
             Ok(text) => text,
             Err(diagnostic) => {
                 writeln!(out, "{}: {diagnostic}", path.display())?;
@@ -34,10 +45,12 @@ pub fn print_all(paths: &[PathBuf], out: &mut dyn Write) -> Result<Done, CallErr
     let mut done = Done::Passed;
     for path in paths {
         let text = read_trace(path)?;
-        let opened = if is_trace(&text) {
-            open(&text, None, false).map_err(|error| error.to_string())
-        } else {
-            Err(NONE.to_owned())
+        // The page saves an imported trace like any other run.
+        let text = saved_run::parse(&text).map_or(Ok(text), |saved| saved.map(|saved| saved.script));
+        let opened = match text {
+            Ok(text) if is_trace(&text) => open(&text, None, false).map_err(|error| error.to_string()),
+            Ok(_) => Err(NONE.to_owned()),
+            Err(error) => Err(error.to_string()),
         };
         match opened {
             Ok(mut lab) => done = done.max(print(lab.as_mut(), out)?),
