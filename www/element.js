@@ -123,11 +123,16 @@ export class ConsensusLab extends withProperties(Base) {
       ahead.disconnect();
       clearTimeout(this.#away);
     });
-    const onHash = () => {
+    const onHash = (/** @type {HashChangeEvent} */ { newURL }) => {
       if (this.hash !== 'own' || this.hidden) return;
+      // The event arrives late, and the shown run may have written its own link over the new address meanwhile.
+      if (newURL && newURL !== location.href) history.replaceState(history.state, '', newURL);
       // A page that walks through runs of its own says so: then the run stands where it stood.
       const isFree = this.dispatchEvent(new CustomEvent('lab-address', { bubbles: true, cancelable: true }));
-      if (isFree) this.#renew();
+      if (!isFree) return;
+      // A link takes the place of a script that was set.
+      if (/^#v\d/.test(location.hash)) this.#script = null;
+      this.#renew();
     };
     window.addEventListener('hashchange', onHash, { signal: life.signal });
   }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { early, pauseLed, until, write } from './lab.mjs';
+import { choose, early, pauseLed, until, untilHead, write } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -163,4 +163,36 @@ eachBrowser('a line tells to which frame it led, and a run goes up to the line t
   await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
   await page.keyboard.type(' ');
   assert.equal(await frames(), 0);
+});
+
+eachBrowser('a script that is being edited survives a reload, whether or not it has run', async ({ open, url }) => {
+  const page = await open();
+  const reloaded = async () => {
+    await page.reload();
+    await page.waitForSelector('#editor:not([hidden]) #code >>> .cm-content');
+    return scriptOf(page);
+  };
+  await openEditor(page);
+  await write(page, FIVE);
+  assert.equal(await reloaded(), FIVE);
+  await page.keyboard.type('# ');
+  const typed = await scriptOf(page);
+  assert.notEqual(typed, FIVE);
+  assert.equal(await reloaded(), typed);
+
+  // With saving switched off only the address tells of the run, and it has no comments.
+  await page.$eval('#keep', (box) => box.click());
+  const valid = 'title Mine\nprotocol raft\nnodes a b # two are enough\n';
+  await write(page, valid);
+  await page.locator('#run').click();
+  await until(page, (element) => element.lab?.setup.title === 'Mine');
+  assert.equal(await reloaded(), valid);
+  assert.equal(await reloaded(), valid);
+
+  await choose(page, 'raft/fig-8');
+  await until(page, () => document.querySelector('#script').value.includes('Figure 8'));
+  await page.goto('about:blank');
+  await page.goto(url + LIVE);
+  await untilHead(page);
+  assert.equal(await page.$eval('#editor', (editor) => editor.hidden), true, 'a scenario is no draft');
 });

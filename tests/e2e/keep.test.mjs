@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, until } from './lab.mjs';
+import { ask, drop, textOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -190,23 +190,54 @@ eachBrowser(
   },
 );
 
-eachBrowser('a run that goes another way when it is played again is refused', async ({ open, url }) => {
+eachBrowser(
+  'a run that goes another way opens, says from where on, and its original is kept',
+  async ({ open, url }) => {
+    const page = await open();
+    await actByHand(page);
+    const run = await untilStored(page);
+    await page.goto(`${url}/tests/fixture/blank.html`);
+    const forged = await page.evaluate(async (text) => {
+      const { readRecord, writeRecord } = /** @type {typeof import('../../www/run/record.js')} */ (
+        await import(/** @type {any} */ ('/www/run/record.js'))
+      );
+      const reading = readRecord(text);
+      const written = 'record' in reading ? writeRecord({ ...reading.record, fingerprint: '00000000' }) : reading;
+      return 'text' in written ? written.text : '';
+    }, run);
+    await spoil(page, forged);
+    await page.goto(`${url}${PAGE}`, { waitUntil: 'load' });
+    await until(page, (element) => element.status?.branches.length === 3);
+    assert.match(await textOf(page, '.notice'), /differs from the saved one from frame 16 on/);
+    await untilTold(page, /The original can be downloaded/);
+    await untilStored(page);
+    assert.equal((await stored(page)).refused.thing, forged);
+  },
+);
+
+eachBrowser('a downloaded run opens again with all its branches, and a damaged one is refused', async ({ open }) => {
   const page = await open();
   await actByHand(page);
-  const run = await untilStored(page);
-  await page.goto(`${url}/tests/fixture/blank.html`);
-  const forged = await page.evaluate(async (text) => {
-    const { readRecord, writeRecord } = /** @type {typeof import('../../www/run/record.js')} */ (
-      await import(/** @type {any} */ ('/www/run/record.js'))
-    );
-    const reading = readRecord(text);
-    const written = 'record' in reading ? writeRecord({ ...reading.record, fingerprint: '0000000000000000' }) : reading;
-    return 'text' in written ? written.text : '';
-  }, run);
-  await spoil(page, forged);
-  await page.goto(`${url}${PAGE}`, { waitUntil: 'load' });
-  await until(page, (element) => element.status?.branches.length === 1);
-  await untilTold(page, /frame 16 has changed since it was saved/);
+  const before = await standing(page);
+  await page.evaluate(() => {
+    URL.createObjectURL = (blob) => {
+      window.downloaded = blob.text();
+      return 'data:text/plain,';
+    };
+    HTMLAnchorElement.prototype.click = () => undefined;
+  });
+  await page.locator('#share-more').click();
+  await page.locator('::-p-text(Run with all branches)').click();
+  const text = await (await page.waitForFunction(() => window.downloaded)).jsonValue();
+
+  const other = await open(PAGE);
+  await drop(other, text.slice(0, -20));
+  await other.waitForSelector('#diagnostic:not([hidden])');
+  const refusal = await other.$eval('#diagnostic', (line) => line.textContent);
+  assert.match(refusal, /^This saved run cannot be opened: it is incomplete/);
+  await drop(other, `\ufeff${text.replace('\n', '\r\n')}\r\n`);
+  await until(other, (element) => element.status?.branches.length === 3);
+  assert.deepEqual(await standing(other), before);
 });
 
 eachBrowser('a link is opened before the kept run, which is put aside and can be taken up', async ({ open, url }) => {

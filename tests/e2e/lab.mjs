@@ -230,3 +230,13 @@ export function focused(page) {
     return active ? `${active.localName}: ${active.getAttribute('aria-label') ?? active.textContent?.trim()}` : '';
   });
 }
+
+/** Drops a file on the lab's page. @param {Page} page @param {string} text */
+export async function drop(page, text) {
+  await untilHead(page);
+  await page.evaluate((content) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([content], 'dropped.txt'));
+    document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+  }, text);
+}

@@ -241,7 +241,7 @@ eachBrowser('a link leads another reader to the same moment', async ({ open, url
   assert.deepEqual(await other.evaluate(moment), here);
   assert.deepEqual(await textsOf(other, '.notice'), []);
   // The address stays one that can be passed on.
-  assert.match(other.url(), /#v1\./);
+  assert.match(other.url(), /#v2\./);
 });
 
 eachBrowser(
@@ -293,54 +293,6 @@ eachBrowser(
       '3',
       await ask(page, (element) => `✗ w-03 · ${element.lab?.setup.title}`),
     ]);
-  },
-);
-
-eachBrowser(
-  'a link that is cut, damaged or of another version is a sentence, and the page works',
-  async ({ open, url }) => {
-    const page = await open();
-    await pauseLed(page);
-    const link = (await ask(page, (element) => element.toURL())).slice(url.length);
-    const made = await page.evaluate(async () => {
-      const at = '/www/run/link.js';
-      const { writeLink } = await import(at);
-      const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-      const { version } = element.lab.setup;
-      const seen = { frames: 3, isEnded: false, branch: '', tab: 'state' };
-      const changed = await writeLink({
-        version,
-        script: element.script,
-        frame: 3,
-        fingerprint: '0123456789abcdef',
-        unit: 'key',
-        isFree: true,
-        seen,
-      });
-      const other = await writeLink({
-        version: '99.0.0',
-        script: 'nodes a b',
-        frame: 1,
-        fingerprint: '',
-        unit: 'key',
-        isFree: false,
-        seen,
-      });
-      return { changed, other };
-    });
-    const cases = [
-      { fragment: link.slice(0, Math.floor(link.length / 2)), words: /incomplete/ },
-      { fragment: `${link.slice(0, 30)}AAAA${link.slice(34)}`, words: /damaged|incomplete/ },
-      { fragment: `${PAGE}#v1.%%%`, words: /damaged/ },
-      { fragment: `${PAGE}${made.other}`, words: /99\.0\.0/ },
-      { fragment: `${PAGE}${made.changed}`, words: /has changed since/ },
-    ];
-    for (const { fragment, words } of cases) {
-      const other = await open(fragment);
-      await until(other, (element) => (element.status?.frames ?? 0) > 2);
-      assert.match((await textsOf(other, '.notice')).join(' '), words);
-      await other.close();
-    }
   },
 );
 

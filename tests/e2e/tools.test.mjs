@@ -331,7 +331,7 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   await page.waitForSelector(`.embed consensus-lab[frame="${frame}"]`);
   const earlier = await page.$eval('.embed textarea', ({ value }) => value);
   assert.ok(Number(frame) < 13 && earlier.includes(` frame="${frame}"`) && earlier.includes(sentence), earlier);
-  const linked = await readLink(/#v1[^"]*/.exec(earlier)?.[0] ?? '', null);
+  const linked = await readLink(/#v2[^"]*/.exec(earlier)?.[0] ?? '');
   assert.equal(linked && 'kept' in linked && linked.kept.frame, Number(frame));
   await chooseFrames('9,9999');
   await page.waitForSelector('.embed .main-button:disabled');
@@ -462,7 +462,7 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
     await until(page, () => /** @type {any} */ (window).saved);
     return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
   };
-  assert.match(await exported('::-p-text(Markdown)'), /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v1\./s);
+  assert.match(await exported('::-p-text(Markdown)'), /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s);
   assert.match(
     await exported('::-p-text(CSV)'),
     /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s,

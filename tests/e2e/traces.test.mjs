@@ -2,19 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, textOf, textsOf, until } from './lab.mjs';
+import { ask, drop, textOf, textsOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
-
-/** Drops a file on the page. @param {Page} page @param {string} text */
-async function drop(page, text) {
-  await page.waitForSelector('#scenario:not([disabled])');
-  await page.evaluate((content) => {
-    const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File([content], 'trace.json'));
-    document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
-  }, text);
-}
 
 /** One of the samples. @param {Page} page @param {string} name */
 function sample(page, name) {

@@ -1,4 +1,4 @@
-// What was done with a lab, played again: the same branches, and a refusal where it leads elsewhere.
+// What was done with a lab, played again: the same branches, as far as its actions can be repeated.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -32,7 +32,6 @@ function recordOf(lab) {
     branches: branches.map(({ frames }) => ({ frames, isDecided: false })),
     branch,
     frame,
-    fingerprint: lab.frame().fingerprint,
     address: '',
   };
 }
@@ -67,28 +66,13 @@ test('a run is known as it was last seen, even when its core answers no more', a
   const toy = await openLab('title A toy\nnodes b c d\nrun 5s\nat 5s crash d\n');
   const lab = withJournal(toy);
   const { version, title, script, seed } = lab.setup;
-  const run = { version, title, script, seed, actions: [], branch: 0 };
+  const run = { version, title, script, seed, settings: '', actions: [], branch: 0, columns: null, fingerprint: '' };
   const start = { ...run, branches: [{ frames: 0, isDecided: false }], frame: 0 };
-  assert.deepEqual(lab.lastSeen(), { ...start, fingerprint: '' }, 'nobody has looked at a frame');
+  assert.deepEqual(lab.lastSeen(), start);
   const { frames } = await lab.finish();
   toy.status = () => assert.fail('the core is broken');
   const end = { ...run, branches: [{ frames, isDecided: true }], frame: frames };
-  assert.deepEqual(lab.lastSeen(), { ...end, fingerprint: '' });
-  const { fingerprint } = lab.frame();
-  lab.frame({ frame: 2 });
-  assert.deepEqual(lab.lastSeen(), { ...end, fingerprint }, 'a glance elsewhere is not what is shown');
-  assert.equal(lab.frame({ since: 0 }).fingerprint, lab.lastSeen().fingerprint);
-});
-
-test('a frame that nobody has looked at has no fingerprint, though another branch has one of its number', async () => {
-  const lab = await playedLab();
-  lab.seek(5, 0);
-  const { fingerprint } = lab.frame();
-  assert.equal(lab.lastSeen().fingerprint, fingerprint);
-  lab.seek(5, 1);
-  assert.equal(lab.lastSeen().fingerprint, '');
-  lab.seek(6, 0);
-  assert.equal(lab.lastSeen().fingerprint, '');
+  assert.deepEqual(lab.lastSeen(), end);
 });
 
 test('a line that is refused is no action', async () => {
@@ -205,30 +189,18 @@ test('a run that is long enough stays where it is shown, and one in which nothin
   assert.equal(lab.status().frame, 1);
 });
 
-test('what leads elsewhere is refused in words', async () => {
-  const record = recordOf(await playedLab());
-  const { version } = record;
-  const [first, ...others] = record.branches;
+test('a replay stops at the first action that cannot be repeated, and says why', async () => {
+  const record = { ...recordOf(await playedLab()), removed: [1] };
   const act = { do: 'act', branch: 0, frame: 10, frames: 5, line: 'crash c', timeMs: null };
-  const wrong = [
-    [{ fingerprint: 'another' }, 'frame 25 has changed since it was saved.'],
-    [
-      { fingerprint: 'another', version: '0.0.1' },
-      `frame 25 has changed since it was saved by version 0.0.1 of the lab; this is version ${version}.`,
-    ],
-    [{ frame: 999, fingerprint: '' }, 'frame 999 has changed since it was saved.'],
-    [{ branches: others }, 'played again it has 2 branches, and 1 when it was kept.'],
-    [
-      { branches: [{ ...first, frames: 7 }, ...others] },
-      'played again a branch of it has 30 frames, and 7 when it was kept.',
-    ],
-    [{ actions: [act] }, 'played again it does not come to frame 10, where something was done.'],
-    [
-      { actions: [...record.actions, { ...act, frames: 12 }] },
-      'played again it does not come to frame 10, where something was done.',
-    ],
-  ];
-  for (const [change, message] of /** @type {[Partial<typeof record>, string][]} */ (wrong))
-    await assert.rejects(replay(withJournal(await openLab(SCRIPT)), { ...record, ...change }, ALIVE), { message });
-  await replay(withJournal(await openLab(SCRIPT)), { ...record, fingerprint: '' }, ALIVE);
+  const reason = 'actions could not be repeated. The run does not reach frame 10 as it did.';
+  for (const [actions, expected] of [
+    [record.actions, { failure: '', branch: 1 }],
+    [[act, ...record.actions], { failure: `The last 3 of its 3 ${reason}`, branch: 0 }],
+    [[...record.actions, { ...act, frames: 12 }], { failure: `The last 1 of its 3 ${reason}`, branch: 1 }],
+  ]) {
+    const lab = withJournal(await openLab(SCRIPT));
+    const { failure, removed } = await replay(lab, { ...record, actions }, ALIVE);
+    assert.deepEqual({ failure, branch: lab.status().branch }, expected);
+    assert.deepEqual([lab.status().frame, removed.size], [25, 0]);
+  }
 });

@@ -7,7 +7,10 @@ const kept = {
   version: '0.1.0',
   script: 'title A host that stops\nnodes Aïcha Jean-Pierre\nat 4.2s crash Aïcha\n',
   frame: 37,
-  fingerprint: '00ff00ff00ff00ff',
+  settings: 'rules +vote_once -lease_read',
+  columns: ['role', 'term'],
+  fingerprint: '00ff00ff',
+  trail: { step: 2, hex: '00ff' },
   unit: /** @type {const} */ ('all'),
   isFree: true,
   seen: { frames: 90, isEnded: true, branch: 'crash Aïcha, 4.20 s', tab: 'messages' },
@@ -24,29 +27,28 @@ async function bytesOf(wanted) {
 
 test('a link leads back to what it was made of', async () => {
   const link = await writeLink(kept);
-  assert.match(link, /^#v1\.[\w-]+$/);
-  assert.deepEqual(await readLink(link, '0.1.0'), { kept });
-  assert.deepEqual(await readLink(link, null), { kept });
+  assert.match(link, /^#v2\.[\w-]+$/);
+  assert.deepEqual(await readLink(link), { kept });
   const other = { ...kept, frame: 0, unit: /** @type {const} */ ('key'), isFree: false };
-  assert.deepEqual(await readLink(await writeLink(other), null), { kept: other });
+  assert.deepEqual(await readLink(await writeLink(other)), { kept: other });
 });
 
 test('a link may carry two million bytes, and no more is unpacked', async () => {
   const script = 'x'.repeat(2_000_000 - (await bytesOf({ ...kept, script: '' })));
   const largest = { ...kept, script };
-  assert.deepEqual(await readLink(await writeLink(largest), null), { kept: largest });
+  assert.deepEqual(await readLink(await writeLink(largest)), { kept: largest });
   await assert.rejects(writeLink({ ...kept, script: `${script}x` }), /too long for a link/);
   const packed = deflateRawSync(Buffer.alloc(2_000_001, ' '));
   const head = Buffer.alloc(8);
   head.writeUInt32BE(packed.length);
   head.writeUInt32BE(crc32(packed), 4);
   const bomb = `#v1.${Buffer.concat([head, packed]).toString('base64url')}`;
-  assert.deepEqual(await readLink(bomb, null), DAMAGED);
+  assert.deepEqual(await readLink(bomb), DAMAGED);
 });
 
 test('what stood around the moment is not believed unseen', async () => {
   for (const seen of [undefined, null, 7, { frames: 'many', isEnded: 'yes', branch: 3, tab: {} }, { frames: -5 }]) {
-    const reading = await readLink(await writeLink(/** @type {any} */ ({ ...kept, seen })), null);
+    const reading = await readLink(await writeLink(/** @type {any} */ ({ ...kept, seen })));
     assert.deepEqual(reading, { kept: { ...kept, seen: { frames: 37, isEnded: false, branch: '', tab: '' } } });
   }
 });
@@ -58,7 +60,7 @@ test('the checksum is the usual CRC-32', () => {
 test('every prefix of a link is a sentence and never a wrong run', async () => {
   const link = await writeLink(kept);
   for (let length = 2; length < link.length; length += 1) {
-    const reading = await readLink(link.slice(0, length), '0.1.0');
+    const reading = await readLink(link.slice(0, length));
     assert.ok(reading && 'error' in reading, `the first ${length} characters: ${JSON.stringify(reading)}`);
     assert.match(reading.error, /^This link .*\.$/);
   }
@@ -68,12 +70,12 @@ test('one changed character is found', async () => {
   const link = await writeLink(kept);
   for (let at = 4; at < link.length; at += 1) {
     const wrong = link.slice(0, at) + (link[at] === 'A' ? 'B' : 'A') + link.slice(at + 1);
-    const reading = await readLink(wrong, '0.1.0');
+    const reading = await readLink(wrong);
     // The last character's spare bits carry nothing, so there a change may be no change.
     if (reading && 'kept' in reading) assert.equal(at, link.length - 1);
     else assert.ok(reading);
   }
-  assert.deepEqual(await readLink(link.replace(/.{9}$/, 'AAAAAAAAA'), null), DAMAGED);
+  assert.deepEqual(await readLink(link.replace(/.{9}$/, 'AAAAAAAAA')), DAMAGED);
 });
 
 test('a link that was sealed well but holds no run is refused', async () => {
@@ -84,32 +86,30 @@ test('a link that was sealed well but holds no run is refused', async () => {
     { frame: 1.5 },
     { frame: -1 },
     { fingerprint: 7 },
+    { settings: 7 },
+    { columns: [7] },
+    { trail: { step: 0, hex: '' } },
+    { trail: { step: 1, hex: 'xy' } },
   ])
-    assert.deepEqual(await readLink(await writeLink(/** @type {any} */ ({ ...kept, ...wrong })), null), {
+    assert.deepEqual(await readLink(await writeLink(/** @type {any} */ ({ ...kept, ...wrong }))), {
       error: 'This link does not point into a run.',
     });
-  assert.deepEqual(await readLink(`#v1.${'A'.repeat(11)}`, null), DAMAGED, 'it holds nothing at all');
-});
-
-test('another version is refused with both versions in the sentence', async () => {
-  const reading = await readLink(await writeLink(kept), '0.2.0');
-  assert.ok(reading && 'error' in reading);
-  assert.match(reading.error, /0\.1\.0.*0\.2\.0/);
+  assert.deepEqual(await readLink(`#v1.${'A'.repeat(11)}`), DAMAGED, 'it holds nothing at all');
 });
 
 test('a newer kind of link is named as such', async () => {
-  const reading = await readLink('#v2.abcdef', '0.1.0');
+  const reading = await readLink('#v3.abcdef');
   assert.ok(reading && 'error' in reading);
   assert.match(reading.error, /newer/);
 });
 
 test('other fragments are none of ours', async () => {
   for (const fragment of ['', '#', '#chapter-2', '#very-much', '#my-v1.2'])
-    assert.equal(await readLink(fragment, '0.1.0'), null);
+    assert.equal(await readLink(fragment), null);
 });
 
 test('a link that was cut off at its very beginning is incomplete', async () => {
-  for (const start of ['#v', '#v1', '#v1.', '#v1.AAAAAAAAA']) assert.deepEqual(await readLink(start, null), INCOMPLETE);
+  for (const start of ['#v', '#v1', '#v1.', '#v1.AAAAAAAAA']) assert.deepEqual(await readLink(start), INCOMPLETE);
 });
 
 test('a link with signs that no link has is refused as such', async () => {
@@ -121,7 +121,7 @@ test('a link with signs that no link has is refused as such', async () => {
       `v1.${sign}${link.slice(4)}`,
       `${link.slice(0, 20)}${sign}${link.slice(20)}`,
     ])
-      assert.deepEqual(await readLink(wrong, null), strange, JSON.stringify(sign));
+      assert.deepEqual(await readLink(wrong), strange, JSON.stringify(sign));
 });
 
 test('what no reader would unpack is refused by the writer', async () => {
@@ -132,6 +132,6 @@ test('what no reader would unpack is refused by the writer', async () => {
 
 test('a text of more than 200,000 characters is no link', async () => {
   const longest = `v1.${'A'.repeat(200_000 - 3)}`;
-  assert.deepEqual(await readLink(longest, null), DAMAGED);
-  assert.deepEqual(await readLink(`${longest}A`, null), { error: 'This link is too long to be one of this page.' });
+  assert.deepEqual(await readLink(longest), DAMAGED);
+  assert.deepEqual(await readLink(`${longest}A`), { error: 'This link is too long to be one of this page.' });
 });

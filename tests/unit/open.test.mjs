@@ -10,7 +10,8 @@ import { openLab } from '../fixture/lab.js';
 async function openLink(frame, watcher) {
   const script = 'title A toy\nnodes b c d\n';
   const seen = { frames: frame, isEnded: true, branch: '', tab: '' };
-  const fragment = await writeLink({ version: '1', script, frame, fingerprint: '', unit: 'all', isFree: true, seen });
+  const unverified = { settings: '', columns: [], fingerprint: '', trail: null };
+  const fragment = await writeLink({ version: '1', script, frame, ...unverified, unit: 'all', isFree: true, seen });
   const nothing = { text: null, scenario: null, src: null, seed: null, transport: null, engine: null, past: null };
   const wanted = { ...nothing, rules: '', frame: null, startAt: '', fragment, opener: { openLab }, watcher };
   return openWanted(wanted, new AbortController().signal);

@@ -13,9 +13,11 @@ Object.assign(globalThis, {
     new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
 });
 const { openLab } = await import('../../www/engine/lab.js');
-const { replay, runTo, withJournal } = await import('../../www/run/journal.js');
-const { readLink, writeLink } = await import('../../www/run/link.js');
-const { readRecord, writeRecord } = await import('../../www/run/record.js');
+const { runTo, withJournal } = await import('../../www/run/journal.js');
+const { captureLink, captureRun } = await import('../../www/run/capture.js');
+const { readLink } = await import('../../www/run/link.js');
+const { readRecord } = await import('../../www/run/record.js');
+const { reopenLink, reopenRecord } = await import('../../www/run/reopen.js');
 const { protocols } = await import('../../pkg/wasm/protocols.js');
 
 /** @typedef {import('../../www/run/journal.js').JournalledLab} JournalledLab */
@@ -32,8 +34,8 @@ function createChance(seed = Number(process.env['CONSENSUS_LAB_SEED'] ?? 1)) {
 }
 
 /** @param {string} script */
-async function open(script, seed = '7') {
-  return withJournal(await openLab(script, { engine: 'in-page', seed, signal: ALIVE }));
+async function open(script, seed = '7', settings = undefined) {
+  return withJournal(await openLab(script, { engine: 'in-page', seed, settings, signal: ALIVE }));
 }
 
 /**
@@ -51,30 +53,25 @@ function lineFor(lab, chance) {
 
 /** @param {JournalledLab} lab */
 async function assertPlayedAgain(lab) {
-  const { version } = lab.setup;
   const chain = await lab.chain();
   const { frame, frames, branch } = lab.status();
   const { fingerprint } = lab.frame();
   const script = lab.script();
 
-  const written = writeRecord({ ...lab.lastSeen(), isFree: false, address: '' });
+  const written = captureRun(lab, { isFree: false, address: '' });
   assert.ok('text' in written);
   const reading = readRecord(written.text);
   assert.ok('record' in reading);
-  const resumed = await open(reading.record.script, reading.record.seed);
-  await replay(resumed, reading.record, ALIVE);
+  const resumed = await open(reading.record.script, reading.record.seed, reading.record.settings);
+  assert.deepEqual((await reopenRecord(resumed, reading.record, ALIVE)).notices, []);
   assert.deepEqual([resumed.status().branch, resumed.status().frame], [branch, frame]);
   assert.equal(await resumed.chain(), chain, 'the record');
   resumed.dispose();
 
-  const seen = { frames, isEnded: false, branch: '', tab: '' };
-  const unit = /** @type {const} */ ('all');
-  const kept = { version, script, frame, fingerprint, unit, isFree: false, seen };
-  const link = await readLink(await writeLink(kept), version);
+  const link = await readLink(await captureLink(lab, { unit: 'all', isFree: false, tab: '', hasActions: true }));
   assert.ok(link && 'kept' in link);
-  const linked = await open(link.kept.script);
-  await runTo(linked, frames, ALIVE);
-  linked.seek(frame);
+  const linked = await open(link.kept.script, '7', link.kept.settings);
+  assert.deepEqual((await reopenLink(linked, link.kept, ALIVE)).notices, []);
   assert.equal(linked.frame().fingerprint, fingerprint, `the frame of the link:\n${script}`);
   // Lines that are due at one moment are done together, so either run may go some frames further than it was asked to.
   for (let most = 0; most !== lab.status().frames || most !== linked.status().frames; ) {

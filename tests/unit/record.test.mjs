@@ -10,6 +10,7 @@ const RECORD = {
   version: '0.1.0',
   title: 'A live cluster',
   script: 'nodes Aïcha Jean\n',
+  settings: 'rules +vote_once',
   seed: '42',
   isFree: true,
   actions: [
@@ -19,13 +20,14 @@ const RECORD = {
     { do: 'strike', branch: 1, frame: 11, frames: 20 },
   ],
   branches: [
-    { frames: 12, isDecided: false },
+    { frames: 12, isDecided: false, trail: { step: 8, hex: '00ff' } },
     { frames: 20, isDecided: false },
     { frames: 19, isDecided: true },
   ],
   branch: 1,
   frame: 15,
-  fingerprint: '0123456789abcdef',
+  columns: ['role', 'term'],
+  fingerprint: '01234567',
   address: '#v1.abc',
   tab: 'over-time',
   unit: 'all',
@@ -49,7 +51,7 @@ function diagnosticOf(stored) {
 function sealed(record) {
   const body = JSON.stringify(record);
   const sum = crc32(new TextEncoder().encode(body)).toString(16).padStart(8, '0');
-  return `consensus-lab run 1 ${body.length} ${sum}\n${body}`;
+  return `consensus-lab run 2 ${body.length} ${sum}\n${body}`;
 }
 
 test('a record comes back as it was', () => {
@@ -88,14 +90,15 @@ test('a record in which a character is another is refused, wherever it is', () =
   const text = textOf(RECORD);
   for (let at = 0; at < text.length; at += 1) diagnosticOf(`${text.slice(0, at)}~${text.slice(at + 1)}`);
   assert.equal(diagnosticOf(text.replace('"42"', '"43"')), 'it is damaged: its check sum does not fit');
-  assert.equal(diagnosticOf(`${text} `), 'it is damaged: its check sum does not fit');
+  assert.equal(diagnosticOf(`${text}x`), 'it is damaged: its check sum does not fit');
+  assert.deepEqual(readRecord(`${text}\n`), { record: RECORD }, 'editors add a line ending');
 });
 
 test('a record of a newer kind is refused as such', () => {
-  for (const kind of [2, 10])
+  for (const kind of [3, 10])
     assert.match(
-      diagnosticOf(textOf(RECORD).replace('run 1', `run ${kind}`)),
-      /^it is of a kind that this page does not know/,
+      diagnosticOf(textOf(RECORD).replace('run 2', `run ${kind}`)),
+      /^it has format \d+, which needs a newer version/,
     );
 });
 
@@ -122,6 +125,9 @@ test('what is sealed well but no run is refused', () => {
     { ...RECORD, frame: 1.5 },
     { ...RECORD, branch: null },
     { ...RECORD, tab: 7 },
+    { ...RECORD, settings: 7 },
+    { ...RECORD, columns: [7] },
+    { ...RECORD, branches: [{ ...fine, trail: { step: 0, hex: '' } }] },
     { ...RECORD, unit: 'most' },
     { ...RECORD, isFree: 'yes' },
     { ...RECORD, removed: 1 },
@@ -163,5 +169,5 @@ test('a record of too many characters is neither written nor read', () => {
   });
   const words = 'it is longer than the 2000000 characters of a record';
   assert.equal(diagnosticOf(sealed(larger)), words);
-  assert.equal(diagnosticOf(`consensus-lab run 1 ${CHARS_MAX + 1} 00000000\n{}`), words);
+  assert.equal(diagnosticOf(`consensus-lab run 2 ${CHARS_MAX + 1} 00000000\n{}`), words);
 });

@@ -15,19 +15,16 @@ import { readLook, readPart } from './look.js';
 import { createMenus } from './menus.js';
 import { createShown, note, tabOf } from './parts.js';
 import { createReflection } from './reflect.js';
-import { showsTrace, isStill, nameOf } from './scene.js';
+import { showsTrace, isStill } from './scene.js';
 import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
-import { writeLink } from '../run/link.js';
+import { captureLink } from '../run/capture.js';
 import { diagnosticOf, sentenceOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
 import { createPlayback } from '../run/playback.js';
 import { createQueue } from '../run/queue.js';
-import { isDecided } from '../run/verdict.js';
 import { createWalk } from '../run/walk.js';
-import { isScriptsRun } from '../run/marks.js';
-import { withDescription } from '../text/about.js';
 import { setText } from '../view/dom.js';
 
 /** @typedef {import('./parts.js').Parts} Parts */
@@ -248,24 +245,7 @@ function arrived({ lab, shown, playback }, isOtherBranch, end) {
 
 /** The fragment that leads to the shown moment. @param {Parts} parts */
 function linkOf({ lab, alone, shown }) {
-  return alone(() => {
-    const status = lab.status();
-    const { unit, isFree, tab } = shown;
-    return writeLink({
-      version: lab.setup.version,
-      script: withDescription(lab.script(), lab.setup.script, !isScriptsRun(status, shown.hasActions, lab.marks(0))),
-      frame: status.frame,
-      fingerprint: lab.frame().fingerprint,
-      unit,
-      isFree,
-      seen: {
-        frames: status.frames,
-        isEnded: isDecided(status.outcome),
-        branch: nameOf(status, status.branch),
-        tab,
-      },
-    });
-  });
+  return alone(() => captureLink(lab, shown));
 }
 
 /** @param {Parts} parts @param {Partial<Look>} changed */

@@ -4,7 +4,7 @@
  */
 
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
-import { cards, isTrace, loadCore, outlineOf, overTransport, renew, version } from './cores.js';
+import { cards, isTrace, loadCore, outlineOf, overTransport, renew } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, TOURS, fetchFile } from './files.js';
@@ -23,6 +23,7 @@ export { LabError } from './error.js';
  * @property {'workers' | 'in-page'} [engine]
  * @property {string} [seed]
  * @property {string} [transport] - what it is to run over, whatever the script says
+ * @property {string | null} [settings] - given for the script of a link or a saved run: the settings that it recorded
  * @property {AbortSignal} [signal]
  * @property {URL | string} [workerUrl]
  * @property {(outline: import('./cores.js').Outline) => void} [onOutline] - hears it before the core is waited for
@@ -56,11 +57,6 @@ async function listAt(url) {
   const response = await fetchFile(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
   if (response.ok) return response.json();
   throw new Error(`${url} answered ${response.status}.`);
-}
-
-/** The same for the cores of all protocols. */
-export async function coreVersion() {
-  return version;
 }
 
 /**
@@ -100,7 +96,11 @@ async function openWith(script, options) {
     // Who opens the next run gets a core with all its memory.
     renew(loaded);
   };
-  const core = guarded(() => watched(() => new loaded.glue.Core(text, options.seed, true), onBreak));
+  const { settings } = options;
+  const isStored = settings !== undefined && settings !== '' && !isTrace(text);
+  /** @type {{script: string, warnings: string[]}} */
+  const restored = isStored ? guarded(() => loaded.glue.restoreScript(text, settings)) : { script: text, warnings: [] };
+  const core = guarded(() => watched(() => new loaded.glue.Core(restored.script, options.seed, true), onBreak));
   const setup = /** @type {import('./messages.js').Setup} */ ({ ...core.setup(), protocols: cards });
   const { columns } = setup;
   drive = createDrive(core);
@@ -112,6 +112,8 @@ async function openWith(script, options) {
     setup,
     engine: bus.engine,
     alive: bus.alive,
+    warnings: restored.warnings,
+    settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
     ...queries(core),
     ...actions(drive, setup.endMs),
     compute(conditions) {
@@ -184,6 +186,9 @@ function queries(core) {
     frameAt: (timeMs, unit) => core.frameAt(timeMs, unit),
     opening: () => core.opening(),
     script: () => core.script(),
+    viewFingerprints: (branch, columns, frames) => [
+      ...guarded(() => core.viewFingerprints(branch, columns, Uint32Array.from(frames))),
+    ],
   };
 }
 

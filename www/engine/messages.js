@@ -97,6 +97,11 @@
  * @property {() => Promise<string>} chain - a fingerprint of all frames of the shown branch, 16 hex digits: the same
  *   natively, in the page and in workers, in every browser
  * @property {() => string} script - the shown branch as a scenario text that plays it again
+ * @property {(script: string) => string} [settingsOf] - all rules and parameters with which a script of this protocol
+ *   starts, for a link or a saved run to record
+ * @property {(branch: number, columns: string[], frames: number[]) => number[]} [viewFingerprints] - a hash of what
+ *   each of these frames shows in these columns; the same in every version
+ * @property {string[]} [warnings] - what could not be restored of the link or saved run that was opened
  * @property {() => Promise<void>} rest - ends the workers until a node takes its next step
  * @property {() => void} dispose - ends all workers and timers
  */

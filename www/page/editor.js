@@ -4,6 +4,7 @@
  */
 
 import { diagnosticOf, loadEngine, sentenceOf } from '../run/open.js';
+import { createDraftSaver } from './draft.js';
 import { createProblems } from './problems.js';
 import { createScriptField } from './script-field.js';
 
@@ -20,15 +21,29 @@ import { createScriptField } from './script-field.js';
  * @param {HTMLElement} options.diagnostic
  * @param {() => Lab | null} options.lab - of the shown run
  * @param {(frame: number) => void} options.onFrame - somebody wants to see a frame to which a line has led
+ * @param {string | null} options.draft - what was being edited before a reload
+ * @param {(words: string) => void} options.say
  */
-export function createEditor({ room, field, host, list, opener, undo, diagnostic, lab, onFrame }) {
+export function createEditor({ room, field, host, list, opener, undo, diagnostic, lab, onFrame, draft, say }) {
   /** What the shown run was opened with. */
   let own = '';
-  const script = createScriptField({ field, host, undo, onInput: () => problems.lookSoon(), onFrame });
+  /** Whether that script is the user's work, and so worth keeping even if it is unchanged. */
+  let isOwnEdited = false;
+  const saveDraft = createDraftSaver(say);
+  const onInput = () => {
+    keep();
+    problems.lookSoon();
+  };
+  const script = createScriptField({ field, host, undo, onInput, onFrame });
+  if (draft !== null) script.begin(draft);
   const problems = createProblems(list, script);
   const isShown = () => !room.hidden && script.text() === own;
   /** @type {ReturnType<typeof import('./progress.js').createProgress> | null} */
   let progress = null;
+
+  function keep() {
+    saveDraft(script.text() !== own || isOwnEdited ? { text: script.text(), isOpen: !room.hidden } : null);
+  }
 
   /** Loaded when somebody first writes. */
   async function loadProgress() {
@@ -41,6 +56,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
   function open(isOpen) {
     room.hidden = !isOpen;
     opener.setAttribute('aria-expanded', String(isOpen));
+    keep();
     if (!isOpen) return;
     script.focus();
     void Promise.all([loadProgress(), script.improve()]).then(([{ follow }]) => follow());
@@ -51,10 +67,13 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
    * The script of the run that is shown now.
    * @param {string} text
    * @param {string | null} draft - what was being written when that run was left
+   * @param {boolean} isEdited - the run's script was written here
    */
-  function show(text, draft) {
+  function show(text, draft, isEdited) {
     own = text;
+    isOwnEdited = text !== '' && (isEdited || draft === text);
     script.begin(draft ?? text);
+    keep();
     diagnostic.hidden = true;
     if (!room.hidden) void problems.look();
     progress?.follow();

@@ -4,9 +4,9 @@
  * and stays to be downloaded.
  */
 
-import { readRecord, writeRecord } from '../run/record.js';
+import { captureRun } from '../run/capture.js';
+import { readRecord } from '../run/record.js';
 import * as store from './store.js';
-import { isDecided } from '../run/verdict.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../run/open.js').Past} Past */
@@ -105,8 +105,23 @@ export function createKeep(options) {
     if (document.hidden) write(keep);
   });
   return {
-    past: () =>
-      keep.isOn && !keep.isRead ? { record: read(keep), refuse: (why) => void refuse(keep, keep.written, why) } : null,
+    past: () => (keep.isOn && !keep.isRead ? pastOf(keep, read(keep), () => keep.written) : null),
+  };
+}
+
+/**
+ * A stored run that does not reopen as it was stays available for download: the next write would replace it.
+ * @param {Keep} keep
+ * @param {Past['record']} record
+ * @param {() => unknown} original - as it was stored
+ * @returns {Past}
+ */
+function pastOf(keep, record, original) {
+  const differs = 'This version plays the stored run differently. The original can be downloaded.';
+  return {
+    record,
+    refuse: (why) => void refuse(keep, original(), why),
+    onDiffer: () => void setAside(keep, { thing: original(), words: differs }),
   };
 }
 
@@ -180,7 +195,11 @@ async function read(keep) {
 /** @param {Keep} keep @param {unknown} thing @param {string} why */
 async function refuse(keep, thing, why) {
   const end = 'A new one has begun; what was stored can be downloaded.';
-  const refused = { thing, words: `The stored run cannot be continued: ${why.replace(/\.$/, '')}. ${end}` };
+  await setAside(keep, { thing, words: `The stored run cannot be continued: ${why.replace(/\.$/, '')}. ${end}` });
+}
+
+/** @param {Keep} keep @param {{thing: unknown, words: string}} refused */
+async function setAside(keep, refused) {
   keep.written = '';
   offer(keep, 'refused', refused);
   await attempt(keep, () => store.put({ refused, run: null }));
@@ -190,29 +209,35 @@ async function refuse(keep, thing, why) {
 function offer(keep, shelf, thing) {
   const { words, goOn, download, room } = keep.parts;
   keep.offered = { shelf, thing };
-  const reading = shelf === 'aside' ? readRecord(thing) : null;
-  const title = reading && 'record' in reading ? `“${reading.record.title}”` : 'A run';
+  const reading = readRecord(shelf === 'aside' ? thing : thingOf(thing));
+  const title = 'record' in reading ? `“${reading.record.title}”` : 'A run';
   words.textContent =
     shelf === 'aside'
       ? `${title} is saved in this browser as you left it. The link was opened instead.`
       : wordsOf(thing);
-  goOn.hidden = shelf === 'refused';
+  // What an earlier version refused, this one may open.
+  goOn.hidden = shelf === 'refused' && 'error' in reading;
   download.hidden = false;
   room.hidden = false;
 }
 
 /** @param {Keep} keep */
 async function goOn(keep) {
-  const thing = keep.offered?.thing;
+  if (!keep.offered) return;
+  const { shelf } = keep.offered;
+  const thing = shelf === 'aside' ? keep.offered.thing : thingOf(keep.offered.thing);
   const reading = readRecord(thing);
   keep.parts.room.hidden = true;
   if ('error' in reading) {
     await refuse(keep, thing, reading.error);
     return;
   }
-  await attempt(keep, () => store.put({ aside: null }));
+  await attempt(keep, () => store.put({ [shelf]: null }));
   const { record } = reading;
-  keep.onGoOn(record, { record: Promise.resolve(record), refuse: (why) => void refuse(keep, thing, why) });
+  keep.onGoOn(
+    record,
+    pastOf(keep, Promise.resolve(record), () => thing),
+  );
 }
 
 /** @param {Keep} keep */
@@ -248,7 +273,7 @@ function write(keep, address = location.hash) {
   keep.timer = 0;
   const element = keep.shown();
   if (!keep.isOn || !keep.isKeeper || !keep.isRead || !element.lab) return;
-  const outcome = keep.isWorthIt() ? writeRecord(recordOf(element, address)) : { text: '' };
+  const outcome = keep.isWorthIt() ? savedRunOf(element, address) : { text: '' };
   const error = 'error' in outcome ? outcome.error : '';
   if (error !== '' && !keep.isTooLarge) {
     keep.say(`This run is not saved any more: ${error}. The last saved state stays.`);
@@ -277,29 +302,12 @@ function switched(keep) {
   void attempt(keep, store.empty).then(() => keep.isOn || keep.say('Saving is off; the saved run was deleted.'));
 }
 
-/**
- * @param {ConsensusLab} element
- * @param {string} address
- * @returns {Record}
- */
-function recordOf(element, address) {
+/** @param {ConsensusLab} element @param {string} address */
+function savedRunOf(element, address) {
   const lab = /** @type {import('../run/journal.js').JournalledLab} */ (element.lab);
-  const { version, title, script, seed } = lab.lastSeen();
-  const { branch, frame, branches } = lab.status();
-  return {
-    version,
-    title,
-    script,
-    seed,
-    isFree: element.isFree,
-    actions: lab.actions(),
-    branches: branches.map(({ frames, outcome }) => ({ frames, isDecided: isDecided(outcome) })),
-    branch,
-    frame,
-    fingerprint: lab.frame().fingerprint,
-    address,
-    ...element.shownView,
-  };
+  // Computing the trails of a run that is still growing would make it stutter.
+  const hasTrails = element.paused || document.hidden;
+  return captureRun(lab, { isFree: element.isFree, address, ...element.shownView }, { hasTrails });
 }
 
 /** @param {unknown} thing */

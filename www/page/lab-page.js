@@ -6,10 +6,13 @@
 import '../element.js';
 import { followBranches } from './branches.js';
 import { createChecking } from './checking.js';
+import { loadDraft } from './draft.js';
 import { createEditor } from './editor.js';
 import { createKeep } from './kept-run.js';
 import { showsTrace } from '../element/scene.js';
 import { CATALOGUE_SEED } from '../run/open.js';
+import { isLink } from '../run/link.js';
+import { isSavedRun, readRecord } from '../run/record.js';
 import { guideFirstSteps, startHere, takeMission, takeTour } from './guides.js';
 import { createLooks, createSheet } from './looks.js';
 import { examine, receiveFiles } from './open-file.js';
@@ -48,6 +51,9 @@ const runOf = (/** @type {string} */ id) => Number(RUN.exec(id)?.[1]);
 
 const runs = createRuns(byId('lab'), Number(history.state?.run ?? 1));
 history.replaceState({ ...history.state, run: runs.shown().id }, '');
+/** What was being edited before a reload; null once the first run is shown. */
+let restoredDraft = loadDraft();
+runs.shown().draft = restoredDraft?.text ?? null;
 const editor = createEditor({
   room: byId('editor'),
   field: byId('script'),
@@ -58,6 +64,8 @@ const editor = createEditor({
   diagnostic: byId('diagnostic'),
   lab: () => shown().lab,
   onFrame: (frame) => void shown().seek(frame),
+  draft: runs.shown().draft,
+  say,
 });
 
 /** The shown element. */
@@ -89,13 +97,18 @@ const checking = createChecking({
 });
 
 /** An address may name a scenario, or the live cluster: `#raft/fig-8`, `#live`. */
-const named = /^#(live|[a-z]+\/[\w-]+)$/.exec(location.hash)?.[1];
-if (named !== undefined) {
+const NAMED = /^#(live|[a-z]+\/[\w-]+)$/;
+
+/** Has the shown element, which is not open yet, play what the address names. */
+function followNamedAddress() {
+  const named = NAMED.exec(location.hash)?.[1];
+  if (named === undefined) return;
   for (const name of ['scenario', 'start-at']) shown().removeAttribute(name);
   if (named !== 'live') shown().setAttribute('scenario', named);
   shown().setAttribute('autoplay', '');
   shown().replaceChildren();
 }
+followNamedAddress();
 
 // Before the element is seen and opens.
 const past = createKeep({
@@ -143,7 +156,7 @@ function say(words) {
 /** The head tells of the run that is shown, all of it at once. */
 async function showRun() {
   const scenarios = await shelves.listing;
-  const { element, draft } = runs.shown();
+  const { element, draft, isEdited } = runs.shown();
   const setup = element.lab?.setup;
   if (!setup) return;
   const id = scenarioOf(scenarios, setup);
@@ -158,7 +171,9 @@ async function showRun() {
   showSeed(setup, id);
   for (const tool of ['edit', 'find', 'nodes-tool', 'seed-tool']) byId(tool).hidden = !isOurs;
   if (!isOurs) closePanels();
-  editor.show(isOurs && setup.script.trim() === '' ? element.script : setup.script, draft);
+  editor.show(isOurs && setup.script.trim() === '' ? element.script : setup.script, draft, isEdited);
+  if (isOurs && restoredDraft?.isOpen) editor.open(true);
+  restoredDraft = null;
   nodesField.value = String(clusterNames().length);
   byId('protocol-tool').hidden = setup.protocols.length < 2 || !isOurs;
   protocolMenu.replaceChildren(
@@ -204,8 +219,7 @@ function scenarioOf(scenarios, setup) {
 /** Fills the menu. */
 async function listScenarios() {
   await shelves.listing;
-  const setup = shown().lab?.setup;
-  if (setup) scenarioMenu.fill(groupsOf(shelves, setup, runs.others()));
+  scenarioMenu.fill(groupsOf(shelves, shown().lab?.setup, runs.others()));
 }
 
 /** Nothing in the head can be used, and nothing is said there, before it is known what runs. */
@@ -262,8 +276,9 @@ function comeBack(id) {
   return true;
 }
 
-/** A file of the reader is opened as a run: a trace of another tool, or a script. @param {string} text */
+/** A file of the reader is opened as a run: a saved run, a trace, or a script. @param {string} text */
 async function openFile(text) {
+  if (isSavedRun(text)) return openSavedRun(text);
   const found = await examine(text);
   if ('mistake' in found) {
     editor.showError({ message: found.mistake, detail: null });
@@ -272,6 +287,22 @@ async function openFile(text) {
   run(text, { isEdited: true, scenario: OWN });
   // A record stands at its first state until somebody goes on.
   if (found.isTrace) shown().removeAttribute('autoplay');
+}
+
+/** @param {string} text */
+async function openSavedRun(text) {
+  const refuse = (/** @type {string} */ why) =>
+    editor.showError({ message: `This saved run cannot be opened: ${why.replace(/\.$/, '')}.`, detail: null });
+  const reading = readRecord(text);
+  if ('error' in reading) return refuse(reading.error);
+  const { record } = reading;
+  // A trial first: what cannot be opened must not replace the run that is shown.
+  const found = await examine(record.script, { settings: record.settings });
+  if ('mistake' in found) return refuse(found.mistake);
+  const fail = (/** @type {string} */ why) => {
+    throw new Error(`This saved run cannot be opened: ${why}`);
+  };
+  run(record.script, { past: { record: Promise.resolve(record), refuse: fail } });
 }
 
 /** What changes a run is put away where a record is shown. */
@@ -430,8 +461,11 @@ document.addEventListener('lab-ready', (event) => {
 });
 document.addEventListener('lab-error', (event) => {
   if (event.target !== shown() || shown().lab) return;
-  editor.showError(/** @type {CustomEvent} */ (event).detail);
-  enable();
+  // Of a link the element says why it failed, and the static table of the first story must not stand below that.
+  if (isLink(location.hash)) shown().replaceChildren();
+  else editor.showError(/** @type {CustomEvent} */ (event).detail);
+  for (const id of ['scenario', 'edit']) byId(id).removeAttribute('disabled');
+  void fetchTours(shelves).then(listScenarios);
 });
 receiveFiles({
   field: byId('file'),
@@ -459,7 +493,14 @@ window.addEventListener('popstate', ({ state }) => {
 document.addEventListener('lab-address', (event) => {
   // The address has come with a run that is open; without this its element would open it anew.
   if (history.state?.run === runs.shown().id) event.preventDefault();
-  else history.replaceState({ run: runs.shown().id }, '');
+  else if (isLink(location.hash) || NAMED.test(location.hash)) {
+    // A link that is pasted into the address bar opens as another run: the shown one stays open behind it.
+    event.preventDefault();
+    runs.shown().draft = editor.draft();
+    runs.open(null, { scenario: null, isEdited: false, seed: null, past: null, startAt: '' });
+    followNamedAddress();
+  }
+  history.replaceState({ ...history.state, run: runs.shown().id }, '');
 });
 document.addEventListener('lab-open', (event) => {
   // The run that is shown stays open, too.

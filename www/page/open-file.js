@@ -56,12 +56,13 @@ export function receiveFiles({ field, onText, showError }) {
 /**
  * Tries the text of a file.
  * @param {string} text
+ * @param {{settings?: string | null}} [stored] - given for the script of a saved run
  * @returns {Promise<{mistake: string} | {isTrace: boolean}>} what is wrong with it, with its place; or what it is
  */
-export async function examine(text) {
+export async function examine(text, stored = {}) {
   try {
     const { openLab } = await loadEngine();
-    const lab = await openLab(text, { engine: 'in-page' });
+    const lab = await openLab(text, { engine: 'in-page', ...stored });
     lab.dispose();
     return { isTrace: showsTrace(lab) };
   } catch (error) {

@@ -48,7 +48,7 @@ export function createRuns(first, id) {
   let all = [shown];
 
   /**
-   * @param {string} text
+   * @param {string | null} text - null: what the address leads to
    * @param {Pick<Run, 'scenario' | 'isEdited'> & {seed: string | null, past: import('../run/open.js').Past | null,
    *   startAt: string}} options - `seed`: for a script that names none; `past`: a run to be taken up again; `startAt`:
    *   a moment to stand at, or '' to play from the start
@@ -61,7 +61,7 @@ export function createRuns(first, id) {
     if (seed !== null) element.setAttribute('seed', seed);
     element.opener = shown.element.opener;
     element.past = past;
-    element.script = text;
+    if (text !== null) element.script = text;
     lastId += 1;
     const last = shown;
     shown = { id: lastId, element, scenario, isEdited, draft: null };

@@ -6,6 +6,7 @@
 import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
 import { showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
+import { captureRun } from '../run/capture.js';
 import { linkAt } from '../run/link.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
@@ -22,6 +23,7 @@ const AHEAD_MAX = 300;
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
+/** @typedef {import('../run/journal.js').JournalledLab} JournalledLab */
 
 /** So many frames and messages are in a space-time diagram. */
 const DIAGRAM = { frames: 40, messages: 160 };
@@ -141,6 +143,15 @@ async function itf(element) {
   return writeItf(element.script, lab.status().frames);
 }
 
+/** The file that the page and `consensus-lab run` open again. @param {ConsensusLab} element */
+async function savedRun(element) {
+  await element.pause();
+  const lab = /** @type {JournalledLab} */ (await element.ready);
+  const written = captureRun(lab, { isFree: element.isFree, address: '', ...element.shownView });
+  if ('error' in written) throw new Error(`This run cannot be saved: ${written.error}.`);
+  return written.text;
+}
+
 /** @param {Page} page */
 async function embed({ shown, scenario, copy }) {
   const element = shown();
@@ -151,7 +162,8 @@ async function embed({ shown, scenario, copy }) {
   const figureOf = async (/** @type {number} */ at) => {
     const frame = lab.frame({ frame: at });
     const cells = cellsOf(lab.setup, frame, columnsOf(lab, [frame]));
-    return { frame: at, sentence: frame.sentence, cells, link: await linkAt(link, frame) };
+    const fingerprint = /** @type {JournalledLab} */ (lab).fingerprints.at(frame.branch, frame.frame);
+    return { frame: at, sentence: frame.sentence, cells, link: await linkAt(link, { frame: at, fingerprint }) };
   };
   await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
 }
@@ -319,6 +331,7 @@ export function fillShare(room, page) {
     group('Save the space-time diagram', entry('SVG', svg(spaceTime)), entry('PNG', png(spaceTime))),
     group(
       'Save the whole run',
+      ...(isOurs ? [entry('Run with all branches', text('run.txt', savedRun))] : []),
       entry('Table (CSV)', async () =>
         save(fileName(shown(), 'csv'), new Blob([await csv(shown())], { type: 'text/csv' })),
       ),

@@ -70,18 +70,18 @@ export async function fetchTours(shelves) {
 /**
  * The menu: the runs that are open, the live cluster, tours, missions, all scenarios.
  * @param {Shelves} shelves
- * @param {import('../engine/messages.js').Setup} setup - of the shown run
+ * @param {import('../engine/messages.js').Setup | undefined} setup - of the shown run, if it has opened
  * @param {import('./runs.js').Run[]} others
  * @returns {import('./picker.js').Group[]}
  */
 export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others) {
   // What belongs to the shown protocol comes first, and of each its stories.
   const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
-    (protocol === setup.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
+    (protocol === setup?.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
   const scenarios = listed.toSorted((one, other) => rankOf(one) - rankOf(other));
-  for (const rule of setup.rules) ruleTitles.set(rule.id, rule.title);
+  for (const rule of setup?.rules ?? []) ruleTitles.set(rule.id, rule.title);
   const titleOf = (/** @type {Scenario} */ { protocol, group }) =>
-    `${setup.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
+    `${setup?.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
   const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
   /** @param {import('./picker.js').Shelf} shelf @param {import('./picker.js').Group[]} groups */
   const on = (shelf, groups) => groups.flatMap((group) => (group.entries.length === 0 ? [] : [{ ...group, shelf }]));
@@ -91,7 +91,11 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
       title: '',
       entries: [
         { id: '', words: 'Live cluster', search: '' },
-        { id: FILE, words: 'Open a file …', search: 'trace import itf quint apalache tla tlc etcd log script' },
+        {
+          id: FILE,
+          words: 'Open a file …',
+          search: 'saved run download trace import itf quint apalache tla tlc etcd log script',
+        },
       ],
     },
     ...(whyNoList === ''
@@ -100,7 +104,7 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
     ...on(
       'tours',
       [...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
-        title: `Tours: ${setup.protocols.find((one) => one.key === key)?.title ?? key}`,
+        title: `Tours: ${setup?.protocols.find((one) => one.key === key)?.title ?? key}`,
         entries: tours
           .filter(({ id }) => id.startsWith(`${key}/`))
           .map((tour) => tourEntry(tour, chaptersDone(tour.id).length)),

@@ -4,14 +4,17 @@
  * branches.
  */
 
+import { EngineError } from '../engine/engine-error.js';
+import { createFingerprints } from './fingerprints.js';
 import { isDecided } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./record.js').Action} Action */
 /** @typedef {import('./record.js').Record} Record */
 /**
- * `lastSeen`: the run as it was last seen, without asking the lab for anything: its core may be broken by then.
- * @typedef {Lab & {actions: () => Action[], lastSeen: () => Omit<Record, 'isFree' | 'address'>}} JournalledLab
+ * `lastSeen`: the run as it was last seen, without fingerprints. It asks the lab for nothing, whose core may be broken.
+ * @typedef {Lab & {actions: () => Action[], lastSeen: () => Omit<Record, 'isFree' | 'address'>,
+ *   fingerprints: ReturnType<typeof createFingerprints>}} JournalledLab
  */
 
 /**
@@ -36,9 +39,8 @@ export function withJournal(lab) {
   const actions = [];
   // A trace from elsewhere has its text here alone.
   const text = lab.setup.script || lab.script();
+  const settings = lab.settingsOf?.(text) ?? '';
   let seen = lab.status();
-  /** The frame that was looked at last. @type {{branch: number, frame: number, fingerprint: string} | null} */
-  let print = null;
   /** @param {import('../engine/messages.js').Status} status */
   const see = (status) => {
     seen = status;
@@ -47,23 +49,29 @@ export function withJournal(lab) {
   return {
     ...lab,
     actions: () => actions,
+    fingerprints: createFingerprints(lab),
     lastSeen() {
       const { version, title, seed } = lab.setup;
       const { branch, frame } = seen;
       const branches = seen.branches.map(({ frames, outcome }) => ({ frames, isDecided: isDecided(outcome) }));
-      // A frame that nobody has looked at has no fingerprint to be compared with.
-      const fingerprint = print?.branch === branch && print.frame === frame ? print.fingerprint : '';
-      return { version, title, script: text, seed, actions, branches, branch, frame, fingerprint };
+      return {
+        version,
+        title,
+        script: text,
+        settings,
+        seed,
+        actions,
+        branches,
+        branch,
+        frame,
+        columns: null,
+        fingerprint: '',
+      };
     },
     status: () => see(lab.status()),
     seek: (frame, branch) => see(lab.seek(frame, branch)),
     advance: (limits) => lab.advance(limits).then(see),
     finish: () => lab.finish().then(see),
-    frame(options) {
-      const frame = lab.frame(options);
-      if (options?.frame === undefined) print = frame;
-      return frame;
-    },
     async act(line, at = {}) {
       const { branch, frame, frames } = lab.status();
       const status = see(await lab.act(line, at));
@@ -86,44 +94,41 @@ export function withJournal(lab) {
 }
 
 /**
- * Plays a record again in a lab that was opened with its script and seed, and shows its frame.
+ * Replays a record in a lab that was opened with its script and seed, and shows its frame. It stops at the first action
+ * that cannot be repeated, because later ones refer to frames and branches that depend on it.
  * @param {Lab} lab
  * @param {Record} record
  * @param {AbortSignal} signal
- * @returns {Promise<Traces>}
- * @throws {Error} with a sentence where it leads elsewhere than when it was kept
+ * @returns {Promise<Traces & {failure: string}>} `failure`: what could not be repeated, or empty
  */
 export async function replay(lab, record, signal) {
   /** @type {Traces} */
   const traces = { forks: new Map(), struck: new Map(), removed: new Set(record.removed) };
-  for (const action of record.actions) {
-    await redo(lab, action, traces, signal);
+  let failure = '';
+  for (const [done, action] of record.actions.entries()) {
+    try {
+      await redo(lab, action, traces, signal);
+    } catch (error) {
+      if (signal.aborted || error instanceof EngineError) throw error;
+      const { length } = record.actions;
+      const why = /** @type {Error} */ (error).message;
+      failure = `The last ${length - done} of its ${length} actions could not be repeated. ${why}`;
+      break;
+    }
     signal.throwIfAborted();
   }
-  const { branches } = lab.status();
-  if (branches.length !== record.branches.length) {
-    throw new Error(
-      `played again it has ${branches.length} branches, ` +
-        `and ${record.branches.length} when it was kept${olderThan(lab, record)}.`,
-    );
-  }
-  for (const [branch, { frames, isDecided: wasDecided }] of record.branches.entries()) {
+  const count = lab.status().branches.length;
+  for (const [branch, { frames, isDecided: wasDecided }] of record.branches.slice(0, count).entries()) {
     lab.seek(0, branch);
     await runTo(lab, frames, signal);
     if (wasDecided && !isDecided(lab.status().outcome)) await lab.finish();
     signal.throwIfAborted();
-    const found = lab.status().frames;
-    if (found !== frames)
-      throw new Error(
-        `played again a branch of it has ${found} frames, and ${frames} when it was kept${olderThan(lab, record)}.`,
-      );
   }
-  const { frame } = lab.seek(record.frame, record.branch);
-  const isSame = record.fingerprint === '' || lab.frame().fingerprint === record.fingerprint;
-  if (frame !== record.frame || !isSame) {
-    throw new Error(`frame ${record.frame} has changed since it was saved${olderThan(lab, record)}.`);
-  }
-  return traces;
+  const shown = record.branch < count ? record.branch : 0;
+  lab.seek(record.frame, shown);
+  // A branch that is made later must not inherit the deletion of one that was never replayed.
+  for (const branch of traces.removed) if (branch >= count || branch === shown) traces.removed.delete(branch);
+  return { ...traces, failure };
 }
 
 /**
@@ -142,7 +147,7 @@ async function redo(lab, action, { forks, struck }, signal) {
   signal.throwIfAborted();
   const before = lab.seek(action.frame, action.branch);
   if (before.frame !== action.frame || before.frames !== action.frames)
-    throw new Error(`played again it does not come to frame ${action.frame}, where something was done.`);
+    throw new Error(`The run does not reach frame ${action.frame} as it did.`);
   if (action.do === 'act') {
     const { branch } = await lab.act(action.line, action.timeMs === null ? {} : { timeMs: action.timeMs });
     if (branch !== action.branch) forks.set(branch, before.timeMs);
@@ -153,11 +158,6 @@ async function redo(lab, action, { forks, struck }, signal) {
   const { name } = /** @type {import('../engine/messages.js').Branch} */ (before.branches[action.branch]);
   forks.set(branch, before.timeMs);
   struck.set(branch, { line, name, branch: action.branch, frame: action.frame });
-}
-
-/** @param {Lab} lab @param {Record} record */
-function olderThan({ setup }, { version }) {
-  return version === setup.version ? '' : ` by version ${version} of the lab; this is version ${setup.version}`;
 }
 
 /**

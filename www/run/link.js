@@ -1,14 +1,24 @@
 /**
- * Links to one moment of one run: what is to be kept comes in, a URL fragment goes out, and back. A fragment is
- * `#v1.` and base64url of: length (4 bytes), CRC-32 (4 bytes), deflated JSON. So a link that was cut or mistyped is
- * known as such.
+ * Encodes one moment of one run as a URL fragment, and decodes the fragments of every released version. A fragment is
+ * `#v2.` and base64url of: length (4 bytes), CRC-32 (4 bytes), deflated JSON. The length and the checksum tell a
+ * truncated link from a mistyped one. docs/links.md specifies the format.
  */
 
+import { isTrail } from './fingerprints.js';
+
 /**
- * `unit`: which frames were walked; `isFree`: no scenario was asked for, the cluster just ran; `seen`: what stood
- * around the moment.
- * @typedef {{version: string, script: string, frame: number, fingerprint: string, unit: 'key' | 'all', isFree: boolean,
- *   seen: Seen}} Kept
+ * What a link carries.
+ * @typedef {object} Kept
+ * @property {string} version - of the lab that made it; for messages only
+ * @property {string} script
+ * @property {string | null} settings - all rules and parameters; null in format 1, empty for an imported trace
+ * @property {number} frame
+ * @property {string[] | null} columns - those that the fingerprints cover; null in format 1
+ * @property {string} fingerprint - of the frame; empty if there is none to compare
+ * @property {import('./fingerprints.js').Trail | null} trail
+ * @property {'key' | 'all'} unit - which frames were walked
+ * @property {boolean} isFree - no scenario was asked for, the cluster just ran
+ * @property {Seen} seen
  */
 /**
  * `frames`: how far the branch was recorded; `isEnded`: all that the scenario expects was decided; `branch`: its name;
@@ -17,12 +27,16 @@
  */
 /** @typedef {{kept: Kept} | {error: string}} Reading */
 
-const PREFIX = 'v1.';
+const FORMAT = 2;
+/** The start of a link of any format, or what is left of it. */
+const PREFIX = /^v(\d*)(?:\.|$)/;
 /** A fragment longer than this is no link of ours, and what it unpacks to has a bound too. */
 const CHARS_MAX = 200_000;
 const BYTES_MAX = 2_000_000;
 
-const TOO_LONG = 'This run is too long for a link. Save it, and pass on the file.';
+const TOO_LONG = 'This run is too long for a link. Download it, and pass on the file.';
+const INCOMPLETE = 'This link is incomplete. Copy all of it.';
+const DAMAGED = 'This link is damaged. Copy it again.';
 
 /**
  * @param {Kept} kept
@@ -30,9 +44,7 @@ const TOO_LONG = 'This run is too long for a link. Save it, and pass on the file
  * @throws {Error} with a sentence, where nobody could read it
  */
 export async function writeLink(kept) {
-  const bytes = new TextEncoder().encode(
-    JSON.stringify([kept.version, kept.script, kept.frame, kept.fingerprint, kept.unit, kept.isFree, kept.seen]),
-  );
+  const bytes = new TextEncoder().encode(JSON.stringify(kept));
   if (bytes.length > BYTES_MAX) throw new Error(TOO_LONG);
   const packed = await through(bytes, new CompressionStream('deflate-raw'));
   const whole = new Uint8Array(8 + packed.length);
@@ -40,32 +52,31 @@ export async function writeLink(kept) {
   view.setUint32(0, packed.length);
   view.setUint32(4, crc32(packed));
   whole.set(packed, 8);
-  const fragment = `${PREFIX}${toBase64Url(whole)}`;
+  const fragment = `v${FORMAT}.${toBase64Url(whole)}`;
   if (fragment.length > CHARS_MAX) throw new Error(TOO_LONG);
   return `#${fragment}`;
 }
 
+/** Whether a fragment is meant as a link, intact or not. @param {string} fragment - with its `#` */
+export function isLink(fragment) {
+  return PREFIX.test(fragment.slice(1));
+}
+
 /**
  * @param {string} fragment - with or without its `#`
- * @param {string | null} version - of the core that reads; null: any
  * @returns {Promise<Reading | null>} null where the fragment is no link to a moment at all
  */
-export async function readLink(fragment, version) {
+export async function readLink(fragment) {
   const text = fragment.replace(/^#/, '');
-  if (!/^v\d*(\.|$)/.test(text)) return null;
-  if (!text.startsWith(PREFIX)) {
-    if (PREFIX.startsWith(text))
-      return {
-        error: 'This link is incomplete. Copy all of it.',
-      };
-    return {
-      error: 'This link is of a kind that this page does not know; a newer version of the lab may have made it.',
-    };
-  }
+  const [prefix, digits] = PREFIX.exec(text) ?? [];
+  if (prefix === undefined) return null;
+  const format = Number(digits);
+  if (format > FORMAT) return { error: `This link has format ${digits}, which needs a newer version of the lab.` };
+  if (format === 0) return { error: prefix === text ? INCOMPLETE : DAMAGED };
   if (text.length > CHARS_MAX) return { error: 'This link is too long to be one of this page.' };
-  const whole = fromBase64Url(text.slice(PREFIX.length));
+  const whole = fromBase64Url(text.slice(prefix.length));
   if (!whole) return { error: 'This link is damaged: it has characters that no link has. Copy it again.' };
-  if (whole.length < 8) return { error: 'This link is incomplete. Copy all of it.' };
+  if (whole.length < 8) return { error: INCOMPLETE };
   const view = new DataView(whole.buffer);
   const packed = whole.subarray(8);
   const wanted = view.getUint32(0);
@@ -74,10 +85,13 @@ export async function readLink(fragment, version) {
       error: `This link is incomplete: ${packed.length} of its ${wanted} bytes are here. Copy all of it.`,
     };
   }
-  if (packed.length > wanted || crc32(packed) !== view.getUint32(4)) {
-    return { error: 'This link is damaged. Copy it again.' };
+  if (packed.length > wanted || crc32(packed) !== view.getUint32(4)) return { error: DAMAGED };
+  try {
+    const json = JSON.parse(new TextDecoder().decode(await through(packed, new DecompressionStream('deflate-raw'))));
+    return validated(format === 1 ? fromFormat1(json) : json);
+  } catch {
+    return { error: DAMAGED };
   }
-  return unpack(packed, version);
 }
 
 /**
@@ -87,47 +101,33 @@ export async function readLink(fragment, version) {
  */
 export async function linkAt(url, { frame, fingerprint }) {
   const [page = '', fragment = ''] = url.split('#');
-  const reading = await readLink(fragment, null);
+  const reading = await readLink(fragment);
   return reading && 'kept' in reading ? page + (await writeLink({ ...reading.kept, frame, fingerprint })) : url;
 }
 
 /**
- * @param {Uint8Array} packed
- * @param {string | null} version
- * @returns {Promise<Reading>}
+ * Format 1 is an array. Its fingerprint hashed internal state, which no other version can reproduce.
+ * @param {unknown[]} fields
  */
-async function unpack(packed, version) {
-  try {
-    const bytes = await through(packed, new DecompressionStream('deflate-raw'));
-    const [made, script, frame, fingerprint, unit, isFree, seen] = JSON.parse(new TextDecoder().decode(bytes));
-    const isWhole =
-      typeof made === 'string' &&
-      typeof script === 'string' &&
-      Number.isSafeInteger(frame) &&
-      frame >= 0 &&
-      typeof fingerprint === 'string';
-    if (!isWhole) return { error: 'This link does not point into a run.' };
-    if (version !== null && made !== version) {
-      return {
-        error:
-          `This link was made with version ${made} of the lab; ` +
-          `this is version ${version}, in which the same run may go another way.`,
-      };
-    }
-    return {
-      kept: {
-        version: made,
-        script,
-        frame,
-        fingerprint,
-        unit: unit === 'all' ? 'all' : 'key',
-        isFree: isFree === true,
-        seen: seenOf(seen, frame),
-      },
-    };
-  } catch {
-    return { error: 'This link is damaged. Copy it again.' };
-  }
+function fromFormat1([version, script, frame, , unit, isFree, seen]) {
+  return { version, script, settings: null, frame, columns: null, fingerprint: '', trail: null, unit, isFree, seen };
+}
+
+/**
+ * @param {any} fields
+ * @returns {Reading}
+ */
+function validated({ version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen }) {
+  const isValid =
+    [version, script, fingerprint].every((text) => typeof text === 'string') &&
+    (settings === null || typeof settings === 'string') &&
+    Number.isSafeInteger(frame) &&
+    frame >= 0 &&
+    (columns === null || (Array.isArray(columns) && columns.every((id) => typeof id === 'string'))) &&
+    (trail === null || isTrail(trail));
+  if (!isValid) return { error: 'This link does not point into a run.' };
+  const view = { unit: unit === 'all' ? unit : 'key', isFree: isFree === true, seen: seenOf(seen, frame) };
+  return { kept: { version, script, settings, frame, columns, fingerprint, trail, ...view } };
 }
 
 /**

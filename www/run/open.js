@@ -3,24 +3,24 @@
  * there is to say about it.
  */
 
-import { replay, runTo, withJournal } from './journal.js';
+import { runTo, withJournal } from './journal.js';
 import { isMoment, toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
-import { inTime } from '../engine/engine-error.js';
+import { EngineError, inTime } from '../engine/engine-error.js';
 import { readLink } from './link.js';
 import { nearest } from './nearest.js';
-import { isDecided } from './verdict.js';
+import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /**
  * @typedef {(script: string, options?: {engine?: 'workers' | 'in-page', seed?: string, transport?: string, signal?:
- *   AbortSignal, onOutline?: Wanted['onOutline']}) => Promise<Lab>} OpenLab
+ *   AbortSignal, onOutline?: Wanted['onOutline'], settings?: string | null}) => Promise<Lab>} OpenLab
  */
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
  * @typedef {{openLab: OpenLab, listScenarios?: () => Promise<Scenario[]>,
- *   coreVersion?: () => Promise<string>, listTours?: () => Promise<import('../engine/messages.js').Tour[]>,
+ *   listTours?: () => Promise<import('../engine/messages.js').Tour[]>,
  *   listHarms?: () => Promise<Record<string, Record<string, import('../engine/messages.js').Harm>>>}} Engine
  */
 
@@ -45,8 +45,11 @@ import { isDecided } from './verdict.js';
  */
 
 /**
- * A run that was kept: its record, null where there is none after all, and who hears why it cannot be continued.
- * @typedef {{record: Promise<import('./record.js').Record | null>, refuse: (why: string) => void}} Past
+ * A saved run to be reopened.
+ * @typedef {object} Past
+ * @property {Promise<import('./record.js').Record | null>} record - null if there is none after all
+ * @property {(why: string) => void} refuse - called if it cannot be opened
+ * @property {() => void} [onDiffer] - called if it opens, but not as it was saved
  */
 
 /**
@@ -63,8 +66,6 @@ import { isDecided } from './verdict.js';
 
 /** The dice of a scenario that comes with the lab and names no seed: everybody who opens it sees the same frames. */
 export const CATALOGUE_SEED = '1';
-/** A link or an attribute that wants a frame beyond this is not followed to the end. */
-const FRAMES_MAX = 1_000_000;
 
 /**
  * @param {Wanted} wanted
@@ -76,25 +77,35 @@ export async function openWanted(wanted, signal) {
   const record = (await wanted.past?.record) ?? null;
   if (record) {
     try {
-      return await openPast(engine, wanted, record, signal);
+      const opened = await reopen(engine, wanted, record, signal, (lab) => reopenRecord(lab, record, signal));
+      if (opened.notices.length > 0) wanted.past?.onDiffer?.();
+      return opened;
     } catch (error) {
       if (signal.aborted) throw error;
       wanted.past?.refuse(sentenceOf(error));
     }
   }
-  const reading =
-    wanted.fragment === '' ? null : await readLink(wanted.fragment, (await engine.coreVersion?.()) ?? null);
-  if (reading && 'kept' in reading) {
-    try {
-      return await openKept(engine, wanted, reading.kept, signal);
-    } catch (error) {
-      if (signal.aborted) throw error;
-      const words = `The run of this link cannot be played here: ${sentenceOf(error)}`;
-      return { ...(await openPlain(engine, wanted, signal)), notices: [words] };
-    }
+  const reading = await readLink(wanted.fragment);
+  if (!reading) return openPlain(engine, wanted, signal);
+  if ('error' in reading) throw linkError(reading.error);
+  const link = reading.kept;
+  try {
+    return await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
+  } catch (error) {
+    // A core that failed to load says nothing about the link, and can be tried again.
+    if (signal.aborted || error instanceof EngineError) throw error;
+    const cause = `The run of this link cannot be played here. ${sentenceOf(error)}`;
+    throw linkError(`${cause} The link was made with version ${link.version} of the lab.`, link.script);
   }
-  const opened = await openPlain(engine, wanted, signal);
-  return { ...opened, notices: reading ? [reading.error] : [] };
+}
+
+/**
+ * The element shows this in the run's place, and leaves the address as it is.
+ * @param {string} message
+ * @param {string} [details] - the link's script, so that it can still be read and copied
+ */
+function linkError(message, details = '') {
+  return Object.assign(new Error(message), { details });
 }
 
 /**
@@ -106,57 +117,22 @@ export async function loadEngine() {
 }
 
 /**
+ * Opens the script of a link or a saved run with the settings that it recorded.
  * @param {Engine} engine
  * @param {Wanted} wanted
- * @param {import('./record.js').Record} record
+ * @param {{script: string, settings: string | null, seed?: string}} stored
  * @param {AbortSignal} signal
- * @returns {Promise<Opened>}
+ * @param {(lab: Opened['lab']) => Promise<Opened>} play
  */
-async function openPast(engine, wanted, record, signal) {
-  const lab = withJournal(
-    await engine.openLab(record.script, engineOptions({ ...wanted, seed: record.seed }, signal, true)),
-  );
+async function reopen(engine, wanted, { script, settings, seed }, signal, play) {
+  const options = { ...engineOptions({ ...wanted, seed: seed ?? null }, signal), settings };
+  const lab = withJournal(await engine.openLab(script, options));
   try {
-    const traces = await replay(lab, record, signal);
-    const { isFree, tab = '', unit = null } = record;
-    return { lab, notices: [], unit, tab, isPlaced: true, isLinked: true, isFree, traces };
+    return await play(lab);
   } catch (error) {
     lab.dispose();
     throw error;
   }
-}
-
-/**
- * @param {Engine} engine
- * @param {Wanted} wanted
- * @param {import('./link.js').Kept} kept
- * @param {AbortSignal} signal
- */
-async function openKept(engine, wanted, kept, signal) {
-  const lab = withJournal(await engine.openLab(kept.script, engineOptions(wanted, signal, false)));
-  await runTo(lab, Math.min(kept.seen.frames, FRAMES_MAX), signal, wanted.watcher);
-  const isStopped = wanted.watcher?.isEnough() ?? false;
-  if (kept.seen.isEnded && !isStopped && !isDecided(lab.status().outcome)) await lab.finish();
-  if (kept.seen.branch !== '') lab.rename(0, kept.seen.branch);
-  const status = lab.seek(kept.frame);
-  /** @type {string[]} */
-  const notices = [];
-  if (status.frame !== kept.frame) {
-    const ends = isStopped ? 'was stopped' : 'ends';
-    notices.push(`The link leads to frame ${kept.frame}, but this run ${ends} at frame ${status.frame}.`);
-  } else if (kept.fingerprint !== '' && lab.frame().fingerprint !== kept.fingerprint) {
-    notices.push(`Frame ${kept.frame} has changed since this link was made.`);
-  }
-  return {
-    lab,
-    notices,
-    unit: kept.unit,
-    tab: kept.seen.tab,
-    isPlaced: true,
-    isLinked: true,
-    isFree: kept.isFree,
-    traces: null,
-  };
 }
 
 /**
@@ -169,9 +145,7 @@ async function openPlain(engine, wanted, signal) {
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
-  const lab = withJournal(
-    await engine.openLab(script, { ...engineOptions({ ...wanted, seed }, signal, true), ...over }),
-  );
+  const lab = withJournal(await engine.openLab(script, { ...engineOptions({ ...wanted, seed }, signal), ...over }));
   const isFree = script.trim() === '' || (lab.setup.endMs === null && lab.setup.verdict === null);
   try {
     for (const [, id, , state] of wanted.rules.matchAll(/([\w-]+)(:(on|off))?/g))
@@ -230,14 +204,13 @@ export async function toOpening(lab, signal) {
 /**
  * @param {Wanted} wanted
  * @param {AbortSignal} signal
- * @param {boolean} isSeeded
  */
-function engineOptions({ engine, seed, onOutline }, signal, isSeeded) {
+function engineOptions({ engine, seed, onOutline }, signal) {
   return {
     signal,
     ...(onOutline ? { onOutline } : {}),
     ...(engine ? { engine } : {}),
-    ...(isSeeded && seed ? { seed } : {}),
+    ...(seed ? { seed } : {}),
   };
 }
 

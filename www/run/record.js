@@ -1,9 +1,10 @@
 /**
- * The record of a run that can be taken up again: script, seed and all actions come in, a text goes out, and back. Its
- * first line has the length and the CRC-32 of the rest, so that a record that was cut or changed is known as such. No
- * state of a node is in it: the run is played again, and the fingerprint tells whether the frame is the same.
+ * Encodes a run with all its branches as text, and decodes the saved runs of every released version. The first line has
+ * the format number, and the length and CRC-32 of the JSON that follows. No node state is stored: the actions are
+ * replayed, and fingerprints tell whether the result is the same. docs/links.md specifies the format.
  */
 
+import { isTrail } from './fingerprints.js';
 import { crc32 } from './link.js';
 
 /**
@@ -19,14 +20,16 @@ import { crc32 } from './link.js';
  * @property {string} version - of the lab that made it
  * @property {string} title
  * @property {string} script - as it was opened
+ * @property {string | null} settings - all rules and parameters; for format 1 see `fromFormat1`
  * @property {string} seed
  * @property {boolean} isFree - no scenario was asked for, the cluster just ran
  * @property {Action[]} actions - in the order in which they were done
- * @property {{frames: number, isDecided: boolean}[]} branches - how far each was recorded, and whether all that is
- *   expected of it was decided
+ * @property {{frames: number, isDecided: boolean, trail?: import('./fingerprints.js').Trail}[]} branches - how far
+ *   each was recorded, whether all that is expected of it was decided, and its fingerprints
  * @property {number} branch - the shown one
  * @property {number} frame - the shown one
- * @property {string} fingerprint - of the shown frame, with the disks of all nodes
+ * @property {string[] | null} columns - those that the fingerprints cover; null if there are none to compare
+ * @property {string} fingerprint - of the shown frame
  * @property {string} address - the fragment of the page's address then
  * @property {string} [tab] - the shown view
  * @property {'key' | 'all'} [unit] - which frames were walked
@@ -34,6 +37,8 @@ import { crc32 } from './link.js';
  */
 
 /** @typedef {{record: Record} | {error: string}} Reading */
+
+const FORMAT = 2;
 
 /** A text longer than this is neither written nor read. */
 export const CHARS_MAX = 2_000_000;
@@ -51,7 +56,12 @@ export function writeRecord(record) {
   const body = JSON.stringify(record);
   if (body.length > CHARS_MAX)
     return { error: `its record has ${body.length} characters, and ${CHARS_MAX} is the most that is kept` };
-  return { text: `consensus-lab run 1 ${body.length} ${sumOf(body)}\n${body}` };
+  return { text: `consensus-lab run ${FORMAT} ${body.length} ${sumOf(body)}\n${body}` };
+}
+
+/** Whether a text claims to be a saved run, intact or not. @param {string} text */
+export function isSavedRun(text) {
+  return text.startsWith('consensus-lab run ');
 }
 
 /**
@@ -64,21 +74,22 @@ export function readRecord(stored) {
   const head = /^consensus-lab run (\d+) (\d+) ([0-9a-f]{8})(?:\n|$)/.exec(stored);
   if (!head) return { error: 'it is no record of this lab' };
   const [line, kind, length, sum] = head;
-  if (kind !== '1')
-    return { error: 'it is of a kind that this page does not know; a newer version of the lab may have made it' };
-  const body = stored.slice(line.length);
+  if (Number(kind) > FORMAT) return { error: `it has format ${kind}, which needs a newer version of the lab` };
+  if (Number(kind) === 0) return { error: 'it is no record of this lab' };
+  // An editor may have added a line ending to a downloaded file.
+  const body = stored.slice(line.length).trimEnd();
   if (Math.max(body.length, Number(length)) > CHARS_MAX)
     return { error: `it is longer than the ${CHARS_MAX} characters of a record` };
   if (body.length < Number(length))
     return { error: `it is incomplete: ${body.length} of its ${length} characters are there` };
   if (sumOf(body) !== sum) return { error: 'it is damaged: its check sum does not fit' };
-  return unpack(body);
+  return unpack(body, Number(kind));
 }
 
-/** @param {string} body @returns {Reading} */
-function unpack(body) {
+/** @param {string} body @param {number} format @returns {Reading} */
+function unpack(body, format) {
   try {
-    const record = /** @type {Record} */ (JSON.parse(body));
+    const record = /** @type {Record} */ (format === 1 ? fromFormat1(JSON.parse(body)) : JSON.parse(body));
     if (!isRecord(record)) return { error: 'it holds something that is no run' };
     const frames = framesOf(record);
     return frames > FRAMES_MAX
@@ -87,6 +98,15 @@ function unpack(body) {
   } catch {
     return { error: 'it holds something that is no run' };
   }
+}
+
+/**
+ * Format 1 records no settings, and its fingerprint hashed internal state. The first release called the actions
+ * `deeds`; with that word as the settings, the core plays by the rules of that release.
+ * @param {any} fields
+ */
+function fromFormat1({ deeds, ...fields }) {
+  return { actions: deeds, ...fields, settings: deeds ? 'deeds' : null, columns: null, fingerprint: '' };
 }
 
 /** @param {Record} record */
@@ -99,6 +119,8 @@ function isRecord(record) {
   const texts = ['version', 'title', 'script', 'seed', 'fingerprint', 'address'];
   return (
     texts.every((name) => typeof record[name] === 'string') &&
+    (record.settings === null || typeof record.settings === 'string') &&
+    (record.columns === null || isListOf(record.columns, (id) => typeof id === 'string')) &&
     ['string', 'undefined'].includes(typeof record.tab) &&
     ['key', 'all', undefined].includes(record.unit) &&
     (record.removed === undefined || isListOf(record.removed, isIndex)) &&
@@ -117,7 +139,11 @@ function isListOf(value, isOne) {
 
 /** @param {any} branch */
 function isBranch(branch) {
-  return isIndex(branch.frames) && typeof branch.isDecided === 'boolean';
+  return (
+    isIndex(branch.frames) &&
+    typeof branch.isDecided === 'boolean' &&
+    (branch.trail === undefined || isTrail(branch.trail))
+  );
 }
 
 /** @param {any} action */

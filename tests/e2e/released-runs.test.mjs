@@ -1,0 +1,42 @@
+// The links and saved runs of every release, in the real page.
+
+import assert from 'node:assert/strict';
+import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
+import { PAGE, eachBrowser } from './harness.mjs';
+import { drop, textsOf, until, untilHead } from './lab.mjs';
+
+async function assertOpens(page, fixture) {
+  await until(page, (element) => element.lab && element.lab !== window.before);
+  assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
+  assert.deepEqual(await textsOf(page, '.notice span'), fixture.notices, fixture.name);
+}
+
+for (const { release, links, records } of releases) {
+  eachBrowser(`the links and downloaded runs of ${release} open as they were`, async ({ open }) => {
+    const [first, ...others] = links;
+    const page = await open(PAGE + first.fragment);
+    await assertOpens(page, first);
+    for (const link of others) {
+      await page.evaluate((fragment) => void location.assign(fragment), link.fragment);
+      await assertOpens(page, link);
+    }
+    for (const record of records) {
+      await drop(page, record.text);
+      await assertOpens(page, record);
+    }
+  });
+
+  eachBrowser(`a run that ${release} left in the browser is continued`, async ({ open, url }) => {
+    const record = records.find(({ shows }) => shows.branches.length > 1);
+    const page = await open('/tests/fixture/blank.html');
+    await page.evaluate(async (text) => {
+      const { createStore, set } = await import('/pkg/lib/idb-keyval.js');
+      await set('run', text, createStore('consensus-lab', 'runs'));
+      localStorage.setItem('consensus-lab.stored', 'yes');
+    }, record.text);
+    await page.goto(url + PAGE);
+    await assertOpens(page, record);
+    await untilHead(page);
+    assert.equal(await page.$eval('#kept', (offer) => offer.hidden), true);
+  });
+}

@@ -1,0 +1,154 @@
+// Links and saved runs on the real cores: those of every release open as they were, and one that plays differently
+// says from which frame on.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { openLab } from '../../www/engine/lab.js';
+import { captureLink, captureRun } from '../../www/run/capture.js';
+import { runTo, withJournal } from '../../www/run/journal.js';
+import { readLink, writeLink } from '../../www/run/link.js';
+import { openWanted } from '../../www/run/open.js';
+import { readRecord } from '../../www/run/record.js';
+import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
+
+globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
+
+const alive = () => new AbortController().signal;
+const VIEW = { unit: 'key', tab: 'state', isFree: true, hasActions: false };
+const RAFT = 'protocol raft\nnodes a b c\nseed 1\n';
+
+function open(given) {
+  const nothing = { text: null, scenario: null, src: null, seed: null, transport: null, frame: null, opener: null };
+  return openWanted(
+    { ...nothing, engine: 'in-page', rules: '', startAt: '', fragment: '', past: null, ...given },
+    alive(),
+  );
+}
+
+const openRecord = (record, onDiffer) =>
+  open({ past: { record: Promise.resolve(record), refuse: assert.fail, onDiffer } });
+
+async function played(script, frames, shown = frames) {
+  const lab = withJournal(await openLab(script, { engine: 'in-page' }));
+  await runTo(lab, frames, alive());
+  lab.seek(shown);
+  return lab;
+}
+
+/** Opens a link of this lab after a change that stands for a different version. */
+async function reopened(lab, change) {
+  const { kept } = await readLink(await captureLink(lab, VIEW));
+  return open({ fragment: await writeLink({ ...kept, ...change(kept) }) });
+}
+
+for (const { release, links, records } of releases) {
+  test(`the links and saved runs of ${release} open as they were`, async () => {
+    assert.ok(links.length > 0 && records.length > 0);
+    for (const fixture of [...links, ...records]) {
+      const { fragment, text } = fixture;
+      const { lab, notices } = await (text ? openRecord(readRecord(text).record) : open({ fragment }));
+      assertShows(shownBy(lab), fixture);
+      assert.deepEqual(notices, fixture.notices, fixture.name);
+      lab.dispose();
+    }
+  });
+}
+
+test('a link of any version opens without a notice if it shows the same', async () => {
+  const lab = await played(RAFT, 80, 50);
+  for (const version of ['0.0.1', '99.0.0']) {
+    const opened = await reopened(lab, () => ({ version }));
+    assert.deepEqual([shownBy(opened.lab), opened.notices], [shownBy(lab), []]);
+  }
+});
+
+test('a link plays with the settings that it recorded, whatever the defaults have become', async () => {
+  const lab = await played(`${RAFT}rules -pre_vote\nparams heartbeat=1s\nnetwork latency=7ms\nspacing 1s\n`, 80);
+  const opened = await reopened(lab, ({ settings }) => ({
+    script: RAFT,
+    settings: settings.replace(' -pre_vote', ''),
+  }));
+  assert.deepEqual([shownBy(opened.lab), opened.notices], [shownBy(lab), []]);
+});
+
+test('columns that a reader adds, or a later version, do not count', async () => {
+  const lab = await played(RAFT, 80);
+  lab.compute(['term is 1']);
+  assert.deepEqual((await reopened(lab, () => ({}))).notices, []);
+  const columns = ['log', 'role'];
+  const fingerprint = lab.viewFingerprints(0, columns, [80])[0].toString(16).padStart(8, '0');
+  assert.deepEqual((await reopened(lab, () => ({ columns, fingerprint, trail: null }))).notices, []);
+  assert.deepEqual((await reopened(lab, () => ({ columns: ['mood'] }))).notices, [
+    'This run cannot be compared with the linked one. This version has no column “mood”.',
+  ]);
+});
+
+test('a link whose run differs opens and names the first frame that does, before or behind the shown one', async () => {
+  for (const shown of [10, 37, 70]) {
+    const lab = await played(RAFT, 80, shown);
+    const opened = await reopened(lab, ({ script }) => ({
+      version: '0.0.1',
+      script: `${script}at frame 37 pause b\n`,
+    }));
+    const versions = `It was made with version 0.0.1; this is version ${lab.setup.version}.`;
+    assert.deepEqual(opened.notices, [`This run differs from the linked one from frame 37 on. ${versions}`]);
+    assert.equal(opened.lab.status().frame, shown);
+  }
+});
+
+test('in a long run the difference is narrowed down, and the link stays short', async () => {
+  const lab = await played(RAFT, 5000);
+  assert.ok((await captureLink(lab, VIEW)).length < 2000);
+  const { notices } = await reopened(lab, ({ script }) => ({ script: `${script}at frame 1000 crash b\n` }));
+  assert.deepEqual(notices, ['This run differs from the linked one from a frame between 993 and 1008 on.']);
+});
+
+test('a run that now ends before the linked frame says so', async () => {
+  const lab = await played(RAFT, 80);
+  const crashes = 'at frame 30 crash a\nat frame 31 crash b\nat frame 32 crash c\n';
+  const { notices } = await reopened(lab, ({ script }) => ({ script: script + crashes }));
+  assert.match(notices[0], /^This run differs .* from frame 30 on\. The link leads to frame 80, but this run ends at/);
+});
+
+test('an expectation that this version rejects is a warning, and an action that it rejects is an error', async () => {
+  const lab = await played(RAFT, 40);
+  const opened = await reopened(lab, ({ script }) => ({ script: `${script}run 99s\nexpect mood a is good\n` }));
+  assert.deepEqual(shownBy(opened.lab), shownBy(lab));
+  assert.match(opened.notices.join(), /^The line “expect mood a is good” is ignored\./);
+  await assert.rejects(
+    reopened(lab, ({ script }) => ({ script: `${script}at 1s dance a\n` })),
+    { message: /^The run of this link cannot be played here\. .*dance/, details: /at 1s dance a/ },
+  );
+});
+
+test('no other run stands in for a link that cannot be read', async () => {
+  const link = await captureLink(await played(RAFT, 40), VIEW);
+  await assert.rejects(open({ fragment: link.slice(0, 200), text: RAFT }), /This link is incomplete/);
+});
+
+test('a run whose script has outgrown the limits gets no link that could not be opened', async () => {
+  const lab = await played(RAFT, 5);
+  const long = { ...lab, script: () => RAFT + 'at 1s merge\n'.repeat(5000) };
+  await assert.rejects(captureLink(long, VIEW), /^Error: This run does not fit into a link\. .* Download it/);
+});
+
+test('a saved run that differs opens with all branches, and names the one that does', async () => {
+  const lab = await played(RAFT, 60, 20);
+  await lab.act('crash b');
+  lab.rename(1, 'without b');
+  await runTo(lab, 50, alive());
+  lab.seek(30, 0);
+  const { record } = readRecord(captureRun(lab, { isFree: true, address: '' }).text);
+  assert.deepEqual((await openRecord(record, assert.fail)).notices, []);
+
+  let calls = 0;
+  const [crash, rename] = record.actions;
+  const other = await openRecord({ ...record, actions: [{ ...crash, line: 'crash c' }, rename] }, () => calls++);
+  assert.deepEqual(other.notices, ['The branch “without b” differs from the saved one from frame 21 on.']);
+  assert.deepEqual([shownBy(other.lab), calls], [shownBy(lab), 1]);
+
+  const cut = await openRecord({ ...record, actions: [{ ...crash, line: 'restart b' }, rename] });
+  assert.match(cut.notices.join(), /^The last 2 of its 2 actions could not be repeated\. /);
+  assert.deepEqual(shownBy(cut.lab).rows, shownBy(lab).rows);
+});

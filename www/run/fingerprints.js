@@ -1,0 +1,112 @@
+/**
+ * Detects whether a replayed run still shows what it showed when it was linked or saved, and from which frame on it
+ * does not. The core computes the fingerprint of a frame; this module chooses the frames. See docs/links.md.
+ */
+
+/** @typedef {import('../engine/messages.js').Lab} Lab */
+
+/**
+ * The low byte of the fingerprint of every `step`-th frame of a branch and of its last frame, in hexadecimal.
+ * @typedef {{step: number, hex: string}} Trail
+ */
+
+/**
+ * What is known of a branch as it was stored.
+ * @typedef {object} StoredBranch
+ * @property {string[] | null} columns - the ids that the fingerprints cover; null if there are none to compare
+ * @property {number} frames
+ * @property {Trail | null} trail
+ * @property {{frame: number, fingerprint: string} | null} shown - the frame that was shown, if it is on this branch
+ */
+
+/** The first difference lies at one of these frames. @typedef {{first: number, last: number}} FrameRange */
+
+/** A trail has at most this many frames, which keeps a link short. Up to this length it has every frame. */
+const SAMPLES_MAX = 512;
+/** In a large cluster it has fewer, so that writing a link stays quick: frames times nodes. */
+const ROWS_MAX = 4096;
+/** The page handles input after verifying for this long. */
+const SLICE_MS = 30;
+
+/** @param {Lab} lab - freshly opened: columns that a reader adds later are not covered */
+export function createFingerprints(lab) {
+  const columns = lab.setup.columns.map(({ id }) => id);
+  /** A recorded frame never changes. By branch, then frame. @type {Map<number, Map<number, number>>} */
+  const cache = new Map();
+
+  /** @param {number} branch @param {number[]} frames @returns {number[]} empty if the engine has no fingerprints */
+  function compute(branch, frames) {
+    if (!lab.viewFingerprints) return [];
+    const known = cache.get(branch) ?? new Map();
+    cache.set(branch, known);
+    const missing = frames.filter((frame) => !known.has(frame));
+    const found = missing.length === 0 ? [] : lab.viewFingerprints(branch, columns, missing);
+    for (const [index, frame] of missing.entries()) known.set(frame, found[index]);
+    return frames.map((frame) => known.get(frame));
+  }
+
+  return {
+    columns,
+    /** The fingerprint of one frame. @param {number} branch @param {number} frame */
+    at: (branch, frame) => toHex(compute(branch, [frame]), 8),
+    /** @param {number} branch @param {number} frames - the length of the branch @returns {Trail} */
+    trail(branch, frames) {
+      const nodes = lab.frame({ frame: lab.status().frames }).rows.length;
+      const samples = Math.min(SAMPLES_MAX, Math.ceil(ROWS_MAX / nodes));
+      // With a power of two, a branch that grows reuses the samples that it has.
+      const step = 2 ** Math.ceil(Math.log2(Math.max(1, frames / samples)));
+      return { step, hex: toHex(compute(branch, sampledFrames(step, frames)), 2) };
+    },
+  };
+}
+
+/** @param {number[]} fingerprints @param {number} digits - how many of the last digits of each are kept */
+function toHex(fingerprints, digits) {
+  return fingerprints.map((bits) => bits.toString(16).padStart(8, '0').slice(-digits)).join('');
+}
+
+/** @param {number} step @param {number} frames */
+function sampledFrames(step, frames) {
+  const length = Math.min(SAMPLES_MAX, Math.ceil(frames / step));
+  return Array.from({ length }, (_, index) => Math.min((index + 1) * step, frames));
+}
+
+/** @param {any} value @returns {value is Trail} */
+export function isTrail(value) {
+  const { step, hex } = value ?? {};
+  return Number.isSafeInteger(step) && step > 0 && typeof hex === 'string' && /^([0-9a-f]{2})*$/.test(hex);
+}
+
+/**
+ * Compares a replayed branch with the stored one.
+ * @param {Lab} lab
+ * @param {number} branch
+ * @param {StoredBranch} stored
+ * @param {AbortSignal} signal
+ * @returns {Promise<FrameRange | null>} null if no difference is found
+ * @throws {Error} if the lab lacks one of the columns
+ */
+export async function firstDifference(lab, branch, { columns, frames, trail, shown }, signal) {
+  const reached = lab.status().branches[branch]?.frames ?? 0;
+  const sampled = trail ? sampledFrames(trail.step, frames) : [];
+  const checks = sampled.map((frame, index) => ({ frame, fingerprint: trail?.hex.slice(2 * index, 2 * index + 2) }));
+  if (shown) checks.unshift(shown);
+  let first = 1;
+  let sliceEnd = performance.now() + SLICE_MS;
+  for (const { frame, fingerprint } of checks.sort((one, other) => one.frame - other.frame)) {
+    if (!columns || !lab.viewFingerprints || !fingerprint || frame > reached) continue;
+    const found = toHex(lab.viewFingerprints(branch, columns, [frame]), fingerprint.length);
+    if (found !== fingerprint) return { first: Math.min(first, frame), last: frame };
+    first = frame + 1;
+    if (performance.now() < sliceEnd) continue;
+    await new Promise((resolve) => setTimeout(resolve));
+    signal.throwIfAborted();
+    sliceEnd = performance.now() + SLICE_MS;
+  }
+  return reached < frames ? { first, last: reached + 1 } : null;
+}
+
+/** "from frame 37 on" @param {FrameRange} range */
+export function fromFrame({ first, last }) {
+  return first === last ? `from frame ${first} on` : `from a frame between ${first} and ${last} on`;
+}

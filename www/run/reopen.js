@@ -1,0 +1,100 @@
+/**
+ * Reopens a link or a saved run, whichever version of the lab made it. A run that no longer plays as it did still
+ * opens, with a notice that says from which frame on it differs.
+ */
+
+import { EngineError } from '../engine/engine-error.js';
+import { firstDifference, fromFrame } from './fingerprints.js';
+import { replay, runTo } from './journal.js';
+import { isDecided } from './verdict.js';
+
+/** @typedef {import('./journal.js').JournalledLab} JournalledLab */
+/** @typedef {import('./open.js').Opened} Opened */
+
+/** A link or an attribute that wants a frame beyond this is not followed to the end. */
+export const FRAMES_MAX = 1_000_000;
+
+/**
+ * @param {JournalledLab} lab - opened with the link's script and settings
+ * @param {import('./link.js').Kept} link
+ * @param {AbortSignal} signal
+ * @param {import('./journal.js').Watcher} [watcher]
+ * @returns {Promise<Opened>}
+ */
+export async function reopenLink(lab, link, signal, watcher) {
+  const { frame, fingerprint, columns, trail, seen, unit, isFree } = link;
+  await runTo(lab, Math.min(seen.frames, FRAMES_MAX), signal, watcher);
+  signal.throwIfAborted();
+  const isStopped = watcher?.isEnough() ?? false;
+  if (seen.isEnded && !isStopped && !isDecided(lab.status().outcome)) await lab.finish();
+  if (seen.branch !== '') lab.rename(0, seen.branch);
+  const status = lab.seek(frame);
+  const notices = [...(lab.warnings ?? [])];
+  // Without a line that was ignored the verdict may be decided later, which is no difference in the run.
+  const isLonger = status.frames > seen.frames && notices.length === 0;
+  if (!isStopped && columns === null) {
+    if (isLonger || status.frames < seen.frames) notices.push('An earlier version of the lab made this link.');
+  } else if (!isStopped) {
+    const stored = { columns, frames: seen.frames, trail, shown: { frame, fingerprint } };
+    const beyond = isLonger ? { first: seen.frames + 1, last: seen.frames + 1 } : null;
+    const compare = async () => (await firstDifference(lab, 0, stored, signal)) ?? beyond;
+    notices.push(...(await differenceNotices('This run', 'linked', compare, signal)));
+  }
+  if (status.frame !== frame) {
+    const ends = isStopped ? 'was stopped' : 'ends';
+    notices.push(`The link leads to frame ${frame}, but this run ${ends} at frame ${status.frame}.`);
+  }
+  const said = joined(notices, link.version, isStopped || columns === null ? link.version : lab.setup.version);
+  return { lab, notices: said, unit, tab: seen.tab, isPlaced: true, isLinked: true, isFree, traces: null };
+}
+
+/**
+ * @param {JournalledLab} lab - opened with the record's script, settings and seed
+ * @param {import('./record.js').Record} record
+ * @param {AbortSignal} signal
+ * @returns {Promise<Opened>}
+ */
+export async function reopenRecord(lab, record, signal) {
+  const { columns, frame, fingerprint, isFree, tab = '', unit = null } = record;
+  const { failure, ...traces } = await replay(lab, record, signal);
+  const notices = [...(lab.warnings ?? [])];
+  const { branches } = lab.status();
+  for (const [branch, { frames, trail = null }] of record.branches.slice(0, branches.length).entries()) {
+    if (traces.removed.has(branch)) continue;
+    const stored = { columns, frames, trail, shown: branch === record.branch ? { frame, fingerprint } : null };
+    const subject = record.branches.length > 1 ? `The branch “${branches[branch]?.name}”` : 'This run';
+    notices.push(
+      ...(await differenceNotices(subject, 'saved', () => firstDifference(lab, branch, stored, signal), signal)),
+    );
+  }
+  if (failure !== '') notices.push(failure);
+  const said = joined(notices, record.version, lab.setup.version);
+  return { lab, notices: said, unit, tab, isPlaced: true, isLinked: true, isFree, traces };
+}
+
+/**
+ * @param {string} subject
+ * @param {'linked' | 'saved'} stored
+ * @param {() => Promise<import('./fingerprints.js').FrameRange | null>} compare
+ * @param {AbortSignal} signal
+ */
+async function differenceNotices(subject, stored, compare, signal) {
+  try {
+    const range = await compare();
+    return range ? [`${subject} differs from the ${stored} one ${fromFrame(range)}.`] : [];
+  } catch (error) {
+    if (signal.aborted || error instanceof EngineError) throw error;
+    return [`${subject} cannot be compared with the ${stored} one. ${/** @type {Error} */ (error).message}`];
+  }
+}
+
+/**
+ * The element shows one notice at a time, so all of them become one.
+ * @param {string[]} notices
+ * @param {string} made - the version that stored the run
+ * @param {string} current
+ */
+function joined(notices, made, current) {
+  const versions = made === current ? [] : [`It was made with version ${made}; this is version ${current}.`];
+  return notices.length === 0 ? [] : [[...notices, ...versions].join(' ')];
+}

@@ -1,0 +1,100 @@
+// Writes a release's links and saved runs, each with what it shows, as fixtures that every later version must open.
+// It runs the page's own modules on the built cores.
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ROOT } from '../shell.mjs';
+
+/** A trace of our own, as small as one can be. */
+const TRACE = JSON.stringify({ vars: ['phase'], states: [{ phase: 'idle' }, { phase: 'ready' }, { phase: 'done' }] });
+
+/** @param {string} protocol @param {string} [lines] */
+const live = (protocol, lines = '') => `title A live cluster\nprotocol ${protocol}\nnodes Aïcha b c d e\n${lines}`;
+/** @param {string} id */
+const scenario = (id) => readFileSync(path.join(ROOT, 'tests', 'scenarios', `${id}.txt`), 'utf8');
+
+/** Two branches by hand, and a third without the first action. */
+const BRANCHES = ['go 60', 'crash b', 'go 40', 'show 70', 'cut Aïcha - c', 'go 40', 'strike 61', 'go 30', 'show 90'];
+
+/**
+ * Each run is a script and what is done in it: `go N` plays N frames, `finish` plays to the end, `show N` and
+ * `strike N` take a frame, and anything else is an action.
+ * @returns {Record<string, [string, string[]]>}
+ */
+const runs = () => ({
+  'raft-fig-8': [scenario('raft/fig-8'), ['finish', 'show 144']],
+  'raft-branches': [live('raft'), BRANCHES],
+  'raft-rules-and-disks': [
+    live('raft'),
+    ['go 40', 'rule pre_vote off', 'disk latency=20ms', 'write x=1 to b', 'go 60'],
+  ],
+  'raft-long': [live('raft', 'params heartbeat=500ms\nnetwork jitter=30ms loss=2%\n'), ['go 3000', 'show 2001']],
+  'raft-sockets-chaos': [live('raft', 'transport sockets\n'), ['go 120', 'chaos seed=4 for 8s', 'go 150']],
+  'watercraft-take-over': [scenario('watercraft/w-08-take-over'), ['finish']],
+  'watercraft-branches': [live('watercraft'), BRANCHES],
+  'watercraft-sockets': [live('watercraft', 'transport sockets\n'), ['go 150', 'leave Aïcha', 'go 150']],
+  'itchain-first-block': [scenario('itchain/story-first-block'), ['finish']],
+  'itchain-branches': [live('itchain'), ['go 50', 'tx mint alice 5 to b', 'go 40', 'show 60', 'crash c', 'go 40']],
+  'itchain-sockets': [scenario('itchain/t-block-over-sockets'), ['finish', 'show 120']],
+  'pocket-broadcast': [live('pocket'), ['go 5', 'broadcast hello at b', 'go 60']],
+  trace: [TRACE, ['show 2']],
+});
+
+/**
+ * What a lab shows, as the fixtures have it. It refers to nothing outside itself, so that a browser can run it.
+ * @param {any} lab
+ */
+export function shownBy(lab) {
+  const { frame, timeMs, rows } = lab.frame();
+  const { branch, branches } = lab.status();
+  return {
+    protocol: lab.setup.protocol.key,
+    frame,
+    timeMs,
+    branch,
+    branches: branches.map((/** @type {any} */ { name, frames }) => ({ name, frames })),
+    columns: lab.setup.columns.map((/** @type {any} */ { id }) => id),
+    rows: rows.map((/** @type {any} */ { name, status, cells }) => ({
+      node: name,
+      status,
+      cells: cells.map((/** @type {any} */ { text }) => text),
+    })),
+  };
+}
+
+/** @param {any} lab @param {string} step */
+function take(lab, step) {
+  const [verb, number] = step.split(' ');
+  if (verb === 'go') return lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: Number(number) });
+  if (verb === 'finish') return lab.finish();
+  if (verb === 'show') return lab.seek(Number(number));
+  if (verb === 'strike') return lab.strike(Number(number));
+  return lab.act(step);
+}
+
+/** @param {string} folder - of the release; gets `links.json` and `records/` */
+export async function writeStoredRuns(folder) {
+  const load = (/** @type {string} */ file) => import(pathToFileURL(path.join(ROOT, 'www', file)).href);
+  // The page fetches its cores, and Node.js fetches no files.
+  const { fetch } = globalThis;
+  globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
+  const [{ openLab }, { withJournal }, { captureLink, captureRun }] = await Promise.all(
+    ['engine/lab.js', 'run/journal.js', 'run/capture.js'].map(load),
+  );
+  mkdirSync(path.join(folder, 'records'), { recursive: true });
+  const links = [];
+  for (const [name, [script, made]] of Object.entries(runs())) {
+    const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7' }));
+    for (const step of made) await take(lab, step);
+    const view = { unit: 'key', tab: 'state', isFree: lab.setup.endMs === null };
+    const fragment = await captureLink(lab, { ...view, hasActions: lab.actions().length > 0 });
+    const shows = shownBy(lab);
+    links.push(JSON.stringify({ name, made, fragment, shows }));
+    writeFileSync(path.join(folder, 'records', `${name}.txt`), captureRun(lab, { ...view, address: fragment }).text);
+    writeFileSync(path.join(folder, 'records', `${name}.json`), `${JSON.stringify({ name, made, shows })}\n`);
+    lab.dispose();
+  }
+  writeFileSync(path.join(folder, 'links.json'), `[\n${links.join(',\n')}\n]\n`);
+  globalThis.fetch = fetch;
+}
