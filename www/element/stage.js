@@ -155,7 +155,7 @@ function assemble({ host, root, options, opened, signal }) {
   parts.reflection = createReflection({
     ...parts,
     speak: (words) => setText(parts.layout.spoken, words),
-    link: options.ownsHash ? () => linkOf(parts) : null,
+    link: options.ownsHash ? () => lab.fingerprints.prepare().then(() => linkOf(parts)) : null,
     isExpected: !isFree,
   });
   signal.addEventListener('abort', () => {

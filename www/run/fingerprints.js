@@ -25,8 +25,10 @@
 const SAMPLES_MAX = 512;
 /** In a large cluster it has fewer, so that writing a link stays quick: frames times nodes. */
 const ROWS_MAX = 4096;
-/** The page handles input after verifying for this long. */
-const SLICE_MS = 30;
+/** Short, because the reader may be using the run meanwhile. */
+const PREPARE_SLICE_MS = 8;
+/** Long, because the reader is waiting for the run, and a background tab grants one slice a second. */
+const VERIFY_SLICE_MS = 100;
 
 /** @param {Lab} lab - freshly opened: columns that a reader adds later are not covered */
 export function createFingerprints(lab) {
@@ -45,18 +47,42 @@ export function createFingerprints(lab) {
     return frames.map((frame) => known.get(frame));
   }
 
+  /** The distance between the samples of a branch. @param {number} frames - its length */
+  function stepFor(frames) {
+    const nodes = lab.frame({ frame: lab.status().frames }).rows.length;
+    const samples = Math.min(SAMPLES_MAX, Math.ceil(ROWS_MAX / nodes));
+    // With a power of two, a branch that grows reuses the samples that it has.
+    return 2 ** Math.ceil(Math.log2(Math.max(1, frames / samples)));
+  }
+
   return {
     columns,
     /** The fingerprint of one frame. @param {number} branch @param {number} frame */
     at: (branch, frame) => toHex(compute(branch, [frame]), 8),
     /** @param {number} branch @param {number} frames - the length of the branch @returns {Trail} */
     trail(branch, frames) {
-      const nodes = lab.frame({ frame: lab.status().frames }).rows.length;
-      const samples = Math.min(SAMPLES_MAX, Math.ceil(ROWS_MAX / nodes));
-      // With a power of two, a branch that grows reuses the samples that it has.
-      const step = 2 ** Math.ceil(Math.log2(Math.max(1, frames / samples)));
+      const step = stepFor(frames);
       return { step, hex: toHex(compute(branch, sampledFrames(step, frames)), 2) };
     },
+    /** Computes the trail of the shown branch in slices, so that a later `trail` does not block the page. */
+    async prepare() {
+      const { branch, frames } = lab.status();
+      const breathe = slicer(PREPARE_SLICE_MS);
+      for (const frame of sampledFrames(stepFor(frames), frames)) {
+        compute(branch, [frame]);
+        await breathe();
+      }
+    },
+  };
+}
+
+/** @param {number} sliceMs @returns {() => Promise<void>} lets the page handle input once a slice is used up */
+function slicer(sliceMs) {
+  let end = performance.now() + sliceMs;
+  return async () => {
+    if (performance.now() < end) return;
+    await new Promise((resolve) => setTimeout(resolve));
+    end = performance.now() + sliceMs;
   };
 }
 
@@ -92,16 +118,14 @@ export async function firstDifference(lab, branch, { columns, frames, trail, sho
   const checks = sampled.map((frame, index) => ({ frame, fingerprint: trail?.hex.slice(2 * index, 2 * index + 2) }));
   if (shown) checks.unshift(shown);
   let first = 1;
-  let sliceEnd = performance.now() + SLICE_MS;
+  const breathe = slicer(VERIFY_SLICE_MS);
   for (const { frame, fingerprint } of checks.sort((one, other) => one.frame - other.frame)) {
     if (!columns || !lab.viewFingerprints || !fingerprint || frame > reached) continue;
     const found = toHex(lab.viewFingerprints(branch, columns, [frame]), fingerprint.length);
     if (found !== fingerprint) return { first: Math.min(first, frame), last: frame };
     first = frame + 1;
-    if (performance.now() < sliceEnd) continue;
-    await new Promise((resolve) => setTimeout(resolve));
+    await breathe();
     signal.throwIfAborted();
-    sliceEnd = performance.now() + SLICE_MS;
   }
   return reached < frames ? { first, last: reached + 1 } : null;
 }
