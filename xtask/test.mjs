@@ -1,6 +1,7 @@
 // `npm test`: sets up what is missing, runs every part, adds up. With words behind it, only the parts they name.
 //
-//   node xtask/test.mjs [lint] [audit] [rust] [swarm] [fuzz] [wasm] [handbook] [modules] [types] [unit] [e2e]
+//   node xtask/test.mjs [lint] [audit] [rust] [swarm] [fuzz] [wasm] [handbook] [modules] [types] [unit]
+//                       [compat] [e2e]
 //   node xtask/test.mjs access    axe in every view, at every size; takes minutes, so only when named
 //   node xtask/test.mjs hosts     the element in other people's pages; fetches their frameworks, so only when named
 
@@ -47,6 +48,11 @@ const PARTS = {
   modules: { title: 'The modules, without warnings', needs: ['core'], run: modules },
   types: { title: 'Types of the JavaScript', needs: ['core', 'packages'], run: types },
   unit: { title: 'The page’s modules', needs: ['core', 'packages'], run: () => nodeTests('tests/unit') },
+  compat: {
+    title: 'What earlier releases promised',
+    needs: ['rust', 'core', 'packages', 'bundle'],
+    run: () => nodeTests('tests/compat'),
+  },
   e2e: {
     title: 'The page in Chromium and Firefox',
     needs: ['rust', 'core', 'packages', 'bundle', 'browsers'],

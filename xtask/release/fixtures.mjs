@@ -1,0 +1,107 @@
+// `npm run release:fixtures -- NAME`: records in tests/released/NAME what the working tree promises. The tests hold
+// every later version to it.
+
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { buildPackage, buildWasm, commandLine } from '../build.mjs';
+import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
+import { ROOT, Stop, announced, command, say } from '../shell.mjs';
+import { Cli, commandsInHelp } from './cli.mjs';
+import { ITF_SCRIPT, SAMPLES } from './cli-samples.mjs';
+import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
+import { elementNames } from './element.mjs';
+import { RELEASED, releases } from './releases.mjs';
+import { apiChecks } from './rust-api.mjs';
+import { buildLibrary, failingChecks, vocabulary } from './rustc.mjs';
+import { rustdocJson } from './rustdoc.mjs';
+import { inScratch } from './scratch.mjs';
+import { currentScripts } from './scripts.mjs';
+
+await command(async () => {
+  const [name = '', ...rest] = process.argv.slice(2);
+  if (!/^\w[\w.-]*$/.test(name) || rest.length > 0)
+    throw new Stop('Give the name of the release, like: npm run release:fixtures -- 1.2.0');
+  const target = path.join(RELEASED, name);
+  if (existsSync(target))
+    throw new Stop(`${path.relative(ROOT, target)} exists. The fixtures of a release are never written again.`);
+
+  await Promise.all([ensureRust().then(ensureWasmTarget), ensureNodeModules()]);
+  await buildWasm();
+  await buildPackage({ isQuick: true });
+  // A step that fails must not leave half a release behind.
+  await inScratch(async (folder) => {
+    writeScripts(folder);
+    await announced('Recording the package', () => writePackage(folder));
+    await announced('Recording the command line', () => writeCli(folder));
+    await announced('Recording the Rust API', () => writeRust(folder));
+    mkdirSync(target);
+    cpSync(folder, target, { recursive: true });
+  });
+  say(`Wrote ${path.relative(ROOT, target)}. Commit it with the release.`);
+});
+
+/** The scripts that no earlier release has. @param {string} folder */
+function writeScripts(folder) {
+  const known = new Set(releases().flatMap((release) => Object.values(release.json('scripts.json'))));
+  writeJson(folder, 'scripts.json', Object.fromEntries(currentScripts().filter(([, text]) => !known.has(text))));
+}
+
+/** @param {string} folder */
+async function writePackage(folder) {
+  writeJson(folder, 'element.json', await elementNames());
+  const samples = [];
+  for (const [key, script] of Object.entries(SAMPLE_SCRIPTS))
+    samples.push({ key, script, keys: coreKeys(await loadCore(key), script) });
+  writeJson(folder, 'core.json', samples);
+}
+
+/** @param {string} folder */
+async function writeCli(folder) {
+  const program = await commandLine();
+  await inScratch((scratch) => {
+    const cli = new Cli(program, scratch);
+    const help = cli.call(['--help']).stdout;
+    writeFileSync(path.join(folder, 'cli-help.txt'), help);
+    // A section of the help may mention the flags of other commands.
+    const commands = Object.entries(commandsInHelp(help)).map(([name, flags]) => [
+      name,
+      flags.filter((flag) => cli.hasFlag(name, flag)),
+    ]);
+    writeJson(folder, 'cli.json', {
+      version: cli.call(['--version']).stdout.trim(),
+      flags: ['-h', '--help', '-V', '--version'],
+      commands: Object.fromEntries(commands),
+      status: cli.statuses(),
+      samples: cli.play(SAMPLES),
+    });
+    const itf = cli.call(['run', '--itf', path.join(folder, 'run.itf.json'), '--seed', '7', '-'], ITF_SCRIPT);
+    if (itf.status !== 0) throw new Stop(`The ITF file could not be written.\n${itf.stderr}`);
+  });
+}
+
+/** @param {string} folder */
+async function writeRust(folder) {
+  const library = await buildLibrary();
+  writeNewLines(folder, 'vocabulary.txt', await vocabulary(library));
+  const docs = await rustdocJson();
+  const checks = apiChecks(docs.library, docs.members);
+  const failing = (await failingChecks(checks, library)).map(({ code, error }) => `${code}\n  ${error}`);
+  if (failing.length > 0)
+    throw new Stop(`xtask/release/rust-api.mjs wrote checks that do not compile:\n${failing.join('\n')}`);
+  const lines = checks.map(({ id, code }) => `${id}\t${code}`);
+  writeNewLines(folder, 'rust-api.txt', lines);
+}
+
+/**
+ * Writes the lines that no earlier release has in this file.
+ * @param {string} folder @param {string} file @param {string[]} lines
+ */
+function writeNewLines(folder, file, lines) {
+  const known = new Set(releases().flatMap((release) => release.lines(file)));
+  writeFileSync(path.join(folder, file), lines.flatMap((line) => (known.has(line) ? [] : [`${line}\n`])).join(''));
+}
+
+/** @param {string} folder @param {string} file @param {unknown} value */
+function writeJson(folder, file, value) {
+  writeFileSync(path.join(folder, file), `${JSON.stringify(value, null, 1)}\n`);
+}
