@@ -6,7 +6,7 @@ use super::rules::Rules;
 use crate::node::RuleBook;
 
 pub use super::bus::TOPICS_MAX;
-pub use super::bus::topic::{Component, TopicName};
+pub use super::bus::topic::TopicName;
 pub use super::ledger::block::{BLOCK_TRANSACTIONS_MAX, BlockError as Flaw, Cover};
 pub use super::ledger::chain::{BLOCK_ERRORS_MAX as FLAWS_MAX, BLOCKS_MAX};
 pub use super::ledger::contracts::{ACCOUNT_CHARS_MAX, ACCOUNTS_MAX, ContractError as Failure, FAILURES_MAX};

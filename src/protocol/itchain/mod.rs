@@ -27,8 +27,6 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-#[cfg(test)]
-use crate::protocol::itchain::bus::topic::Component;
 use std::sync::Arc;
 
 use strum::VariantNames;
@@ -56,6 +54,8 @@ pub use state::{Consensus, Link, Peers, Source, State, Sync};
 #[doc(hidden)]
 pub use compat::*;
 
+#[doc(hidden)]
+pub use bus::topic::Component;
 #[doc(hidden)]
 pub use ledger::contracts::WorldState;
 #[doc(hidden)]
