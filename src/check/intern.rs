@@ -18,6 +18,10 @@ use crate::world::{Action, CrashCause, InFlight, Machine, Status, World};
 
 /// What a machine, a world or an observer takes with all that hangs on it: about what was measured of small clusters.
 const PART_BYTES: usize = 1_500;
+/// Estimated sizes of an [`Effect`] and an [`Interned`]. `size_of` depends on the width of pointers, and with it a
+/// search would reach its memory limit at another state in WebAssembly than natively.
+const EFFECT_BYTES: usize = 144;
+const INTERNED_BYTES: usize = 160;
 
 /// The number of a part among its like.
 pub(super) type Id = u32;
@@ -159,8 +163,7 @@ impl<P: Protocol> Parts<P> {
         let tables = self.ids.capacity() * size_of::<(u64, Id)>()
             + self.effect_ids.capacity() * size_of::<(Cause, Id)>()
             + self.seen_ids.capacity() * size_of::<[Id; 3]>();
-        let lists =
-            self.effects.capacity() * size_of::<Effect<P>>() + self.interned.capacity() * size_of::<Interned<P>>();
+        let lists = self.effects.capacity() * EFFECT_BYTES + self.interned.capacity() * INTERNED_BYTES;
         tables + lists + (self.units.len() + self.links.len() + self.seen.len()) * PART_BYTES
     }
 
