@@ -19,7 +19,7 @@
 //! - [`collections`]: maps and sets in the order of their keys, which all rooms use
 //! - [`network`], [`world`], [`schedule`], [`timeline`]: what happens, when, and the record of it
 //! - [`scenario`]: the script, its run and its measured verdict
-//! - `check` (a feature): the shortest schedule that breaks a property, or that there is none
+//! - `check` (the feature `search`): the shortest schedule that breaks a property, or that there is none
 //! - [`history`]: whether one order explains what clients were answered
 //! - `trace` (a feature): runs that others have recorded, as tables
 //! - [`lab`]: the whole without type parameters
@@ -37,7 +37,7 @@
 
 #![cfg_attr(not(target_arch = "wasm32"), deny(missing_docs))]
 
-#[cfg(feature = "check")]
+#[cfg(feature = "search")]
 pub mod check;
 pub mod collections;
 pub mod history;
@@ -51,14 +51,14 @@ pub mod timeline;
 #[cfg(feature = "trace")]
 pub mod trace;
 pub mod view;
-#[cfg(all(target_arch = "wasm32", not(any(feature = "check", feature = "editor"))))]
+#[cfg(all(target_arch = "wasm32", target_os = "unknown", not(any(feature = "check", feature = "editor"))))]
 pub mod wasm;
-#[cfg(all(target_arch = "wasm32", feature = "check"))]
+#[cfg(all(target_arch = "wasm32", target_os = "unknown", feature = "check"))]
 pub mod wasm_checker;
-#[cfg(all(target_arch = "wasm32", feature = "editor"))]
+#[cfg(all(target_arch = "wasm32", target_os = "unknown", feature = "editor"))]
 pub mod wasm_editor;
-#[cfg(all(target_arch = "wasm32", not(any(feature = "check", feature = "editor"))))]
+#[cfg(all(target_arch = "wasm32", target_os = "unknown", not(any(feature = "check", feature = "editor"))))]
 pub mod wasm_node;
-#[cfg(target_arch = "wasm32")]
+#[cfg(all(target_arch = "wasm32", target_os = "unknown"))]
 mod wasm_object;
 pub mod world;

@@ -122,7 +122,7 @@ async function askCargo() {
   const { output } = await must('Asking cargo for its folders', 'cargo', args, { mode: 'capture' });
   const { target_directory: target, packages } = JSON.parse(output.slice(output.indexOf('{')));
   const { version, features } = packages.find((/** @type {{name: string}} */ one) => one.name === 'consensus-lab');
-  return { version, target, modules: features.default };
+  return { version, target, modules: features.protocols };
 }
 
 /** Where cargo builds to. */

@@ -4,12 +4,12 @@
 //! [`crate::view`].
 
 mod branch_progress;
-#[cfg(feature = "check")]
+#[cfg(feature = "search")]
 pub mod checker;
 mod clients;
 mod compat;
 pub mod frame;
-#[cfg(feature = "check")]
+#[cfg(feature = "search")]
 pub mod itf;
 mod job;
 pub mod listing;

@@ -201,13 +201,13 @@ mod tests {
         assert_eq!(script(&OVER), "protocol   raft\ntransport  sockets\nnodes b c\n");
     }
 
-    /// The build makes a module for each feature that is on by default, and the page opens with the first.
+    /// The build makes a module for each feature that `protocols` names, and the page opens with the first.
     #[test]
     fn the_features_are_the_modules_in_their_order() {
         let manifest = include_str!("../../Cargo.toml");
-        let features = manifest.lines().find_map(|line| line.strip_prefix("default = "));
+        let features = manifest.lines().find_map(|line| line.strip_prefix("protocols = "));
         let keys: Vec<_> = MODULES.iter().map(|module| module.key).collect();
-        assert_eq!(features, Some(&*format!("{keys:?}")), "the line `default` of [features] in Cargo.toml");
+        assert_eq!(features, Some(&*format!("{keys:?}")), "the line `protocols` of [features] in Cargo.toml");
     }
 
     #[test]

@@ -6,7 +6,7 @@ use super::completion::{CARET, List, Sought};
 use super::diagnostic::{Diagnostic, nearest_of, quoted};
 
 /// Whether somebody can ask what the reader looked for and what it warns of. In a page only the editor's module can.
-const HEEDS_TYPING: bool = cfg!(any(feature = "editor", not(target_arch = "wasm32")));
+const HEEDS_TYPING: bool = cfg!(any(feature = "editor", not(target_os = "unknown")));
 
 /// A word of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -64,7 +64,7 @@
 
 mod act;
 mod aliases;
-#[cfg(feature = "check")]
+#[cfg(feature = "search")]
 mod asked;
 mod chosen;
 mod compat;
@@ -94,7 +94,7 @@ mod watch;
 mod write_script;
 
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
-#[cfg(feature = "check")]
+#[cfg(feature = "search")]
 pub use asked::{CheckLines, Shortest, read_asked};
 pub use completion::Completion;
 pub use condition::Condition;

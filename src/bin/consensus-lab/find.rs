@@ -3,8 +3,6 @@
 
 use std::io::Write;
 use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use consensus_lab::check::{Budget, Conclusion, Met};
 use consensus_lab::lab::checker::{Asked, Ending, Hunt, Inquiry, Known, Searcher, scope, search};
@@ -13,6 +11,7 @@ use consensus_lab::scenario::{CheckLines, Diagnostic, Shortest, read_asked};
 use serde::Serialize;
 
 use super::report::{JSON_VERSION, to_json, total_json};
+use super::system::Interrupt;
 use super::{CallError, Done, SEED};
 
 /// So many states are looked at between two looks at whether somebody has had enough.
@@ -100,7 +99,7 @@ pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
         }
         None => {}
     }
-    let stop = interrupted()?;
+    let stop = Interrupt::catch()?;
     let known = hunt(&find.asked, &stop)?;
     let words = words_of(&known);
     let found = known.found.as_ref();
@@ -136,9 +135,9 @@ pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
 }
 
 /// What comes of a hunt, or is known when somebody has had enough.
-pub fn hunt(asked: &Asked, stop: &AtomicBool) -> Result<Known, CallError> {
+pub fn hunt(asked: &Asked, stop: &Interrupt) -> Result<Known, CallError> {
     let mut hunt = Hunt::new(asked).map_err(|diagnostic| CallError::Usage(diagnostic.to_string()))?;
-    while !stop.load(Ordering::Relaxed) && !hunt.advance() {}
+    while !stop.is_requested() && !hunt.advance() {}
     Ok(hunt.known())
 }
 
@@ -266,22 +265,15 @@ struct CheckLine {
 
 /// Goes on until it ends, or until somebody has had enough: then what is proved so far counts.
 fn finish(search: &mut dyn Searcher) -> Result<Conclusion, CallError> {
-    let stop = interrupted()?;
+    let stop = Interrupt::catch()?;
     loop {
         if let Some(conclusion) = search.advance(SLICE) {
             return Ok(conclusion);
         }
-        if stop.load(Ordering::Relaxed) {
+        if stop.is_requested() {
             return Ok(search.judge());
         }
     }
-}
-
-/// Becomes true when somebody has had enough.
-pub fn interrupted() -> Result<Arc<AtomicBool>, CallError> {
-    let stop = Arc::new(AtomicBool::new(false));
-    signal_hook::flag::register(signal_hook::consts::SIGINT, Arc::clone(&stop))?;
-    Ok(stop)
 }
 
 /// What the states had in them: where nobody led, it is no news that no leader did wrong.

@@ -8,7 +8,6 @@ use std::fmt::Write as _;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use consensus_lab::lab::checker::{Asked, Ending};
 use consensus_lab::node::{RuleBook, RuleCard};
@@ -16,7 +15,8 @@ use consensus_lab::protocol::{self, Module, Transport, Visitor};
 use consensus_lab::scenario::{Scenario, measure, read};
 use consensus_lab::view::Exhibit;
 
-use super::find::{Find, hunt, interrupted, read_call, words_of};
+use super::find::{Find, hunt, read_call, words_of};
+use super::system::{Interrupt, cannot_write};
 use super::{CallError, Done, SEED};
 
 /// Where the scenarios are that were written by hand, seen from the top of the repository.
@@ -52,7 +52,7 @@ pub fn write_harms(harms: &Harms, out: &mut dyn Write) -> Result<Done, CallError
     let wanted = harms.find.asked.protocol.as_str();
     let is_meant =
         |module: &&Module| module.transport == Transport::Direct && (wanted.is_empty() || wanted == module.protocol);
-    let stop = interrupted()?;
+    let stop = Interrupt::catch()?;
     let mut written = 0;
     for module in protocol::MODULES.iter().filter(is_meant) {
         let Some(cards) = protocol::visit(module.key, Cards) else { continue };
@@ -64,7 +64,7 @@ pub fn write_harms(harms: &Harms, out: &mut dyn Write) -> Result<Done, CallError
                 Some(row) => (row, true),
                 None => (reason_of(module, card, &by_hand), false),
             };
-            if stop.load(Ordering::Relaxed) {
+            if stop.is_requested() {
                 // Half a table would say of the other half that there is nothing.
                 return Ok(Done::Failed);
             }
@@ -104,7 +104,7 @@ fn table(module: &Module, asked: &Asked, found: &str, others: &str) -> String {
 }
 
 /// The row of a rule whose harm is found. The first place at which something breaks counts.
-fn harm_of(harms: &Harms, module: &Module, card: &RuleCard, stop: &AtomicBool) -> Result<Option<String>, CallError> {
+fn harm_of(harms: &Harms, module: &Module, card: &RuleCard, stop: &Interrupt) -> Result<Option<String>, CallError> {
     let (id, title, protocol) = (card.id, card.title, module.protocol);
     let asked = Asked { protocol: protocol.to_owned(), off: vec![id.to_owned()], ..harms.find.asked.clone() };
     let mut known = hunt(&asked, stop)?;
@@ -170,7 +170,7 @@ fn reason_of(module: &Module, card: &RuleCard, by_hand: &[ByHand]) -> String {
 }
 
 fn write_file(path: &PathBuf, text: &str) -> Result<(), CallError> {
-    let unwritable = |error: io::Error| CallError::Usage(format!("{} cannot be written: {error}.", path.display()));
+    let unwritable = |error: io::Error| CallError::Usage(cannot_write(path, &error));
     path.parent().map_or(Ok(()), fs::create_dir_all).map_err(unwritable)?;
     fs::write(path, text).map_err(unwritable)
 }

@@ -13,6 +13,7 @@ mod report;
 mod saved_run;
 mod shard;
 mod sweep;
+mod system;
 mod trace;
 
 use std::ffi::OsString;
@@ -34,6 +35,8 @@ use consensus_lab::view::{Cell, Exhibit, Listing, Row, Sheet};
 use consensus_lab::world::World;
 use unicode_normalization::UnicodeNormalization;
 
+use system::{cannot_read, cannot_write};
+
 const HELP: &str = "\
 Plays scenarios of the Consensus Lab and measures their verdicts.
 
@@ -51,6 +54,7 @@ Usage:
   consensus-lab mdbook
   consensus-lab sweep [--json] [--protocol WORD] [--transport WORD] [--weather WORD] [--seeds N | --seed N] [--shard I/N]
   consensus-lab merge [--json] FILE…
+  consensus-lab serve [--port N]
 
 run     plays each scenario file, and each .txt file in a folder; ends with “N passed, N failed”; the file
         - is the standard input; a run downloaded from the page is verified, and its shown branch is played
@@ -109,6 +113,8 @@ sweep   tries each protocol over each transport with many seeds, while the netwo
   --shard I/N     only each N-th seed, from the I-th on; N alone where Slurm, Kubernetes or GNU parallel says which
 merge   makes one report of what all parts of a sweep have printed with --json; refuses to if one is missing, cut off or
         there twice, or if they come from different sweeps or programs
+serve   serves the lab page on 127.0.0.1; only the npm package has the page: npx consensus-lab serve
+  --port N        8080 by default, or the next free port; 0 takes any free port
 
   -h, --help      this text
   -V, --version   the version
@@ -117,7 +123,9 @@ Exit status: 0 all passed, 1 some failed, 2 wrong usage, a file that cannot be r
 ";
 
 /// All commands, for messages about others.
-const COMMANDS: &str = "run, rules, sift, judge, trace, find, check, harms, render, mdbook, sweep or merge";
+const COMMANDS: &str = "run, rules, sift, judge, trace, find, check, harms, render, mdbook, sweep, merge or serve";
+/// The npm package's launcher handles `serve` before this program starts.
+const NO_PAGE: &str = "This program does not contain the lab page. The npm package does: npx consensus-lab serve";
 /// The most files that one call plays.
 const FILES_MAX: usize = 10_000;
 /// The most key frames that are printed of one run.
@@ -199,6 +207,7 @@ impl Run {
 }
 
 fn main() -> ExitCode {
+    system::enter_working_directory();
     let mut out = io::stdout().lock();
     match call(std::env::args_os()).and_then(|call| carry_out(call, &mut out)) {
         Ok(Done::Passed) => ExitCode::SUCCESS,
@@ -246,7 +255,10 @@ fn call(args: impl Iterator<Item = OsString>) -> Result<Call, CallError> {
             }
             Value(word) if command.is_none() && word == "merge" => return Ok(Call::Merge(merge::read(&mut parser)?)),
             Value(word) if command.is_none() && word == "sweep" => return Ok(Call::Sweep(sweep::read(&mut parser)?)),
+            Value(word) if command.is_none() && word == "serve" => return Err(CallError::Usage(NO_PAGE.to_owned())),
             Value(word) if command.is_none() => command = Some(word.string()?),
+            // WASI would take an empty path for the working directory.
+            Value(word) if word.is_empty() => return Err(CallError::Usage("An argument is empty.".to_owned())),
             Value(path) if matches!(command.as_deref(), Some("run" | "sift" | "judge" | "trace")) => {
                 run.paths.push(path.into())
             }
@@ -322,8 +334,7 @@ fn run_all(run: &Run, out: &mut dyn Write) -> Result<Done, CallError> {
     }
     // All files are read before the first is played: a wrong name at the end costs no run.
     let texts = files.iter().map(|path| read_verbatim(path)).collect::<Result<Vec<String>, CallError>>()?;
-    let unwritable =
-        |path: &Path, error: io::Error| CallError::Usage(format!("{} cannot be written: {error}.", path.display()));
+    let unwritable = |path: &Path, error: io::Error| CallError::Usage(cannot_write(path, &error));
     let junit = run.junit.as_deref().map(|path| match fs::File::create(path) {
         Ok(file) => Ok((path, file)),
         Err(error) => Err(unwritable(path, error)),
@@ -359,7 +370,7 @@ fn find_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<(), CallError> {
         files.push(path.to_owned());
         return Ok(());
     }
-    let unreadable = |error: io::Error| CallError::Usage(format!("{} cannot be read: {error}.", path.display()));
+    let unreadable = |error: io::Error| CallError::Usage(cannot_read(path, &error));
     if !fs::metadata(path).map_err(unreadable)?.is_dir() {
         files.push(path.to_owned());
         return Ok(());
@@ -390,7 +401,7 @@ fn composed(text: &str) -> String {
 
 fn read_verbatim(path: &Path) -> Result<String, CallError> {
     let text = if path.as_os_str() == STDIN { read_stdin() } else { fs::read_to_string(path) };
-    text.map_err(|error| CallError::Usage(format!("{} cannot be read: {error}.", path.display())))
+    text.map_err(|error| CallError::Usage(cannot_read(path, &error)))
 }
 
 fn read_stdin() -> io::Result<String> {

@@ -180,7 +180,7 @@ pub struct Total {
 
 /// The version of this program, and a fingerprint of its very bytes.
 fn program() -> String {
-    let bytes = std::env::current_exe().and_then(std::fs::read);
+    let bytes = super::system::program_path().and_then(std::fs::read);
     let print = bytes.map_or_else(|_| "unknown".to_owned(), |bytes| format!("{:016x}", fingerprint_of(&bytes)));
     format!("{} {print}", env!("CARGO_PKG_VERSION"))
 }

@@ -10,6 +10,7 @@ use consensus_lab::lab::itf::to_itf;
 use consensus_lab::lab::{Lab, open};
 use consensus_lab::trace::{BYTES_MAX, is_trace};
 
+use super::system::{cannot_read, cannot_write};
 use super::{CallError, Done, SEED, STDIN, TABLES_MAX, aligned, composed, read_verbatim, row_of, saved_run};
 
 /// Plays a scenario and writes its run into a file.
@@ -33,7 +34,7 @@ pub fn write_itf(itf: &Path, paths: &[PathBuf], seed: Option<u64>, out: &mut dyn
                 return Ok(Done::Mistaken);
             }
         };
-        let unwritable = |error: io::Error| CallError::Usage(format!("{} cannot be written: {error}.", itf.display()));
+        let unwritable = |error: io::Error| CallError::Usage(cannot_write(itf, &error));
         fs::write(itf, &text).map_err(unwritable)?;
         writeln!(out, "{}: {} states", itf.display(), text.lines().count().saturating_sub(4))?;
     }
@@ -75,7 +76,7 @@ fn read_trace(path: &Path) -> Result<String, CallError> {
     } else {
         File::open(path).and_then(|file| file.take(limit).read_to_string(&mut text))
     };
-    read.map_err(|error| CallError::Usage(format!("{} cannot be read: {error}.", path.display())))?;
+    read.map_err(|error| CallError::Usage(cannot_read(path, &error)))?;
     Ok(text)
 }
 

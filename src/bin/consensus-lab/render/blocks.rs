@@ -15,6 +15,7 @@ use std::path::Path;
 
 use consensus_lab::scenario::Diagnostic;
 
+use super::super::system::cannot_read;
 use super::figure::FigureError;
 use super::{FigureOptions, draw};
 
@@ -108,7 +109,7 @@ fn figure_of<'w>(
     }
     let Some(source) = asked.source.take() else { return draw(script, &asked, prose) };
     let path = folder.join(source);
-    let unreadable = |error| mistake(format!("{} cannot be read: {error}.", path.display()));
+    let unreadable = |error| mistake(cannot_read(&path, &error));
     let script = fs::read_to_string(&path).map_err(unreadable)?;
     // Its lines are not those of the text.
     draw(&script, &asked, prose).map_err(|refusal| match refusal {

@@ -1,0 +1,83 @@
+//! What differs between the native program and the WASI build that the npm package runs: Ctrl-C, the working
+//! directory, the program's own path and the text of file errors. `pkg/bin/wasi.js` is the host of the WASI build.
+
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+#[cfg(not(target_arch = "wasm32"))]
+use std::sync::{Arc, atomic::AtomicBool, atomic::Ordering};
+
+/// Ctrl-C, caught so that a search can report what it has proved before it ends.
+pub struct Interrupt {
+    #[cfg(not(target_arch = "wasm32"))]
+    flag: Arc<AtomicBool>,
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+impl Interrupt {
+    /// From now on Ctrl-C sets a flag instead of ending the process.
+    pub fn catch() -> io::Result<Self> {
+        let flag = Arc::new(AtomicBool::new(false));
+        signal_hook::flag::register(signal_hook::consts::SIGINT, Arc::clone(&flag))?;
+        Ok(Self { flag })
+    }
+
+    /// Whether Ctrl-C has been pressed.
+    pub fn is_requested(&self) -> bool {
+        self.flag.load(Ordering::Relaxed)
+    }
+}
+
+// WASI has no signals, so the host catches them.
+#[cfg(target_arch = "wasm32")]
+#[link(wasm_import_module = "consensus_lab")]
+unsafe extern "C" {
+    safe fn catch_interrupt();
+    safe fn is_interrupted() -> i32;
+}
+
+#[cfg(target_arch = "wasm32")]
+impl Interrupt {
+    /// From now on Ctrl-C sets a flag instead of ending the process.
+    pub fn catch() -> io::Result<Self> {
+        catch_interrupt();
+        Ok(Self {})
+    }
+
+    /// Whether Ctrl-C has been pressed.
+    pub fn is_requested(&self) -> bool {
+        is_interrupted() != 0
+    }
+}
+
+/// A WASI program starts in `/`, where the host cannot tell `a` from `/a`. This moves it to the virtual directory
+/// that the host maps to its own working directory. A native process is already there.
+pub fn enter_working_directory() {
+    if cfg!(target_os = "wasi") {
+        std::env::set_current_dir("/<cwd>").expect("the npm package's host provides this directory");
+    }
+}
+
+/// The file that this program was loaded from. The WASI host passes it as the first argument.
+pub fn program_path() -> io::Result<PathBuf> {
+    if cfg!(target_os = "wasi") {
+        std::env::args_os().next().map(PathBuf::from).ok_or_else(|| ErrorKind::NotFound.into())
+    } else {
+        std::env::current_exe()
+    }
+}
+
+/// The message for a file that cannot be read.
+pub fn cannot_read(path: &Path, error: &io::Error) -> String {
+    format!("{} cannot be read: {}.", path.display(), reason(error))
+}
+
+/// The message for a file that cannot be written.
+pub fn cannot_write(path: &Path, error: &io::Error) -> String {
+    format!("{} cannot be written: {}.", path.display(), reason(error))
+}
+
+/// The error's text without its number, which differs between systems.
+fn reason(error: &io::Error) -> String {
+    let text = error.to_string();
+    text.split(" (os error ").next().unwrap_or(&text).to_owned()
+}
