@@ -22,11 +22,12 @@ import { compress, writeCores, writeTypes } from './extras.mjs';
 import { buildFonts } from './fonts.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHarms } from './harms.mjs';
+import { thirdPartyNotices } from './notices.mjs';
 import { openingHtml } from './opening.mjs';
 import { PREVIEWS, previewsOf, writePreviews } from './previews.mjs';
 import { ROOT, Stop, announced, command, heading, inParallel, isMain, must, say } from './shell.mjs';
 import { LIST as SCENARIOS, listScenarios } from './scenarios.mjs';
-import { WASM_TARGET, ensureNodeModules, ensureRust, ensureWasmTarget } from './setup.mjs';
+import { WASI_TARGET, WASM_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from './setup.mjs';
 import { filesInside } from './single.mjs';
 
 const PKG = path.join(ROOT, 'pkg');
@@ -52,6 +53,13 @@ const WRITTEN = [...[LIST, GLUE].flatMap((file) => [file, file.replace(/js$/, 'd
 
 /** The page itself, bundled: what `npm start` serves. With the rest of pkg/ it can be put on any server. */
 const PAGE = path.join(PKG, 'page');
+
+/** The command line of the npm package. Its scripts are source files; the build adds the program. */
+const BIN = path.join(PKG, 'bin');
+const PROGRAM = path.join(BIN, 'consensus-lab.wasm');
+/** The same as a native main thread has. The linker's default is 1 MiB. */
+const PROGRAM_STACK_BYTES = 8 << 20;
+const NOTICES = path.join(PKG, 'THIRD-PARTY-NOTICES.txt');
 
 /** What a live cluster is asked at its start, where it would send nothing by itself. @type {Record<string, string>} */
 const FIRST_REQUESTS = { pocket: 'spacing 0ms\nat 500ms broadcast hello at {node}\n' };
@@ -412,8 +420,28 @@ export const traces: { key: string; glue: () => Promise<typeof import('./core.js
 export async function buildPackage({ isQuick = false } = {}) {
   await bundleIfStale();
   // What stands in the one file is compressed already, and a preview is a packet or two.
-  const served = filesUnder(PKG).filter((file) => !file.startsWith(SINGLE) && !file.startsWith(PREVIEWS));
+  const served = filesUnder(PKG).filter((file) => ![SINGLE, PREVIEWS, BIN].some((start) => file.startsWith(start)));
   await announced('Compressing what is served', () => compress(served, { isQuick, marker: path.join(PKG, '.quick') }));
+}
+
+/** Builds everything that is packed. `npm start` and `npm test` need neither the program nor the notices. */
+export async function buildRelease() {
+  await ensureRust();
+  // Before anything is compiled, so that a missing target fails early.
+  await ensureTarget(WASI_TARGET);
+  await buildWasm();
+  // The program is one long link step, which leaves a processor free for the bundling.
+  await Promise.all([buildProgram(), buildPackage()]);
+  writeFileSync(NOTICES, await thirdPartyNotices());
+}
+
+/** Compiles the command-line program for WASI. Cargo decides whether it is up to date. */
+async function buildProgram() {
+  const flags = ['-C', `link-arg=-zstack-size=${PROGRAM_STACK_BYTES}`, '-C', 'strip=symbols'];
+  const args = ['rustc', '--quiet', '--release', '--target', WASI_TARGET, '--bin', 'consensus-lab', '--', ...flags];
+  const what = 'Compiling the command line to WebAssembly';
+  await announced(what, () => must(what, 'cargo', args));
+  copyFileSync(path.join(await targetFolder(), WASI_TARGET, 'release', 'consensus-lab.wasm'), PROGRAM);
 }
 
 async function bundleIfStale() {
@@ -684,8 +712,7 @@ function oldest(files) {
 
 if (isMain(import.meta.url)) {
   await command(async () => {
-    await buildWasm();
-    await buildPackage();
+    await buildRelease();
     heading('The package');
     for (const file of filesUnder(PKG)
       .filter((name) => /\.(js|wasm|css)$/.test(name))

@@ -9,6 +9,8 @@ import { ROOT, Stop, announced, must, run, say } from './shell.mjs';
 
 /** The target that the page's core is compiled for. */
 export const WASM_TARGET = 'wasm32-unknown-unknown';
+/** The target that the npm package's command-line program is compiled for. */
+export const WASI_TARGET = 'wasm32-wasip1';
 
 /** Finds cargo (also where a fresh rustup has not yet reached PATH) and refuses a compiler that is too old. */
 export async function ensureRust() {
@@ -37,15 +39,20 @@ export async function ensureRust() {
   }
 }
 
-/** Adds the WebAssembly target to the toolchain. */
-export async function ensureWasmTarget() {
+/** Adds the browser's target to the toolchain. */
+export function ensureWasmTarget() {
+  return ensureTarget(WASM_TARGET);
+}
+
+/** Adds a target to the toolchain. @param {string} target */
+export async function ensureTarget(target) {
   const { output } = await must('Asking rustc for its folder', 'rustc', ['--print', 'sysroot'], { mode: 'capture' });
-  if (existsSync(path.join(output.trim(), 'lib', 'rustlib', WASM_TARGET, 'lib'))) return;
-  await announced(`Adding Rust's target ${WASM_TARGET}`, async () => {
-    const added = await run('rustup', ['target', 'add', WASM_TARGET], { mode: 'capture' });
+  if (existsSync(path.join(output.trim(), 'lib', 'rustlib', target, 'lib'))) return;
+  await announced(`Adding Rust's target ${target}`, async () => {
+    const added = await run('rustup', ['target', 'add', target], { mode: 'capture' });
     if (added.status !== 0) {
       throw new Stop(
-        `The Rust target ${WASM_TARGET} is missing and could not be added. With rustup: rustup target add ${WASM_TARGET}. ` +
+        `The Rust target ${target} is missing and could not be added. With rustup: rustup target add ${target}. ` +
           `Without rustup: install your system's package of it (Debian: libstd-rust-dev-wasm32).\n${added.output}`,
       );
     }

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { constants, setPriority } from 'node:os';
 import path from 'node:path';
+import { UsageError } from '../pkg/bin/usage-error.js';
 
 /** The top folder of the repository; every command runs there. */
 export const ROOT = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
@@ -149,7 +150,7 @@ export async function command(body) {
       );
     process.exitCode = (await body()) ?? 0;
   } catch (error) {
-    if (!(error instanceof Stop)) throw error;
+    if (!(error instanceof Stop || error instanceof UsageError)) throw error;
     process.stderr.write(`\nStopped: ${error.message.trimEnd()}\n`);
     process.exitCode = 1;
   }

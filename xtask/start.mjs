@@ -5,16 +5,14 @@
 // The page is bundled; where npm's packages cannot be had, it is served as it stands in www/, which loads in twice the
 // time.
 
-import { parseArgs } from 'node:util';
+import { readPort } from '../pkg/bin/file-server.js';
 import { Stop, command, heading, say } from './shell.mjs';
 import { buildPackage, buildWasm } from './build.mjs';
 import { buildHandbook, handbookAddress } from './handbook.mjs';
 import { serve } from './serve.mjs';
 
-const PORT = 8080;
-
 await command(async () => {
-  const port = wantedPort();
+  const port = readPort(process.argv.slice(2), 'npm start -- --port 9000');
   heading('Building what is missing');
   await buildWasm();
   const isBundled = await bundled();
@@ -49,20 +47,4 @@ async function bundled() {
     say(`The page is served as it stands, because it could not be bundled: ${error.message.trimEnd()}`);
     return false;
   }
-}
-
-/** @returns {number} */
-function wantedPort() {
-  let given;
-  try {
-    given = parseArgs({ options: { port: { type: 'string' } } }).values.port;
-  } catch (error) {
-    throw new Stop(`${error instanceof Error ? error.message : error} Usage: npm start -- --port 9000`);
-  }
-  if (given === undefined) return PORT;
-  const port = Number(given);
-  if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-    throw new Stop(`--port wants a number from 0 (any free one) to 65535, not ${JSON.stringify(given)}.`);
-  }
-  return port;
 }

@@ -4,13 +4,14 @@
 //                       [compat] [e2e]
 //   node xtask/test.mjs access    axe in every view, at every size; takes minutes, so only when named
 //   node xtask/test.mjs hosts     the element in other people's pages; fetches their frameworks, so only when named
+//   node xtask/test.mjs install   every way to install, outside the checkout; compiles from scratch, so only when named
 
 import { mkdtempSync, readFileSync, readdirSync, rmSync, existsSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { ROOT, Stop, command, heading, must, run, say, seconds } from './shell.mjs';
 import { WASM_TARGET, ensureComponent, ensureNodeModules, ensureRust, ensureWasmTarget } from './setup.mjs';
-import { buildPackage, buildTools, buildWasm, filesUnder, moduleWarnings } from './build.mjs';
+import { buildPackage, buildRelease, buildTools, buildWasm, filesUnder, moduleWarnings } from './build.mjs';
 import { ensureBrowsers } from './browsers.mjs';
 import { buildHandbook } from './handbook.mjs';
 import { audit } from './audit.mjs';
@@ -68,6 +69,12 @@ const PARTS = {
     title: 'The element in other people’s pages',
     needs: ['rust', 'core', 'packages', 'bundle', 'browsers'],
     run: hosts,
+    isAside: true,
+  },
+  install: {
+    title: 'Installing with npm and cargo',
+    needs: ['rust', 'core', 'packages', 'bundle', 'browsers'],
+    run: () => nodeTests('tests/install', 'all.mjs'),
     isAside: true,
   },
 };
@@ -140,9 +147,10 @@ function prepare(names) {
     const tools = rust.then(() => (names.includes('wasm') ? buildTools(['xtask', 'test-runner']) : undefined));
     core = tools.then(() => buildWasm({ isBackground: true }));
     core.catch(() => {});
-    // The hosts weigh the package as it would be published.
-    const isQuick = !names.includes('hosts');
-    if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(() => buildPackage({ isQuick }));
+    // These parts test the package as it would be published.
+    const isRelease = names.includes('hosts') || names.includes('install');
+    const build = isRelease ? buildRelease : () => buildPackage({ isQuick: true });
+    if (wanted.has('bundle')) bundle = Promise.all([core, packages]).then(build);
     bundle?.catch(() => {});
   }
   return { rust, packages, browsers };

@@ -16,7 +16,7 @@ const PACKAGE = installPackage(FOLDER);
 
 test('publint, npm and cargo warn of nothing', async () => {
   assert.deepEqual((await publint({ pkgDir: PACKAGE, pack: false })).messages, []);
-  const npm = succeed('npm publish --dry-run', path.join(ROOT, 'pkg'));
+  const npm = succeed('npm publish --dry-run --ignore-scripts', path.join(ROOT, 'pkg'));
   const cargo = succeed('cargo publish --dry-run --allow-dirty', ROOT);
   const warnings = `${npm.words}${cargo.words}`.match(/^(npm warn|warning).*/gm) ?? [];
   assert.deepEqual(
@@ -26,7 +26,8 @@ test('publint, npm and cargo warn of nothing', async () => {
 });
 
 test('no file is there twice', () => {
-  const files = filesUnder(PACKAGE);
+  // The lab page's scripts find the worker beside themselves, as the element's do.
+  const files = filesUnder(PACKAGE).filter((file) => file !== path.join(PACKAGE, 'page', 'worker.js'));
   const contents = files.map((file) => readFileSync(file, 'latin1'));
   assert.deepEqual(
     files.filter((_, place) => contents.indexOf(contents[place]) !== place),
@@ -37,7 +38,9 @@ test('no file is there twice', () => {
 test('scripts and cores have their Brotli and gzip beside them', () => {
   // The one file is compressed already, and the build leaves files of a packet or less alone.
   const isWorthIt = (file) => !file.endsWith('consensus-lab.js') && statSync(file).size >= 1000;
-  const served = filesUnder(PACKAGE).filter((file) => /\.(js|wasm)$/.test(file) && isWorthIt(file));
+  // These are for `npx consensus-lab`, and cross no network.
+  const isLocal = (file) => /^(bin|page|checker|editor)[\\/]/.test(path.relative(PACKAGE, file));
+  const served = filesUnder(PACKAGE).filter((file) => /\.(js|wasm)$/.test(file) && isWorthIt(file) && !isLocal(file));
   assert.ok(served.filter((file) => file.endsWith('.wasm')).length >= 7, 'the cores are found');
   assert.deepEqual(
     served.flatMap((file) => [`${file}.br`, `${file}.gz`]).filter((file) => !existsSync(file)),

@@ -1,0 +1,21 @@
+#!/usr/bin/env node
+// `npx consensus-lab`. `serve` is implemented in JavaScript; every other command is the Rust program, built for WASI.
+
+import { UsageError } from './usage-error.js';
+
+const args = process.argv.slice(2);
+const isHelp = args.includes('--help') || args.includes('-h');
+
+try {
+  if (args[0] === 'serve' && !isHelp) {
+    const { serveLab } = await import('./serve.js');
+    await serveLab(args.slice(1));
+  } else {
+    const { runProgram } = await import('./program.js');
+    process.exitCode = await runProgram(args[0] === 'serve' ? ['--help'] : args);
+  }
+} catch (error) {
+  if (!(error instanceof UsageError)) throw error;
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 2;
+}

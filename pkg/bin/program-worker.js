@@ -1,0 +1,31 @@
+// The worker thread of program.js: instantiates the module, runs it, and exits with its status.
+
+import { readFileSync, writeSync } from 'node:fs';
+import { parentPort, workerData } from 'node:worker_threads';
+import { Exit, WasiHost } from './wasi.js';
+
+/** The exit status of a native Rust program after a panic. In WebAssembly a panic ends in a trap. */
+const PANIC_STATUS = 101;
+
+const { module: file, args, isCaught, isInterrupted } = /** @type {import('./program.js').ProgramData} */ (workerData);
+const module = new WebAssembly.Module(readFileSync(file));
+const host = new WasiHost([file, ...args], process.env);
+const instance = new WebAssembly.Instance(module, {
+  wasi_snapshot_preview1: host.importsFor(module),
+  // Declared in src/bin/consensus-lab/system.rs.
+  consensus_lab: {
+    catch_interrupt() {
+      parentPort?.postMessage('catch-interrupt');
+      Atomics.wait(isCaught, 0, 0);
+    },
+    is_interrupted: () => Atomics.load(isInterrupted, 0),
+  },
+});
+
+try {
+  host.start(instance);
+} catch (error) {
+  if (!(error instanceof Exit))
+    writeSync(2, `consensus-lab crashed: ${error instanceof Error ? error.stack : error}\n`);
+  process.exitCode = error instanceof Exit ? error.status : PANIC_STATUS;
+}
