@@ -1,18 +1,32 @@
 // For remark and markdown-it: draws each fenced block of the language consensus-lab.
+// Install the npm package consensus-lab in the site's project first.
 //
 //   Astro         markdown: { remarkPlugins: [remarkLab] }
 //   Docusaurus    remarkPlugins: [[remarkLab, { jsx: true }]]
 //   VitePress     markdown: { config: (md) => md.use(markdownItLab) }
 
 import { execFileSync } from 'node:child_process';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 
 const LANGUAGE = 'consensus-lab';
 
+/** The command line of the npm package nearest to a file, or else the program on PATH. */
+function findProgram(file) {
+  const require = createRequire(path.resolve(file));
+  try {
+    const manifest = require.resolve('consensus-lab/package.json');
+    return [process.execPath, path.join(path.dirname(manifest), require(manifest).bin['consensus-lab'])];
+  } catch {
+    return ['consensus-lab'];
+  }
+}
+
 /** The figure of a block in a file, as HTML; throws where the run is not as it, or the prose before it, says. */
-function draw(prose, options, script, file = '.') {
+function draw(prose, options, script, file = 'index.md') {
   const input = `> ${prose.replace(/\s+/g, ' ')}\n~~~~~~${LANGUAGE} ${options}\n${script.trimEnd()}\n~~~~~~\n`;
-  const text = execFileSync(LANGUAGE, ['render', '--blocks', '-'], { input, encoding: 'utf8', cwd: path.dirname(file) });
+  const [program, ...args] = [...findProgram(file), 'render', '--blocks', '-'];
+  const text = execFileSync(program, args, { input, encoding: 'utf8', cwd: path.dirname(file) });
   return text.slice(text.indexOf('\n') + 1);
 }
 

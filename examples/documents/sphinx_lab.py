@@ -1,6 +1,6 @@
 """Sphinx: the directive consensus-lab draws the script that stands in it, or the one that :src: names.
 
-With the files of the npm package in _static/lab, in conf.py:
+Install the npm package consensus-lab in the project. With a copy of its files in _static/lab, in conf.py:
 
     extensions = ["sphinx_lab"]
     html_static_path = ["_static"]
@@ -9,14 +9,26 @@ With the files of the npm package in _static/lab, in conf.py:
 """
 
 import os
+import shutil
 import subprocess
 from itertools import takewhile
+from pathlib import Path
 
 from docutils import nodes
 from sphinx.errors import ExtensionError
 from sphinx.util.docutils import SphinxDirective
 
 OPTIONS = ("at", "frames", "view", "controls", "rules", "seed", "src")
+
+
+def find_program(folder):
+    """The consensus-lab in the nearest node_modules, or else the one on PATH."""
+    start = Path(folder).resolve()
+    places = [str(place / "node_modules" / ".bin") for place in (start, *start.parents)]
+    program = shutil.which("consensus-lab", path=os.pathsep.join([*places, *os.get_exec_path()]))
+    if program is None:
+        raise ExtensionError("consensus-lab was not found: install its npm package in this project.")
+    return program
 
 
 class Lab(SphinxDirective):
@@ -32,7 +44,7 @@ class Lab(SphinxDirective):
         prose = " ".join(node.astext() for node in before if isinstance(node, nodes.paragraph))
         options = [f"{name}={','.join(value.replace(',', ' ').split())}" for name, value in self.options.items()]
         lines = [" ".join([">", *prose.split()]), " ".join(["~~~~~~consensus-lab", *options]), *self.content, "~~~~~~"]
-        command = ["consensus-lab", "render", "--blocks", "-"]
+        command = [find_program(folder), "render", "--blocks", "-"]
         done = subprocess.run(command, input="\n".join(lines), capture_output=True, encoding="utf-8", cwd=folder)
         if done.returncode != 0:
             raise ExtensionError(f"{self.env.docname}, line {self.lineno}: {done.stderr}")

@@ -10,11 +10,10 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import markdownIt from 'markdown-it';
 import { remark } from 'remark';
-import { targetFolder } from '../../xtask/build.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
 import { until } from '../e2e/lab.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
-import { assertLive } from './projects.mjs';
+import { assertLive, installPackage } from './projects.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const EXAMPLES = path.join(ROOT, 'examples', 'documents');
@@ -46,10 +45,9 @@ function call(program, args, cwd = scratch) {
   return { status, words: `${error ?? ''}${stdout}${stderr}` };
 }
 
-before(async () => {
-  const built = call('cargo', ['build', '--quiet', '--features', 'cli', '--bin', 'consensus-lab'], ROOT);
-  assert.equal(built.status, 0, built.words);
-  const programs = [path.join(await targetFolder(), 'debug'), path.join(python, 'bin'), process.env['PATH']];
+before(() => {
+  installPackage(scratch);
+  const programs = [path.join(python, 'bin'), process.env['PATH']];
   process.env['PATH'] = programs.join(path.delimiter);
   assert.equal(call('python3', ['-m', 'venv', python]).status, 0, 'Python has venv');
   const got = call('pip', ['install', '--quiet', '--disable-pip-version-check', ...TOOLS]);
@@ -112,7 +110,8 @@ function settingsOf(file) {
 
 tool('mdBook', (script, name, claim) => {
   const folder = project(name, {
-    'book.toml': '[book]\ntitle = "Hosts"\n[preprocessor.consensus-lab]\ncommand = "consensus-lab mdbook"\n',
+    'book.toml':
+      '[book]\ntitle = "Hosts"\n[preprocessor.consensus-lab]\ncommand = "npx --no-install consensus-lab mdbook"\n',
     'src/SUMMARY.md': '- [Hosts](hosts.md)\n',
     'src/hosts.md': markdown(script, claim),
   });
@@ -124,7 +123,7 @@ tool('mdBook', (script, name, claim) => {
 
 test('mdBook finds a script that lies beside its chapter', () => {
   const folder = project('mdBook-beside', {
-    'book.toml': '[preprocessor.consensus-lab]\ncommand = "consensus-lab mdbook"\n',
+    'book.toml': '[preprocessor.consensus-lab]\ncommand = "npx --no-install consensus-lab mdbook"\n',
     'src/SUMMARY.md': '- [Hosts](hosts.md)\n',
     'src/hosts.md': '~~~consensus-lab src=hosts.txt\n~~~\n',
     'src/hosts.txt': SCRIPT,
@@ -202,10 +201,15 @@ tool(
 
 test('remark and markdown-it draw a figure, and no figure of what is not so', async () => {
   const { markdownItLab, remarkLab } = await import(path.join(EXAMPLES, 'markdown.mjs'));
+  const chapter = path.join(scratch, 'hosts.md');
   const woven = (/** @type {string} */ script, claim = HOLDS) =>
-    String(remark().use(remarkLab).processSync(markdown(script, claim)));
+    String(
+      remark()
+        .use(remarkLab)
+        .processSync({ path: chapter, value: markdown(script, claim) }),
+    );
   const made = (/** @type {string} */ script, claim = HOLDS) =>
-    markdownIt().use(markdownItLab).render(markdown(script, claim));
+    markdownIt().use(markdownItLab).render(markdown(script, claim), { path: chapter });
   for (const [host, draw] of /** @type {const} */ ([
     ['remark', woven],
     ['markdown-it', made],

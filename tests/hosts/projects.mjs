@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT } from '../../xtask/shell.mjs';
@@ -38,9 +38,14 @@ export function writeProject(folder, files) {
 export function installPackage(folder) {
   const place = path.join(folder, 'node_modules', 'consensus-lab');
   writeProject(place, { 'package.json': '{}' });
-  const name = succeed(`npm pack --silent "${path.join(ROOT, 'pkg')}"`, place).stdout.trim();
+  // The package is built already, and several test files pack it at once.
+  const name = succeed(`npm pack --silent --ignore-scripts "${path.join(ROOT, 'pkg')}"`, place).stdout.trim();
   succeed(`tar -xzf ${name} --strip-components=1`, place);
   rmSync(path.join(place, name));
+  const link = path.join(folder, 'node_modules', '.bin', 'consensus-lab');
+  mkdirSync(path.dirname(link), { recursive: true });
+  rmSync(link, { force: true });
+  symlinkSync(path.join(place, 'bin', 'consensus-lab.js'), link);
   return place;
 }
 

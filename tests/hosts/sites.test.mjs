@@ -5,7 +5,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { before } from 'node:test';
-import { commandLine } from '../../xtask/build.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
 import { BUILT, assertLive, attempt, installPackage, succeed, writeProject } from './projects.mjs';
@@ -72,8 +71,8 @@ export default {
   }),
 };
 
-before(async () => {
-  const programs = [path.dirname(await commandLine()), path.join(FOLDER, 'node_modules', '.bin'), process.env['PATH']];
+before(() => {
+  const programs = [path.join(FOLDER, 'node_modules', '.bin'), process.env['PATH']];
   Object.assign(process.env, { PATH: programs.join(path.delimiter), ASTRO_TELEMETRY_DISABLED: '1' });
   mkdirSync(FOLDER, { recursive: true });
   writeFileSync(path.join(FOLDER, 'package.json'), JSON.stringify({ private: true, dependencies: TOOLS }));

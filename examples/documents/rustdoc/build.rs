@@ -6,8 +6,12 @@ use std::{env, fs};
 
 fn main() {
     println!("cargo::rerun-if-changed=hosts.txt");
-    let done = Command::new("consensus-lab").args(["render", "--at", "end", "hosts.txt"]).output();
-    let done = done.expect("the program consensus-lab is there");
+    // The npm package's command line in the nearest node_modules, or else the program on PATH.
+    let here = env::current_dir().expect("cargo starts this in the crate's folder");
+    let mut installed = here.ancestors().map(|folder| folder.join("node_modules/.bin/consensus-lab"));
+    let program = installed.find(|file| file.exists()).unwrap_or_else(|| "consensus-lab".into());
+    let done = Command::new(program).args(["render", "--at", "end", "hosts.txt"]).output();
+    let done = done.expect("consensus-lab is installed, with npm or cargo");
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
     let folder = env::var_os("OUT_DIR").expect("cargo gives a folder");
     fs::write(Path::new(&folder).join("hosts.html"), done.stdout).expect("the folder can be written");
