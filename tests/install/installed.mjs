@@ -1,0 +1,145 @@
+// The tests that an installed npm package must pass, however it was installed.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { test } from 'node:test';
+import { serveFiles } from '../../pkg/bin/file-server.js';
+import { ROOT } from '../../xtask/shell.mjs';
+import { eachBrowser } from '../e2e/harness.mjs';
+import { ask, until, untilHead, write } from '../e2e/lab.mjs';
+import { MANIFEST, NPX, SCRIPT, start, succeed, withoutRust, writeFiles } from './projects.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+
+const EXPORTS = Object.keys(MANIFEST.exports).map((key) =>
+  key.replace('.', 'consensus-lab').replace('scenarios/*', 'scenarios/raft/fig-8.txt').replace('*', 'raft'),
+);
+
+/** A file that the package lacks shows as a part of the page that never appears. */
+const SERVED_PAGE_MS = 90_000;
+
+const IMPORTS = `import { readFileSync } from 'node:fs';
+import 'consensus-lab';
+import { protocols, version } from 'consensus-lab/protocols';
+for (const name of ${JSON.stringify(EXPORTS)}) readFileSync(new URL(import.meta.resolve(name)));
+globalThis.fetch = async (url) => readFileSync(url);
+const modules = [];
+for (const { key } of protocols) {
+  const { default: init, Core } = await import('consensus-lab/core/' + key);
+  await init();
+  modules.push(new Core('', '1', false).setup().module);
+}
+console.log(JSON.stringify({ version, modules, keys: protocols.map(({ key }) => key) }));`;
+
+/**
+ * @param {() => Promise<string>} installed  installs the package on first use; gives the project's folder
+ * @param {string} files  the folder of element.js within the project, as the README names it
+ */
+export function testInstalledPackage(installed, files) {
+  // First, and without a time limit: it waits for the install.
+  test('every export resolves, and every core starts', async () => {
+    const cwd = await installed();
+    writeFiles(cwd, { 'imports.js': IMPORTS });
+    const { version, modules, keys } = JSON.parse(await succeed(['node', 'imports.js'], { cwd }));
+    assert.equal(version, MANIFEST.version);
+    assert.ok(keys.includes('raft'));
+    assert.deepEqual(modules, keys);
+  });
+
+  test('npx consensus-lab runs a scenario without Rust', async () => {
+    const stdout = await succeed([...NPX, 'run', '-'], { cwd: await installed(), env: withoutRust(), input: SCRIPT });
+    assert.match(stdout, /\n1 passed, 0 failed\n$/);
+  });
+
+  test('the licence notices cover the crates in the modules', async () => {
+    const notices = readFileSync(path.join(await installed(), files, 'THIRD-PARTY-NOTICES.txt'), 'utf8');
+    for (const crate of ['serde', 'wasm-bindgen', 'curve25519-dalek', 'lexopt']) {
+      assert.match(notices, new RegExp(`^${crate} \\S+: LICENSE`, 'm'));
+    }
+    assert.match(notices, /Redistribution and use in source and binary forms/);
+    assert.doesNotMatch(notices, /^(proptest|syn|signal-hook) /m, 'these are in no module');
+  });
+
+  eachBrowser('the element runs in a page', async ({ open }) => {
+    const root = await installed();
+    writeFiles(root, {
+      'index.html': `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,">
+<script type="module" src="${files}/element.js"></script><consensus-lab scenario="raft/fig-8"></consensus-lab>`,
+    });
+    const site = await serveFiles({ root, home: '/index.html' });
+    try {
+      const page = await open('/tests/fixture/blank.html');
+      await page.goto(site.url);
+      const shown = await ask(page, async (element) => {
+        await element.seek(1);
+        return [element.lab?.engine, element.lab?.setup.protocol.key, element.frame];
+      });
+      assert.deepEqual(shown, ['workers', 'raft', 1]);
+    } finally {
+      await site.close();
+    }
+  });
+
+  eachBrowser('npx consensus-lab serve has the whole lab page', async ({ open }) => {
+    const server = start([...NPX, 'serve', '--port', '0'], { cwd: await installed(), env: withoutRust() });
+    try {
+      const { value: line } = await createInterface(server.child.stdout)[Symbol.asyncIterator]().next();
+      const origin = /http:\/\/127\.0\.0\.1:\d+/.exec(line)?.[0];
+      assert.ok(origin, `no address in: ${line}`);
+      const page = await open('/tests/fixture/blank.html');
+      await page.goto(origin);
+      page.setDefaultTimeout(SERVED_PAGE_MS);
+      await assertWholePage(page);
+    } finally {
+      server.signalAll('SIGINT');
+      await server.closed;
+    }
+  });
+}
+
+/** Uses each part of the lab page that loads files of its own. @param {Page} page */
+async function assertWholePage(page) {
+  await untilHead(page);
+  assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+
+  // The page's own font faces are optional: Firefox marks one that arrives late as failed.
+  const fonts = await page.evaluate(() => {
+    const load = (/** @type {string} */ name) => new FontFace(name, `url(../fonts/lab-${name}.woff2)`).load();
+    return Promise.all(['sans', 'serif', 'signs'].map(async (name) => (await load(name)).status));
+  });
+  assert.deepEqual(fonts, ['loaded', 'loaded', 'loaded']);
+
+  await page.locator('#find').click();
+  await page.waitForSelector('#checker-rule option[value="vote_once"]');
+  await page.select('#checker-rule', 'vote_once');
+  await page.locator('#checker .main-button').click();
+  await page.waitForSelector('.checker-lines li');
+
+  await page.locator('#edit').click();
+  await page.waitForSelector('#code >>> .cm-content');
+  await write(page, 'protocol raft\nnoeds a b c\n');
+  await page.waitForFunction(() => document.querySelector('#problems li')?.textContent?.includes('noeds'));
+
+  await page.evaluate(
+    (trace) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([trace], 'trace.json'));
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    readFileSync(path.join(ROOT, 'tests', 'traces', 'token-lock.itf.json'), 'utf8'),
+  );
+  await until(page, (element) => {
+    // The two open panels push the lab below the window, and it opens only when it is in view.
+    element.scrollIntoView();
+    return element.lab?.setup.module === 'trace';
+  });
+
+  const missing = await page.evaluate(() =>
+    /** @type {PerformanceResourceTiming[]} */ (performance.getEntriesByType('resource'))
+      .filter(({ name, responseStatus }) => responseStatus >= 400 && !name.endsWith('favicon.ico'))
+      .map(({ name }) => name),
+  );
+  assert.deepEqual(missing, []);
+}

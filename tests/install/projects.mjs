@@ -1,0 +1,153 @@
+// Users' projects in a temporary folder outside the checkout, and the environments that their commands run in.
+
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync } from 'node:fs';
+import { realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import { ROOT } from '../../xtask/shell.mjs';
+
+/** @typedef {{cwd: string, env?: NodeJS.ProcessEnv, input?: string}} CallOptions */
+
+const SCRATCH = realpathSync(mkdtempSync(path.join(tmpdir(), 'consensus-lab-install-')));
+process.on('exit', () => rmSync(SCRATCH, { recursive: true, force: true }));
+
+export const MANIFEST = JSON.parse(readFileSync(path.join(ROOT, 'pkg', 'package.json'), 'utf8'));
+
+/** A user's shell: without what `npm run` and the test runner add, and without a shared target folder. */
+const USER_ENV = Object.fromEntries(
+  Object.entries(process.env).filter(
+    ([name]) => !/^(npm_(?!config_(registry|cache)$)|INIT_CWD$|NODE_TEST_CONTEXT$|CARGO_TARGET_DIR$)/.test(name),
+  ),
+);
+
+/**
+ * Computes a value on first use.
+ * @template T
+ * @param {() => T} compute
+ * @returns {() => T}
+ */
+export function lazy(compute) {
+  /** @type {T | undefined} */
+  let value;
+  return () => (value ??= compute());
+}
+
+/** A user's shell on a machine that has every program of this one except Rust's. */
+export const withoutRust = lazy(() => {
+  const bin = createFolder('bin');
+  for (const folder of (process.env['PATH'] ?? '').split(path.delimiter).filter(existsSync)) {
+    if (folder.includes('node_modules')) continue;
+    for (const name of readdirSync(folder).filter((name) => !/^(cargo|rust|consensus-lab)/.test(name))) {
+      const [program, link] = [path.resolve(folder, name), path.join(bin, name)];
+      if (existsSync(program) && !existsSync(link)) symlinkSync(program, link);
+    }
+  }
+  return { ...USER_ENV, PATH: bin, CARGO_HOME: createFolder('no-cargo') };
+});
+
+/**
+ * @param {string} name  the start of the folder's name
+ * @param {Record<string, string>} [files]
+ */
+export function createFolder(name, files = {}) {
+  const folder = mkdtempSync(path.join(SCRATCH, `${name}-`));
+  writeFiles(folder, files);
+  return folder;
+}
+
+/** @param {string} folder @param {Record<string, string>} files */
+export function writeFiles(folder, files) {
+  for (const [file, content] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+    writeFileSync(path.join(folder, file), content);
+  }
+}
+
+/** An empty npm project. */
+export function createProject() {
+  return createFolder('project', { 'package.json': '{"private": true, "type": "module"}\n' });
+}
+
+/**
+ * Starts a command in a process group of its own, as a shell does.
+ * @param {string[]} command
+ * @param {CallOptions} options
+ */
+export function start([program = '', ...args], { cwd, env = USER_ENV }) {
+  const child = spawn(program, args, { cwd, env, detached: true });
+  const closed = once(child, 'close');
+  /** Signals the whole group, as a terminal does on Ctrl-C. @param {NodeJS.Signals} signal */
+  const signalAll = (signal) => {
+    if (child.pid && child.exitCode === null && child.signalCode === null) process.kill(-child.pid, signal);
+  };
+  const killAll = () => signalAll('SIGKILL');
+  process.on('exit', killAll);
+  child.on('close', () => process.off('exit', killAll));
+  return { child, closed, signalAll };
+}
+
+/**
+ * Runs a command to its end.
+ * @param {string[]} command
+ * @param {CallOptions} options
+ * @returns {Promise<{status: number | null, stdout: string, stderr: string}>}
+ */
+export async function call(command, options) {
+  const { child, closed } = start(command, options);
+  // A command may end without reading its input.
+  child.stdin.on('error', () => {}).end(options.input);
+  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), closed]);
+  return { status, stdout, stderr };
+}
+
+/**
+ * Runs a command that must succeed, and returns its stdout.
+ * @param {string[]} command
+ * @param {CallOptions} options
+ */
+export async function succeed(command, options) {
+  const { status, stdout, stderr } = await call(command, options);
+  assert.equal(status, 0, `${command.join(' ')}\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/**
+ * Runs `npm pack` in a folder of the checkout and installs the tarball into a new project, without Rust.
+ * @param {string} folder
+ * @returns {Promise<string>} the project
+ */
+export async function installTarball(folder) {
+  const project = createProject();
+  const pack = ['npm', 'pack', '--json', '--pack-destination', project];
+  const [{ filename }] = JSON.parse(await succeed(pack, { cwd: path.join(ROOT, folder) }));
+  await succeed(['npm', 'install', '--offline', `./${filename}`], { cwd: project, env: withoutRust() });
+  return project;
+}
+
+/** A project with the package as it is published. */
+export const publishedProject = lazy(() => installTarball('pkg'));
+
+/** The URL of a new git repository that holds the working tree, uncommitted changes included. */
+export const repositoryUrl = lazy(async () => {
+  const cwd = createFolder('repository');
+  const listed = await succeed(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT });
+  for (const file of listed.split('\0').filter((file) => file !== '' && existsSync(path.join(ROOT, file)))) {
+    cpSync(path.join(ROOT, file), path.join(cwd, file));
+  }
+  const git = ['git', '-c', 'user.name=Test', '-c', 'user.email=test@example.org', '-c', 'commit.gpgsign=false'];
+  for (const args of [['init'], ['add', '--all'], ['commit', '--message', 'Snapshot']]) {
+    await succeed([...git, ...args], { cwd });
+  }
+  return pathToFileURL(cwd).href;
+});
+
+/** `npx consensus-lab`, which fails instead of asking a registry if the package is not installed. */
+export const NPX = ['npx', '--offline', '--no-install', 'consensus-lab'];
+
+/** The scenario that the README shows first. */
+export const SCRIPT = /```lab\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'README.md'), 'utf8'))?.[1] ?? '';
