@@ -16,6 +16,7 @@ import { buildLibrary, failingChecks, vocabulary } from './rustc.mjs';
 import { rustdocJson } from './rustdoc.mjs';
 import { inScratch } from './scratch.mjs';
 import { currentScripts } from './scripts.mjs';
+import { writeStoredRuns } from './stored-runs.mjs';
 
 await command(async () => {
   const [name = '', ...rest] = process.argv.slice(2);
@@ -32,6 +33,7 @@ await command(async () => {
   await inScratch(async (folder) => {
     writeScripts(folder);
     await announced('Recording the package', () => writePackage(folder));
+    await announced('Recording links and saved runs', () => writeStoredRuns(folder));
     await announced('Recording the command line', () => writeCli(folder));
     await announced('Recording the Rust API', () => writeRust(folder));
     mkdirSync(target);
