@@ -321,7 +321,7 @@ function returningErrno(call) {
 }
 
 /**
- * Repeats a read or write until it no longer fails with EAGAIN: a parent such as npx may have made a shared pipe
+ * Repeats a read or write until it no longer fails with EAGAIN: a Node.js parent may have made a shared pipe
  * non-blocking.
  * @param {() => number} transfer
  * @returns {number} the number of bytes transferred

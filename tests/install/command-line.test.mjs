@@ -105,6 +105,12 @@ describe('npx consensus-lab equals the native program', () => {
     const expected = await observe([...shell, await native()]);
     assert.equal(expected.status, 1);
     assert.deepEqual(await observe([...shell, ...NPX]), expected);
+    // Opening its own standard streams makes them non-blocking, for its child as well.
+    const parent = `child_process.spawn(process.argv[1], process.argv.slice(2), { stdio: 'inherit' })
+      .on('exit', (status) => process.exit(status));
+      process.stdin, process.stdout;`;
+    const program = path.join(await publishedProject(), 'node_modules', '.bin', 'consensus-lab');
+    assert.deepEqual(await observe([...shell, 'node', '--eval', parent, program]), expected);
   });
 });
 
