@@ -1,7 +1,7 @@
 // The script's editor: all mistakes at once, words that are offered, and a field that stays where there is no better.
 
 import assert from 'node:assert/strict';
-import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
+import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { choose, early, pauseLed, until, untilHead, write } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -195,4 +195,12 @@ eachBrowser('a script that is being edited survives a reload, whether or not it 
   await page.goto(url + LIVE);
   await untilHead(page);
   assert.equal(await page.$eval('#editor', (editor) => editor.hidden), true, 'a scenario is no draft');
+  await page.locator('#edit').click();
+  await page.locator('#restore-draft').click();
+  assert.equal(await scriptOf(page), valid, 'but the last script is still on offer');
+
+  await page.goto('about:blank');
+  await page.goto(`${url}${PAGE}#raft/fig-8`);
+  await untilHead(page);
+  assert.match(await scriptOf(page), /Figure 8/, 'a draft does not attach itself to another address');
 });

@@ -79,6 +79,12 @@ eachBrowser('a link pasted into an open page opens, and Back returns to the run 
   await until(page, (element) => element.lab?.setup.protocol.key === 'raft' && element.frame === 60);
   await page.evaluate(() => history.back());
   await until(page, (element) => element.lab === window.before);
+  await paste(page, link.slice(0, 300));
+  await until(page, (element) => element.shadowRoot.querySelector('.trouble'));
+  await page.evaluate(() => history.back());
+  await until(page, (element) => element.lab === window.before);
+  await page.evaluate(() => history.forward());
+  await until(page, (element) => element.shadowRoot.querySelector('.trouble') && !element.lab);
   await paste(page, '#itchain/story-first-block');
   await until(page, (element) => element.lab?.setup.protocol.key === 'itchain');
 });

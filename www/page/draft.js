@@ -1,37 +1,54 @@
 /**
- * Keeps the script that is being edited across a reload. It uses sessionStorage, because each tab has its own draft
+ * Keeps the script that was last edited across a reload. It uses sessionStorage, because each tab has its own draft
  * and a synchronous write cannot be cut off by the reload.
  */
 
-/** @typedef {{text: string, isOpen: boolean}} Draft  `isOpen`: whether the editor was open */
+/**
+ * @typedef {object} Draft
+ * @property {string} text
+ * @property {boolean} isShown - it belongs to the shown run; otherwise a button offers it
+ * @property {boolean} isOpen - the editor was open
+ */
 
 const KEY = 'consensus-lab.draft';
 
 /** @returns {Draft | null} */
 export function loadDraft() {
   try {
-    const { text, isOpen } = JSON.parse(sessionStorage.getItem(KEY) ?? '{}');
-    return typeof text === 'string' ? { text, isOpen: isOpen === true } : null;
+    const { text, isShown, isOpen, address } = JSON.parse(sessionStorage.getItem(KEY) ?? '{}');
+    if (typeof text !== 'string') return null;
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+    const isOtherRun = navigation?.type === 'navigate' && ![address, ''].includes(location.hash);
+    return { text, isShown: isShown === true && !isOtherRun, isOpen: isOpen === true };
   } catch {
     return null;
   }
 }
 
 /**
- * @param {(words: string) => void} say - tells the user, once, that the browser refuses to store the draft
- * @returns {(draft: Draft | null) => void} stores a draft; null removes the stored one
+ * @param {object} options
+ * @param {Draft | null} options.draft - the stored one
+ * @param {HTMLElement} options.button - offers the draft while the editor holds another run's script
+ * @param {(text: string) => void} options.onRestore
+ * @param {(words: string) => void} options.say - tells the user, once, that the browser refuses to store the draft
+ * @returns {(edited: string | null, isOpen: boolean) => void} takes the editor's text; null if that is not the user's
  */
-export function createDraftSaver(say) {
+export function createDraftSaver({ draft, button, onRestore, say }) {
+  let text = draft?.text ?? null;
   let isRefused = false;
-  return (draft) => {
+  button.addEventListener('click', () => onRestore(text ?? ''));
+  return (edited, isOpen) => {
+    text = edited ?? text;
+    button.hidden = text === null || edited !== null;
+    if (text === null) return;
     try {
       // If the new one is refused, the old one must not come back in its place.
       sessionStorage.removeItem(KEY);
-      if (draft) sessionStorage.setItem(KEY, JSON.stringify(draft));
+      sessionStorage.setItem(KEY, JSON.stringify({ text, isShown: edited !== null, isOpen, address: location.hash }));
       isRefused = false;
     } catch {
-      if (draft && !isRefused) say('The browser does not store this script: a reload would lose it.');
-      isRefused ||= draft !== null;
+      if (!isRefused) say('The browser does not store this script: a reload would lose it.');
+      isRefused = true;
     }
   };
 }

@@ -21,28 +21,27 @@ import { createScriptField } from './script-field.js';
  * @param {HTMLElement} options.diagnostic
  * @param {() => Lab | null} options.lab - of the shown run
  * @param {(frame: number) => void} options.onFrame - somebody wants to see a frame to which a line has led
- * @param {string | null} options.draft - what was being edited before a reload
- * @param {(words: string) => void} options.say
+ * @param {Omit<Parameters<typeof createDraftSaver>[0], 'onRestore'>} options.drafts
  */
-export function createEditor({ room, field, host, list, opener, undo, diagnostic, lab, onFrame, draft, say }) {
+export function createEditor({ room, field, host, list, opener, undo, diagnostic, lab, onFrame, drafts }) {
   /** What the shown run was opened with. */
   let own = '';
   /** Whether that script is the user's work, and so worth keeping even if it is unchanged. */
   let isOwnEdited = false;
-  const saveDraft = createDraftSaver(say);
+  const saveDraft = createDraftSaver({ ...drafts, onRestore: (text) => script.put(text) });
   const onInput = () => {
     keep();
     problems.lookSoon();
   };
   const script = createScriptField({ field, host, undo, onInput, onFrame });
-  if (draft !== null) script.begin(draft);
+  if (drafts.draft?.isShown) script.begin(drafts.draft.text);
   const problems = createProblems(list, script);
   const isShown = () => !room.hidden && script.text() === own;
   /** @type {ReturnType<typeof import('./progress.js').createProgress> | null} */
   let progress = null;
 
   function keep() {
-    saveDraft(script.text() !== own || isOwnEdited ? { text: script.text(), isOpen: !room.hidden } : null);
+    saveDraft(script.text() !== own || isOwnEdited ? script.text() : null, !room.hidden);
   }
 
   /** Loaded when somebody first writes. */

@@ -68,7 +68,8 @@ const CHANGES = ['lab-ready', 'lab-framechange', 'lab-pause', 'lab-branch', 'lab
 
 /**
  * @param {Options} options
- * @returns {{past: () => Past | null}} `past`: the run that the page is to open with, where one was kept
+ * @returns {{past: () => Past | null, changed: () => void}} `past`: the run that the page is to open with, where one
+ *   was kept; `changed`: another open run is shown
  */
 export function createKeep(options) {
   const { parts, shown } = options;
@@ -93,18 +94,18 @@ export function createKeep(options) {
   parts.goOn.addEventListener('click', () => void goOn(keep));
   parts.download.addEventListener('click', () => download(keep));
   parts.forget.addEventListener('click', () => void forget(keep));
-  for (const name of CHANGES) {
-    document.addEventListener(name, () => {
-      if (!keep.isOn || (keep.timer !== 0 && !shown().paused)) return;
-      clearTimeout(keep.timer);
-      keep.timer = window.setTimeout(() => void settled(keep), WRITE_AFTER_MS);
-    });
-  }
+  const changed = () => {
+    if (!keep.isOn || (keep.timer !== 0 && !shown().paused)) return;
+    clearTimeout(keep.timer);
+    keep.timer = window.setTimeout(() => void settled(keep), WRITE_AFTER_MS);
+  };
+  for (const name of CHANGES) document.addEventListener(name, changed);
   window.addEventListener('pagehide', () => write(keep));
   document.addEventListener('visibilitychange', () => {
     if (document.hidden) write(keep);
   });
   return {
+    changed,
     past: () => (keep.isOn && !keep.isRead ? pastOf(keep, read(keep), () => keep.written) : null),
   };
 }

@@ -53,7 +53,7 @@ const runs = createRuns(byId('lab'), Number(history.state?.run ?? 1));
 history.replaceState({ ...history.state, run: runs.shown().id }, '');
 /** What was being edited before a reload; null once the first run is shown. */
 let restoredDraft = loadDraft();
-runs.shown().draft = restoredDraft?.text ?? null;
+runs.shown().draft = restoredDraft?.isShown ? restoredDraft.text : null;
 const editor = createEditor({
   room: byId('editor'),
   field: byId('script'),
@@ -64,8 +64,7 @@ const editor = createEditor({
   diagnostic: byId('diagnostic'),
   lab: () => shown().lab,
   onFrame: (frame) => void shown().seek(frame),
-  draft: runs.shown().draft,
-  say,
+  drafts: { draft: restoredDraft, button: byId('restore-draft'), say },
 });
 
 /** The shown element. */
@@ -111,7 +110,7 @@ function followNamedAddress() {
 followNamedAddress();
 
 // Before the element is seen and opens.
-const past = createKeep({
+const keep = createKeep({
   parts: {
     box: byId('keep'),
     room: byId('kept'),
@@ -125,7 +124,8 @@ const past = createKeep({
   isWorthIt: () => (!shown().isFree && (shown().status?.timeMs ?? 0) > 0) || holdsSomething(runs.shown()),
   onGoOn: (record, past) => run(record.script, { past }),
   say: (words) => say(words),
-}).past();
+});
+const past = keep.past();
 shown().past = past;
 if (location.hash === '' && past === null) guideFirstSteps(guided);
 
@@ -172,7 +172,7 @@ async function showRun() {
   for (const tool of ['edit', 'find', 'nodes-tool', 'seed-tool']) byId(tool).hidden = !isOurs;
   if (!isOurs) closePanels();
   editor.show(isOurs && setup.script.trim() === '' ? element.script : setup.script, draft, isEdited);
-  if (isOurs && restoredDraft?.isOpen) editor.open(true);
+  if (isOurs && restoredDraft?.isShown && restoredDraft.isOpen) editor.open(true);
   restoredDraft = null;
   nodesField.value = String(clusterNames().length);
   byId('protocol-tool').hidden = setup.protocols.length < 2 || !isOurs;
@@ -273,6 +273,7 @@ function comeBack(id) {
   if (!runs.show(id)) return false;
   byId('diagnostic').hidden = true;
   void showRun();
+  keep.changed();
   return true;
 }
 
@@ -297,7 +298,7 @@ async function openSavedRun(text) {
   if ('error' in reading) return refuse(reading.error);
   const { record } = reading;
   // A trial first: what cannot be opened must not replace the run that is shown.
-  const found = await examine(record.script, { settings: record.settings });
+  const found = await examine(record.script, { settings: record.settings, seed: record.seed });
   if ('mistake' in found) return refuse(found.mistake);
   const fail = (/** @type {string} */ why) => {
     throw new Error(`This saved run cannot be opened: ${why}`);
@@ -462,8 +463,11 @@ document.addEventListener('lab-ready', (event) => {
 document.addEventListener('lab-error', (event) => {
   if (event.target !== shown() || shown().lab) return;
   // Of a link the element says why it failed, and the static table of the first story must not stand below that.
-  if (isLink(location.hash)) shown().replaceChildren();
-  else editor.showError(/** @type {CustomEvent} */ (event).detail);
+  if (isLink(location.hash)) {
+    shown().replaceChildren();
+    scenarioMenu.show(OWN, '');
+    editor.show('', runs.shown().draft, false);
+  } else editor.showError(/** @type {CustomEvent} */ (event).detail);
   for (const id of ['scenario', 'edit']) byId(id).removeAttribute('disabled');
   void fetchTours(shelves).then(listScenarios);
 });
@@ -499,6 +503,9 @@ document.addEventListener('lab-address', (event) => {
     runs.shown().draft = editor.draft();
     runs.open(null, { scenario: null, isEdited: false, seed: null, past: null, startAt: '' });
     followNamedAddress();
+  } else if (location.hash !== '' && shown().lab) {
+    // A fragment that names no run must not restart the shown one.
+    event.preventDefault();
   }
   history.replaceState({ ...history.state, run: runs.shown().id }, '');
 });

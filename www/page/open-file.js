@@ -56,7 +56,7 @@ export function receiveFiles({ field, onText, showError }) {
 /**
  * Tries the text of a file.
  * @param {string} text
- * @param {{settings?: string | null}} [stored] - given for the script of a saved run
+ * @param {{settings?: string | null, seed?: string}} [stored] - given for the script of a saved run
  * @returns {Promise<{mistake: string} | {isTrace: boolean}>} what is wrong with it, with its place; or what it is
  */
 export async function examine(text, stored = {}) {

@@ -19,6 +19,8 @@
 
 /** So many runs are open at once, the shown one among them; then the oldest ends. Each has workers of its own. */
 const RUNS_MAX = 8;
+/** A run with more nodes gives its workers back as soon as it is put aside. */
+const NODES_KEPT_MAX = 8;
 
 /** What an element tells of itself; a new one has none of it yet. */
 const REFLECTED = [
@@ -109,7 +111,13 @@ export function createRuns(first, id) {
 
 /** @param {ConsensusLab} element */
 function putAside(element) {
-  void element.pause();
+  const stop = async (/** @type {import('../engine/messages.js').Lab} */ lab) => {
+    await element.pause();
+    // A few large clusters would use up the browser's memory for workers. They get new ones at their next step.
+    if (element.hidden && lab.frame().rows.length > NODES_KEPT_MAX) await lab.rest();
+  };
+  // Pausing an element that has failed would open it again, with the address of another run.
+  element.ready.then(stop).catch(() => {});
   element.hidden = true;
   element.removeAttribute('id');
 }
