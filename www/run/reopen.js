@@ -30,14 +30,12 @@ export async function reopenLink(lab, link, signal, watcher) {
   if (seen.branch !== '') lab.rename(0, seen.branch);
   const status = lab.seek(frame);
   const notices = [...(lab.warnings ?? [])];
-  // Without a line that was ignored the verdict may be decided later, which is no difference in the run.
-  const isLonger = status.frames > seen.frames && notices.length === 0;
   if (!isStopped && columns === null) {
-    if (isLonger || status.frames < seen.frames) notices.push('An earlier version of the lab made this link.');
+    // Another length hints at a correction. It is no proof: the script of a branch may reach its verdict later.
+    if (status.frames !== seen.frames) notices.push('An earlier version of the lab made this link.');
   } else if (!isStopped) {
     const stored = { columns, frames: seen.frames, trail, shown: { frame, fingerprint } };
-    const beyond = isLonger ? { first: seen.frames + 1, last: seen.frames + 1 } : null;
-    const compare = async () => (await firstDifference(lab, 0, stored, signal)) ?? beyond;
+    const compare = () => firstDifference(lab, 0, stored, signal);
     notices.push(...(await differenceNotices('This run', 'linked', compare, signal)));
   }
   if (status.frame !== frame) {
