@@ -370,12 +370,12 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   const moment = await ask(other, async (element) => {
     window.open = (url) => Object.assign(window, { opened: url });
     await element.act('crash Aïcha');
-    return [element.frame, element.lab?.frame().fingerprint, element.status?.branches[1]?.name];
+    return [element.frame, element.lab.fingerprints.at(1, element.frame), element.status?.branches[1]?.name];
   });
   await press(other, '.lab-link');
   await until(other, () => 'opened' in window);
   const [address, fragment = ''] = (await other.evaluate(() => `${/** @type {any} */ (window).opened}`)).split('#');
-  const reading = await readLink(fragment, null);
+  const reading = await readLink(fragment);
   assert.ok(reading && 'kept' in reading && address?.endsWith(PAGE), address);
   assert.deepEqual([reading.kept.frame, reading.kept.fingerprint, reading.kept.seen.branch], moment);
 });
