@@ -130,8 +130,8 @@ export class ConsensusLab extends withProperties(Base) {
       // A page that walks through runs of its own says so: then the run stands where it stood.
       const isFree = this.dispatchEvent(new CustomEvent('lab-address', { bubbles: true, cancelable: true }));
       if (!isFree) return;
-      // A link takes the place of a script that was set.
-      if (/^#v\d/.test(location.hash)) this.#script = null;
+      // A link replaces a script that was set. This is `isLink` of run/link.js, which the shell does not load.
+      if (/^#v\d*(\.|$)/.test(location.hash)) this.#script = null;
       this.#renew();
     };
     window.addEventListener('hashchange', onHash, { signal: life.signal });
