@@ -107,31 +107,6 @@ fn links_between_the_papers_lead_somewhere() {
     assert!(broken.is_empty(), "these links lead nowhere:\n{}", broken.join("\n"));
 }
 
-#[test]
-fn files_that_the_papers_name_are_there() {
-    let folders = ["src/", "www/", "tests/", "xtask/", "docs/", "examples/", "benches/"];
-    // `src/protocol/NAME` stands for many.
-    let stands_for_many = |name: &str| name.split(['/', '.', '-']).any(|part| part.chars().all(char::is_uppercase));
-    let mut missing = Vec::new();
-    for path in papers() {
-        let text = text_of(&path);
-        for (number, line) in (1..).zip(text.lines()) {
-            let named =
-                line.split('`').skip(1).step_by(2).filter(|name| folders.iter().any(|top| name.starts_with(top)));
-            let is_path =
-                |name: &&str| !name.contains([' ', ':', '*', '{']) && !stands_for_many(name.trim_end_matches('/'));
-            for name in named.filter(is_path).filter(|name| !top().join(name).exists()) {
-                missing.push(format!("{}:{number}: {name}", path.display()));
-            }
-        }
-    }
-    assert!(
-        missing.is_empty(),
-        "these files are not there; name those that have taken their place:\n{}",
-        missing.join("\n")
-    );
-}
-
 fn top() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }

@@ -57,8 +57,7 @@ export async function wasmTests() {
 
 /** @returns {Promise<{name: string, file: string}[]>} the test programs, each with its source's name */
 async function compile() {
-  // The library's own tests and those of scenarios have run natively; the layout test sees to it that none for browsers
-  // is among them.
+  // The library's own tests and those of scenarios have run natively. Tests for browsers belong in tests/web*.rs.
   const args = [
     'test',
     // These few run for a second, so that compiling them is what takes time.
