@@ -13,7 +13,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, write
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { record, table } from './figures.mjs';
+import { record, table } from './docs/figures.mjs';
 import { tryPage } from './page-mutants.mjs';
 import { ROOT, Stop, command, heading, inParallel, must, run, say, seconds } from './shell.mjs';
 import { plainName, reasonsIn, writePaper } from './unnoticed.mjs';

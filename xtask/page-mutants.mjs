@@ -5,7 +5,7 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { record, table } from './figures.mjs';
+import { record, table } from './docs/figures.mjs';
 import { ROOT, Stop, heading, must, say, seconds } from './shell.mjs';
 import { plainName, reasonsIn, writePaper } from './unnoticed.mjs';
 

@@ -7,8 +7,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT, command, run, say } from './shell.mjs';
-import { commandLine } from './build.mjs';
-import { protocolFolders } from './scenario-folders.mjs';
+import { commandLine } from './build/index.mjs';
+import { protocolFolders } from './build/scenario-folders.mjs';
 import { knownHarms } from './swarm.mjs';
 import { brokenScenarios } from './variations.mjs';
 

@@ -157,7 +157,7 @@ export async function command(body) {
 }
 
 /**
- * Whether a module was started by itself (`node xtask/build.mjs`) and not imported.
+ * Whether a module was started by itself (`node xtask/build/index.mjs`) and not imported.
  * @param {string} moduleUrl  its `import.meta.url`
  */
 export function isMain(moduleUrl) {

@@ -25,9 +25,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, 
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { commandLine } from './build.mjs';
+import { commandLine } from './build/index.mjs';
 import { diceOf } from './dice.mjs';
-import { grouped, record, table } from './figures.mjs';
+import { grouped, record, table } from './docs/figures.mjs';
 import { ROOT, Stop, command, inParallel, isMain, run, say, seconds } from './shell.mjs';
 import { brokenScenarios, switchesOf, variationOf } from './variations.mjs';
 

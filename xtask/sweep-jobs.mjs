@@ -10,7 +10,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { spawn } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
-import { targetFolder } from './build.mjs';
+import { targetFolder } from './build/index.mjs';
 import { ROOT, Stop, announced, command, must, run, say } from './shell.mjs';
 
 const JOBS = path.join(ROOT, 'docs', 'jobs');

@@ -5,7 +5,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { diceOf } from './dice.mjs';
-import { SCENARIOS } from './scenario-folders.mjs';
+import { SCENARIOS } from './build/scenario-folders.mjs';
 
 /**
  * A scenario that breaks, and holds with these rules switched.

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandLine } from '../../xtask/build.mjs';
+import { commandLine } from '../../xtask/build/index.mjs';
 import { Cli, commandsInHelp } from '../../xtask/release/cli.mjs';
 import { brokenKeys } from '../../xtask/release/json-keys.mjs';
 import { releases } from '../../xtask/release/releases.mjs';

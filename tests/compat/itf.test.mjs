@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { commandLine } from '../../xtask/build.mjs';
+import { commandLine } from '../../xtask/build/index.mjs';
 import { Cli } from '../../xtask/release/cli.mjs';
 import { loadCore } from '../../xtask/release/cores.mjs';
 import { releases } from '../../xtask/release/releases.mjs';

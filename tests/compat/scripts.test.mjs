@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { commandLine } from '../../xtask/build.mjs';
+import { commandLine } from '../../xtask/build/index.mjs';
 import { Cli } from '../../xtask/release/cli.mjs';
 import { releases } from '../../xtask/release/releases.mjs';
 import { jsonLines } from '../../xtask/release/rustc.mjs';

@@ -1,7 +1,7 @@
 // Every released word of a script still exists, and rule defaults, parameter defaults and ladders mean the same.
 
 import { test } from 'node:test';
-import { commandLine } from '../../xtask/build.mjs';
+import { commandLine } from '../../xtask/build/index.mjs';
 import { Cli } from '../../xtask/release/cli.mjs';
 import { releases } from '../../xtask/release/releases.mjs';
 import { buildLibrary, vocabulary } from '../../xtask/release/rustc.mjs';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { targetFolder } from '../../xtask/build.mjs';
+import { targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { eachBrowser } from './harness.mjs';
 import { drawn } from './lab.mjs';

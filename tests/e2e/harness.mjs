@@ -8,13 +8,13 @@
 
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/browsers.mjs';
+import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
-/** @typedef {import('../../xtask/browsers.mjs').BrowserName} BrowserName */
-/** @typedef {import('../../xtask/browsers.mjs').Browser} Browser */
+/** @typedef {import('../../xtask/test/browsers.mjs').BrowserName} BrowserName */
+/** @typedef {import('../../xtask/test/browsers.mjs').Browser} Browser */
 
 /**
  * @typedef {object} Scene

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { targetFolder } from '../../xtask/build.mjs';
+import { targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
-import { BROWSER_NAMES } from '../../xtask/browsers.mjs';
+import { BROWSER_NAMES } from '../../xtask/test/browsers.mjs';
 import { eachBrowser } from './harness.mjs';
 
 /** @typedef {{name: string, script: string, line: string}} Run */

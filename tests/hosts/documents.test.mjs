@@ -145,7 +145,7 @@ eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leav
 });
 
 test('itf-py reads what the lab writes as ITF', () => {
-  const { status, words } = call(process.execPath, ['xtask/itf.mjs'], ROOT);
+  const { status, words } = call(process.execPath, ['xtask/test/itf.mjs'], ROOT);
   assert.equal(status, 0, words);
   assert.match(words, /itf-py reads \d+ states/);
 });

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { publint } from 'publint';
-import { filesUnder } from '../../xtask/build.mjs';
+import { filesUnder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
 import { BUILT, assertLive, installPackage, succeed, writeProject } from './projects.mjs';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { targetFolder, toolProgram } from '../../xtask/build.mjs';
+import { targetFolder, toolProgram } from '../../xtask/build/index.mjs';
 import { WASM_TARGET } from '../../xtask/setup.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { SCRIPT, call, createFolder, repositoryUrl, succeed } from './projects.mjs';

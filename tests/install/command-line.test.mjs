@@ -6,7 +6,7 @@ import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
-import { commandLine, filesUnder } from '../../xtask/build.mjs';
+import { commandLine, filesUnder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { NPX, SCRIPT, call, lazy, publishedProject, start, succeed, withoutRust, writeFiles } from './projects.mjs';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { EVENTS, METHODS, PROPERTIES, STYLES } from '../../xtask/element-api.mjs';
-import { manifest, withTables } from '../../xtask/element-docs.mjs';
+import { EVENTS, METHODS, PROPERTIES, STYLES } from '../../xtask/docs/element-api.mjs';
+import { manifest, withTables } from '../../xtask/docs/element-docs.mjs';
 import { ConsensusLab } from '../../www/element.js';
 
 /** @param {string} file */

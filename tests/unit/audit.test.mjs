@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cratesOutcome, npmOutcomeOf } from '../../xtask/audit.mjs';
+import { cratesOutcome, npmOutcomeOf } from '../../xtask/test/audit.mjs';
 
 test('data that could not be had are no failure and no success either', () => {
   const offline = cratesOutcome('A', {

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import os from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { compress } from '../../xtask/extras.mjs';
+import { compress } from '../../xtask/build/extras.mjs';
 
 test('a full build compresses again what a quick one has left, and a quick one keeps what is smaller', async (t) => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));

@@ -3,13 +3,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { fixtures } from '../../xtask/fixtures.mjs';
+import { fixtures } from '../../xtask/test/fixtures.mjs';
 
 const ROOT = new URL('../../', import.meta.url);
 
 test('the generated fixtures are up to date', () => {
   for (const [file, text] of fixtures())
-    assert.ok(readFileSync(new URL(file, ROOT), 'utf8') === text, `${file} is stale. Run: node xtask/fixtures.mjs`);
+    assert.ok(
+      readFileSync(new URL(file, ROOT), 'utf8') === text,
+      `${file} is stale. Run: node xtask/test/fixtures.mjs`,
+    );
 });
 
 test('every history in the repository is generated', () => {

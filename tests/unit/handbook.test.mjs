@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { missingVerdicts, withLabPage } from '../../xtask/handbook.mjs';
+import { missingVerdicts, withLabPage } from '../../xtask/docs/handbook.mjs';
 
 /** @param {string} words */
 const told = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n</consensus-lab>\n`;

@@ -13,7 +13,7 @@ import {
   roadsWords,
 } from '../../www/text/hunt.js';
 import { harmWords } from '../../www/text/harm.js';
-import { readHarms } from '../../xtask/harms.mjs';
+import { readHarms } from '../../xtask/build/harms.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').HuntKnown} HuntKnown */
 

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { missionEntry, scenarioEntry, search, tourEntry } from '../../www/page/library.js';
-import { allMissions } from '../../xtask/missions.mjs';
-import { allTours } from '../../xtask/tours.mjs';
+import { allMissions } from '../../xtask/build/missions.mjs';
+import { allTours } from '../../xtask/build/tours.mjs';
 
 const FOLDER = new URL('../scenarios/', import.meta.url);
 const lineOf = (/** @type {string} */ text, /** @type {string} */ word) =>

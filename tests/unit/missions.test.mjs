@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { allMissions, readMission } from '../../xtask/missions.mjs';
+import { allMissions, readMission } from '../../xtask/build/missions.mjs';
 
 // What the lab fetches lies beside it here.
 Object.assign(globalThis, {

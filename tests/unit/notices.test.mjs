@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, test } from 'node:test';
-import { formatNotices, linkedCrates } from '../../xtask/notices.mjs';
+import { formatNotices, linkedCrates } from '../../xtask/build/notices.mjs';
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'consensus-lab-notices-'));
 after(() => rmSync(scratch, { recursive: true }));

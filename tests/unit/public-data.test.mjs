@@ -8,7 +8,7 @@ import path from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-const SCRIPT = fileURLToPath(new URL('../../xtask/public-data.mjs', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../xtask/test/public-data.mjs', import.meta.url));
 const scratch = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));
 after(() => rmSync(scratch, { recursive: true, force: true }));
 

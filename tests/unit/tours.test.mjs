@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { STEPS } from '../../www/text/first-steps.js';
-import { allTours, readTour } from '../../xtask/tours.mjs';
+import { allTours, readTour } from '../../xtask/build/tours.mjs';
 
 // What the lab fetches lies beside it here.
 Object.assign(globalThis, {

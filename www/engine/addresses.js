@@ -1,5 +1,5 @@
 /**
- * Where the cores lie, as far as the element's shell knows. Here it knows of none; in the package xtask/addresses.mjs
+ * Where the cores lie, as far as the element's shell knows. Here it knows of none; in the package xtask/build/addresses.mjs
  * fills both tables.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Where somebody's bundler has put the file of each scenario. Here there are none; in the package xtask/addresses.mjs
+ * Where somebody's bundler has put the file of each scenario. Here there are none; in the package xtask/build/addresses.mjs
  * fills the table.
  */
 

@@ -4,8 +4,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { EVENTS, METHODS, PARTS, PROPERTIES, STYLES } from '../element-api.mjs';
-import { rows } from '../element-docs.mjs';
+import { EVENTS, METHODS, PARTS, PROPERTIES, STYLES } from '../docs/element-api.mjs';
+import { rows } from '../docs/element-docs.mjs';
 import { ROOT } from '../shell.mjs';
 import { coreNames, loadCore, scriptWords } from './cores.mjs';
 

@@ -3,7 +3,7 @@
 
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { buildPackage, buildWasm, commandLine } from '../build.mjs';
+import { buildPackage, buildWasm, commandLine } from '../build/index.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, command, say } from '../shell.mjs';
 import { Cli, commandsInHelp } from './cli.mjs';

@@ -1,0 +1,120 @@
+// The speed that a reader feels, on a desktop's screen: a browser and the served page come in, rows for the table of
+// `npm run bench` go out. Work is counted as CPU time of the page's thread, with layout and paint, which a busy machine
+// changes less. Waiting is counted by the clock.
+
+import { dragTo, firstPress, largestPaint, openCluster, openView, record, setNodes, turnsAtTop } from './page.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+/** @typedef {{what: string, measured: string, budget: string, holds: boolean}} Row */
+
+const SCREEN = { width: 1440, height: 900 };
+const FRAMES = 100_000;
+const DRAGS = 100;
+const SETTLE_MS = 2000;
+const VIEWS = ['over-time', 'relations', 'messages', 'picture', 'space-time', 'clients', 'logs', 'table'];
+/** 1.6 Mbit/s, in bytes a second. */
+const SLOW_NETWORK = { download: 200_000, upload: 94_000, latency: 150 };
+
+/** Each is given an empty page, and the address of the lab. @type {((page: Page, url: string) => Promise<Row[]>)[]} */
+export const FELT = [
+  (page, url) => handling(page, url, { nodes: 5, dragMax_ms: 16, viewMax_ms: 100 }),
+  (page, url) => handling(page, url, { nodes: 50, dragMax_ms: 50, viewMax_ms: 300 }),
+  playing,
+  spawning,
+  searching,
+  arriving,
+];
+
+/** @param {string} what @param {number} ms @param {number} max_ms @param {string} [more] @returns {Row} */
+function row(what, ms, max_ms, more = '') {
+  return { what, measured: `${ms.toFixed(0)} ms${more && ` (${more})`}`, budget: `${max_ms} ms`, holds: ms <= max_ms };
+}
+
+/** @param {Page} page @param {string} url @param {Parameters<typeof openCluster>[0]} cluster */
+async function visit(page, url, cluster) {
+  await page.setViewport(SCREEN);
+  await page.goto(`${url}#raft/r-vote-once`);
+  await page.waitForSelector('#scenario:not([disabled])');
+  await page.evaluate(openCluster, cluster);
+}
+
+/** @param {Page} page @returns {Promise<(task: () => Promise<unknown>) => Promise<number>>} ms of CPU for a task */
+async function stopwatch(page) {
+  const session = await page.createCDPSession();
+  await session.send('Performance.enable');
+  const used_ms = async () => {
+    const { metrics } = await session.send('Performance.getMetrics');
+    return 1000 * (metrics.find(({ name }) => name === 'ThreadTime')?.value ?? Number.NaN);
+  };
+  const gross_ms = async (/** @type {() => Promise<unknown>} */ task) => {
+    const before = await used_ms();
+    await task();
+    return (await used_ms()) - before;
+  };
+  // The least that it costs to be asked from here is not the page's work.
+  let asking_ms = Infinity;
+  for (let turn = 0; turn < 10; turn += 1)
+    asking_ms = Math.min(asking_ms, await gross_ms(() => page.evaluate(() => 0)));
+  return async (task) => (await gross_ms(task)) - asking_ms;
+}
+
+/** @param {Page} page @param {string} url @param {{nodes: number, dragMax_ms: number, viewMax_ms: number}} size */
+async function handling(page, url, { nodes, dragMax_ms, viewMax_ms }) {
+  // The history is the same without workers, and there sooner.
+  await visit(page, url, { nodes, engine: 'in-page' });
+  await page.evaluate(record, FRAMES);
+  const cost = await stopwatch(page);
+  const drags = [];
+  // To and fro, in strides that meet no place twice.
+  for (let drag = 1; drag <= DRAGS; drag += 1) drags.push(await cost(() => page.evaluate(dragTo, (drag * 0.618) % 1)));
+  drags.sort((one, other) => one - other);
+  const [median = 0, p95 = 0] = [drags[DRAGS / 2], drags[DRAGS * 0.95 - 1]];
+  const what = `${nodes} nodes, ${FRAMES.toLocaleString('en')} frames`;
+  const rows = [row(`${what}: dragging, 95th percentile`, p95, dragMax_ms, `median ${median.toFixed(0)} ms`)];
+  for (const view of VIEWS)
+    rows.push(row(`${what}: opening ${view}`, await cost(() => page.evaluate(openView, view)), viewMax_ms));
+  return rows;
+}
+
+/** @param {Page} page @param {string} url */
+async function playing(page, url) {
+  await visit(page, url, { nodes: 50, engine: 'workers' });
+  const { median_ms, longest_ms } = await page.evaluate(turnsAtTop);
+  return [row('50 nodes at top speed: longest wait for a turn', longest_ms, 100, `median ${median_ms.toFixed(0)} ms`)];
+}
+
+/** @param {Page} page @param {string} url */
+async function spawning(page, url) {
+  await visit(page, url, { nodes: 5, engine: 'workers' });
+  return [row('a Raft of 300 nodes runs and is drawn', await page.evaluate(setNodes, 300), 3000)];
+}
+
+/** @param {Page} page @param {string} url */
+async function searching(page, url) {
+  await visit(page, url, { nodes: 5, engine: 'in-page' });
+  await page.evaluate(record, 10_000);
+  // To draw and to save what was just recorded is no part of a search.
+  await new Promise((settled) => setTimeout(settled, SETTLE_MS));
+  const cost = await stopwatch(page);
+  const rows = [];
+  for (const words of ['role some is leader', 'votes for']) {
+    const search = () => page.$eval('consensus-lab', (one, text) => /** @type {any} */ (one).lab.search(text), words);
+    rows.push(row(`searching 10,000 frames for “${words}”`, await cost(search), 300));
+  }
+  return rows;
+}
+
+/** @param {Page} page @param {string} url */
+async function arriving(page, url) {
+  await page.setViewport(SCREEN);
+  await page.emulateNetworkConditions(SLOW_NETWORK);
+  await page.emulateCPUThrottling(4);
+  await page.goto(url);
+  await page.waitForSelector('#scenario:not([disabled])');
+  const paint_ms = await page.evaluate(largestPaint);
+  await page.emulateCPUThrottling(null);
+  return [
+    row('largest paint at 1.6 Mbit/s, CPU four times slower', paint_ms, 1500),
+    row('from the first press until the clock moves', await page.evaluate(firstPress), 200),
+  ];
+}

@@ -1,0 +1,154 @@
+// How long a reader on a slow line waits for an embed: a page is scrolled to a lab of each kind, in Chromium with
+// nothing in its cache, and the times to the first table and to the live lab go out.
+//
+//   node xtask/bench/slow-line.mjs [--files] [--loads 5] [--scroll] [--page PATH] [KIND…]     after a build
+//
+// The reader jumps to the lab, so nothing is fetched ahead; with `--scroll` the page glides there. `--files` tells when
+// each file came. `--page` is another page with a lab, a bundled one, say.
+
+import { readFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { launch } from '../test/browsers.mjs';
+import { serve } from '../serve.mjs';
+import { Stop, command, isMain, say } from '../shell.mjs';
+
+/** 1.6 Mbit/s, in bytes a second, and 150 ms for each request: what Lighthouse calls slow 4G. */
+const LINE = { download: 200_000, upload: 93_750, latency: 150 };
+const CPU_SLOWER = 4;
+const LOADS = 5;
+const FAR = '/tests/fixture/far.html';
+export const TABLE_MAX_MS = 2000;
+
+/** In pixels a second: more than a screen, faster than anybody reads. */
+const SCROLL_SPEED = 1000;
+
+const scenario = 'raft/fig-8';
+const src = `/tests/scenarios/${scenario}.txt`;
+
+/** The properties of each kind of embed. @type {Record<string, Record<string, string>>} */
+const KINDS = {
+  scenario: { scenario },
+  script: { script: readFileSync(new URL(`../..${src}`, import.meta.url), 'utf8') },
+  src: { src },
+  rules: { scenario, rules: 'vote_once:off' },
+  seed: { scenario, seed: '7' },
+  frame: { scenario, frame: '40' },
+  sockets: { scenario: 'raft/t-write-over-sockets', seed: '7' },
+  tour: { tour: '1-first-steps' },
+  hash: { scenario, hash: 'own' },
+};
+
+/** Within the page: its lab begins far down, wherever its author has put it. */
+function keepFar() {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync('consensus-lab { position: absolute; inset: 4000px 8px auto }');
+  document.adoptedStyleSheets = [sheet];
+}
+
+/**
+ * Within the page.
+ * @param {Record<string, string>} properties - of the element
+ * @param {number} speed - in pixels a second; 0 to jump
+ * @returns {Promise<{head_ms: number, table_ms: number, live_ms: number, files: string[]}>} each from when the
+ *   element's edge is in view until it is painted: the table's head, its values, the lab
+ */
+async function scrollToLab(properties, speed) {
+  await customElements.whenDefined('consensus-lab');
+  const element = /** @type {HTMLElement} */ (document.querySelector('consensus-lab'));
+  Object.assign(element, { scenario: null, ...properties });
+  const root = /** @type {ShadowRoot} */ (element.shadowRoot);
+  const way = element.getBoundingClientRect().top - innerHeight;
+  const left = performance.now();
+  const began = left + (speed && (1000 * way) / speed);
+  /** @param {string} selector @returns {Promise<number>} */
+  const drawn = (selector) =>
+    new Promise((done, fail) => {
+      element.addEventListener('lab-error', () => fail(new Error(root.textContent ?? '')));
+      const watch = new MutationObserver(() => {
+        if (!root.querySelector(selector)) return;
+        watch.disconnect();
+        requestAnimationFrame(() => setTimeout(() => done(performance.now() - began)));
+      });
+      watch.observe(root, { childList: true, subtree: true });
+    });
+  const all = Promise.all([drawn('thead th'), drawn('tbody td:not(.outline *)'), drawn('.lab tbody td')]);
+  while (performance.now() < began) {
+    scrollTo(0, ((performance.now() - left) * speed) / 1000);
+    await new Promise(requestAnimationFrame);
+  }
+  element.scrollIntoView();
+  const [head_ms, table_ms, live_ms] = await all;
+  const files = /** @type {PerformanceResourceTiming[]} */ (performance.getEntriesByType('resource'))
+    .filter(({ startTime }) => startTime >= left)
+    .map(({ name, startTime, responseEnd, encodedBodySize }) => {
+      const [from, to] = [startTime, responseEnd].map((time) => (time - began).toFixed(0).padStart(5));
+      return `${from} to ${to} ms ${String(encodedBodySize).padStart(7)} B ${new URL(name).pathname}`;
+    });
+  return { head_ms, table_ms, live_ms, files };
+}
+
+/**
+ * @param {import('../test/browsers.mjs').Browser} browser - Chromium
+ * @param {string} url - of the page
+ * @param {{properties: Record<string, string>, speed: number, count: number}} how
+ * @returns {ReturnType<typeof scrollToLab>} medians, and the files of the last load
+ */
+async function measure(browser, url, { properties, speed, count }) {
+  /** @type {Awaited<ReturnType<typeof scrollToLab>>[]} */
+  const loads = [];
+  while (loads.length < count) {
+    const context = await browser.createBrowserContext();
+    const page = await context.newPage();
+    await page.evaluateOnNewDocument(keepFar);
+    await page.goto(url, { waitUntil: 'networkidle0' });
+    await page.emulateNetworkConditions(LINE);
+    await page.emulateCPUThrottling(CPU_SLOWER);
+    loads.push(await page.evaluate(scrollToLab, properties, speed));
+    await context.close();
+  }
+  const median = (/** @type {'head_ms' | 'table_ms' | 'live_ms'} */ figure) =>
+    loads.map((load) => load[figure]).sort((one, other) => one - other)[Math.floor(count / 2)] ?? 0;
+  return {
+    head_ms: median('head_ms'),
+    table_ms: median('table_ms'),
+    live_ms: median('live_ms'),
+    files: loads.at(-1)?.files ?? [],
+  };
+}
+
+/** Measures the package as it is built. */
+export async function onSlowLine(kind = 'scenario', { page = FAR, speed = 0, count = LOADS } = {}) {
+  const properties = KINDS[kind];
+  if (!properties) throw new Stop(`“${kind}” is no kind of embed: write ${Object.keys(KINDS).join(', ')}.`);
+  const browser = await launch('chromium');
+  // As GitHub Pages does. Otherwise each worker would fetch its script anew.
+  const server = await serve({ cache: 'max-age=600' });
+  try {
+    return await measure(browser, server.url + page, { properties, speed, count });
+  } finally {
+    await browser.close();
+    await server.close();
+  }
+}
+
+if (isMain(import.meta.url)) {
+  await command(async () => {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        files: { type: 'boolean' },
+        scroll: { type: 'boolean' },
+        loads: { type: 'string', default: String(LOADS) },
+        page: { type: 'string', default: FAR },
+      },
+    });
+    const how = { page: values.page, speed: values.scroll ? SCROLL_SPEED : 0, count: Number(values.loads) };
+    say(`The budget of a table’s head is ${TABLE_MAX_MS} ms.`);
+    for (const kind of positionals.length > 0 ? positionals : Object.keys(KINDS)) {
+      const { head_ms, table_ms, live_ms, files } = await onSlowLine(kind, how);
+      if (values.files) for (const file of files) say(file);
+      const [head, table, live] = [head_ms, table_ms, live_ms].map((ms) => `${ms.toFixed(0)} ms`);
+      say(`${kind}: the table’s head stands after ${head}, its values after ${table}, the lab after ${live}.`);
+    }
+  });
+}

@@ -1,0 +1,82 @@
+// What the package has beside its code: types, a manifest for editors, and each file compressed, for servers that send
+// such files as they lie there.
+
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { brotliCompress, constants, gzip } from 'node:zlib';
+import { FRAMEWORK_TYPES, elementTypes, manifest } from '../docs/element-docs.mjs';
+import { ROOT, must } from '../shell.mjs';
+
+/** The shapes of a lab: TypeScript writes their types from the comments, the rest is there. */
+const SHAPES = path.join('www', 'engine', 'messages.js');
+
+/** @param {string} folder - of the package */
+export async function writeTypes(folder) {
+  writeFileSync(path.join(folder, 'element.d.ts'), elementTypes());
+  for (const [name, text] of Object.entries(FRAMEWORK_TYPES)) writeFileSync(path.join(folder, `${name}.d.ts`), text);
+  writeFileSync(path.join(folder, 'custom-elements.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
+  const types = path.join(folder, 'types');
+  mkdirSync(types, { recursive: true });
+  const tsc = path.join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
+  const what = ['--declaration', '--emitDeclarationOnly', '--allowJs', '--skipLibCheck', '--target', 'es2022'];
+  const where = ['--module', 'esnext', '--moduleResolution', 'bundler', '--outDir', types, SHAPES];
+  await must('Writing the types', process.execPath, [tsc, ...what, ...where], { mode: 'quiet' });
+  copyFileSync(path.join(ROOT, 'www', 'engine', 'shapes.d.ts'), path.join(types, 'shapes.d.ts'));
+}
+
+/**
+ * What `consensus-lab/core/KEY` leads to: the one glue, and the address of that core.
+ * @param {string} folder - of the package
+ * @param {string[]} keys
+ */
+export function writeCores(folder, keys) {
+  rmSync(path.join(folder, 'core'), { recursive: true, force: true });
+  mkdirSync(path.join(folder, 'core'));
+  for (const key of keys) {
+    const beside = readFileSync(path.join(folder, 'wasm', key, 'core.js'), 'utf8');
+    const moved = beside.replace(/(?<=')\.\.?\/[\w.]+/g, (file) => path.posix.join('../wasm', key, file));
+    writeFileSync(path.join(folder, 'core', `${key}.js`), moved);
+  }
+}
+
+/** Smaller files are sent as fast as they are. */
+const BYTES_MIN = 1000;
+const COMPRESSED = /\.(js|css|json|wasm|html)$/;
+
+/** Brotli's best quality saves a tenth more than this one, and takes a minute instead of a second. */
+const QUICK_QUALITY = 5;
+
+/**
+ * Writes `FILE.br` and `FILE.gz` beside each file that is worth it and has none as new as itself, and takes away those
+ * whose file is gone.
+ * @param {string[]} files
+ * @param {{isQuick: boolean, marker: string}} how - `marker`: a file that is there while some were compressed quickly
+ */
+export async function compress(files, { isQuick, marker }) {
+  const orphans = files.filter((file) => /\.(br|gz)$/.test(file) && !existsSync(file.slice(0, -3)));
+  for (const file of orphans) rmSync(file);
+  const wanted = files.filter((file) => COMPRESSED.test(file) && statSync(file).size >= BYTES_MIN);
+  const stale = !isQuick && existsSync(marker) ? wanted : wanted.filter((file) => !isCompressed(file));
+  if (isQuick && stale.length > 0) writeFileSync(marker, '');
+  await Promise.all(stale.map((file) => compressFile(file, isQuick ? QUICK_QUALITY : constants.BROTLI_MAX_QUALITY)));
+  if (!isQuick) rmSync(marker, { force: true });
+}
+
+/** @param {string} file */
+function isCompressed(file) {
+  const { mtimeMs } = statSync(file);
+  return ['.br', '.gz'].every((ending) => existsSync(file + ending) && statSync(file + ending).mtimeMs >= mtimeMs);
+}
+
+/** @param {string} file @param {number} quality - Brotli's */
+async function compressFile(file, quality) {
+  const bytes = readFileSync(file);
+  const params = { [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length, [constants.BROTLI_PARAM_QUALITY]: quality };
+  const [brotli, zipped] = await Promise.all([
+    promisify(brotliCompress)(bytes, { params }),
+    promisify(gzip)(bytes, { level: 9 }),
+  ]);
+  writeFileSync(`${file}.br`, brotli);
+  writeFileSync(`${file}.gz`, zipped);
+}

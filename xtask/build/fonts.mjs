@@ -1,0 +1,82 @@
+// The fonts of the lab's own page: kept families from npm packages come in, small files with the glyphs that the page
+// uses go out to pkg/fonts/. So the page looks the same on a machine that has any fonts, and on one that has none.
+
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { ROOT, announced } from '../shell.mjs';
+
+const FOLDER = path.join(ROOT, 'pkg', 'fonts');
+const MODULES = path.join(ROOT, 'node_modules');
+
+/** Latin with all its accents, punctuation, arrows and the signs that stand beside words. */
+const TEXT = [
+  range(0x20, 0x7e),
+  range(0xa0, 0x17f),
+  '‐‑–—‘’‚“”„†•…‹›←↑→↓↔−≤≥≠≈∅∞○●◇◆▲▼▶◀■□✓✗₀₁₂₃₄₅₆₇₈₉⁰¹²³⁴⁵⁶⁷⁸⁹',
+].join('');
+/** Signs that a text face does not have. */
+const SIGNS = '♛✕◑◔⇄┃│';
+
+/** The weights that the page uses. */
+const WEIGHTS = { wght: { min: 400, max: 700 } };
+
+/**
+ * @type {{name: string, source: string, text: string, axes?: Record<string, number | {min: number, max: number}>}[]}
+ */
+const FONTS = [
+  { name: 'lab-sans', source: 'inter-ui/variable/InterVariable.woff2', text: TEXT, axes: { ...WEIGHTS, opsz: 14 } },
+  {
+    name: 'lab-serif',
+    source: '@fontsource-variable/source-serif-4/files/source-serif-4-latin-wght-normal.woff2',
+    text: TEXT,
+    axes: WEIGHTS,
+  },
+  {
+    name: 'lab-signs',
+    source: '@fontsource/noto-sans-symbols-2/files/noto-sans-symbols-2-symbols-400-normal.woff2',
+    text: SIGNS,
+  },
+];
+
+/** Their licences want to be where they are. */
+const LICENCES = [
+  ['inter-ui/LICENSE.txt', 'LICENCE-lab-sans'],
+  ['@fontsource-variable/source-serif-4/LICENSE', 'LICENCE-lab-serif'],
+  ['@fontsource/noto-sans-symbols-2/LICENSE', 'LICENCE-lab-signs'],
+];
+
+/** Makes the fonts, unless they are there and newer than what they are made of. */
+export async function buildFonts() {
+  const made = FONTS.map(({ name }) => path.join(FOLDER, `${name}.woff2`));
+  const from = [
+    ...FONTS.map(({ source }) => path.join(MODULES, source)),
+    path.join(ROOT, 'xtask', 'build', 'fonts.mjs'),
+  ];
+  if (made.every(existsSync) && Math.min(...made.map(changed)) > Math.max(...from.map(changed))) return;
+  await announced('Making the fonts', async () => {
+    /**
+     * It has no types of its own.
+     * @type {{default: (font: Buffer, text: string, options: object) => Promise<Buffer>}}
+     */
+    const { default: subset } = await import(/** @type {string} */ ('subset-font'));
+    mkdirSync(FOLDER, { recursive: true });
+    for (const [from = '', to = ''] of LICENCES) {
+      writeFileSync(path.join(FOLDER, to), readFileSync(path.join(MODULES, from)));
+    }
+    for (const { name, source, text, axes } of FONTS) {
+      const font = readFileSync(path.join(MODULES, source));
+      const options = { targetFormat: 'woff2', ...(axes ? { variationAxes: axes } : {}) };
+      writeFileSync(path.join(FOLDER, `${name}.woff2`), await subset(font, text, options));
+    }
+  });
+}
+
+/** @param {number} first @param {number} last */
+function range(first, last) {
+  return Array.from({ length: last - first + 1 }, (_, index) => String.fromCodePoint(first + index)).join('');
+}
+
+/** @param {string} file */
+function changed(file) {
+  return statSync(file).mtimeMs;
+}

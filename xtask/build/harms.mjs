@@ -1,0 +1,39 @@
+// What breaks without each rule: the tables that `consensus-lab harms` writes come in, pkg/harms.json goes out, for the
+// cards of the page's rules.
+
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { ROOT, writeList } from '../shell.mjs';
+
+const TABLES = path.join(ROOT, 'docs', 'harms');
+const LIST = path.join(ROOT, 'pkg', 'harms.json');
+
+/**
+ * What breaks without each rule, as the tables in docs/harms say, for the page's cards.
+ * @param {string} table - in Markdown
+ * @param {(file: string) => string} textOf - of a scenario beside the table
+ * @returns {Record<string, import('../../www/engine/messages.js').Harm>} by the rules' ids
+ */
+export function readHarms(table, textOf) {
+  /** @type {Record<string, import('../../www/engine/messages.js').Harm>} */
+  const harms = {};
+  for (const line of table.split('\n')) {
+    const [name = '', , first = '', lines, proof] = line.replace(/^\| | \|$/g, '').split(' | ');
+    const [, linked, file = '', plain] = /^(?:\[`(\w+)`\]\(([^)]+)\)|`(\w+)`)$/.exec(name) ?? [];
+    const id = linked ?? plain;
+    if (id === undefined) continue;
+    harms[id] =
+      proof === undefined
+        ? { reason: first, scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null }
+        : { property: first.replaceAll('`', ''), lines: Number(lines), proof, script: textOf(file) };
+  }
+  return harms;
+}
+
+/** Writes what breaks without each rule of each protocol, if it has changed. */
+export function listHarms() {
+  const tables = existsSync(TABLES) ? readdirSync(TABLES).filter((file) => file.endsWith('.md')) : [];
+  const textOf = (/** @type {string} */ file) => readFileSync(path.join(TABLES, file), 'utf8');
+  const harms = tables.map((file) => [file.slice(0, -'.md'.length), readHarms(textOf(file), textOf)]);
+  writeList(LIST, Object.fromEntries(harms));
+}

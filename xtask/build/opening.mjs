@@ -1,0 +1,58 @@
+// The opening frame of the lab page, as it stands in its HTML before any script runs: the core that was built plays
+// the story that newcomers
+// see, and a title, a sentence and a table go out. Same columns, same words as in the element that takes its place.
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ROOT } from '../shell.mjs';
+import { columnsAt } from '../../www/element/columns.js';
+import { STEPS, STORY } from '../../www/text/first-steps.js';
+
+/** So many events the moment may take. */
+const EVENTS_MAX = 1000;
+
+/**
+ * @param {string} folder - of the core that plays it, with its glue
+ * @returns {Promise<string>} markup for the element's place
+ */
+export async function openingHtml(folder) {
+  const { initSync, Core } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
+  initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
+  const script = readFileSync(path.join(ROOT, 'tests', 'scenarios', `${STORY}.txt`), 'utf8');
+  const core = new Core(script, undefined, false);
+  core.run(STEPS[0]?.fromMs ?? 0, EVENTS_MAX);
+  return pageOf(core.setup(), core.frame());
+}
+
+/**
+ * @param {import('../../www/engine/messages.js').Setup} setup
+ * @param {import('../../www/engine/messages.js').Frame} frame
+ */
+function pageOf(setup, frame) {
+  const columns = columnsAt(setup, frame);
+  const heads = ['Node', ...columns.map((index) => setup.columns[index]?.title ?? '')];
+  const rows = frame.rows.map(({ name, cells }) => {
+    const values = columns.map((index) => `<td>${escaped(cells[index]?.text || '–')}</td>`);
+    return `<tr><th scope="row">${escaped(name)}</th>${values.join('')}</tr>`;
+  });
+  const [step] = STEPS;
+  return [
+    '<div class="opening">',
+    `<h2>${escaped(setup.title)}</h2>`,
+    `<div class="guide"><p class="guide-head"><span>First steps · 1 of ${STEPS.length + 1}</span></p><p class="guide-text">${escaped(step?.text ?? '')}</p><p class="guide-buttons"><button type="button" class="guide-go">${escaped(step?.button ?? '')}</button></p></div>`,
+    '<div class="opening-table"><table>',
+    `<caption>frame ${frame.frame} of ${frame.frame} · 0.00 s</caption>`,
+    `<thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join('')}</tr></thead>`,
+    `<tbody>${rows.join('')}</tbody>`,
+    '</table>',
+    `<p class="waiting"><span>Loading ${escaped(setup.protocol.title)} …</span> <span>Still loading. The table and the text need nothing more.</span></p></div>`,
+    '</div>',
+    '<noscript><p>To go on from here, the lab needs JavaScript: it runs the five computers in this page.</p><style>.guide-go,.waiting{display:none}</style></noscript>',
+  ].join('\n      ');
+}
+
+/** @param {string} text */
+function escaped(text) {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
+}

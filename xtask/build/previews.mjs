@@ -1,0 +1,79 @@
+// What an element shows of a scenario before its core has come: the cores that were built play each scenario, and a
+// small file each goes out to pkg/previews. It has the lab's values, without timers and marks of change, and the
+// script: so a bundler has one file a scenario to take along.
+
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { LIST } from './scenarios.mjs';
+import { ROOT } from '../shell.mjs';
+import { columnsAt } from '../../www/element/columns.js';
+import { CATALOGUE_SEED } from '../../www/run/open.js';
+import { firstFailure } from '../../www/run/verdict.js';
+import { cellsOf } from '../../www/text/tables.js';
+
+/** @typedef {import('../../www/element/preview.js').Preview} Preview */
+
+export const PREVIEWS = path.join(ROOT, 'pkg', 'previews');
+
+/** Of a longer run only the opening is written down: to play them all would hold up every build. */
+const FRAMES_MAX = 2000;
+
+/** Vite would put smaller files into the code, all of them. The spaces that fill one up weigh nothing with gzip. */
+const BYTES_MIN = 4096;
+
+export async function writePreviews() {
+  // It imports what the build has only just written.
+  const { coreOf } = await import('../../www/engine/cores.js');
+  /** @type {{id: string, text: string}[]} */
+  const scenarios = JSON.parse(readFileSync(LIST, 'utf8'));
+  /** @type {Map<string, string>} */
+  const files = new Map();
+  for (const { id, text } of scenarios) {
+    const folder = path.join(ROOT, 'pkg', 'wasm', coreOf(text));
+    const { initSync, Core } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
+    initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
+    try {
+      const core = new Core(text, CATALOGUE_SEED, false);
+      files.set(id, JSON.stringify({ script: text, tables: previewsOf(core) }).padEnd(BYTES_MIN));
+      core.free();
+    } catch (thrown) {
+      // A mistake in a script is no error: the element tells of it, and so do the tests.
+      if (thrown instanceof Error) throw thrown;
+    }
+  }
+  rmSync(PREVIEWS, { recursive: true, force: true });
+  for (const [id, text] of files) {
+    mkdirSync(path.join(PREVIEWS, path.dirname(id)), { recursive: true });
+    writeFileSync(path.join(PREVIEWS, `${id}.json`), text);
+  }
+}
+
+/**
+ * @param {import('../../www/engine/drive.js').Core} core
+ * @returns {{'': Preview} & Record<string, Preview>} by the values of `start-at`
+ */
+export function previewsOf(core) {
+  const setup = core.setup();
+  const at = (/** @type {number} */ number) => {
+    core.seek(number, undefined);
+    // Key frames are compared with each other, and a column that has just become empty is shown.
+    const frame = core.frame(core.frame().isKey ? core.neighbour(-1, 'key') : undefined);
+    return { title: setup.title, sentence: frame.sentence, ...cellsOf(setup, frame, columnsAt(setup, frame)) };
+  };
+  /** @param {number} untilMs @param {number} frames @returns {boolean} whether the time was reached first */
+  const run = (untilMs, frames) => {
+    for (;;) {
+      const progress = core.run(untilMs, Math.max(0, frames - core.status().frames));
+      if (progress !== 'behind') return progress !== 'events';
+    }
+  };
+  const first = core.opening();
+  run(Number.MAX_SAFE_INTEGER, first);
+  const opening = at(first);
+  if (setup.endMs === null || !run(setup.endMs, FRAMES_MAX)) return { '': opening };
+  const { frames, outcome } = core.status();
+  const end = at(frames);
+  const failure = firstFailure(outcome, core.frame().properties);
+  return { '': opening, end, ...(failure === null ? {} : { 'first-failure': at(failure) }) };
+}

@@ -1,0 +1,77 @@
+// The scenarios that come with the lab: the files under tests/scenarios/<protocol>/ come in, pkg/scenarios.json goes
+// out, for the page's menu, and a file each, for elements that show one. What a line means is the
+// core's business; only title, protocol and verdict are looked for here.
+
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { listMissions } from './missions.mjs';
+import { ROOT } from '../shell.mjs';
+import { listTours } from './tours.mjs';
+
+const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
+export const LIST = path.join(ROOT, 'pkg', 'scenarios.json');
+const FILES = path.join(ROOT, 'pkg', 'scenarios');
+
+/**
+ * @param {string} text
+ * @param {string} word
+ * @returns {string} what stands behind the first line's word, or nothing
+ */
+function lineOf(text, word) {
+  return text.match(new RegExp(`^[ \\t]*${word}[ \\t]+([^#\\n\\r]*)`, 'm'))?.[1]?.trim() ?? '';
+}
+
+/**
+ * Scenarios with the title of their group: the first word of a file's name says which one it is, and the folder's file
+ * GROUPS how it is called.
+ * @template {{id: string}} S
+ * @param {string} folder
+ * @param {S[]} scenarios
+ */
+function withGroups(folder, scenarios) {
+  const file = path.join(SCENARIOS, folder, 'GROUPS');
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  const titles = new Map(lines.map((line) => [line.split(/\s/)[0], line.replace(/^\S+\s+/, '').trim()]));
+  return scenarios.map((scenario) => ({
+    ...scenario,
+    group: titles.get(scenario.id.split('/')[1]?.split('-')[0]) ?? '',
+  }));
+}
+
+/** Writes the list, and those of the tours and missions, if they have changed. */
+export function listScenarios() {
+  listTours();
+  listMissions();
+  const folders = existsSync(SCENARIOS) ? readdirSync(SCENARIOS, { withFileTypes: true }) : [];
+  const scenarios = folders
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name: folder }) =>
+      withGroups(
+        folder,
+        readdirSync(path.join(SCENARIOS, folder))
+          .filter((file) => file.endsWith('.txt'))
+          .sort()
+          .map((file) => {
+            const text = readFileSync(path.join(SCENARIOS, folder, file), 'utf8');
+            const id = `${folder}/${file.slice(0, -'.txt'.length)}`;
+            return {
+              id,
+              title: lineOf(text, 'title'),
+              protocol: lineOf(text, 'protocol'),
+              verdict: lineOf(text, 'verdict'),
+              text,
+            };
+          })
+          .filter(({ protocol }) => protocol === folder),
+      ),
+    );
+  const list = `${JSON.stringify(scenarios)}\n`;
+  if (existsSync(LIST) && existsSync(FILES) && readFileSync(LIST, 'utf8') === list) return;
+  rmSync(FILES, { recursive: true, force: true });
+  for (const { id, text } of scenarios) {
+    const file = path.join(FILES, `${id}.txt`);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
+  writeFileSync(LIST, list);
+}

@@ -1,0 +1,80 @@
+// What others have made and this project builds on: licences, where it comes from, known weaknesses. What could not be
+// looked at, because a tool or its data could not be had, is said and is no failure.
+
+import { run, say } from '../shell.mjs';
+
+/** Weaknesses of packages that no page contains are told, and only these end a check. */
+const NPM_LEVEL = 'high';
+
+/**
+ * @returns {Promise<{passed: number, failed: number}>}
+ */
+export async function audit() {
+  const outcomes = [...(await cratesOutcomes()), await npmOutcome()];
+  for (const { what, why } of outcomes) {
+    say(why === null ? `${what}: nothing found` : `${what}: ${why}`);
+  }
+  return { passed: 0, failed: outcomes.filter(({ isFailure }) => isFailure).length };
+}
+
+/** @typedef {{what: string, why: string | null, isFailure: boolean}} Outcome */
+
+/** @returns {Promise<Outcome[]>} */
+async function cratesOutcomes() {
+  const what = 'Licences and origins of the crates';
+  if ((await run('cargo', ['deny', '--version'], { mode: 'capture' })).status !== 0) {
+    const why = 'NOT checked, cargo-deny is not installed (cargo install --locked cargo-deny)';
+    return [
+      { what, why, isFailure: false },
+      { what: 'Known weaknesses of the crates', why, isFailure: false },
+    ];
+  }
+  const checks = ['licenses', 'bans', 'sources'];
+  const licences = await run('cargo', ['deny', 'check', '--hide-inclusion-graph', ...checks], { mode: 'capture' });
+  const weaknesses = await run('cargo', ['deny', 'check', '--hide-inclusion-graph', 'advisories'], { mode: 'capture' });
+  return [cratesOutcome(what, licences), cratesOutcome('Known weaknesses of the crates', weaknesses)];
+}
+
+/**
+ * @param {string} what
+ * @param {import('../shell.mjs').Outcome} outcome - of cargo-deny
+ * @returns {Outcome}
+ */
+export function cratesOutcome(what, { status, output }) {
+  if (status === 0) return { what, why: null, isFailure: false };
+  // Its data come from GitHub; those of an earlier time would do, but there are none.
+  if (/failed to (fetch|open|load) advisory database/.test(output))
+    return { what, why: 'NOT checked, the list of them could not be fetched', isFailure: false };
+  return { what, why: `something is wrong\n${output.trimEnd()}`, isFailure: true };
+}
+
+/** @returns {Promise<Outcome>} */
+async function npmOutcome() {
+  const { output } = await run('npm', ['audit', '--json', `--audit-level=${NPM_LEVEL}`], { mode: 'capture' });
+  return npmOutcomeOf(output);
+}
+
+/**
+ * @param {string} output - of `npm audit --json`
+ * @returns {Outcome}
+ */
+export function npmOutcomeOf(output) {
+  const what = 'Known weaknesses of the Node.js packages';
+  /**
+   * @typedef {object} Report
+   * @property {{vulnerabilities?: Record<string, number>}} [metadata] - how many of each severity
+   * @property {Record<string, {severity: string}>} [vulnerabilities]
+   */
+  /** @type {Report} */
+  let report = {};
+  try {
+    report = JSON.parse(output.slice(output.indexOf('{'), output.lastIndexOf('}') + 1));
+  } catch {
+    // What is no report has none in it.
+  }
+  const counts = report.metadata?.vulnerabilities;
+  if (!counts) return { what, why: 'NOT checked, the registry gives no answer to it', isFailure: false };
+  const found = Object.entries(report.vulnerabilities ?? {}).map(([name, { severity }]) => `${name} (${severity})`);
+  const isFailure = (counts['high'] ?? 0) + (counts['critical'] ?? 0) > 0;
+  return { what, why: found.length > 0 ? found.join(', ') : null, isFailure };
+}

@@ -1,0 +1,106 @@
+// `npm run test:public -- FOLDER`: checks the lab against histories and traces that other projects have published.
+// The data is not in the repository; docs/reliability.md says where it comes from and how to lay out the folder.
+//
+//   node xtask/test/public-data.mjs FOLDER [--cli PROGRAM]    without --cli, the debug build that `npm test` makes
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { commandLine } from '../build/index.mjs';
+import { inspect } from './public-data/folder.mjs';
+import { historyChecks, unsupportedChecks } from './public-data/histories.mjs';
+import { itfChecks } from './public-data/itf.mjs';
+import { raftLogChecks } from './public-data/raft-log.mjs';
+import { ROOT, Stop, command, heading, say, seconds } from '../shell.mjs';
+
+/**
+ * @typedef {object} Check
+ * @property {string} name
+ * @property {() => void} run  throws if the check fails
+ * @property {boolean} [isUnsupported]  it only confirms that the lab refuses the file
+ *
+ * @typedef {object} Context
+ * @property {(file: string) => string} read  reads a file of the data folder
+ * @property {(subcommand: string, input: string) => {status: number | null, output: string, elapsed_ms: number}} cli
+ * @property {(trace: string, use: (core: any) => void) => void} withCore  opens a trace in the wasm module
+ */
+
+const USAGE = 'Usage: npm run test:public -- FOLDER [--cli PROGRAM], where FOLDER contains histories/ and traces/.';
+const TIMEOUT_MS = 60_000;
+const OUTPUT_BYTES_MAX = 64 << 20;
+
+await command(async () => {
+  const began = Date.now();
+  const [given, flag, program, ...rest] = process.argv.slice(2);
+  if (!given || (flag !== undefined && (flag !== '--cli' || !program)) || rest.length > 0) throw new Stop(USAGE);
+  // npm runs scripts in the package's folder, but paths are relative to where it was called.
+  const base = (process.env['npm_lifecycle_event'] === 'test:public' && process.env['INIT_CWD']) || '.';
+  const folder = path.resolve(base, given);
+  const { histories, unknown } = inspect(folder);
+
+  heading('Public histories and traces');
+  /** @type {Context} */
+  const context = {
+    read: (file) => readFileSync(path.join(folder, file), 'utf8'),
+    withCore: await loadCore(),
+    cli: cliOf(program ? path.resolve(base, program) : await commandLine()),
+  };
+  const { passed, failed, unsupported } = runAll([
+    ...historyChecks(context, histories),
+    ...itfChecks(context),
+    ...raftLogChecks(context),
+    ...unsupportedChecks(context),
+  ]);
+  for (const file of unknown) say(`NOT CHECKED (not in the catalog): ${file}`);
+  const files = `files unsupported: ${unsupported}, not in the catalog: ${unknown.length}`;
+  say(`Public data (${seconds(began)}): checks passed: ${passed}, failed: ${failed}; ${files}`);
+  return failed > 0 ? 1 : 0;
+});
+
+/** Runs the checks, and prints each one that does not pass. @param {Check[]} checks */
+function runAll(checks) {
+  const count = { passed: 0, failed: 0, unsupported: 0 };
+  for (const { name, run, isUnsupported } of checks) {
+    try {
+      run();
+      count[isUnsupported ? 'unsupported' : 'passed'] += 1;
+      if (isUnsupported) say(`UNSUPPORTED (the lab cannot read this format): ${name}`);
+    } catch (error) {
+      if (error instanceof Stop) throw error;
+      count.failed += 1;
+      // The wasm module throws plain objects.
+      say(`FAILED: ${name}: ${/** @type {{message?: string}} */ (error).message ?? error}`);
+    }
+  }
+  return count;
+}
+
+/** @param {string} program @returns {Context['cli']} */
+function cliOf(program) {
+  if (!existsSync(program)) throw new Stop(`There is no program ${program}.`);
+  return (subcommand, input) => {
+    const began = Date.now();
+    const options = { input, timeout: TIMEOUT_MS, maxBuffer: OUTPUT_BYTES_MAX };
+    const { status, stdout, stderr, error } = spawnSync(program, [subcommand, '-'], options);
+    if (error) throw error;
+    return { status, output: `${stdout}${stderr}`, elapsed_ms: Date.now() - began };
+  };
+}
+
+/** @returns {Promise<Context['withCore']>} */
+async function loadCore() {
+  const folder = path.join(ROOT, 'pkg', 'wasm', 'trace');
+  const wasm = path.join(folder, 'core_bg.wasm');
+  if (!existsSync(wasm)) throw new Stop('The wasm module for traces is not built. Run `npm run build` first.');
+  const { Core, initSync } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
+  initSync({ module: readFileSync(wasm) });
+  return (trace, use) => {
+    const core = new Core(trace, undefined, false);
+    try {
+      use(core);
+    } finally {
+      core.free();
+    }
+  };
+}
