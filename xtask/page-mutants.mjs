@@ -55,7 +55,7 @@ async function tryModule(module) {
     tap: { testFiles: [`tests/unit/${name}{,-*}.test.mjs`] },
     coverageAnalysis: 'perTest',
     // What the copy has that the changes are made in.
-    ignorePatterns: ['**', '!package.json', '!www/**', '!tests/unit/**', '!tests/fixture/**'],
+    ignorePatterns: ['**', '!package.json', '!www/**', '!pkg/wasm/**', '!tests/unit/**', '!tests/fixture/**'],
     tempDirName: `${FOLDER}/copy`,
     symlinkNodeModules: false,
     reporters: ['json', 'progress-append-only'],

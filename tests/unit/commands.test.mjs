@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { COMMANDS, carryOut } from '../../www/element/commands.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 
 /** Parts that write down what is asked of them. @param {{isPlaying?: boolean}} [how] */
 async function parts({ isPlaying = false } = {}) {
-  const lab = await openLab('nodes a b c\nrun 10s', { seed: '1' });
+  const lab = await openRaft('nodes a b c\nrun 10s');
   /** @type {unknown[][]} */
   const asked = [];
   /** @param {string} part */

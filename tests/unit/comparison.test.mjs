@@ -1,20 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { contrastsOf } from '../../www/run/comparison.js';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
+import { openLab } from '../fixture/core.mjs';
 
 test('two branches are walked from where they part, by what happens in only one of them', async () => {
   const script = readFileSync(new URL('../scenarios/raft/a-s12-late-node-wins.txt', import.meta.url), 'utf8');
-  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  const lab = await openLab(script, { seed: '1' });
   await lab.finish();
   lab.seek(0);
   await lab.act('rule log_length_vote on');
@@ -39,7 +31,6 @@ test('two branches are walked from where they part, by what happens in only one 
 test('where two branches have too many key moments, the last moment tells from when on they are left out', async () => {
   const faults = Array.from({ length: 120 }, (_, at) => `at ${2 * at + 1}s crash a\nat ${2 * at + 2}s restart a\n`);
   const lab = await openLab(`protocol raft\nnodes a b c\n${faults.join('')}run 250s\n`, {
-    engine: 'in-page',
     seed: '1',
   });
   await lab.advance({ untilMs: 20_000, eventsMax: 100_000 });

@@ -1,9 +1,7 @@
 // Columns that a reader adds: conditions, answered by the core.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import {
   addColumn,
   columnsAt,
@@ -14,18 +12,11 @@ import {
   removeColumn,
   shownColumns,
 } from '../../www/element/columns.js';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
+import { openLab } from '../fixture/core.mjs';
 
 /** A run of Raft that has just begun, and what is shown of it. @param {string} nodes */
 async function opened(nodes) {
-  const lab = await openLab(`protocol raft\nnodes ${nodes}\nspacing 0ms\nrun 1s`, { engine: 'in-page', seed: '1' });
+  const lab = await openLab(`protocol raft\nnodes ${nodes}\nspacing 0ms\nrun 1s`, { seed: '1' });
   await lab.advance({ untilMs: 0, eventsMax: 100 });
   const shown = { computed: computeAgain(lab), columnError: '', usedColumns: new Set([0]), columnChoice: new Map() };
   const titles = () => {

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { replay, runTo, withJournal } from '../../www/run/journal.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 
-const SCRIPT = 'title A toy\nnodes b c d\nrun 60s\n';
+const SCRIPT = 'nodes b c d\nrun 60s\n';
 const ALIVE = new AbortController().signal;
 
 async function playedLab() {
-  const lab = withJournal(await openLab(SCRIPT));
+  const lab = withJournal(await openRaft(SCRIPT));
   await runTo(lab, 30, ALIVE);
   lab.seek(10);
   const { branch } = await lab.act('crash c');
@@ -45,7 +45,7 @@ test('actions are written down with their place', async () => {
 });
 
 test('what is struck out, and when something is to be done, is written down too', async () => {
-  const lab = withJournal(await openLab(SCRIPT));
+  const lab = withJournal(await openRaft(SCRIPT));
   await runTo(lab, 20, ALIVE);
   await lab.act('crash c', { timeMs: 9000 });
   await lab.strike(21);
@@ -56,27 +56,28 @@ test('what is struck out, and when something is to be done, is written down too'
 });
 
 test('a strike that was given up is no action', async () => {
-  const toy = await openLab(SCRIPT);
-  const lab = withJournal({ ...toy, strike: async () => toy.status() });
+  const core = await openRaft(SCRIPT);
+  const lab = withJournal({ ...core, strike: async () => core.status() });
   await lab.strike(0);
   assert.deepEqual(lab.actions(), []);
 });
 
 test('a run is known as it was last seen, even when its core answers no more', async () => {
-  const toy = await openLab('title A toy\nnodes b c d\nrun 5s\nat 5s crash d\n');
-  const lab = withJournal(toy);
+  const core = await openRaft('nodes b c d\nrun 5s\nat 5s crash d\nexpect role b is follower\n');
+  const lab = withJournal(core);
   const { version, title, script, seed } = lab.setup;
-  const run = { version, title, script, seed, settings: '', actions: [], branch: 0, columns: null, fingerprint: '' };
+  const settings = core.settingsOf(script);
+  const run = { version, title, script, seed, settings, actions: [], branch: 0, columns: null, fingerprint: '' };
   const start = { ...run, branches: [{ frames: 0, isDecided: false }], frame: 0 };
   assert.deepEqual(lab.lastSeen(), start);
   const { frames } = await lab.finish();
-  toy.status = () => assert.fail('the core is broken');
+  core.status = () => assert.fail('the core is broken');
   const end = { ...run, branches: [{ frames, isDecided: true }], frame: frames };
   assert.deepEqual(lab.lastSeen(), end);
 });
 
 test('a line that is refused is no action', async () => {
-  const lab = withJournal(await openLab(SCRIPT));
+  const lab = withJournal(await openRaft(SCRIPT));
   await assert.rejects(lab.act('dance b'));
   assert.deepEqual(lab.actions(), []);
 });
@@ -84,7 +85,7 @@ test('a line that is refused is no action', async () => {
 test('played again there are the same branches, and the same frame is shown', async () => {
   const before = await playedLab();
   before.seek(12);
-  const after = withJournal(await openLab(SCRIPT));
+  const after = withJournal(await openRaft(SCRIPT));
   const { forks } = await replay(after, recordOf(before), ALIVE);
   assert.deepEqual(after.status(), before.status());
   assert.deepEqual(after.frame(), before.frame());
@@ -93,17 +94,17 @@ test('played again there are the same branches, and the same frame is shown', as
 });
 
 test('what was done at the end of a branch makes none, and is done at its time', async () => {
-  const toy = await openLab(SCRIPT);
+  const core = await openRaft(SCRIPT);
   /** @type {unknown[][]} */
   const done = [];
   const lab = {
-    ...toy,
+    ...core,
     act: (/** @type {string} */ line, /** @type {unknown} */ at) => {
       done.push([line, at]);
-      return toy.act(line);
+      return core.act(line);
     },
   };
-  const before = withJournal(await openLab(SCRIPT));
+  const before = withJournal(await openRaft(SCRIPT));
   await runTo(before, 20, ALIVE);
   await before.act('crash c', { timeMs: 9000 });
   await before.act('restart c');
@@ -121,7 +122,7 @@ test('played again it is known what was struck out, and which branches were dele
   before.seek(11, 1);
   const { timeMs } = before.status();
   await before.strike(11);
-  const after = withJournal(await openLab(SCRIPT));
+  const after = withJournal(await openRaft(SCRIPT));
   const { forks, struck, removed } = await replay(after, { ...recordOf(before), removed: [1] }, ALIVE);
   assert.deepEqual(after.status(), before.status());
   assert.deepEqual([...forks.keys()], [1, 2]);
@@ -132,29 +133,29 @@ test('played again it is known what was struck out, and which branches were dele
 
 test('a run whose verdict was there is finished again, and no other', async () => {
   for (const isDecided of [true, false]) {
-    const toy = await openLab(SCRIPT);
+    const core = await openRaft(SCRIPT);
     let finishes = 0;
     const finish = async () => {
       finishes += 1;
-      return toy.status();
+      return core.status();
     };
     const branches = [{ frames: 10, isDecided }];
-    const record = { ...recordOf(withJournal(toy)), branches };
-    await replay({ ...toy, finish }, record, ALIVE);
+    const record = { ...recordOf(withJournal(core)), branches };
+    await replay({ ...core, finish }, record, ALIVE);
     assert.equal(finishes, isDecided ? 1 : 0);
   }
-  const toy = await openLab('title A toy\nnodes b c d\nrun 5s\nat 5s crash d\n');
-  const before = withJournal(toy);
+  const core = await openRaft('nodes b c d\nrun 5s\nat 5s crash d\nexpect role b is follower\n');
+  const before = withJournal(core);
   const { frames } = await before.finish();
   const record = { ...recordOf(before), branches: [{ frames, isDecided: true }] };
-  await replay({ ...toy, finish: () => assert.fail('it has a verdict already') }, record, ALIVE);
+  await replay({ ...core, finish: () => assert.fail('it has a verdict already') }, record, ALIVE);
 });
 
 test('who leaves ends what is played again', async () => {
   const record = recordOf(await playedLab());
   const leaving = new AbortController();
   leaving.abort(new Error('gone'));
-  const lab = await openLab(SCRIPT);
+  const lab = await openRaft(SCRIPT);
   await assert.rejects(replay(lab, record, leaving.signal), /gone/);
   await assert.rejects(
     replay(lab, { ...record, actions: [], branches: [{ frames: 10, isDecided: false }] }, leaving.signal),
@@ -164,7 +165,7 @@ test('who leaves ends what is played again', async () => {
 });
 
 test('a long way is gone in pieces where somebody watches, and ends when he has enough', async () => {
-  const lab = await openLab('title A toy\nnodes b c d\n');
+  const lab = await openRaft('nodes b c d\n');
   /** @type {number[][]} */
   const told = [];
   const tell = (/** @type {number} */ frames, /** @type {number} */ target) => told.push([frames, target]);
@@ -180,7 +181,7 @@ test('a long way is gone in pieces where somebody watches, and ends when he has 
 });
 
 test('a run that is long enough stays where it is shown, and one in which nothing can happen ends', async () => {
-  const lab = await openLab('title A toy\nnodes b\nat 2s crash b\n');
+  const lab = await openRaft('nodes b\nat 2s crash b\n');
   await runTo(lab, 100, ALIVE);
   const { frames } = lab.status();
   assert.ok(frames > 0 && frames < 100);
@@ -198,7 +199,7 @@ test('a replay stops at the first action that cannot be repeated, and says why',
     [[act, ...record.actions], { failure: `The last 3 of its 3 ${reason}`, branch: 0 }],
     [[...record.actions, { ...act, frames: 12 }], { failure: `The last 1 of its 3 ${reason}`, branch: 1 }],
   ]) {
-    const lab = withJournal(await openLab(SCRIPT));
+    const lab = withJournal(await openRaft(SCRIPT));
     const { failure, removed } = await replay(lab, { ...record, actions }, ALIVE);
     assert.deepEqual({ failure, branch: lab.status().branch }, expected);
     assert.deepEqual([lab.status().frame, removed.size], [25, 0]);

@@ -1,20 +1,13 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { after, test } from 'node:test';
-import { LabError, openLab } from '../../www/engine/lab.js';
-
-// Node.js fetches nothing from files; the core is asked for as a browser asks for it.
-const browserFetch = globalThis.fetch;
-globalThis.fetch = async (url) => new Response(await readFile(new URL(String(url))));
-after(() => {
-  globalThis.fetch = browserFetch;
-});
+import { test } from 'node:test';
+import { LabError } from '../../www/engine/lab.js';
+import { openLab } from '../fixture/core.mjs';
 
 const SCRIPT = 'protocol watercraft\nnodes a b c\nseed 7\nrun 20s';
 const FAR = { untilMs: 20_000, eventsMax: 1_000_000 };
 
 /** A lab whose nodes live here: workers are the browsers' tests' to try. @param {string} [script] */
-const open = (script = SCRIPT) => openLab(script, { engine: 'in-page' });
+const open = (script = SCRIPT) => openLab(script);
 
 test('a run goes on to its limits, and an act in its past makes a branch', async () => {
   const lab = await open();
@@ -55,7 +48,7 @@ test('a line with a mistake changes nothing and says what is nearest', async () 
 
 test('a lab that is given up ends its nodes, and what it was doing', async () => {
   const ending = new AbortController();
-  const lab = await openLab(SCRIPT, { engine: 'in-page', signal: ending.signal });
+  const lab = await openLab(SCRIPT, { signal: ending.signal });
   const running = lab.advance({ untilMs: 10_000_000, eventsMax: 1_000_000 });
   assert.ok(lab.alive() >= 0);
   ending.abort();

@@ -1,24 +1,15 @@
 // The ladder control with the real cores: its button leads from card to card, and says what it does.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { ladderData } from '../../www/element/ladder.js';
 import { replayWith } from '../../www/run/tour.js';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
+import { openLab } from '../fixture/core.mjs';
 
 /** Presses “Next card” for as long as there is one. @returns what the button said, by the cards that it led to */
 async function climb(protocol, first) {
   const script = `protocol ${protocol}\nnodes a b\nrules ladder ${first}\nrun 1s`;
-  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  const lab = await openLab(script, { seed: '1' });
   await lab.finish();
   const look = () => ladderData({ lab, model: { status: lab.status() }, shown: { verdicts: new Map() } });
   const said = {};

@@ -1,29 +1,20 @@
 // Whoever watches a live cluster sees its messages. The watcher's clock is made by hand, so no machine is too slow.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { createPace } from '../../www/run/pace.js';
 import { FOLLOW, createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
 import { placeDarts, placeNodes } from '../../www/view/cluster.js';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
-const { cards } = await import('../../www/engine/cores.js');
-const { toOpening } = await import('../../www/run/open.js');
+import { cards } from '../../www/engine/cores.js';
+import { toOpening } from '../../www/run/open.js';
+import { openLab } from '../fixture/core.mjs';
 
 const TICK_MS = 20;
 
 test('the arrows of an election say what is asked and answered', async () => {
   const script = 'protocol raft\nnodes a b\nspacing 0ms\nrules ladder paper\nat 100ms force no_leader at a\n';
-  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  const lab = await openLab(script, { seed: '1' });
   await lab.advance({ untilMs: 1000, eventsMax: 100 });
   const labels = lab.messages(80).map(({ label }) => label);
   assert.deepEqual(labels.slice(0, 4), ['vote?', 'yes', 'entry 1', 'ok']);
@@ -33,7 +24,7 @@ test('the arrows of an election say what is asked and answered', async () => {
 for (const { key: protocol, live } of cards) {
   test(`of twenty looks at a live ${protocol} cluster in ten seconds, six show a message`, async (context) => {
     const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n${live.replace('{node}', 'Aïcha')}`;
-    const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+    const lab = await openLab(script, { seed: '1' });
     await toOpening(lab, new AbortController().signal);
     let [nowMs, seen, tick] = [0, 0, () => {}];
     const request = (/** @type {() => void} */ next) => {

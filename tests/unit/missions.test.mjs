@@ -3,19 +3,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { allMissions, readMission } from '../../xtask/build/missions.mjs';
+import { followMission, missionOf, missionScript, starsFor } from '../../www/run/mission.js';
+import { doneWords, hintsOf } from '../../www/text/missions.js';
+import { initSync, Checker } from '../../pkg/checker/core.js';
+import { openLab } from '../fixture/core.mjs';
 
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
-const { followMission, missionOf, missionScript, starsFor } = await import('../../www/run/mission.js');
-const { doneWords, hintsOf } = await import('../../www/text/missions.js');
-const { initSync, Checker } = await import('../../pkg/checker/core.js');
 initSync({ module: readFileSync(new URL('../../pkg/checker/core_bg.wasm', import.meta.url)) });
 
 /** @typedef {import('../../www/engine/messages.js').Mission} Mission */
@@ -38,7 +31,7 @@ const missions = allMissions();
  * @param {boolean} isShown - with the lines that reach the goal
  */
 async function played(mission, isShown) {
-  const lab = await openLab(missionScript(mission, isShown), { engine: 'in-page', seed: SEED });
+  const lab = await openLab(missionScript(mission, isShown), { seed: SEED });
   const untilMs = lab.setup.endMs ?? 20_000;
   const { frames } = await lab.advance({ untilMs, eventsMax: 100_000 });
   if (lab.setup.endMs !== null) await lab.finish();
@@ -89,7 +82,7 @@ test('what is not allowed spoils a mission, and each action too many costs a sta
   const [mission] = missions;
   assert.ok(mission);
   const stands = async (/** @type {string[]} */ ...lines) => {
-    const lab = await openLab(missionScript(mission), { engine: 'in-page', seed: SEED });
+    const lab = await openLab(missionScript(mission), { seed: SEED });
     await lab.advance({ untilMs: 0, eventsMax: 100 });
     for (const line of lines) await lab.act(line);
     const standing = followMission(lab, mission)();
@@ -156,7 +149,7 @@ test('what the checker finds becomes a mission, which its lines win at par', asy
     assert.deepEqual(await played(mission, true), { actions: found.lines.length, spoiled: '', isDone: true });
     assert.deepEqual(await played(mission, false), { actions: 0, spoiled: '', isDone: false });
     if (mission.after) {
-      const lab = await openLab(missionScript(mission, false), { engine: 'in-page', seed: SEED });
+      const lab = await openLab(missionScript(mission, false), { seed: SEED });
       await lab.advance({ untilMs: 60_000, eventsMax: mission.after });
       lab.seek(1);
       await lab.act('network latency=1ms');

@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { writeLink } from '../../www/run/link.js';
 import { openWanted } from '../../www/run/open.js';
-import { openLab } from '../fixture/lab.js';
+import { RAFT, openLab } from '../fixture/core.mjs';
 
 /** @param {number} frame @param {import('../../www/run/journal.js').Watcher} watcher */
 async function openLink(frame, watcher) {
-  const script = 'title A toy\nnodes b c d\n';
+  const script = `${RAFT}nodes b c d\n`;
   const seen = { frames: frame, isEnded: true, branch: '', tab: '' };
   const unverified = { settings: '', columns: [], fingerprint: '', trail: null };
   const fragment = await writeLink({ version: '1', script, frame, ...unverified, unit: 'all', isFree: true, seen });

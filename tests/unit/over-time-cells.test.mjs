@@ -1,21 +1,13 @@
 // The picture of the table over time tells what the view tells.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { overTimeCells } from '../../www/page/over-time-cells.js';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(new URL(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
+import { openLab } from '../fixture/core.mjs';
 
 /** The rows at the end of a run of Raft, a line each. @param {string} script */
 async function rowsOf(script) {
-  const lab = await openLab(`protocol raft\nspacing 0ms\n${script}`, { engine: 'in-page', seed: '1' });
+  const lab = await openLab(`protocol raft\nspacing 0ms\n${script}`, { seed: '1' });
   assert.throws(() => overTimeCells(lab, true), /Nothing has happened yet/);
   await lab.finish();
   const { rows } = overTimeCells(lab, true).cells;

@@ -3,25 +3,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { aimAtPauses, dropAim } from '../../www/element/goal.js';
 import { lesserOf } from '../../www/page/slides.js';
 import { createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
 import { worthMost } from '../../www/text/slides.js';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
+import { openLab } from '../fixture/core.mjs';
 
 /** The sentences at which a scenario pauses: the same while it first runs, and when it is played again. */
 async function pausesOf(scenario, pauses, pauseOn = '') {
   const script = readFileSync(new URL(`../scenarios/${scenario}.txt`, import.meta.url), 'utf8');
-  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
+  const lab = await openLab(script, { seed: '1' });
   let [nowMs, cause, tick] = [0, '', () => {}];
   const request = (next) => {
     tick = next;
@@ -78,7 +70,7 @@ test('the words of a search count beside them, also while somebody leads', async
 
 test('the few moments that are offered of a story are its turns, not the votes of its first election', async () => {
   const script = readFileSync(new URL(`../scenarios/${STORY}.txt`, import.meta.url), 'utf8');
-  const lab = await openLab(script, { engine: 'in-page' });
+  const lab = await openLab(script);
   await lab.finish();
   const marks = lab.marks(0);
   const said = worthMost(marks, 4, lesserOf(lab, marks)).map(({ frame }) => lab.frame({ frame }).sentence);

@@ -4,12 +4,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FOLLOW, createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 import { createTicker, every, playTape } from '../fixture/tape.js';
 
 /** @param {string} script @param {{unit?: 'key' | 'all'}} [options] */
 async function stage(script, { unit = 'all' } = {}) {
-  const lab = await openLab(script, { seed: '1' });
+  const lab = await openRaft(script);
   const ticker = createTicker();
   /** @type {string[]} */
   const pauses = [];
@@ -88,7 +88,7 @@ test('the recorded past is walked by its times, then the run goes on', async () 
   for (let at = 0; at < 15; at += 1) await ticker.pass(100);
   const half = lab.status();
   assert.equal(half.frames, frames, 'nothing new is run while the past is walked');
-  assert.ok(half.timeMs > 1300 && half.timeMs <= 1500, `${half.timeMs}`);
+  assert.ok(half.timeMs <= 1500 && lab.frame({ frame: half.frame + 1 }).timeMs > 1500, `${half.timeMs}`);
   for (let at = 0; at < 30; at += 1) await ticker.pass(100);
   assert.ok(lab.status().frames > frames);
   assert.ok(lab.status().frame === lab.status().frames);
@@ -133,21 +133,18 @@ test('the end of time is known beyond the last frame, and one can go there', asy
 });
 
 test('at top speed key frames are walked when only those are wanted', async () => {
-  const { lab, ticker, playback } = await stage('nodes a b c\nat 1s crash b\nat 2s restart b', { unit: 'key' });
-  await lab.advance({ untilMs: 2500, eventsMax: 1000 });
+  const { lab, ticker, playback } = await stage('nodes a b c\nat 1500ms crash b\nat 3500ms restart b', { unit: 'key' });
+  await lab.advance({ untilMs: 4000, eventsMax: 1000 });
   lab.seek(0);
   playback.jumped();
   playback.setSpeed(Infinity);
   playback.play();
-  const seen = new Set();
-  for (let at = 0; at < 3; at += 1) {
+  const keys = lab.marks(0).flatMap(({ frame }) => frame || []);
+  assert.ok(keys.length < keys.at(-1), 'there are other frames between them');
+  for (const key of keys) {
     await ticker.pass(100);
-    if (lab.status().frame < lab.status().frames) seen.add(lab.frame().sentence);
+    assert.deepEqual([lab.status().frame, lab.frame().isKey], [key, true]);
   }
-  assert.deepEqual([...seen].slice(0, 2), [
-    'b crashes: what it knew is lost, its disk remains.',
-    'b starts again from its disk.',
-  ]);
 });
 
 test('a slow lab is not asked twice at once, and time waits for it', async () => {

@@ -5,20 +5,13 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
-const { runTo, withJournal } = await import('../../www/run/journal.js');
-const { captureLink, captureRun } = await import('../../www/run/capture.js');
-const { readLink } = await import('../../www/run/link.js');
-const { readRecord } = await import('../../www/run/record.js');
-const { reopenLink, reopenRecord } = await import('../../www/run/reopen.js');
-const { protocols } = await import('../../pkg/wasm/protocols.js');
+import { runTo, withJournal } from '../../www/run/journal.js';
+import { captureLink, captureRun } from '../../www/run/capture.js';
+import { readLink } from '../../www/run/link.js';
+import { readRecord } from '../../www/run/record.js';
+import { reopenLink, reopenRecord } from '../../www/run/reopen.js';
+import { protocols } from '../../pkg/wasm/protocols.js';
+import { openLab } from '../fixture/core.mjs';
 
 /** @typedef {import('../../www/run/journal.js').JournalledLab} JournalledLab */
 
@@ -35,7 +28,7 @@ function createChance(seed = Number(process.env['CONSENSUS_LAB_SEED'] ?? 1)) {
 
 /** @param {string} script */
 async function open(script, seed = '7', settings = undefined) {
-  return withJournal(await openLab(script, { engine: 'in-page', seed, settings, signal: ALIVE }));
+  return withJournal(await openLab(script, { seed, settings, signal: ALIVE }));
 }
 
 /**

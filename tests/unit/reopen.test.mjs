@@ -2,17 +2,14 @@
 // says from which frame on.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { openLab } from '../../www/engine/lab.js';
 import { captureLink, captureRun } from '../../www/run/capture.js';
 import { runTo, withJournal } from '../../www/run/journal.js';
 import { readLink, writeLink } from '../../www/run/link.js';
 import { openWanted } from '../../www/run/open.js';
 import { readRecord } from '../../www/run/record.js';
+import { openLab } from '../fixture/core.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
-
-globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
 
 const alive = () => new AbortController().signal;
 const VIEW = { unit: 'key', tab: 'state', isFree: true, hasActions: false };
@@ -30,7 +27,7 @@ const openRecord = (record, onDiffer) =>
   open({ past: { record: Promise.resolve(record), refuse: assert.fail, onDiffer } });
 
 async function played(script, frames, shown = frames) {
-  const lab = withJournal(await openLab(script, { engine: 'in-page' }));
+  const lab = withJournal(await openLab(script));
   await runTo(lab, frames, alive());
   lab.seek(shown);
   return lab;

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { pictureSvg, spaceTimeSvg, tableSvg } from '../../www/page/drawings.js';
 import { cellsOf, toCsv, toEmbed, toHtml, toMarkdown } from '../../www/text/tables.js';
 import { rowsOf } from '../../www/view/clients.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 
 const CELLS = {
   heads: ['Node', 'Log'],
@@ -38,7 +38,7 @@ test('Markdown and HTML keep what would end a cell', () => {
 });
 
 test('a snippet has the element, and inside it the same table for whoever runs no script', async () => {
-  const lab = await openLab('title A & B\nnodes a b c');
+  const lab = await openRaft('title A & B\nnodes a b c');
   await lab.advance({ untilMs: 3000, eventsMax: 100 });
   const frame = lab.frame();
   const cells = cellsOf(lab.setup, frame, [0]);
@@ -61,7 +61,7 @@ test('a snippet has the element, and inside it the same table for whoever runs n
 });
 
 test('a picture needs nothing else: no script, no font, and it has a title', async () => {
-  const lab = await openLab('nodes a b c\nat 1s crash b');
+  const lab = await openRaft('nodes a b c\nat 1s crash b');
   await lab.advance({ untilMs: 3000, eventsMax: 100 });
   const frame = lab.frame();
   const moment = { title: 'A <run>', address: '', words: 'b crashes', frame, messages: lab.messages(50) };

@@ -4,20 +4,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { STEPS } from '../../www/text/first-steps.js';
 import { allTours, readTour } from '../../xtask/build/tours.mjs';
-
-// What the lab fetches lies beside it here.
-Object.assign(globalThis, {
-  location: new URL('file:///page'),
-  fetch: async (/** @type {URL} */ url) =>
-    new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
-});
-const { openLab } = await import('../../www/engine/lab.js');
-const { toMoment } = await import('../../www/run/moment.js');
-const { scriptOf, toursByRule, tryOut, turnOf } = await import('../../www/run/tour.js');
-const { tourNamed } = await import('../../www/element/tour.js');
+import { toMoment } from '../../www/run/moment.js';
+import { scriptOf, toursByRule, tryOut, turnOf } from '../../www/run/tour.js';
+import { tourNamed } from '../../www/element/tour.js';
+import { openLab } from '../fixture/core.mjs';
 
 /** The dice of scenarios that name none, as in the page. */
 const SEED = '1';
@@ -31,7 +23,7 @@ for (const { id, title, chapters } of tours) {
   test(`the tour “${title}” goes as it says`, async () => {
     for (const [index, chapter] of chapters.entries()) {
       const where = `${id}, chapter ${index + 1}, ${chapter.scenario}`;
-      const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { engine: 'in-page', seed: SEED });
+      const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
       assert.ok(await toMoment(lab, chapter.at, ALIVE), `${where}: there is no moment “${chapter.at}”`);
       assert.ok(await tryOut(lab, chapter, ALIVE), `${where}: “${chapter.see}” does not come true`);
       lab.dispose();
@@ -83,7 +75,7 @@ test('every rule is switched in some tour, or it is written down why not', async
   const [rules, toured, switched, listed] = [new Set(), new Set(), new Set(), new Set()];
   for (const chapter of tours.flatMap(({ chapters }) => chapters)) {
     const tour = tours.find(({ chapters }) => chapters.includes(chapter));
-    const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { engine: 'in-page', seed: SEED });
+    const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
     const { key } = lab.setup.protocol;
     for (const { id } of lab.setup.rules) rules.add(`${key} ${id}`);
     const turns = chapter.tries.map((line) => turnOf(line, lab.setup, lab.frame().rules));

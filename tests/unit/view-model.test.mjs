@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createViewModel } from '../../www/run/view-model.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 
 /** @typedef {import('../../www/run/view-model.js').Eye} Eye */
 
@@ -19,7 +19,7 @@ const EYE = {
 
 /** A run with key frames and lesser ones between them, and a way to look at it. */
 async function scene() {
-  const lab = await openLab('nodes a b c\nat 2s crash b\nat 4s restart b', { seed: '1' });
+  const lab = await openRaft('nodes a b c\nat 2s crash b\nat 4s restart b');
   await lab.advance({ untilMs: 6000, eventsMax: 1000 });
   const take = createViewModel();
   return { lab, look: (/** @type {Partial<Eye>} */ eye = {}) => take(lab, { ...EYE, ...eye }, () => lab.marks(0)) };

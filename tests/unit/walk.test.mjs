@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createQueue } from '../../www/run/queue.js';
 import { createWalk } from '../../www/run/walk.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 
 /** @param {string} script */
 async function stage(script) {
-  const lab = await openLab(script, { seed: '1' });
+  const lab = await openRaft(script);
   /** @type {string[]} */
   const notes = [];
   const walk = createWalk({

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { suggest } from '../../www/element/suggest.js';
 import { clock, count, nextSpeed, withoutSign, speedWords } from '../../www/text/words.js';
-import { openLab } from '../fixture/lab.js';
+import { openRaft } from '../fixture/core.mjs';
 
 test('times are read as on a clock', () => {
   assert.equal(clock(0), '0.00 s');
@@ -35,7 +35,8 @@ test('the page draws its own sign before an outcome', () => {
 });
 
 test('of two sides one has a majority that runs, whoever is down', async () => {
-  const lab = await openLab('nodes a b c d e');
+  const lab = await openRaft('nodes a b c d e');
+  await lab.advance({ untilMs: 0, eventsMax: 100 });
   const partition = () =>
     suggest(lab.frame())
       .map((one) => one.command)
@@ -56,7 +57,8 @@ test('of two sides one has a majority that runs, whoever is down', async () => {
 });
 
 test('one is invited to crash whoever leads, then to restart it', async () => {
-  const lab = await openLab('nodes b a c d');
+  const lab = await openRaft('nodes b a c d');
+  await lab.advance({ untilMs: 2000, eventsMax: 100 });
   assert.deepEqual(
     suggest(lab.frame()).map((one) => one.command),
     ['crash a', 'partition a | b c d'],
