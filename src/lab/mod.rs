@@ -14,8 +14,10 @@ pub mod itf;
 mod job;
 pub mod listing;
 mod messages;
+mod moment;
 mod opened;
 mod query;
+mod query_syntax;
 mod remote;
 mod remote_calls;
 mod session;
@@ -40,6 +42,7 @@ use crate::view::{Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listi
 
 pub use crate::scenario::{Completion, Diagnostic, complete};
 pub use job::{Difference, Found, Job};
+pub use moment::{BareNumber, Moment};
 pub use query::{HITS_MAX, Hit};
 pub use remote::{BATCH_BYTES_MAX, Host, RemoteError, open_host};
 pub use remote_calls::WorkerCommand;

@@ -1,14 +1,7 @@
-//! What a person looks for in a run: words come in, and of each frame whether it is one of them goes out.
+//! Searches a simulated run. The query language is described in `query_syntax`.
 //!
-//! Between the terms stand `and` and `or`. A term is
-//!
-//! - a condition, in the words behind `expect`: the frames count at which it becomes true. `term > 3` speaks of some
-//!   node;
-//! - `mark leader`, with the word of any mark: the key frames that have it;
-//! - other words, all of which a frame has to say: in its sentence and the reasons for it, in the cells that changed at
-//!   the node, or in the messages that it sent, got or lost.
-//!
-//! `not` before a term turns it around. In quotes it is a word like any other.
+//! Conditions are written as after `expect`; `term > 3` is short for `term some > 3`. A frame's text consists of its
+//! sentence and reasons, the cells that changed at the acting node, and the messages that it sent, received or lost.
 
 use std::mem;
 use std::task::Poll;
@@ -20,33 +13,22 @@ use crate::timeline::{Cursor, Key, Position, Timeline};
 use crate::view::Exhibit;
 use crate::world::{Action, Step, World};
 
+use super::query_syntax::{self, Clause};
 use super::words::{explain, mark_word};
 
 /// The words behind which a condition compares.
 const RELATIONS: [&str; 6] = ["is", "has", "lacks", "starts", ">", "<"];
 /// Room for what most frames say.
 const SAID_BYTES: usize = 512;
-/// The words of all marks.
-const MARKS: [&str; 9] =
-    ["failure", "recovered", "fault", "repair", "action", "leader", "commit", "membership", "news"];
 
 /// What is looked for, and what it needs to know of the frame before.
 #[derive(Clone, Debug)]
 pub struct Query {
-    any: Vec<Vec<Term>>,
+    clauses: Vec<Clause>,
+    conditions: Vec<Watch>,
     was_true: bool,
     /// What each node showed when it last took a step; kept where words are looked for.
     cells: Option<SortedMap<NodeId, Vec<String>>>,
-}
-
-#[derive(Clone, Debug)]
-enum Term {
-    Condition(Box<Watch>),
-    Mark(&'static str),
-    /// In small letters.
-    Words(Vec<String>),
-    /// Of a mark or of words; a condition has its own `not`.
-    Not(Box<Term>),
 }
 
 impl Query {
@@ -55,62 +37,30 @@ impl Query {
     /// # Errors
     /// No words, and a condition with a mistake.
     pub fn read<P: Exhibit>(scenario: &Scenario, timeline: &Timeline<P>, words: &str) -> Result<Self, Diagnostic> {
-        if words.trim().is_empty() {
-            return Err(Diagnostic::plain("Write what to look for, like: crashes, or: role some is leader"));
-        }
         let roster = scenario.cast(timeline.branch().roster());
-        let term = |text: &str| -> Result<Term, Diagnostic> {
-            if let Some(condition) = condition::<P>(text) {
-                return Watch::read::<P>(&roster, &condition).map(|watch| Term::Condition(Box::new(watch)));
-            }
-            let negated = text.trim().strip_prefix("not ");
-            let text = negated.unwrap_or(text).trim();
-            let mark = text.strip_prefix("mark ").and_then(|word| MARKS.iter().find(|mark| **mark == word.trim()));
-            let term = mark.map_or_else(|| Term::Words(plain_words(text)), |mark| Term::Mark(mark));
-            Ok(if negated.is_some() { Term::Not(Box::new(term)) } else { term })
-        };
-        let all = |text: &str| text.split(" and ").map(term).collect::<Result<Vec<Term>, Diagnostic>>();
-        let any = words.split(" or ").map(all).collect::<Result<Vec<Vec<Term>>, Diagnostic>>()?;
-        let has_words = any.iter().flatten().any(Term::has_words);
-        Ok(Self { any, was_true: false, cells: has_words.then(SortedMap::new) })
+        let mut conditions = Vec::new();
+        let clauses = query_syntax::parse(words, str::to_ascii_lowercase, &mut |text| {
+            let Some(condition) = condition::<P>(text) else { return Ok(None) };
+            conditions.push(Watch::read::<P>(&roster, &condition)?);
+            Ok(Some(conditions.len() - 1))
+        })?;
+        let cells = clauses.iter().any(Clause::has_words).then(SortedMap::new);
+        Ok(Self { clauses, conditions, was_true: false, cells })
     }
 
     /// Whether this frame is one of those that are looked for; it wants to see each, in order. `key`: of this frame.
     pub fn see<P: Exhibit>(&mut self, here: &Cursor<P>, key: Option<&Key>) -> bool {
         let said = self.cells.as_mut().map(|cells| said(here, cells)).unwrap_or_default();
         let (mut is_true, mut is_event) = (false, false);
-        for all in &mut self.any {
-            // A condition sees every frame, whatever the other terms say.
-            let mut holds = true;
-            for term in all.iter_mut() {
-                holds &= term.see(here, key, &said);
-            }
+        let mark = key.map_or("", |key| mark_word(key.kind));
+        for clause in &self.clauses {
+            let holds = clause.holds(mark, &said, &mut |index| self.conditions[index].see(here));
             is_true |= holds;
-            is_event |= holds && all.iter().any(|term| !matches!(term, Term::Condition(_)));
+            is_event |= holds && clause.is_event();
         }
         let is_found = is_event || (is_true && !self.was_true);
         self.was_true = is_true;
         is_found
-    }
-}
-
-impl Term {
-    fn has_words(&self) -> bool {
-        match self {
-            Term::Words(_) => true,
-            Term::Not(term) => term.has_words(),
-            Term::Condition(_) | Term::Mark(_) => false,
-        }
-    }
-
-    /// Whether it is so at this frame. `said`: all that the frame says, in small letters.
-    fn see<P: Exhibit>(&mut self, here: &Cursor<P>, key: Option<&Key>, said: &str) -> bool {
-        match self {
-            Term::Condition(watch) => watch.see(here),
-            Term::Mark(mark) => key.is_some_and(|key| mark_word(key.kind) == *mark),
-            Term::Words(words) => words.iter().all(|word| said.contains(word.as_str())),
-            Term::Not(term) => !term.see(here, key, said),
-        }
     }
 }
 
@@ -131,12 +81,6 @@ fn condition<P: Exhibit>(text: &str) -> Option<String> {
         _ => is_column && compares,
     };
     is_condition.then(|| words.join(" "))
-}
-
-/// Words as people type them: without quotes, in small letters.
-fn plain_words(text: &str) -> Vec<String> {
-    let bare = |word: &str| word.trim_matches(['"', '“', '”', '\'']).to_ascii_lowercase();
-    text.split_whitespace().map(bare).filter(|word| !word.is_empty()).collect()
 }
 
 /// All that a frame has to say, in small letters.

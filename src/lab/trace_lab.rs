@@ -566,6 +566,7 @@ mod tests {
         assert_eq!(found("role some is leader"), [20]);
         assert_eq!(found("role 3 is leader and term some > 1"), [20]);
         assert_eq!(found("leads term"), [20]);
+        assert_eq!(found("mark leader and “leads”"), [20]);
         assert_eq!(found("leads term and not nothing says this"), [20]);
         assert!(found("leads term and not leads").is_empty() && found("not role some is leader") == [0]);
         assert!(found("role 1 is leader").is_empty() && found("role everyone is follower").len() == 1);

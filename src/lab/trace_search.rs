@@ -1,20 +1,21 @@
-//! What a person looks for in a trace: words come in, and of each state whether it is one of those goes out.
-//!
-//! Between the terms stand `and` and `or`, as in the search of a run. A term is a condition of the table (`role some is
-//! leader`, `term 2 > 3`), or words of which a state has to say all. `not` before a term turns it around.
+//! Searches a recorded trace. The query language is described in `query_syntax`; a condition compares a column of the
+//! trace's table, as in `role some is leader` or `term 2 > 3`.
 
+use super::query_syntax::{self, Clause};
 use crate::scenario::Diagnostic;
 use crate::trace::{Shown, Trace};
 
-/// What is looked for.
+/// A parsed query.
 pub struct TraceQuery {
-    any: Vec<Vec<Term>>,
+    clauses: Vec<Clause>,
+    conditions: Vec<Condition>,
 }
 
-enum Term {
-    Words(Vec<String>),
-    Not(Box<Term>),
-    Condition { column: usize, who: Who, relation: Operator, value: String },
+struct Condition {
+    column: usize,
+    who: Who,
+    relation: Operator,
+    value: String,
 }
 
 #[derive(Clone, Copy)]
@@ -37,55 +38,36 @@ impl TraceQuery {
     /// # Errors
     /// No words.
     pub fn read(trace: &Trace, columns: &[&str], words: &str) -> Result<Self, Diagnostic> {
-        let term = |text: &str| {
+        let mut conditions = Vec::new();
+        let clauses = query_syntax::parse(words, str::to_lowercase, &mut |text| {
             let words: Vec<&str> = text.split_whitespace().collect();
-            let negated = words.strip_prefix(&["not"]).filter(|rest| !rest.is_empty());
-            let words = negated.unwrap_or(&words);
-            let term = condition(trace, columns, words)
-                .unwrap_or_else(|| Term::Words(words.iter().map(|word| word.to_lowercase()).collect()));
-            if negated.is_some() { Term::Not(Box::new(term)) } else { term }
-        };
-        let any: Vec<Vec<Term>> = words.split(" or ").map(|all| all.split(" and ").map(term).collect()).collect();
-        if any.iter().flatten().any(|term| matches!(term, Term::Words(words) if words.is_empty())) {
-            return Err(Diagnostic::plain("Write what to look for, like: becomes, or: role some is leader"));
-        }
-        Ok(Self { any })
+            Ok(condition(trace, columns, &words).map(|condition| {
+                conditions.push(condition);
+                conditions.len() - 1
+            }))
+        })?;
+        Ok(Self { clauses, conditions })
     }
 
-    /// Whether a state is looked for: one that says all words, or at which the conditions have become true. `said`:
-    /// what it says, in small letters.
+    /// Whether the state at index `at` matches. `said` is its text in lowercase.
     pub fn finds(&self, trace: &Trace, at: usize, said: &str) -> bool {
-        self.any.iter().any(|all| {
-            let is_true = |at: usize| all.iter().all(|term| term.holds(trace, at, said));
-            let is_event = all.iter().any(Term::has_words);
-            is_true(at) && (is_event || at == 0 || !is_true(at - 1))
+        self.clauses.iter().any(|clause| {
+            let mark = trace.moments[at].mark;
+            let holds = |at: usize| clause.holds(mark, said, &mut |index| self.conditions[index].holds(trace, at));
+            holds(at) && (clause.is_event() || at == 0 || !holds(at - 1))
         })
     }
 }
 
-impl Term {
-    fn has_words(&self) -> bool {
-        match self {
-            Term::Words(_) => true,
-            Term::Not(term) => term.has_words(),
-            Term::Condition { .. } => false,
-        }
-    }
-
-    fn holds(&self, trace: &Trace, at: usize, said: &str) -> bool {
-        match self {
-            Term::Words(words) => words.iter().all(|word| said.contains(word)),
-            Term::Not(term) => !term.holds(trace, at, said),
-            Term::Condition { column, who, relation, value } => {
-                let fits = |row: usize| Some(relation.fits(trace.cell(at, row, *column)?, value));
-                // What belongs to no node has a row of its own, in which most columns stay empty.
-                let mut answers = (0..trace.rows.len()).filter_map(fits);
-                match who {
-                    Who::Some => answers.any(|fits| fits),
-                    Who::Everyone => answers.next().is_some_and(|first| first && answers.all(|fits| fits)),
-                    Who::Row(row) => fits(*row).unwrap_or(false),
-                }
-            }
+impl Condition {
+    fn holds(&self, trace: &Trace, at: usize) -> bool {
+        let fits = |row: usize| Some(self.relation.fits(trace.cell(at, row, self.column)?, &self.value));
+        // Global variables have a row of their own, in which most columns are empty.
+        let mut answers = (0..trace.rows.len()).filter_map(fits);
+        match self.who {
+            Who::Some => answers.any(|fits| fits),
+            Who::Everyone => answers.next().is_some_and(|first| first && answers.all(|fits| fits)),
+            Who::Row(row) => fits(row).unwrap_or(false),
         }
     }
 }
@@ -104,7 +86,7 @@ impl Operator {
 }
 
 /// `role some is leader`; without a row it is some.
-fn condition(trace: &Trace, columns: &[&str], words: &[&str]) -> Option<Term> {
+fn condition(trace: &Trace, columns: &[&str], words: &[&str]) -> Option<Condition> {
     let (first, rest) = words.split_first()?;
     let column = columns.iter().position(|column| column.eq_ignore_ascii_case(first))?;
     let (who, rest) = match rest {
@@ -121,5 +103,5 @@ fn condition(trace: &Trace, columns: &[&str], words: &[&str]) -> Option<Term> {
         ["<", value @ ..] => (Operator::Less, value),
         _ => return None,
     };
-    (!value.is_empty()).then(|| Term::Condition { column, who, relation, value: value.join(" ") })
+    (!value.is_empty()).then(|| Condition { column, who, relation, value: value.join(" ") })
 }

@@ -118,10 +118,11 @@ pub(super) fn shown_text(text: &str) -> String {
 /// The right word that is nearest to a wrong one, if one is near: at most a third of its letters are wrong, or one. A
 /// word that is right in itself, and something else is wrong with it, has none.
 pub(super) fn nearest<'a>(wrong: &str, right: impl IntoIterator<Item = &'a str>) -> Option<String> {
-    nearest_of(wrong, &right.into_iter().collect::<Vec<_>>())
+    nearest_word(wrong, &right.into_iter().collect::<Vec<_>>())
 }
 
-pub(super) fn nearest_of(wrong: &str, right: &[&str]) -> Option<String> {
+/// Suggests the word of `right` that `wrong` is probably a misspelling of.
+pub fn nearest_word(wrong: &str, right: &[&str]) -> Option<String> {
     let length = wrong.chars().count();
     if length > QUOTED_CHARS_MAX || right.contains(&wrong) {
         return None;

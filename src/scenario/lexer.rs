@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use super::completion::{CARET, List, Sought};
-use super::diagnostic::{Diagnostic, nearest_of, quoted};
+use super::diagnostic::{Diagnostic, nearest_word, quoted};
 
 /// Whether somebody can ask what the reader looked for and what it warns of. In a page only the editor's module can.
 const HEEDS_TYPING: bool = cfg!(any(feature = "editor", not(target_os = "unknown")));
@@ -88,7 +88,7 @@ impl<'a> Line<'a> {
 
     fn wrong_of(&self, word: Word<'_>, message: String, right: &[&str]) -> Diagnostic {
         self.seek_words(word, right);
-        Diagnostic { nearest: nearest_of(word.text, right), ..self.diagnose(Some(word), message) }
+        Diagnostic { nearest: nearest_word(word.text, right), ..self.diagnose(Some(word), message) }
     }
 
     /// Tells of a word that can be read and is probably not meant. `nearest`: what probably is.

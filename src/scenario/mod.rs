@@ -98,7 +98,7 @@ pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope
 pub use asked::{CheckLines, Shortest, read_asked};
 pub use completion::Completion;
 pub use condition::Condition;
-pub use diagnostic::Diagnostic;
+pub use diagnostic::{Diagnostic, nearest_word};
 pub use each::{EachNode, spaced};
 pub use evaluation::{showing, showing_as};
 pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Operator, When, Who};

@@ -15,6 +15,7 @@ mod known;
 mod roads;
 mod searcher;
 mod site;
+mod summary;
 #[cfg(test)]
 mod tests;
 
