@@ -194,13 +194,15 @@ fn a_wrong_call_is_told_apart_from_a_failure() {
     let empty = folder("empty", &[]);
     let empty = empty.to_string_lossy();
     for (args, message) in [
-        (&[][..], "Expected a command"),
-        (&["rum"], "There is no command “rum”"),
-        (&["run"], "Expected the files to run."),
-        (&["run", "--tabels", "x"], "Wrong usage"),
-        (&["run", "--transport", "sokets", "x"], "There is no transport “sokets”: expected direct or sockets."),
-        (&["run", "--seed", "-1", "x"], "is no seed"),
-        (&["run", "--json", "--tables", "x"], "goes with neither"),
+        (&[][..], "Usage: consensus-lab <COMMAND>"),
+        (&["rum"], "unrecognized subcommand 'rum'"),
+        (&["run"], "required arguments were not provided"),
+        (&["run", "--tabels", "x"], "a similar argument exists: '--tables'"),
+        (&["run", "--transport", "sokets", "x"], "[possible values: direct, sockets]"),
+        (&["run", "--seed", "-1", "x"], "expected a whole number"),
+        (&["run", "--json", "--tables", "x"], "cannot be used with"),
+        (&["run", "--itf", "out", "x", "y"], "exactly one scenario"),
+        (&["run", ""], "a value is required"),
         (&["run", "--junit", "no/such/folder/report.xml", "-"], "report.xml cannot be written"),
         (&["run", "no/such/file.txt"], "no/such/file.txt cannot be read"),
         (&["run", &empty], "There is no .txt file in"),
@@ -214,8 +216,27 @@ fn a_wrong_call_is_told_apart_from_a_failure() {
 }
 
 #[test]
+fn the_last_of_two_competing_options_wins() {
+    assert!(out(&call_with(&["run", "--seed", "3", "--seed=7", "-"], GOOD)).contains(", seed 7)"));
+    assert_eq!(figure("--frames 3,5 --at 7", GOOD), figure("--at 7", GOOD));
+    let sweep = |seeds: &str| {
+        let args = format!("sweep --json --protocol watercraft --transport direct --weather loss {seeds}");
+        out(&call(&args.split(' ').collect::<Vec<_>>()))
+    };
+    assert!(sweep("--seeds 9 --seed 4").contains("seeds 4 to 4"));
+    assert!(sweep("--seed 4 --seeds 1").contains("seeds 0 to 0"));
+}
+
+#[test]
 fn help_version_and_rules_are_printed() {
-    assert!(out(&call(&["--help"])).contains("consensus-lab run"));
+    let help = out(&call(&["--help"]));
+    for command in "run rules sift judge trace find check harms render mdbook sweep merge serve".split(' ') {
+        assert!(help.contains(&format!("\n  {command} ")), "{help}");
+        let output = call(&[command, "--help"]);
+        assert_eq!(output.status.code(), Some(0), "{command}: {}", errors(&output));
+        assert!(out(&output).contains(&format!("Usage: consensus-lab {command}")), "{}", out(&output));
+    }
+    assert_eq!(out(&call(&["run", "-V"])), out(&call(&["--version"])));
     assert_eq!(out(&call(&["--version"])), format!("consensus-lab {}\n", env!("CARGO_PKG_VERSION")));
     assert!(out(&call(&["rules"])).contains("redial (on)"));
     assert!(out(&call(&["rules", "watercraft"])).starts_with("watercraft – "));
@@ -424,7 +445,7 @@ fn what_is_not_so_has_no_figure() {
         (vec!["render", "--at", "soon", "good.txt"], 2, "“soon” is no moment"),
         (vec!["render", "--as", "markdown", "--view", "picture", "good.txt"], 2, "Markdown has tables only"),
         (vec!["render", "--as", "markdown", "--view", "space-time", "good.txt"], 2, "needs svg or html"),
-        (vec!["render", "--as", "pdf", "good.txt"], 2, "expected html, markdown, svg or json"),
+        (vec!["render", "--as", "pdf", "good.txt"], 2, "[possible values: html, markdown, svg, json]"),
     ];
     for (mut args, status, words) in refused {
         let file = path(args.pop().expect("there is a file"));
@@ -482,7 +503,7 @@ fn the_parts_of_a_sweep_become_one_report() {
         (&["1", "cut"], "cut has no end: this part was cut off. Run it again."),
         (&["1", "newer"], "come from different builds of this program"),
         (&["1", "other"], "are parts of different sweeps"),
-        (&[], "Expected the files"),
+        (&[], "required arguments were not provided"),
     ] {
         let refused = merge(names);
         assert!(errors(&refused).contains(expected), "{names:?}: {}", errors(&refused));

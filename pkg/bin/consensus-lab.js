@@ -12,7 +12,7 @@ try {
     await serveLab(args.slice(1));
   } else {
     const { runProgram } = await import('./program.js');
-    process.exitCode = await runProgram(args[0] === 'serve' ? ['--help'] : args);
+    process.exitCode = await runProgram(args[0] === 'serve' ? ['serve', '--help'] : args);
   }
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;

@@ -31,6 +31,8 @@ mod task;
 mod trace_lab;
 #[cfg(feature = "trace")]
 mod trace_search;
+#[cfg(feature = "search")]
+pub mod transcript;
 pub mod words;
 
 use std::task::Poll;

@@ -23,8 +23,10 @@ test('the probes tell what the command line knows from what it does not', () =>
   inScratch((folder) => {
     const cli = new Cli(program, folder);
     assert.deepEqual([cli.hasCommand('sift'), cli.hasCommand('shift')], [true, false]);
-    for (const command of Object.keys(commandsInHelp(cli.call(['--help']).stdout)))
-      assert.equal(cli.hasFlag(command, '--jason'), false, command);
+    const helps = cli.helps();
+    assert.ok('find' in helps);
+    assert.deepEqual(commandsInHelp(Object.values(helps).join('\n')), Object.keys(helps));
+    for (const command of Object.keys(helps)) assert.equal(cli.hasFlag(command, '--jason'), false, command);
   }));
 
 for (const release of releases()) {
@@ -33,7 +35,7 @@ for (const release of releases()) {
       const cli = new Cli(program, folder);
       /** @type {Released} */
       const released = release.json('cli.json');
-      const documented = Object.keys(commandsInHelp(release.text('cli-help.txt')));
+      const documented = commandsInHelp(release.text('cli-help.txt'));
       assert.deepEqual(documented.sort(), Object.keys(released.commands).sort(), 'cli.json covers cli-help.txt');
       const statuses = cli.statuses();
       assertOnlyExceptions(release, 'cli', [
@@ -52,11 +54,9 @@ for (const release of releases()) {
 }
 
 /** @param {Cli} cli @param {Released} released */
-function brokenCommands(cli, { commands, samples }) {
-  // A sample proves its command, and `sweep` without arguments would run for minutes.
-  const isSampled = (/** @type {string} */ command) => samples.some(({ args }) => args[0] === command);
+function brokenCommands(cli, { commands }) {
   return Object.entries(commands).flatMap(([command, flags]) => [
-    ...(isSampled(command) || cli.hasCommand(command) ? [] : [command]),
+    ...(cli.hasCommand(command) ? [] : [command]),
     ...flags.filter((flag) => !cli.hasFlag(command, flag)).map((flag) => `${command} ${flag}`),
   ]);
 }

@@ -55,7 +55,7 @@ export function testInstalledPackage(installed, files) {
 
   test('the licence notices cover the crates in the modules', async () => {
     const notices = readFileSync(path.join(await installed(), files, 'THIRD-PARTY-NOTICES.txt'), 'utf8');
-    for (const crate of ['serde', 'wasm-bindgen', 'curve25519-dalek', 'lexopt']) {
+    for (const crate of ['serde', 'wasm-bindgen', 'curve25519-dalek', 'clap']) {
       assert.match(notices, new RegExp(`^${crate} \\S+: LICENSE`, 'm'));
     }
     assert.match(notices, /Redistribution and use in source and binary forms/);

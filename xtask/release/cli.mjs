@@ -34,15 +34,22 @@ export class Cli {
     return { status, stdout, stderr };
   }
 
-  /** Runs the command without arguments, so it is not for one that then works for long. @param {string} command */
+  /** @param {string} command */
   hasCommand(command) {
-    return this.call([command]).stderr !== this.call([UNKNOWN]).stderr.replaceAll(UNKNOWN, command);
+    return this.call([command, '--help']).status === 0;
   }
 
   /** The unknown flag behind it keeps the command from running. @param {string} command @param {string} flag */
   hasFlag(command, flag) {
-    const complaint = (/** @type {string} */ one) => this.call([command, `${one}=1`, `--${UNKNOWN}`]).stderr;
-    return complaint(flag) !== complaint(`--${UNKNOWN}-either`).replaceAll(`--${UNKNOWN}-either`, flag);
+    const { stderr } = this.call([command, `${flag}=1`, `--${UNKNOWN}`]);
+    return this.hasCommand(command) && !stderr.includes(`unexpected argument '${flag}'`);
+  }
+
+  /** The help text of each command. @returns {Record<string, string>} */
+  helps() {
+    const list = /^Commands:\n(.*?)\n\n/ms.exec(this.call(['--help']).stdout)?.[1] ?? '';
+    const commands = [...list.matchAll(/^ {2}(?!help )(\w+)/gm)].map(([, command = '']) => command);
+    return Object.fromEntries(commands.map((command) => [command, this.call([command, '--help']).stdout]));
   }
 
   /** The exit status in each situation. @returns {Record<string, number>} */
@@ -86,17 +93,7 @@ function keysByKind(objects) {
   return Object.fromEntries(kinds.map((kind) => [kind, keysOf(objects.filter((object) => object.kind === kind))]));
 }
 
-/**
- * The commands of a help text, each with the flags that its usage lines and its section mention.
- * @param {string} help
- * @returns {Record<string, string[]>}
- */
+/** The commands that the usage lines in a release's cli-help.txt name. @param {string} help */
 export function commandsInHelp(help) {
-  const usages = [...help.matchAll(/^ {2}consensus-lab (\w+)(.*)/gm)];
-  const flagsOf = (/** @type {string} */ command) => {
-    const section = new RegExp(`^${command} .*(\\n .*)*`, 'm').exec(help)?.[0] ?? '';
-    const lines = usages.filter(([, name]) => name === command).map(([line]) => line);
-    return [...new Set([...lines, section].join('\n').match(/--[a-z][a-z-]*/g))];
-  };
-  return Object.fromEntries(usages.map(([, command = '']) => [command, flagsOf(command)]));
+  return [...new Set([...help.matchAll(/^(?: {2}|Usage: )consensus-lab (\w+)/gm)].map(([, command]) => command))];
 }

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { buildPackage, buildWasm, commandLine } from '../build/index.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, command, say } from '../shell.mjs';
-import { Cli, commandsInHelp } from './cli.mjs';
+import { Cli } from './cli.mjs';
 import { ITF_SCRIPT, SAMPLES } from './cli-samples.mjs';
 import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
 import { elementNames } from './element.mjs';
@@ -62,12 +62,12 @@ async function writeCli(folder) {
   const program = await commandLine();
   await inScratch((scratch) => {
     const cli = new Cli(program, scratch);
-    const help = cli.call(['--help']).stdout;
-    writeFileSync(path.join(folder, 'cli-help.txt'), help);
-    // A section of the help may mention the flags of other commands.
-    const commands = Object.entries(commandsInHelp(help)).map(([name, flags]) => [
+    const helps = cli.helps();
+    writeFileSync(path.join(folder, 'cli-help.txt'), Object.values(helps).join('\n'));
+    // A command's help may mention the flags of other commands.
+    const commands = Object.entries(helps).map(([name, help]) => [
       name,
-      flags.filter((flag) => cli.hasFlag(name, flag)),
+      [...new Set(help.match(/--[a-z][a-z-]*/g))].filter((flag) => cli.hasFlag(name, flag)),
     ]);
     writeJson(folder, 'cli.json', {
       version: cli.call(['--version']).stdout.trim(),

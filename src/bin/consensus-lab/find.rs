@@ -1,106 +1,74 @@
-//! `find` and `check`: a search for the shortest schedule that breaks a property. A call comes in; what was found goes
-//! out as a scenario, and what is proved of it as a line or as JSON.
+//! `find` and `check`: search for the shortest schedule that violates a property, and report what was proved.
 
 use std::io::Write;
 use std::path::PathBuf;
 
 use consensus_lab::check::{Budget, Conclusion, Met};
-use consensus_lab::lab::checker::{Asked, Ending, Hunt, Inquiry, Known, Searcher, scope, search};
-use consensus_lab::node::read_duration_ms;
-use consensus_lab::scenario::{CheckLines, Diagnostic, Shortest, read_asked};
+use consensus_lab::lab::checker::{Asked, Ending, Inquiry, Known, Searcher, scope, search};
+use consensus_lab::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
+use super::files::{find_files, read_file, read_files};
 use super::report::{JSON_VERSION, to_json, total_json};
+use super::search_options::SearchOptions;
 use super::system::Interrupt;
-use super::{CallError, Done, SEED};
+use super::{CallError, Context, Done, SEED};
 
 /// So many states are looked at between two looks at whether somebody has had enough.
 const SLICE: usize = 2_000;
 
-/// What is searched for.
-#[derive(Clone, Default)]
+/// Search for the shortest schedule that violates a property, and print it as a scenario
+///
+/// Exits with 0 if one is found and with 1 if not. When interrupted (Ctrl-C), prints what is proved so far.
+#[derive(clap::Args)]
 pub struct Find {
-    pub asked: Asked,
-    /// A script at whose end it begins.
-    pub script: Option<PathBuf>,
+    /// Start at the end of this scenario instead of at one of the protocol's start states
+    #[arg(value_name = "FILE")]
+    script: Option<PathBuf>,
+    /// Print the result as a JSON object
+    #[arg(long = "json")]
     is_json: bool,
+    #[command(flatten)]
+    options: SearchOptions,
 }
 
-/// The scripts whose questions are searched.
-#[derive(Default)]
+/// Run the search in each script's `check` line, and compare with its `expect shortest N` or `expect none`
+///
+/// When interrupted (Ctrl-C), prints what is proved so far.
+#[derive(clap::Args)]
 pub struct Check {
+    /// Scenario files, or folders of .txt files
+    #[arg(required = true, value_name = "FILE")]
     paths: Vec<PathBuf>,
+    /// Print JSON lines: one per file, then the total
+    #[arg(long = "json")]
     is_json: bool,
 }
 
-/// Reads the arguments behind `check`.
-pub fn read_check(parser: &mut lexopt::Parser) -> Result<Check, CallError> {
-    use lexopt::prelude::*;
-    let mut check = Check::default();
-    while let Some(arg) = parser.next()? {
-        match arg {
-            Long("json") => check.is_json = true,
-            Value(path) => super::find_files(&PathBuf::from(path), &mut check.paths)?,
-            other => return Err(other.unexpected().into()),
-        }
+impl Find {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        find(cx, self, out)
     }
-    if check.paths.is_empty() { Err(CallError::Usage("Expected the files to check.".to_owned())) } else { Ok(check) }
 }
 
-/// Reads the arguments behind `find`.
-pub fn read_call(parser: &mut lexopt::Parser) -> Result<Find, CallError> {
-    use lexopt::prelude::*;
-    let mut find = Find::default();
-    let asked = &mut find.asked;
-    while let Some(arg) = parser.next()? {
-        match arg {
-            Long("protocol") => asked.protocol = parser.value()?.string()?,
-            Long("transport") => {
-                super::transport(&parser.value()?.string()?)?.word().clone_into(&mut asked.transport);
-            }
-            Long("off") => asked.off.extend(words(&parser.value()?.string()?)),
-            Long("on") => asked.on.extend(words(&parser.value()?.string()?)),
-            Long("property") => asked.properties.extend(words(&parser.value()?.string()?)),
-            Long("from") => asked.opening = parser.value()?.string()?,
-            Long("ask") => asked.requests.push(parser.value()?.string()?),
-            Long("reach") => asked.reach.push(parser.value()?.string()?),
-            Long("states") => asked.states = Some(parser.value()?.parse()?),
-            Long("moves") => asked.moves = Some(parser.value()?.parse()?),
-            Long("lines") => asked.lines = Some(parser.value()?.parse()?),
-            Long("memory") => asked.megabytes = Some(parser.value()?.parse()?),
-            Long("events") => asked.events = Some(parser.value()?.parse()?),
-            Long("window") => {
-                let word = parser.value()?.string()?;
-                let bad = || CallError::Usage(format!("“{word}” is no length of time: write one like 2s."));
-                asked.window_ms = Some(read_duration_ms(&word).ok_or_else(bad)?);
-            }
-            Long("json") => find.is_json = true,
-            Long(word) => match Budget::find(word) {
-                Some(budget) => asked.steps.push((budget.word().to_owned(), parser.value()?.parse()?)),
-                None => return Err(arg.unexpected().into()),
-            },
-            Value(path) if find.script.is_none() => find.script = Some(path.into()),
-            other => return Err(other.unexpected().into()),
-        }
+impl Check {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        check_all(cx, self, out)
     }
-    Ok(find)
 }
 
-fn words(list: &str) -> impl Iterator<Item = String> {
-    list.split([',', ' ']).filter(|word| !word.is_empty()).map(str::to_owned)
-}
-
-/// Searches in both ways, and prints what was found: a scenario, or a JSON object.
-pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
+/// Searches, and prints what was found: a scenario, or a JSON object.
+fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Done, CallError> {
+    let mut asked = find.options.asked();
     match &find.script {
-        Some(path) => find.asked.script = super::read_file(path)?,
-        None if find.asked.protocol.is_empty() => {
-            return Err(CallError::Usage("Expected --protocol WORD or a script.".to_owned()));
+        Some(path) => asked.script = read_file(path)?,
+        None if asked.protocol.is_empty() => {
+            return Err(CallError::Usage("Expected --protocol NAME or a script.".to_owned()));
         }
         None => {}
     }
     let stop = Interrupt::catch()?;
-    let known = hunt(&find.asked, &stop)?;
+    let known = hunt(cx, &asked, &stop)?;
     let words = words_of(&known);
     let found = known.found.as_ref();
     if find.is_json {
@@ -109,8 +77,8 @@ pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
             version: JSON_VERSION,
             kind: "find",
             protocol: known.protocol,
-            off: &find.asked.off,
-            on: &find.asked.on,
+            off: &asked.off,
+            on: &asked.on,
             ending: known.ending,
             words: &words,
             scope: &known.scope,
@@ -135,8 +103,8 @@ pub fn find(mut find: Find, out: &mut dyn Write) -> Result<Done, CallError> {
 }
 
 /// What comes of a hunt, or is known when somebody has had enough.
-pub fn hunt(asked: &Asked, stop: &Interrupt) -> Result<Known, CallError> {
-    let mut hunt = Hunt::new(asked).map_err(|diagnostic| CallError::Usage(diagnostic.to_string()))?;
+pub fn hunt(cx: &Context, asked: &Asked, stop: &Interrupt) -> Result<Known, CallError> {
+    let mut hunt = cx.hunt(asked).map_err(|diagnostic| CallError::Usage(diagnostic.to_string()))?;
     while !stop.is_requested() && !hunt.advance() {}
     Ok(hunt.known())
 }
@@ -196,11 +164,15 @@ pub fn words_of(known: &Known) -> String {
 }
 
 /// Searches as each script asks, and compares what is found with what it expects.
-pub fn check_all(check: &Check, out: &mut dyn Write) -> Result<Done, CallError> {
-    let texts = check.paths.iter().map(|path| super::read_file(path)).collect::<Result<Vec<String>, CallError>>()?;
+fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Done, CallError> {
+    let mut files = Vec::new();
+    check.paths.iter().try_for_each(|path| find_files(path, &mut files))?;
+    if files.is_empty() {
+        return Err(CallError::Usage("There is no .txt file to check.".to_owned()));
+    }
     let (mut done, mut passed) = (Done::Passed, 0);
-    for (path, text) in check.paths.iter().zip(&texts) {
-        let checked = check_one(text)?;
+    for (path, text) in read_files(&files)? {
+        let checked = check_one(cx, &text)?;
         let (standing, words) = match &checked {
             Ok((true, words)) => (Done::Passed, words.clone()),
             Ok((false, words)) => (Done::Failed, words.clone()),
@@ -217,7 +189,7 @@ pub fn check_all(check: &Check, out: &mut dyn Write) -> Result<Done, CallError> 
         }
         out.flush()?;
     }
-    let failed = texts.len() - passed;
+    let failed = files.len() - passed;
     if check.is_json {
         writeln!(out, "{}", total_json(passed, failed))?;
     } else {
@@ -227,9 +199,9 @@ pub fn check_all(check: &Check, out: &mut dyn Write) -> Result<Done, CallError> 
 }
 
 /// Whether a search finds what its script expects, and what it finds.
-fn check_one(text: &str) -> Result<Result<(bool, String), Diagnostic>, CallError> {
+fn check_one(cx: &Context, text: &str) -> Result<Result<(bool, String), Diagnostic>, CallError> {
     let steps = Budget::ALL.map(Budget::word);
-    let prepared = read_asked(text, &steps).and_then(|(scenario, asked)| {
+    let prepared = cx.read_asked(text, &steps).and_then(|(scenario, asked)| {
         let nothing = "The script asks nothing of a search: write a line like: check property ID timers 3";
         let asked = asked.ok_or_else(|| Diagnostic::plain(nothing))?;
         let scope = scope(&asked.steps)?;

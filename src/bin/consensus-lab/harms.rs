@@ -10,14 +10,15 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use consensus_lab::lab::checker::{Asked, Ending};
-use consensus_lab::node::{RuleBook, RuleCard};
-use consensus_lab::protocol::{self, Module, Transport, Visitor};
-use consensus_lab::scenario::{Scenario, measure, read};
-use consensus_lab::view::Exhibit;
+use consensus_lab::protocol::{Module, Transport};
+use consensus_lab::scenario::{Scenario, measure};
+use consensus_lab::view::Rule;
 
-use super::find::{Find, hunt, read_call, words_of};
+use super::files::{find_files, read_file};
+use super::find::{hunt, words_of};
+use super::search_options::SearchOptions;
 use super::system::{Interrupt, cannot_write};
-use super::{CallError, Done, SEED};
+use super::{CallError, Context, Done, SEED};
 
 /// Where the scenarios are that were written by hand, seen from the top of the repository.
 const SCENARIOS: &str = "tests/scenarios";
@@ -30,56 +31,52 @@ const PROOF_FACTOR: u64 = 10;
 const MOVES_MAX: u64 = 100_000;
 const EVENTS_MAX: u64 = 200_000;
 
-/// What is searched, how far, and where the files go.
+/// Search for a counterexample without each rule that is on by default
+///
+/// Writes a table, FOLDER/PROTOCOL.md, and a scenario for each counterexample, FOLDER/PROTOCOL/RULE.txt. Where none is
+/// found, the table cites a scenario from tests/scenarios/PROTOCOL. The default limits are --states 150000
+/// --moves 100000 --events 200000.
+#[derive(clap::Args)]
 pub struct Harms {
-    find: Find,
+    /// Where to write the files
     folder: PathBuf,
+    /// Accepted because `find` takes it; has no effect.
+    #[arg(long = "json", hide = true)]
+    _is_json: bool,
+    #[command(flatten)]
+    options: SearchOptions,
 }
 
-/// Reads the arguments behind `harms`: the folder, and whatever `find` takes.
-pub fn read_harms(parser: &mut lexopt::Parser) -> Result<Harms, CallError> {
-    let mut find = read_call(parser)?;
-    find.asked.states.get_or_insert(STATES_MAX);
-    find.asked.moves.get_or_insert(MOVES_MAX);
-    find.asked.events.get_or_insert(EVENTS_MAX);
-    let folder = find.script.take().ok_or_else(|| CallError::Usage("Expected a folder for the files.".to_owned()))?;
-    Ok(Harms { find, folder })
-}
-
-/// Searches for the harm of each rule, and writes down what was found: `FOLDER/PROTOCOL.md` and
-/// `FOLDER/PROTOCOL/RULE.txt`.
-pub fn write_harms(harms: &Harms, out: &mut dyn Write) -> Result<Done, CallError> {
-    let wanted = harms.find.asked.protocol.as_str();
-    let is_meant =
-        |module: &&Module| module.transport == Transport::Direct && (wanted.is_empty() || wanted == module.protocol);
-    let stop = Interrupt::catch()?;
-    let mut written = 0;
-    for module in protocol::MODULES.iter().filter(is_meant) {
-        let Some(cards) = protocol::visit(module.key, Cards) else { continue };
-        written += 1;
-        let by_hand = scenarios_of(module)?;
-        let (mut found, mut others) = (String::new(), String::new());
-        for card in cards.iter().filter(|card| card.default) {
-            let (row, is_found) = match harm_of(harms, module, card, &stop)? {
-                Some(row) => (row, true),
-                None => (reason_of(module, card, &by_hand), false),
-            };
-            if stop.is_requested() {
-                // Half a table would say of the other half that there is nothing.
-                return Ok(Done::Failed);
-            }
-            writeln!(out, "{}: {row}", module.protocol)?;
-            out.flush()?;
-            let _ = writeln!(if is_found { &mut found } else { &mut others }, "{row}");
-        }
-        write_file(
-            &harms.folder.join(format!("{}.md", module.protocol)),
-            &table(module, &harms.find.asked, &found, &others),
-        )?;
+impl Harms {
+    fn asked(&self) -> Asked {
+        let mut asked = self.options.asked();
+        asked.states.get_or_insert(STATES_MAX);
+        asked.moves.get_or_insert(MOVES_MAX);
+        asked.events.get_or_insert(EVENTS_MAX);
+        asked
     }
-    if written == 0 {
-        Err(CallError::Usage("There is no such protocol in this build.".to_owned()))
-    } else {
+
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        let stop = Interrupt::catch()?;
+        for module in cx.select(self.options.protocol.as_deref(), Some(Transport::Direct))? {
+            let by_hand = scenarios_of(cx, module)?;
+            let (mut found, mut others) = (String::new(), String::new());
+            for card in cx.setup(module)?.rules.iter().filter(|card| card.default) {
+                let (row, is_found) = match harm_of(cx, self, module, card, &stop)? {
+                    Some(row) => (row, true),
+                    None => (reason_of(module, card, &by_hand), false),
+                };
+                if stop.is_requested() {
+                    // A partial table would suggest that the remaining rules have no counterexample.
+                    return Ok(Done::Failed);
+                }
+                writeln!(out, "{}: {row}", module.protocol)?;
+                out.flush()?;
+                let _ = writeln!(if is_found { &mut found } else { &mut others }, "{row}");
+            }
+            let table = table(module, &self.asked(), &found, &others);
+            write_file(&self.folder.join(format!("{}.md", module.protocol)), &table)?;
+        }
         Ok(Done::Passed)
     }
 }
@@ -104,14 +101,20 @@ fn table(module: &Module, asked: &Asked, found: &str, others: &str) -> String {
 }
 
 /// The row of a rule whose harm is found. The first place at which something breaks counts.
-fn harm_of(harms: &Harms, module: &Module, card: &RuleCard, stop: &Interrupt) -> Result<Option<String>, CallError> {
+fn harm_of(
+    cx: &Context,
+    harms: &Harms,
+    module: &Module,
+    card: &Rule,
+    stop: &Interrupt,
+) -> Result<Option<String>, CallError> {
     let (id, title, protocol) = (card.id, card.title, module.protocol);
-    let asked = Asked { protocol: protocol.to_owned(), off: vec![id.to_owned()], ..harms.find.asked.clone() };
-    let mut known = hunt(&asked, stop)?;
+    let asked = Asked { protocol: protocol.to_owned(), off: vec![id.to_owned()], ..harms.asked() };
+    let mut known = hunt(cx, &asked, stop)?;
     if known.found.is_some() && known.ending == Ending::Short {
         // A proof is worth more states than a search that may find nothing.
         let longer =
-            hunt(&Asked { states: asked.states.map(|states| states.saturating_mul(PROOF_FACTOR)), ..asked }, stop)?;
+            hunt(cx, &Asked { states: asked.states.map(|states| states.saturating_mul(PROOF_FACTOR)), ..asked }, stop)?;
         known = if longer.found.is_some() { longer } else { known };
     }
     let Some(found) = &known.found else { return Ok(None) };
@@ -131,14 +134,18 @@ struct ByHand {
 }
 
 /// All of a protocol, those about a property first, and the shortest of them.
-fn scenarios_of(module: &Module) -> Result<Vec<ByHand>, CallError> {
+fn scenarios_of(cx: &Context, module: &Module) -> Result<Vec<ByHand>, CallError> {
     let folder = Path::new(SCENARIOS).join(module.protocol);
     let mut files = Vec::new();
-    super::find_files(&folder, &mut files)?;
+    if folder.exists() {
+        find_files(&folder, &mut files)?;
+    } else {
+        eprintln!("warning: there is no folder {}, so the table cites no hand-written scenarios", folder.display());
+    }
     let mut all = Vec::new();
     for path in files {
-        let text = super::read_file(&path)?;
-        let Ok(scenario) = read(&text) else { continue };
+        let text = read_file(&path)?;
+        let Ok(scenario) = cx.read(&text, None) else { continue };
         let Some([rule]) = scenario.fix().filter(|fix| fix.without.is_empty()).map(|fix| fix.by.as_slice()) else {
             continue;
         };
@@ -150,7 +157,7 @@ fn scenarios_of(module: &Module) -> Result<Vec<ByHand>, CallError> {
 }
 
 /// The row of a rule whose harm was not found: where it shows, and what breaks there.
-fn reason_of(module: &Module, card: &RuleCard, by_hand: &[ByHand]) -> String {
+fn reason_of(module: &Module, card: &Rule, by_hand: &[ByHand]) -> String {
     let about = |by_hand: &&ByHand| by_hand.rule == card.id;
     let shown = by_hand.iter().filter(about).find_map(|by_hand| {
         let measured = measure(&by_hand.scenario, by_hand.scenario.seed.unwrap_or(SEED)).ok()?;
@@ -173,15 +180,4 @@ fn write_file(path: &PathBuf, text: &str) -> Result<(), CallError> {
     let unwritable = |error: io::Error| CallError::Usage(cannot_write(path, &error));
     path.parent().map_or(Ok(()), fs::create_dir_all).map_err(unwritable)?;
     fs::write(path, text).map_err(unwritable)
-}
-
-/// The rules of a protocol itself.
-struct Cards;
-
-impl Visitor for Cards {
-    type Out = &'static [RuleCard];
-    fn visit<P: Exhibit>(self) -> Self::Out {
-        let cards = P::Rules::cards();
-        cards.get(..P::Rules::own_len()).unwrap_or(cards)
-    }
 }

@@ -6,32 +6,24 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
+use super::files::read_file;
 use super::report::{JSON_VERSION, to_json};
 use super::sweep::{Count, Total, write_counts};
-use super::{CallError, Done};
-use consensus_lab::protocol::{MODULES, Module};
+use super::{CallError, Context, Done};
+use consensus_lab::protocol::Module;
 use consensus_lab::scenario::Weather;
 
-/// The files of the parts.
-#[derive(Default)]
+/// Combine the shards of a sweep into one report
+///
+/// Refuses shards that are missing, truncated or given twice, or that come from different sweeps or builds.
+#[derive(clap::Args)]
 pub struct Merge {
+    /// What each shard printed with `sweep --json`
+    #[arg(required = true, value_name = "FILE")]
     paths: Vec<PathBuf>,
+    /// Print JSON lines, as `sweep --json` does
+    #[arg(long = "json")]
     is_json: bool,
-}
-
-/// Reads the arguments behind `merge`.
-pub fn read(parser: &mut lexopt::Parser) -> Result<Merge, CallError> {
-    use lexopt::prelude::*;
-    let mut merge = Merge::default();
-    while let Some(arg) = parser.next()? {
-        match arg {
-            Long("json") => merge.is_json = true,
-            Value(path) => merge.paths.push(path.into()),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    let nothing = || CallError::Usage("Expected the files with what each part of a sweep has printed.".to_owned());
-    if merge.paths.is_empty() { Err(nothing()) } else { Ok(merge) }
 }
 
 /// What is read of the line of a run.
@@ -57,7 +49,7 @@ struct Part {
 impl Part {
     fn read(path: &Path) -> Result<Self, CallError> {
         let name = path.display();
-        let text = super::read_file(path)?;
+        let text = read_file(path)?;
         let cut_off = || CallError::Usage(format!("{name} has no end: this part was cut off. Run it again."));
         let mut lines: Vec<&str> = text.lines().collect();
         let last = lines.pop().filter(|_| text.ends_with('\n')).ok_or_else(cut_off)?;
@@ -89,7 +81,7 @@ impl Part {
 
 impl Merge {
     /// Reads all parts, and prints them as one.
-    pub fn carry_out(&self, out: &mut dyn Write) -> Result<Done, CallError> {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
         let parts = self.paths.iter().map(|path| Part::read(path)).collect::<Result<Vec<_>, _>>()?;
         check(&parts)?;
         let passed = parts.iter().map(|part| part.total.passed).sum();
@@ -105,7 +97,7 @@ impl Merge {
             for (_, run) in runs.iter().filter(|(_, run)| !run.passed) {
                 writeln!(out, "# {}\n{}", run.words, run.script.as_deref().unwrap_or_default())?;
             }
-            write_counts(&counts(&runs), out)?;
+            write_counts(&counts(cx, &runs), out)?;
         }
         Ok(if failed == 0 { Done::Passed } else { Done::Failed })
     }
@@ -140,8 +132,8 @@ fn check(parts: &[Part]) -> Result<(), CallError> {
 const MISSING_MAX: usize = 20;
 
 /// How many runs of each protocol in each weather passed and failed, in the order of a sweep.
-fn counts(runs: &[(String, Run)]) -> Vec<Count> {
-    let all = MODULES.iter().flat_map(|module| Weather::ALL.map(|weather| (module, weather)));
+fn counts(cx: &Context, runs: &[(String, Run)]) -> Vec<Count> {
+    let all = cx.modules().flat_map(|module| Weather::ALL.map(|weather| (module, weather)));
     let count = |(module, weather): (&'static Module, Weather)| {
         let is_of_it = |run: &&(String, Run)| {
             run.1.protocol == module.protocol

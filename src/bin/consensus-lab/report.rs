@@ -6,11 +6,11 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::notes::Notes;
+use super::files::composed;
+use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
-use super::{Done, Run, SEED, Tables, composed};
-use consensus_lab::protocol;
-use consensus_lab::scenario::{Diagnostic, Fix, Measured, Scenario, Verdict, diagnose, measure, read, read_over};
+use super::{Context, Done, SEED, tables};
+use consensus_lab::scenario::{Diagnostic, Fix, Measured, Scenario, Verdict, measure};
 use consensus_lab::view::Outcome;
 
 /// The version of the JSON objects. Fields are added without a new one; one that changes or goes makes a new one.
@@ -39,13 +39,13 @@ struct Played {
 }
 
 /// Plays one file: a script or a saved run.
-pub fn play_file(run: &Run, path: &Path, text: &str) -> Report {
-    match saved_run::parse(text).map(|saved| saved?.replay()) {
-        None => play_script(run, path, &composed(text)),
+pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
+    match saved_run::parse(text).map(|saved| saved?.replay(cx)) {
+        None => play_script(cx, run, path, &composed(text)),
         Some(Ok(Replayed { script, summary, warnings })) => {
             let warning = |message| Diagnostic { is_warning: true, ..Diagnostic::plain(message) };
             let others = warnings.into_iter().map(warning).collect();
-            let mut report = Report { others, ..play_script(run, path, &script) };
+            let mut report = Report { others, ..play_script(cx, run, path, &script) };
             if let Ok(Played { scenario, measured, .. }) = &mut report.outcome {
                 // A user who crashes nodes by hand does not claim that the scenario's expectations still hold.
                 if scenario.verdict.is_none() && run.rules.is_none() && !measured.is_as_declared {
@@ -64,8 +64,8 @@ pub fn play_file(run: &Run, path: &Path, text: &str) -> Report {
     }
 }
 
-fn play_script(run: &Run, path: &Path, text: &str) -> Report {
-    let outcome = prepare(run, text).and_then(|(scenario, seed, seed_words)| {
+fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
+    let outcome = prepare(cx, run, text).and_then(|(scenario, seed, seed_words)| {
         let measured = measure(&scenario, seed)?;
         Ok(Played { scenario, seed, seed_words, measured })
     });
@@ -76,25 +76,22 @@ fn play_script(run: &Run, path: &Path, text: &str) -> Report {
     };
     let is_told = run.has_tables || run.has_notes;
     let tables = outcome.as_ref().ok().filter(|_| is_told).map(|Played { scenario, seed, .. }| {
-        let (key, seed) = (scenario.module.key, *seed);
-        let tables = run.has_tables.then(|| protocol::visit(key, Tables { scenario, seed })).flatten();
-        let notes = run.has_notes.then(|| protocol::visit(key, Notes { scenario, seed })).flatten();
+        let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| format!("{error}\n"));
+        let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed)));
+        let notes = run.has_notes.then(|| text(tables::notes(scenario, *seed)));
         format!("{}\n\n{}{}\n", scenario.title, tables.unwrap_or_default(), notes.unwrap_or_default())
     });
-    let mut others = diagnose(text, run.transport);
+    let mut others = cx.diagnose(text, run.transport);
     others
         .retain(|diagnostic| diagnostic.is_warning || outcome.as_ref().err().is_some_and(|first| first != diagnostic));
     Report { file: path.display().to_string(), done, tables, outcome, others, saved: None }
 }
 
 /// The scenario as it is to be played, its seed, and the seed in words where the script has none.
-fn prepare(run: &Run, text: &str) -> Result<(Scenario, u64, String), Diagnostic> {
-    let mut scenario = match run.transport {
-        Some(transport) => read_over(text, transport)?,
-        None => read(text)?,
-    };
+fn prepare(cx: &Context, run: &Run, text: &str) -> Result<(Scenario, u64, String), Diagnostic> {
+    let mut scenario = cx.read(text, run.transport)?;
     if let Some(rules) = &run.rules {
-        scenario.switch_rules(rules)?;
+        scenario.switch_rules(&rules.replace(',', " "))?;
         scenario.verdict = None;
     }
     let (seed, words) = match (run.seed, scenario.seed) {

@@ -3,11 +3,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use consensus_lab::lab::stored::{DEEDS, restore_script, view_fingerprints};
-use consensus_lab::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION, open};
+use consensus_lab::lab::stored::{DEEDS, view_fingerprints};
+use consensus_lab::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION};
 use consensus_lab::node::write_duration_ms;
-use consensus_lab::scenario::read;
 use consensus_lab::trace::is_trace;
+
+use super::Context;
 
 /// The first words of a saved run. The format number, the length of the body and its CRC-32 follow.
 const MAGIC: &str = "consensus-lab run ";
@@ -140,16 +141,16 @@ fn parse_rest(rest: &str) -> Result<SavedRun, String> {
 
 impl SavedRun {
     /// Replays the run as far as this version can, and verifies it.
-    pub fn replay(&self) -> Result<Replayed, Diagnostic> {
+    pub fn replay(&self, cx: &Context) -> Result<Replayed, Diagnostic> {
         if is_trace(&self.script) {
             return Err(Diagnostic::plain(
                 "This saved run holds an imported trace: open it with “consensus-lab trace”.",
             ));
         }
-        let restored = restore_script(&self.script, self.settings.as_deref())?;
+        let restored = cx.restore_script(&self.script, self.settings.as_deref())?;
         let mut warnings = restored.warnings;
         let mut differs = false;
-        let mut lab = open(&restored.script, Some(&self.seed), false)?;
+        let mut lab = cx.open(&restored.script, Some(&self.seed))?;
         let lab = lab.as_mut();
         for (done, action) in self.actions.iter().enumerate() {
             if let Err(error) = self.repeat(lab, action) {
@@ -183,7 +184,7 @@ impl SavedRun {
             time_ms: status.time_ms as u64,
             branches: branches.map(|one| BranchSummary { id: one.id, name: one.name, frames: one.frames }).collect(),
         };
-        Ok(Replayed { script: script_to_the_end(lab)?, summary, warnings })
+        Ok(Replayed { script: script_to_the_end(cx, lab)?, summary, warnings })
     }
 
     fn repeat(&self, lab: &mut dyn Lab, action: &Action) -> Result<(), Diagnostic> {
@@ -265,8 +266,8 @@ fn run_to(lab: &mut dyn Lab, branch: usize, frames: usize) -> Result<(), Diagnos
 ///
 /// The branch is played that far first. This drops the script's later actions that the user's own have made impossible,
 /// as the page does.
-fn script_to_the_end(lab: &mut dyn Lab) -> Result<String, Diagnostic> {
-    let scenario = read(&lab.script())?;
+fn script_to_the_end(cx: &Context, lab: &mut dyn Lab) -> Result<String, Diagnostic> {
+    let scenario = cx.read(&lab.script(), None)?;
     let until_ms = scenario.run_ms.unwrap_or(scenario.last_planned_ms()).max(lab.status().end_ms as u64);
     run(lab, Limits { until_ms, events_max: usize::MAX })?;
     let script = lab.script();

@@ -1,83 +1,55 @@
-//! Trials of all protocols with many seeds: options come in, what failed goes out, each as a script that the lab plays.
+//! `sweep`: runs every protocol under every fault profile with many seeds, and prints each failure as a script.
 
 use std::io::Write;
+use std::ops::Range;
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use serde::{Deserialize, Serialize};
 
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
-use super::{CallError, Done, seed, transport};
+use super::{CallError, Context, Done, args};
+use consensus_lab::lab::VERSION;
 use consensus_lab::node::fingerprint_of;
-use consensus_lab::protocol::{self, MODULES, Module, Transport};
+use consensus_lab::protocol::{Module, Transport};
 use consensus_lab::scenario::{Diagnostic, Measured, Trial, Weather};
 
-/// So many seeds are tried of each protocol in each weather, unless it is said otherwise.
-const SEEDS: u64 = 200;
-
-/// What is tried.
+/// Run each protocol over each transport with many seeds, while the network loses messages, is cut or is slow
+///
+/// Prints a script of each run in which the nodes do not converge afterwards, then how many passed and failed.
+#[derive(clap::Args)]
 pub struct Sweep {
+    /// Only this protocol
+    #[arg(long, value_name = "NAME")]
     protocol: Option<String>,
+    /// Only this transport
+    #[arg(long, value_parser = args::transport())]
     transport: Option<Transport>,
+    /// Only this fault profile
+    #[arg(long, value_name = "PROFILE", value_parser = weather())]
     weather: Option<Weather>,
-    seeds: std::ops::Range<u64>,
-    shard: Shard,
+    /// Use the seeds from 0 to N - 1
+    #[arg(long, value_name = "N", default_value_t = 200)]
+    seeds: u64,
+    /// Use only this seed
+    #[arg(long, value_name = "N", value_parser = args::seed, overrides_with = "seeds")]
+    seed: Option<u64>,
+    /// Use every N-th seed, starting with the I-th; N alone if Slurm, Kubernetes or GNU parallel provides I
+    #[arg(long, value_name = "I/N")]
+    shard: Option<String>,
+    /// Print JSON lines: one per run, then the total
+    #[arg(long = "json")]
     is_json: bool,
 }
 
-/// Reads the options behind the command.
-pub fn read(parser: &mut lexopt::Parser) -> Result<Sweep, CallError> {
-    use lexopt::prelude::*;
-    let mut sweep = Sweep {
-        protocol: None,
-        transport: None,
-        weather: None,
-        seeds: 0..SEEDS,
-        shard: Shard::default(),
-        is_json: false,
-    };
-    let mut shard = None;
-    while let Some(arg) = parser.next()? {
-        match arg {
-            Long("protocol") => sweep.protocol = Some(protocol(&parser.value()?.string()?)?),
-            Long("transport") => sweep.transport = Some(transport(&parser.value()?.string()?)?),
-            Long("weather") => sweep.weather = Some(weather(&parser.value()?.string()?)?),
-            Long("seeds") => sweep.seeds = 0..seed(&parser.value()?.string()?)?,
-            Long("seed") => {
-                let seed = seed(&parser.value()?.string()?)?;
-                sweep.seeds = seed..seed.saturating_add(1);
-            }
-            Long("shard") => shard = Some(parser.value()?.string()?),
-            Long("json") => sweep.is_json = true,
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    let variable = |name: &str| std::env::var(name).ok();
-    sweep.shard = Shard::read(shard.as_deref(), variable).map_err(CallError::Usage)?;
-    Ok(sweep)
-}
-
-fn protocol(word: &str) -> Result<String, CallError> {
-    let bad =
-        || CallError::Usage(format!("There is no protocol “{word}”: expected one of {}.", protocol::KEYS.join(", ")));
-    protocol::KEYS.iter().find(|key| **key == word).map(|key| (*key).to_owned()).ok_or_else(bad)
-}
-
-fn weather(word: &str) -> Result<Weather, CallError> {
-    let words = Weather::ALL.map(Weather::word).join(", ");
-    Weather::find(word)
-        .ok_or_else(|| CallError::Usage(format!("There is no weather “{word}”: expected one of {words}.")))
+fn weather() -> impl TypedValueParser<Value = Weather> {
+    PossibleValuesParser::new(Weather::ALL.map(Weather::word))
+        .map(|word| Weather::find(&word).expect("clap accepts only the possible values"))
 }
 
 impl Sweep {
-    /// The modules of this build that are tried.
-    fn modules(&self) -> Vec<&'static Module> {
-        let built: Vec<&Module> = protocol::cards().iter().map(|card| card.module).collect();
-        let is_meant = |module: &&Module| {
-            built.contains(module)
-                && self.protocol.as_ref().is_none_or(|key| key == module.protocol)
-                && self.transport.is_none_or(|transport| transport == module.transport)
-        };
-        MODULES.iter().filter(is_meant).collect()
+    fn seeds(&self) -> Range<u64> {
+        self.seed.map_or(0..self.seeds, |seed| seed..seed.saturating_add(1))
     }
 
     /// What is tried, all parts together.
@@ -86,20 +58,21 @@ impl Sweep {
             self.protocol.clone(),
             self.transport.map(|transport| transport.word().to_owned()),
             self.weather.map(|weather| weather.word().to_owned()),
-            Some(format!("seeds {} to {}", self.seeds.start, self.seeds.end.saturating_sub(1))),
+            Some(format!("seeds {} to {}", self.seeds().start, self.seeds().end.saturating_sub(1))),
         ];
         wishes.into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 
     /// Tries one after the other. A person reads what failed and the counts, a program a line a trial.
-    pub fn carry_out(&self, out: &mut dyn Write) -> Result<Done, CallError> {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
         let weathers = Weather::ALL.into_iter().filter(|weather| self.weather.is_none_or(|only| only == *weather));
-        let mut rows: Vec<Count> = self
-            .modules()
+        let mut rows: Vec<Count> = cx
+            .select(self.protocol.as_deref(), self.transport)?
             .into_iter()
             .flat_map(|module| weathers.clone().map(move |it| (module, it, [0; 2])))
             .collect();
-        for seed in self.seeds.clone().filter(|seed| self.shard.has(*seed)) {
+        for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for (module, weather, counts) in &mut rows {
                 let trial = Trial { module, weather: *weather, seed };
                 let measured = trial.measure();
@@ -116,8 +89,7 @@ impl Sweep {
         let [passed, failed] = [0, 1].map(|place| rows.iter().map(|(.., counts)| counts[place]).sum::<u64>());
         if self.is_json {
             let (kind, program, asked) = ("total".to_owned(), program(), self.words());
-            let total =
-                Total { version: JSON_VERSION, kind, program, asked, shard: self.shard.to_string(), passed, failed };
+            let total = Total { version: JSON_VERSION, kind, program, asked, shard: shard.to_string(), passed, failed };
             writeln!(out, "{}", to_json(&total))?;
         } else {
             write_counts(&rows, out)?;
@@ -182,7 +154,7 @@ pub struct Total {
 fn program() -> String {
     let bytes = super::system::program_path().and_then(std::fs::read);
     let print = bytes.map_or_else(|_| "unknown".to_owned(), |bytes| format!("{:016x}", fingerprint_of(&bytes)));
-    format!("{} {print}", env!("CARGO_PKG_VERSION"))
+    format!("{VERSION} {print}")
 }
 
 fn json(trial: &Trial, measured: &Result<Measured, Diagnostic>) -> String {

@@ -1,67 +1,80 @@
-//! Runs that others have recorded, and ours for others: traces come in, their tables go out; a scenario comes in, its
-//! run goes out as ITF.
+//! `trace` prints the tables of runs that other tools have recorded; `run --itf` writes a run for other tools.
 
 use std::fmt::Write as _;
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
-use consensus_lab::lab::itf::to_itf;
-use consensus_lab::lab::{Lab, open};
+use consensus_lab::lab::Lab;
 use consensus_lab::trace::{BYTES_MAX, is_trace};
 
+use super::files::{STDIN, composed, read_verbatim};
 use super::system::{cannot_read, cannot_write};
-use super::{CallError, Done, SEED, STDIN, TABLES_MAX, aligned, composed, read_verbatim, row_of, saved_run};
+use super::tables::{TABLES_MAX, state_table};
+use super::{CallError, Context, Done, SEED, saved_run};
+
+/// Print the tables of runs that other tools have recorded, and the invariants that they violate
+#[derive(clap::Args)]
+pub struct Trace {
+    /// ITF traces (Quint, Apalache, tools around TLC) or logs of etcd's raft
+    #[arg(required = true, value_name = "FILE")]
+    paths: Vec<PathBuf>,
+}
 
 /// Plays a scenario and writes its run into a file.
-pub fn write_itf(itf: &Path, paths: &[PathBuf], seed: Option<u64>, out: &mut dyn Write) -> Result<Done, CallError> {
-    for path in paths {
-        let text = read_verbatim(path)?;
-        let script = match saved_run::parse(&text) {
-            None => Ok(composed(&text)),
-            Some(saved) => match saved.and_then(|saved| saved.replay()) {
-                Ok(replayed) => {
-                    replayed.warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
-                    Ok(replayed.script)
-                }
-                Err(error) => Err(error),
-            },
-        };
-        let text = match script.and_then(|script| to_itf(&script, seed.unwrap_or(SEED), None)) {
-            Ok(text) => text,
-            Err(diagnostic) => {
-                writeln!(out, "{}: {diagnostic}", path.display())?;
-                return Ok(Done::Mistaken);
+pub fn write_itf(
+    cx: &Context,
+    itf: &Path,
+    path: &Path,
+    seed: Option<u64>,
+    out: &mut dyn Write,
+) -> Result<Done, CallError> {
+    let text = read_verbatim(path)?;
+    let script = match saved_run::parse(&text) {
+        None => Ok(composed(&text)),
+        Some(saved) => match saved.and_then(|saved| saved.replay(cx)) {
+            Ok(replayed) => {
+                replayed.warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
+                Ok(replayed.script)
             }
-        };
-        let unwritable = |error: io::Error| CallError::Usage(cannot_write(itf, &error));
-        fs::write(itf, &text).map_err(unwritable)?;
-        writeln!(out, "{}: {} states", itf.display(), text.lines().count().saturating_sub(4))?;
-    }
+            Err(error) => Err(error),
+        },
+    };
+    let text = match script.and_then(|script| cx.to_itf(&script, seed.unwrap_or(SEED))) {
+        Ok(text) => text,
+        Err(diagnostic) => {
+            writeln!(out, "{}: {diagnostic}", path.display())?;
+            return Ok(Done::Mistaken);
+        }
+    };
+    let unwritable = |error: io::Error| CallError::Usage(cannot_write(itf, &error));
+    fs::write(itf, &text).map_err(unwritable)?;
+    writeln!(out, "{}: {} states", itf.display(), text.lines().count().saturating_sub(4))?;
     Ok(Done::Passed)
 }
 
-/// Prints the tables of traces.
-pub fn print_all(paths: &[PathBuf], out: &mut dyn Write) -> Result<Done, CallError> {
-    let mut done = Done::Passed;
-    for path in paths {
-        let text = read_trace(path)?;
-        // The page saves an imported trace like any other run.
-        let text = saved_run::parse(&text).map_or(Ok(text), |saved| saved.map(|saved| saved.script));
-        let opened = match text {
-            Ok(text) if is_trace(&text) => open(&text, None, false).map_err(|error| error.to_string()),
-            Ok(_) => Err(NONE.to_owned()),
-            Err(error) => Err(error.to_string()),
-        };
-        match opened {
-            Ok(mut lab) => done = done.max(print(lab.as_mut(), out)?),
-            Err(why) => {
-                writeln!(out, "{}: {why}", path.display())?;
-                done = Done::Mistaken;
+impl Trace {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        let mut done = Done::Passed;
+        for path in &self.paths {
+            let text = read_trace(path)?;
+            // The page saves an imported trace like any other run.
+            let text = saved_run::parse(&text).map_or(Ok(text), |saved| saved.map(|saved| saved.script));
+            let opened = match text {
+                Ok(text) if is_trace(&text) => cx.open(&text, None).map_err(|error| error.to_string()),
+                Ok(_) => Err(NONE.to_owned()),
+                Err(error) => Err(error.to_string()),
+            };
+            match opened {
+                Ok(mut lab) => done = done.max(print(lab.as_mut(), out)?),
+                Err(why) => {
+                    writeln!(out, "{}: {why}", path.display())?;
+                    done = Done::Mistaken;
+                }
             }
         }
+        Ok(done)
     }
-    Ok(done)
 }
 
 /// What is said of a file that is something else.
@@ -94,9 +107,7 @@ fn print(lab: &mut dyn Lab, out: &mut dyn Write) -> Result<Done, CallError> {
             break;
         }
         let frame = lab.frame(Some(since));
-        let heading = std::iter::once("").chain(columns.iter().map(|(_, title)| *title)).map(str::to_owned);
-        let table = std::iter::once(heading.collect()).chain(frame.rows.iter().map(|row| row_of(row, &columns)));
-        writeln!(out, "state {at}  {}\n{}\n{}", frame.mark, frame.sentence, aligned(&table.collect::<Vec<_>>()))?;
+        writeln!(out, "state {at}  {}\n{}\n{}", frame.mark, frame.sentence, state_table(&frame.rows, &columns))?;
         since = at;
     }
     if status.keys > TABLES_MAX {

@@ -17,7 +17,7 @@ use consensus_lab::scenario::Diagnostic;
 
 use super::super::system::cannot_read;
 use super::figure::FigureError;
-use super::{FigureOptions, draw};
+use super::{Context, FigureOptions, draw};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -49,7 +49,12 @@ impl Fence<'_> {
 ///
 /// # Errors
 /// All blocks that have no figure: the line of each, from 1, and why.
-pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String, Vec<(usize, FigureError)>> {
+pub fn weave(
+    cx: &Context,
+    text: &str,
+    asked: &FigureOptions,
+    folder: &Path,
+) -> Result<String, Vec<(usize, FigureError)>> {
     let mut out = String::with_capacity(text.len());
     let mut refusals = Vec::new();
     let mut prose = String::new();
@@ -82,7 +87,7 @@ pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String,
         if !is_ours {
             continue;
         }
-        match figure_of(words, &script, &mem::take(&mut prose), asked.clone(), folder) {
+        match figure_of(cx, words, &script, &mem::take(&mut prose), asked.clone(), folder) {
             Ok(figure) => {
                 let indent = " ".repeat(open.indent);
                 figure.lines().for_each(|line| out.extend([&indent, line, "\n"]));
@@ -94,6 +99,7 @@ pub fn weave(text: &str, asked: &FigureOptions, folder: &Path) -> Result<String,
 }
 
 fn figure_of<'w>(
+    cx: &Context,
     options: impl Iterator<Item = &'w str>,
     script: &str,
     prose: &str,
@@ -107,12 +113,12 @@ fn figure_of<'w>(
         };
         asked.set(name, value.trim_matches('"')).map_err(mistake)?;
     }
-    let Some(source) = asked.source.take() else { return draw(script, &asked, prose) };
+    let Some(source) = asked.source.take() else { return draw(cx, script, &asked, prose) };
     let path = folder.join(source);
     let unreadable = |error| mistake(cannot_read(&path, &error));
     let script = fs::read_to_string(&path).map_err(unreadable)?;
     // Its lines are not those of the text.
-    draw(&script, &asked, prose).map_err(|refusal| match refusal {
+    draw(cx, &script, &asked, prose).map_err(|refusal| match refusal {
         FigureError::Mistake(diagnostic) => mistake(format!("{}: {diagnostic}", path.display())),
         FigureError::Untrue(words) => FigureError::Untrue(format!("{}: {words}", path.display())),
     })
@@ -125,7 +131,7 @@ mod tests {
     const SCRIPT: &str = "protocol watercraft\n\nnodes    b c\nrun      3s\nexpect   host everyone is b\n";
 
     fn woven(text: &str) -> Result<String, Vec<(usize, FigureError)>> {
-        weave(text, &FigureOptions::default(), Path::new(""))
+        weave(&Context::new(), text, &FigureOptions::default(), Path::new(""))
     }
 
     #[test]

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
-use consensus_lab::lab::{Lab, Limits, Progress, Unit, open};
+use consensus_lab::lab::{Lab, Limits, Progress, Unit};
 use consensus_lab::node::{read_duration_ms, write_duration_ms};
-use consensus_lab::scenario::{Diagnostic, Measured, Scenario, measure, read};
+use consensus_lab::scenario::{Diagnostic, Measured, Scenario, measure};
 use consensus_lab::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, StoryLine};
 use serde::Serialize;
 
 use super::super::report::to_json;
+use super::Context;
 
 /// The version of the JSON object. Fields are added without a new one; one that changes or goes makes a new one.
 const JSON_VERSION: u32 = 1;
@@ -109,14 +110,14 @@ impl Figure {
     ///
     /// # Errors
     /// A script that is wrong, a run that does not end as it declares, or a moment that the run does not have.
-    pub fn of(text: &str, moments: &[Moment], seed: u64) -> Result<Self, FigureError> {
-        let scenario = read(text)?;
+    pub fn of(cx: &Context, text: &str, moments: &[Moment], seed: u64) -> Result<Self, FigureError> {
+        let scenario = cx.read(text, None)?;
         let seed = scenario.seed.unwrap_or(seed);
         let measured = measure(&scenario, seed)?;
         if !measured.is_as_declared {
             return Err(FigureError::Untrue(measured.words));
         }
-        let mut lab = open(text, Some(&seed.to_string()), false)?;
+        let mut lab = cx.open(text, Some(&seed.to_string()))?;
         let limits = Limits { until_ms: scenario.end_ms(), events_max: FRAMES_MAX };
         while lab.run(limits)? == Progress::Behind {}
         let frames = moments.iter().map(|moment| frame_of(&mut *lab, *moment, scenario.end_ms()));

@@ -18,9 +18,11 @@ pub fn html(figure: &Figure, asked: &FigureOptions) -> String {
     let mut attributes = format!("frame=\"{first}\" seed=\"{seed}\" label=\"{title}\"");
     let frames: Vec<String> = figure.moments.iter().map(|seen| seen.frame.frame.to_string()).collect();
     let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
-    for (name, value) in
-        [("frames", frames.as_str()), ("view", asked.view().word()), ("controls", asked.controls.as_str())]
-    {
+    for (name, value) in [
+        ("frames", frames.as_str()),
+        ("view", asked.view().word()),
+        ("controls", asked.controls.as_deref().unwrap_or_default()),
+    ] {
         if !value.is_empty() {
             let _ = write!(attributes, " {name}=\"{}\"", escaped(value));
         }

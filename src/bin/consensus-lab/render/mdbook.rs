@@ -6,32 +6,31 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::figure::FigureError;
-use super::{CallError, Done, FigureOptions, blocks, complain};
+use super::{CallError, Context, Done, FigureOptions, blocks, complain};
 
 /// A book longer than this is not read.
 const BYTES_MAX: u64 = 256 << 20;
 
-/// What mdBook asks for.
-pub enum Book {
-    /// Whether it works for this renderer.
-    Supports(String),
-    Draw,
+/// Render the consensus-lab blocks of all chapters, as an mdBook preprocessor
+#[derive(clap::Args)]
+pub struct Book {
+    #[command(subcommand)]
+    query: Option<Query>,
 }
 
-/// Reads the arguments behind `mdbook`.
-pub fn read_book(parser: &mut lexopt::Parser) -> Result<Book, CallError> {
-    use lexopt::prelude::*;
-    match parser.next()? {
-        None => Ok(Book::Draw),
-        Some(Value(word)) if word == "supports" => Ok(Book::Supports(parser.value()?.string()?)),
-        Some(other) => Err(other.unexpected().into()),
-    }
+#[derive(clap::Subcommand)]
+enum Query {
+    /// Exit with 0 if the preprocessor works with this renderer
+    Supports {
+        /// The name of an mdBook renderer
+        renderer: String,
+    },
 }
 
 impl Book {
     /// Prints the book, or says on the error output what is wrong with its chapters.
-    pub fn carry_out(&self, out: &mut dyn Write) -> Result<Done, CallError> {
-        if let Book::Supports(renderer) = self {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        if let Some(Query::Supports { renderer }) = &self.query {
             return Ok(if renderer == "html" { Done::Passed } else { Done::Failed });
         }
         let mut text = String::new();
@@ -42,7 +41,7 @@ impl Book {
         let chapters = context["config"]["book"]["src"].as_str().unwrap_or("src");
         let folder = Path::new(context["root"].as_str().unwrap_or_default()).join(chapters);
         let mut refused = Vec::new();
-        draw_chapters(&mut book, &folder, &mut refused);
+        draw_chapters(cx, &mut book, &folder, &mut refused);
         if refused.is_empty() {
             writeln!(out, "{book}")?;
             return Ok(Done::Passed);
@@ -53,19 +52,24 @@ impl Book {
 }
 
 /// The chapters, wherever a version of mdBook keeps them.
-fn draw_chapters(value: &mut Value, folder: &Path, refused: &mut Vec<(String, Vec<(usize, FigureError)>)>) {
+fn draw_chapters(
+    cx: &Context,
+    value: &mut Value,
+    folder: &Path,
+    refused: &mut Vec<(String, Vec<(usize, FigureError)>)>,
+) {
     match value {
-        Value::Array(values) => values.iter_mut().for_each(|value| draw_chapters(value, folder, refused)),
+        Value::Array(values) => values.iter_mut().for_each(|value| draw_chapters(cx, value, folder, refused)),
         Value::Object(fields) => {
             let path = fields.get("path").and_then(Value::as_str).unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
                 let file = folder.join(&path);
-                match blocks::weave(content, &FigureOptions::default(), file.parent().unwrap_or(folder)) {
+                match blocks::weave(cx, content, &FigureOptions::default(), file.parent().unwrap_or(folder)) {
                     Ok(woven) => *content = woven,
                     Err(refusals) => refused.push((path, refusals)),
                 }
             }
-            fields.values_mut().for_each(|value| draw_chapters(value, folder, refused));
+            fields.values_mut().for_each(|value| draw_chapters(cx, value, folder, refused));
         }
         _ => {}
     }

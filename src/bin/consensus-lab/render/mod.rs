@@ -18,15 +18,17 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use clap::ValueEnum;
 use consensus_lab::scenario::Diagnostic;
 
-use super::{CallError, Done, SEED, read_file, seed};
+use super::files::read_file;
+use super::{CallError, Context, Done, SEED, args};
 use figure::{Figure, FigureError, Moment};
 
-pub use mdbook::{Book, read_book};
+pub use mdbook::Book;
 
 /// The languages in which a figure is written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
     Html,
     Markdown,
@@ -35,7 +37,7 @@ enum Form {
 }
 
 /// What is drawn of a moment; the element has the same words for it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum View {
     Table,
     Picture,
@@ -53,20 +55,46 @@ impl View {
     }
 }
 
-/// What is wanted of a run.
-#[derive(Clone, Debug)]
+/// The buttons that the element can have.
+const CONTROLS: [&str; 3] = ["mini", "full", "none"];
+
+// The options of a figure, given on the command line or after the fence of a block.
+#[derive(Clone, Debug, clap::Args)]
 struct FigureOptions {
-    moments: Vec<Moment>,
+    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous
+    // The full path makes clap parse the list as one value.
+    #[arg(long = "at", visible_alias = "frames", default_value = "opening", value_parser = moments)]
+    moments: std::vec::Vec<Moment>,
+    /// The output format; html is the page's element with the figure inside
+    #[arg(long = "as", value_name = "FORMAT", default_value = "html")]
     form: Form,
-    /// `None` for what the form usually shows: a picture in SVG, else a table.
+    /// What to draw; markdown has tables only [default: picture in svg, otherwise table]
+    #[arg(long)]
     view: Option<View>,
-    /// Rules that are switched on top of the script's: `+a -b`.
+    /// Switch rules after the script's own, as in "+a -b"; the verdict is ignored and all expectations must hold
+    #[arg(long, allow_hyphen_values = true, value_parser = rules)]
     rules: Option<String>,
-    /// The buttons of the element; empty for the usual ones.
-    controls: String,
+    /// The buttons of the element
+    #[arg(long, value_parser = CONTROLS)]
+    controls: Option<String>,
+    /// The seed for a script that has none
+    #[arg(long, value_name = "N", default_value_t = SEED, value_parser = args::seed)]
     seed: u64,
-    /// Where the script is, if it does not stand there itself.
+    /// The file with the script, if the block itself is empty.
+    #[arg(skip)]
     source: Option<PathBuf>,
+}
+
+fn moments(list: &str) -> Result<Vec<Moment>, String> {
+    if list.split(',').count() > MOMENTS_MAX {
+        return Err(format!("Choose at most {MOMENTS_MAX} frames."));
+    }
+    list.split(',').map(|moment| moment.trim().parse()).collect()
+}
+
+fn rules(list: &str) -> Result<String, String> {
+    let rules = list.replace(',', " ");
+    if rules.trim().is_empty() { Err("expected rules like +a,-b".to_owned()) } else { Ok(rules) }
 }
 
 impl Default for FigureOptions {
@@ -76,7 +104,7 @@ impl Default for FigureOptions {
             form: Form::Html,
             view: None,
             rules: None,
-            controls: String::new(),
+            controls: None,
             seed: SEED,
             source: None,
         }
@@ -88,38 +116,23 @@ impl FigureOptions {
         self.view.unwrap_or(if self.form == Form::Svg { View::Picture } else { View::Table })
     }
 
-    /// Sets one option by its name, on the command line or behind the fence of a block.
+    /// Sets an option that is written after the fence of a block.
     fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let no = |expected: &str| Err(format!("“{value}” is nothing for “{name}”: expected {expected}."));
+        let invalid = |why: &str| format!("Invalid value “{value}” for “{name}”: {why}.");
         match name {
-            "at" => self.moments = vec![value.parse()?],
-            "frames" if value.split(',').count() > MOMENTS_MAX => {
-                return Err(format!("Choose at most {MOMENTS_MAX} frames."));
+            "at" | "frames" => self.moments = moments(value)?,
+            "as" => {
+                self.form =
+                    Form::from_str(value, false).map_err(|_| invalid("expected html, markdown, svg or json"))?;
             }
-            "frames" => self.moments = value.split(',').map(|one| one.trim().parse()).collect::<Result<_, _>>()?,
-            "as" => match value {
-                "html" => self.form = Form::Html,
-                "markdown" => self.form = Form::Markdown,
-                "svg" => self.form = Form::Svg,
-                "json" => self.form = Form::Json,
-                _ => return no("html, markdown, svg or json"),
-            },
-            "view" => match value {
-                "table" => self.view = Some(View::Table),
-                "picture" => self.view = Some(View::Picture),
-                "space-time" => self.view = Some(View::SpaceTime),
-                _ => return no("table, picture or space-time"),
-            },
-            "controls" => match value {
-                "mini" | "full" | "none" => value.clone_into(&mut self.controls),
-                _ => return no("mini, full or none"),
-            },
-            "seed" => match value.parse() {
-                Ok(seed) => self.seed = seed,
-                Err(_) => return no("a whole number"),
-            },
-            "rules" if value.replace(',', " ").trim().is_empty() => return no("rules like +vote_once,-pre_vote"),
-            "rules" => self.rules = Some(value.replace(',', " ")),
+            "view" => {
+                let view = View::from_str(value, false);
+                self.view = Some(view.map_err(|_| invalid("expected table, picture or space-time"))?);
+            }
+            "controls" if CONTROLS.contains(&value) => self.controls = Some(value.to_owned()),
+            "controls" => return Err(invalid("expected mini, full or none")),
+            "seed" => self.seed = args::seed(value).map_err(|why| invalid(&why))?,
+            "rules" => self.rules = Some(rules(value).map_err(|why| invalid(&why))?),
             "src" => self.source = Some(value.into()),
             _ => return Err(format!("There is no option “{name}”: {OPTIONS}.")),
         }
@@ -133,13 +146,13 @@ const OPTIONS: &str = "expected at, frames, as, view, controls, rules, seed or s
 const MOMENTS_MAX: usize = 100;
 
 /// The figure of a script, as text. `prose`: what a document says before it.
-fn draw(script: &str, asked: &FigureOptions, prose: &str) -> Result<String, FigureError> {
+fn draw(cx: &Context, script: &str, asked: &FigureOptions, prose: &str) -> Result<String, FigureError> {
     if asked.form == Form::Markdown && asked.view() != View::Table {
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", asked.view().word());
         return Err(Diagnostic::plain(words).into());
     }
-    let switched = asked.rules.as_deref().map(|rules| switched::script(script, rules)).transpose()?;
-    let figure = Figure::of(switched.as_deref().unwrap_or(script), &asked.moments, asked.seed)?;
+    let switched = asked.rules.as_deref().map(|rules| switched::script(cx, script, rules)).transpose()?;
+    let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &asked.moments, asked.seed)?;
     claim::check(prose, &figure)?;
     match asked.form {
         Form::Html => Ok(html::html(&figure, asked)),
@@ -149,47 +162,34 @@ fn draw(script: &str, asked: &FigureOptions, prose: &str) -> Result<String, Figu
     }
 }
 
-/// A call of `render`.
+/// Print moments of a scenario as a figure for documents
+///
+/// Fails if the run does not end as it declares.
+#[derive(clap::Args)]
 pub struct Render {
+    /// A scenario, or with --blocks a Markdown file; - is the standard input
+    #[arg(value_name = "FILE")]
     path: PathBuf,
+    #[command(flatten)]
     asked: FigureOptions,
-    /// The file is a text with scripts in it.
+    /// Print a Markdown file with each consensus-lab block rendered, and verify each "This run holds/breaks" before one
+    #[arg(long = "blocks")]
     has_blocks: bool,
-    /// What is written must be what stands there.
+    /// Print nothing, and fail unless this file equals the output
+    #[arg(long, value_name = "FILE")]
     check: Option<PathBuf>,
-}
-
-/// Reads the arguments behind `render`.
-pub fn read(parser: &mut lexopt::Parser) -> Result<Render, CallError> {
-    use lexopt::prelude::*;
-    let (mut asked, mut path, mut has_blocks, mut check) = (FigureOptions::default(), None, false, None);
-    while let Some(arg) = parser.next()? {
-        match arg {
-            Long("blocks") => has_blocks = true,
-            Long("check") => check = Some(parser.value()?.into()),
-            Long("seed") => asked.seed = seed(&parser.value()?.string()?)?,
-            Long(name @ ("at" | "frames" | "as" | "view" | "controls" | "rules")) => {
-                let name = name.to_owned();
-                asked.set(&name, &parser.value()?.string()?).map_err(CallError::Usage)?;
-            }
-            Value(value) if path.is_none() => path = Some(PathBuf::from(value)),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    let path = path.ok_or_else(|| CallError::Usage("Expected the file to render.".to_owned()))?;
-    Ok(Render { path, asked, has_blocks, check })
 }
 
 impl Render {
     /// Prints the figure, or says on the error output what is wrong with it.
-    pub fn carry_out(&self, out: &mut dyn Write) -> Result<Done, CallError> {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
         let text = read_file(&self.path)?;
         let name = self.path.display().to_string();
         let folder = self.path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
-            blocks::weave(&text, &self.asked, folder)
+            blocks::weave(cx, &text, &self.asked, folder)
         } else {
-            draw(&text, &self.asked, "").map_err(|refusal| vec![(0, refusal)])
+            draw(cx, &text, &self.asked, "").map_err(|refusal| vec![(0, refusal)])
         };
         let drawn = match drawn {
             Ok(drawn) => drawn,

@@ -2,14 +2,16 @@
 //!
 //! As with `run --rules`, the script's verdict does not count then: all that it expects has to come true.
 
-use consensus_lab::scenario::{Diagnostic, read};
+use consensus_lab::scenario::Diagnostic;
+
+use super::Context;
 
 /// The script with `rules` switched behind its own. Each of its lines keeps its number.
 ///
 /// # Errors
 /// A mistake in the script, or a rule that its protocol does not have.
-pub fn script(text: &str, rules: &str) -> Result<String, Diagnostic> {
-    read(text)?.switch_rules(rules).map_err(|wrong| Diagnostic { column: None, ..wrong })?;
+pub fn script(cx: &Context, text: &str, rules: &str) -> Result<String, Diagnostic> {
+    cx.read(text, None)?.switch_rules(rules).map_err(|wrong| Diagnostic { column: None, ..wrong })?;
     let mut has_rules = false;
     let mut out = String::new();
     for line in text.trim_start_matches('\u{feff}').lines() {

@@ -1,0 +1,40 @@
+//! `sift`: finds script lines that have no effect on the verdict.
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use super::files::{find_files, read_files};
+use super::{CallError, Context, Done};
+
+/// List the lines of scenarios that make no difference to the verdict
+///
+/// Mark a line that only sets the scene with the comment `# setting`.
+#[derive(clap::Args)]
+pub struct Sift {
+    /// Scenario files, or folders of .txt files
+    #[arg(required = true, value_name = "FILE")]
+    paths: Vec<PathBuf>,
+}
+
+impl Sift {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        let mut files = Vec::new();
+        self.paths.iter().try_for_each(|path| find_files(path, &mut files))?;
+        let (mut done, mut lines) = (Done::Passed, 0);
+        for (path, text) in read_files(&files)? {
+            let (diagnostics, of) = match cx.sift(&text) {
+                Ok(diagnostics) if diagnostics.is_empty() => continue,
+                Ok(diagnostics) => (diagnostics, Done::Failed),
+                Err(mistake) => (vec![mistake], Done::Mistaken),
+            };
+            done = done.max(of);
+            lines += diagnostics.len();
+            for diagnostic in diagnostics {
+                writeln!(out, "{}: {diagnostic}", path.display())?;
+            }
+            out.flush()?;
+        }
+        writeln!(out, "{lines} lines in {} files", files.len())?;
+        Ok(done)
+    }
+}

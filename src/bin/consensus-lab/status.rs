@@ -1,0 +1,33 @@
+//! How a command ends.
+
+use std::io;
+use std::process::ExitCode;
+
+/// The result of a command that ran to its end. Of several files, the worst result counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Done {
+    Passed = 0,
+    Failed = 1,
+    /// An input is invalid, so it neither passed nor failed.
+    Mistaken = 2,
+}
+
+impl From<Done> for ExitCode {
+    fn from(done: Done) -> Self {
+        Self::from(done as u8)
+    }
+}
+
+/// Why a command stopped early.
+pub enum CallError {
+    /// The arguments are wrong, or a file cannot be read or written.
+    Usage(String),
+    /// The standard output is closed.
+    Output,
+}
+
+impl From<io::Error> for CallError {
+    fn from(_: io::Error) -> Self {
+        CallError::Output
+    }
+}
