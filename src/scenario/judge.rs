@@ -280,6 +280,11 @@ impl Case {
         let frame = here.position().frame;
         match &expected.claim {
             Claim::Property(place) => {
+                // An invariant is looked at in every frame, and the text of a frame in which it holds is never shown.
+                let holds = here.standings().get(*place).is_some_and(|it| matches!(it.told(), Finding::Holds));
+                if holds && !is_last && !expected.is_negated && matches!(expected.when, When::During(..)) {
+                    return Look { is_true: true, frame, words: String::new() };
+                }
                 let (is_true, words) = property(*place, here);
                 // What was not checked meets no expectation, the negated one neither.
                 let is_true = is_true.unwrap_or(expected.is_negated);
