@@ -4,6 +4,7 @@
 mod compat;
 mod frame;
 mod sheet;
+mod workload;
 
 use std::sync::Arc;
 
@@ -17,6 +18,7 @@ pub use frame::{
     Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer, VerdictCard,
 };
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
+pub use workload::Workload;
 
 #[doc(hidden)]
 pub use compat::*;
@@ -281,6 +283,11 @@ pub trait Exhibit: Protocol {
     /// Where a search for failures begins if nobody names a place, the earliest first.
     fn openings() -> &'static [Opening] {
         &[]
+    }
+
+    /// What random runs ask of it and expect of it.
+    fn workload() -> Workload {
+        Workload::DEFAULT
     }
 
     /// What is worth asking whether a node knows it.

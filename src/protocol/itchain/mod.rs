@@ -23,6 +23,7 @@ mod rules;
 mod script;
 mod state;
 mod table;
+mod workload;
 
 #[cfg(test)]
 mod tests;
@@ -33,7 +34,7 @@ use strum::VariantNames;
 
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
-use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Workload};
 
 use agreement::{consensus, standing};
 use bus::Bus;
@@ -243,6 +244,10 @@ impl Exhibit for ItChain {
 
     fn sheets() -> &'static [Sheet<Self>] {
         table::SHEETS
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
     }
 
     fn requests() -> &'static [RequestForm] {

@@ -22,6 +22,7 @@ pub mod rules;
 #[doc(hidden)]
 pub mod socket;
 mod table;
+mod workload;
 #[doc(hidden)]
 pub mod wire;
 mod youngest;
@@ -34,7 +35,7 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::node::{NodeId, Roster};
-use crate::view::{Column, Content, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Showing};
+use crate::view::{Column, Content, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Showing, Workload};
 
 pub use adapter::null_sink::NullSink;
 pub use adapter::socketed::{Observer, ParamsOf, Request, RulesOf, Socketed, State, Timer};
@@ -93,6 +94,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn sheets() -> &'static [Sheet<Self>] {
         table::sheets::<P>()
+    }
+
+    fn workload() -> Workload {
+        P::workload()
     }
 
     fn requests() -> &'static [RequestForm] {
@@ -287,6 +292,10 @@ impl Exhibit for NullSink {
                 window_ms: 2_000,
             },
         ]
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
     }
 
     fn requests() -> &'static [RequestForm] {

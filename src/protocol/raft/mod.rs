@@ -24,6 +24,7 @@ mod script;
 mod state;
 mod storage;
 mod table;
+mod workload;
 
 #[cfg(test)]
 mod tests;
@@ -35,7 +36,7 @@ use strum::VariantNames;
 use crate::node::{
     Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
-use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Workload};
 
 use clients::{client, reads};
 use elections::{election, roles, transfer, votes};
@@ -210,6 +211,10 @@ impl Exhibit for Raft {
 
     fn relations() -> &'static [Relation<Self>] {
         table::RELATIONS
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
     }
 
     fn requests() -> &'static [RequestForm] {

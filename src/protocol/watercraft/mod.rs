@@ -22,6 +22,7 @@ mod rules;
 mod script;
 mod state;
 mod table;
+mod workload;
 mod tick;
 mod users;
 
@@ -31,7 +32,7 @@ mod tests;
 use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
-use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Workload};
 
 pub use message::{Message, Request, Timer, Write};
 pub use params::{HostPolicy, Params};
@@ -146,6 +147,10 @@ impl Exhibit for WaterCraft {
 
     fn relations() -> &'static [Relation<Self>] {
         table::RELATIONS
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
     }
 
     fn requests() -> &'static [RequestForm] {

@@ -1,0 +1,12 @@
+//! The workload of random runs.
+
+use crate::view::Workload;
+
+pub const WORKLOAD: Workload = Workload {
+    nodes: Some((4, 7)),
+    params: "{|batch=200ms patience=800ms sync=300ms gossip=2s}",
+    actions: &[(1, "tx mint {key} {n} to {node}")],
+    excluded_faults: &["partition"],
+    settle_ms: Some(60_000),
+    ..Workload::DEFAULT
+};

@@ -1,0 +1,22 @@
+//! The workload of random runs.
+
+use crate::view::Workload;
+
+pub const WORKLOAD: Workload = Workload {
+    nodes: Some((2, 7)),
+    params: "{|heartbeat=200ms no_leader=800ms spread=800ms election=400ms stagger=400ms\
+             |heartbeat=100ms no_leader=1s spread=2s election=500ms stagger=1s} \
+             {|compact={5|20|100}} {|chunk={1|2|8}} {|batch={1|4|64}} {|window={1|3|16}}",
+    optional_rules: &["batching", "pipelining", "fast_backup", "chunked_snapshots", "pre_vote", "leadership_transfer"],
+    actions: &[
+        (3, "write {key}={n}000 as {client}#{serial} to {node}"),
+        // A retry at another node must not take effect twice.
+        (3, "write {key}+=1 as {client}#{serial} to {node}; write {key}+=1 as {client}#{serial} to {other}"),
+        (6, "read {key} at {node}"),
+        (1, "transfer to {other} at {node}"),
+        (1, "compact at {node}"),
+    ],
+    robust_properties: &["leader_append_only"],
+    settle_ms: Some(60_000),
+    ..Workload::DEFAULT
+};
