@@ -2,7 +2,7 @@
 //! than its bounds allow, and none goes on for ever.
 //!
 //! What the fuzz targets do is done with the bytes that are kept in `fuzz/corpus`, and with some by chance.
-//! `CONSENSUS_LAB_SEED=7` draws others, and `CONSENSUS_LAB_INPUTS=10000` more of them. `node xtask/test/fuzz.mjs` searches
+//! `CONSENSUS_LAB_SEED=7` draws others, and `CONSENSUS_LAB_INPUTS=10000` more of them. `node xtask/main.mjs fuzz` searches
 //! on from what is kept.
 #![cfg(all(feature = "trace", not(target_arch = "wasm32")))]
 

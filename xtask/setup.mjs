@@ -99,3 +99,23 @@ function nodeModulesAreFresh() {
     return found ? found.version === version && existsSync(path.join(ROOT, where)) : optional === true;
   });
 }
+
+/**
+ * Installs a cargo subcommand from crates.io, unless it is there.
+ * @param {string} subcommand  `deny` for cargo-deny
+ * @returns {Promise<boolean>} whether it is there now
+ */
+export async function ensureCargoTool(subcommand) {
+  const works = async () => (await run('cargo', [subcommand, '--version'], { mode: 'capture' })).status === 0;
+  if (await works()) return true;
+  await announced(`Installing cargo-${subcommand}`, () => run('cargo', ['install', '--quiet', `cargo-${subcommand}`]));
+  return works();
+}
+
+/** Installs the nightly toolchain, unless it is there. @returns {Promise<boolean>} whether it is there now */
+export async function ensureNightly() {
+  const works = async () => (await run('cargo', ['+nightly', '--version'], { mode: 'capture' })).status === 0;
+  if (await works()) return true;
+  await run('rustup', ['toolchain', 'install', 'nightly', '--profile', 'minimal', '--no-self-update']);
+  return works();
+}

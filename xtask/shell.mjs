@@ -1,7 +1,6 @@
 // Running programs and saying so: a command comes in, its exit status (and output, where asked for) goes out.
 
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { constants, setPriority } from 'node:os';
 import path from 'node:path';
@@ -24,9 +23,8 @@ export class Stop extends Error {}
  * @param {string[]} args
  */
 export function locked([subcommand = '', ...args]) {
-  // cargo-fuzz has a lock file of its own, and no word for it; cargo-mutants has none either.
-  const isNone =
-    subcommand === 'mutants' || subcommand.startsWith('-') || subcommand.startsWith('+') || args.includes('--version');
+  // cargo-fuzz, which runs as `cargo +nightly fuzz`, has no such flag.
+  const isNone = subcommand.startsWith('-') || subcommand.startsWith('+') || args.includes('--version');
   return isNone ? [subcommand, ...args] : [subcommand, '--locked', ...args];
 }
 
@@ -157,21 +155,9 @@ export async function command(body) {
 }
 
 /**
- * Whether a module was started by itself (`node xtask/build/index.mjs`) and not imported.
+ * Whether a module was started by itself and not imported.
  * @param {string} moduleUrl  its `import.meta.url`
  */
 export function isMain(moduleUrl) {
   return process.argv[1] !== undefined && fileURLToPath(moduleUrl) === path.resolve(process.argv[1]);
-}
-
-/**
- * Writes a list as JSON, if it has changed: what is bundled with it is stale only then.
- * @param {string} file
- * @param {unknown} list
- */
-export function writeList(file, list) {
-  const text = `${JSON.stringify(list)}\n`;
-  if (existsSync(file) && readFileSync(file, 'utf8') === text) return;
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, text);
 }

@@ -9,7 +9,7 @@ import { ROOT } from '../../xtask/shell.mjs';
 /** @param {string[]} args */
 function refusal(...args) {
   const options = { cwd: ROOT, encoding: /** @type {const} */ ('utf8') };
-  const { status, stderr } = spawnSync(process.execPath, ['xtask/release/fixtures.mjs', ...args], options);
+  const { status, stderr } = spawnSync(process.execPath, ['xtask/main.mjs', 'release', ...args], options);
   assert.equal(status, 1, stderr);
   return stderr;
 }

@@ -1,6 +1,7 @@
 // For everyone: without a pointer, with a screen reader, on a phone, in the dark.
 
 import assert from 'node:assert/strict';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, choose, drawn, focused, pauseLed, press, runOn, settle, textOf, until, view } from './lab.mjs';
 
@@ -22,7 +23,7 @@ async function setStage(page) {
 }
 
 for (const scheme of ['light', 'dark']) {
-  eachBrowser(
+  eachBrowser.slow(
     `axe finds nothing in the ${scheme} page, with everything open`,
     async ({ open }) => {
       const page = await open(
@@ -334,12 +335,13 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
 }
 
 eachBrowser('at a text of 120 % and with a wide font nothing hangs out of any screen', async ({ open }) => {
-  for (const [width, height] of [
+  const sizes = [
     [1440, 900],
     [1366, 650],
     [1024, 768],
     [640, 400],
-  ]) {
+  ];
+  for (const [width, height] of sampled(sizes, ([width]) => width === 640)) {
     const page = await open(LIVE, { width, height });
     await pauseLed(page);
     for (const prepare of [TEXTS['a wide fallback font'], TEXTS['text of 120 %']]) {

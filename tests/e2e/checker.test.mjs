@@ -88,7 +88,7 @@ eachBrowser('what was found is compared with the same run with the rule on, and 
   await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');
 });
 
-eachBrowser('a run in which something happens is found from the moment that is shown', async ({ open }) => {
+eachBrowser.main('a run in which something happens is found from the moment that is shown', async ({ open }) => {
   const page = await openPanel(open, '');
   await page.select('#checker-goal', '?');
   await page.select('#checker-from', 'here');
@@ -97,7 +97,7 @@ eachBrowser('a run in which something happens is found from the moment that is s
   assert.match(await search(page), /None/);
 });
 
-eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
+eachBrowser.main('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
   const page = await open(PAGE);
   await page.waitForSelector('#find:not([disabled])');
   const card = await page.evaluateHandle(async () => {

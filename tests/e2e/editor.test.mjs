@@ -64,7 +64,7 @@ eachBrowser('a script with five mistakes shows five at once, and each is mended 
   await until(page, (element) => element.lab?.setup.title === 'Five mistakes');
 });
 
-eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async ({ open }) => {
+eachBrowser.main('F8 goes from problem to problem, and Tab leaves the field', async ({ open }) => {
   const page = await open();
   await openEditor(page);
   await write(page, FIVE);

@@ -111,7 +111,7 @@ eachBrowser('workers whose script is of another origin run, and leave nothing be
   });
 });
 
-eachBrowser('a hundred nodes find one host', async ({ open }) => {
+eachBrowser.slow('a hundred nodes find one host', async ({ open }) => {
   const page = await open(BLANK);
   const found = await page.evaluate(async () => {
     const { openLab } = await import(/** @type {string} */ ('/www/engine/lab.js'));

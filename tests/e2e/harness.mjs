@@ -8,6 +8,7 @@
 
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { IS_FULL } from '../../xtask/test/tier.mjs';
 import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
@@ -68,12 +69,30 @@ after(async () => {
 });
 
 /**
- * A test that is run in Chromium and in Firefox, at the same time: each of them waits more than it works.
+ * A test that `npm test` runs in Chromium, and `npm run test:all` in both browsers at the same time.
  * @param {string} name  a statement
  * @param {(scene: Scene) => Promise<void>} body
  * @param {Options} [options]
  */
-export function eachBrowser(name, body, { allowed = [], browsers: names = BROWSER_NAMES } = {}) {
+export function eachBrowser(name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) {
+  const chosen = IS_FULL || names.length === 1 ? names : names.filter((one) => one === 'chromium');
+  register(name, body, { ...options, browsers: chosen });
+}
+
+/** A main path of the page, which `npm test` runs in both browsers. */
+eachBrowser.main = register;
+
+/** A test that only `npm run test:all` runs. @type {typeof register} */
+eachBrowser.slow = (name, body, options) => {
+  if (IS_FULL) register(name, body, options);
+};
+
+/**
+ * @param {string} name
+ * @param {(scene: Scene) => Promise<void>} body
+ * @param {Options} [options]
+ */
+function register(name, body, { allowed = [], browsers: names = BROWSER_NAMES } = {}) {
   describe(name, { concurrency: names.length }, () => {
     for (const browserName of names) {
       it(browserName, { timeout: TEST_HANG_MS }, ({ signal }) => play(browserName, body, allowed, signal));

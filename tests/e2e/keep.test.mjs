@@ -1,6 +1,7 @@
 // The run that the lab page keeps in the browser: a reload goes on with it, whatever stands there; embeds keep nothing.
 
 import assert from 'node:assert/strict';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drop, textOf, until } from './lab.mjs';
 
@@ -116,7 +117,7 @@ async function untilTold(page, words) {
   assert.match(await told(page), words);
 }
 
-for (const protocol of ['watercraft', 'itchain', 'raft']) {
+for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one === 'raft')) {
   eachBrowser(
     `a run of ${protocol} goes on after a reload, with its branches and its actions`,
     async ({ open, url }) => {
@@ -146,14 +147,17 @@ for (const protocol of ['watercraft', 'itchain', 'raft']) {
   );
 }
 
-eachBrowser('the page as it stands in www/, not bundled, is live and goes on with its run too', async ({ open }) => {
-  const page = await open('/www/#live');
-  await actByHand(page);
-  const before = await standing(page);
-  await untilStored(page);
-  await page.reload();
-  assert.deepEqual(await standing(page), before);
-});
+eachBrowser.main(
+  'the page as it stands in www/, not bundled, is live and goes on with its run too',
+  async ({ open }) => {
+    const page = await open('/www/#live');
+    await actByHand(page);
+    const before = await standing(page);
+    await untilStored(page);
+    await page.reload();
+    assert.deepEqual(await standing(page), before);
+  },
+);
 
 eachBrowser(
   'what was damaged in the store is refused with a sentence, and can be downloaded',
@@ -215,30 +219,33 @@ eachBrowser(
   },
 );
 
-eachBrowser('a downloaded run opens again with all its branches, and a damaged one is refused', async ({ open }) => {
-  const page = await open();
-  await actByHand(page);
-  const before = await standing(page);
-  await page.evaluate(() => {
-    URL.createObjectURL = (blob) => {
-      window.downloaded = blob.text();
-      return 'data:text/plain,';
-    };
-    HTMLAnchorElement.prototype.click = () => undefined;
-  });
-  await page.locator('#share-more').click();
-  await page.locator('::-p-text(Run with all branches)').click();
-  const text = await (await page.waitForFunction(() => window.downloaded)).jsonValue();
+eachBrowser.main(
+  'a downloaded run opens again with all its branches, and a damaged one is refused',
+  async ({ open }) => {
+    const page = await open();
+    await actByHand(page);
+    const before = await standing(page);
+    await page.evaluate(() => {
+      URL.createObjectURL = (blob) => {
+        window.downloaded = blob.text();
+        return 'data:text/plain,';
+      };
+      HTMLAnchorElement.prototype.click = () => undefined;
+    });
+    await page.locator('#share-more').click();
+    await page.locator('::-p-text(Run with all branches)').click();
+    const text = await (await page.waitForFunction(() => window.downloaded)).jsonValue();
 
-  const other = await open(PAGE);
-  await drop(other, text.slice(0, -20));
-  await other.waitForSelector('#diagnostic:not([hidden])');
-  const refusal = await other.$eval('#diagnostic', (line) => line.textContent);
-  assert.match(refusal, /^This saved run cannot be opened: it is incomplete/);
-  await drop(other, `\ufeff${text.replace('\n', '\r\n')}\r\n`);
-  await until(other, (element) => element.status?.branches.length === 3);
-  assert.deepEqual(await standing(other), before);
-});
+    const other = await open(PAGE);
+    await drop(other, text.slice(0, -20));
+    await other.waitForSelector('#diagnostic:not([hidden])');
+    const refusal = await other.$eval('#diagnostic', (line) => line.textContent);
+    assert.match(refusal, /^This saved run cannot be opened: it is incomplete/);
+    await drop(other, `\ufeff${text.replace('\n', '\r\n')}\r\n`);
+    await until(other, (element) => element.status?.branches.length === 3);
+    assert.deepEqual(await standing(other), before);
+  },
+);
 
 eachBrowser('a link is opened before the kept run, which is put aside and can be taken up', async ({ open, url }) => {
   const page = await open();

@@ -1,6 +1,7 @@
 // How much of a screen the table gets: the budgets of each size, and that nothing that opens leaves the window.
 
 import assert from 'node:assert/strict';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { BUDGETS, SMALL } from './budgets.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drawn, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
@@ -137,7 +138,7 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
         : JSON.stringify({ left, right, top, bottom });
     }, selector);
   const widths = [320, 360, 480, 600, 768, 900, 1024, 1280, 1366, 1536, 1920];
-  for (const width of widths) {
+  for (const width of sampled(widths, (_, index) => index % 5 === 0)) {
     await resize(page, { width, height: 700 });
     await page.locator('#scenario').click();
     assert.equal(await isInside('#scenarios'), 'inside', `the list of scenarios at ${width} px`);
@@ -168,7 +169,7 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(Embed)').click();
   await page.waitForSelector('.embed[open]');
-  for (const width of widths) {
+  for (const width of sampled(widths, (_, index) => index % 5 === 0)) {
     await resize(page, { width, height: 700 });
     assert.equal(await isInside('.embed'), 'inside', `the embed dialog at ${width} px`);
     assert.ok(await page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth), `${width} px`);

@@ -4,27 +4,30 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eachBrowser } from './harness.mjs';
 
-eachBrowser('the packaged element runs, and one out of sight loads nothing but its shell', async ({ open, asked }) => {
-  const page = await open('/tests/fixture/package.html');
-  await page.waitForFunction(() => document.querySelector('#seen')?.hasAttribute('ready'));
-  const rows = await page.evaluate(async () => {
-    const element = /** @type {any} */ (document.querySelector('#seen'));
-    await element.step(1, { key: false });
-    return element.shadowRoot.querySelectorAll('tbody tr').length;
-  });
-  assert.ok(rows > 0, 'there is a table with rows');
-  assert.equal(await page.evaluate(() => document.querySelector('#unseen')?.hasAttribute('ready')), false);
-  assert.deepEqual(
-    asked.filter((path) => path.startsWith('/www/')),
-    [],
-    'the package is whole',
-  );
-  assert.equal(asked.filter((path) => path.endsWith('.wasm')).length, 1, 'the module is fetched once');
+eachBrowser.main(
+  'the packaged element runs, and one out of sight loads nothing but its shell',
+  async ({ open, asked }) => {
+    const page = await open('/tests/fixture/package.html');
+    await page.waitForFunction(() => document.querySelector('#seen')?.hasAttribute('ready'));
+    const rows = await page.evaluate(async () => {
+      const element = /** @type {any} */ (document.querySelector('#seen'));
+      await element.step(1, { key: false });
+      return element.shadowRoot.querySelectorAll('tbody tr').length;
+    });
+    assert.ok(rows > 0, 'there is a table with rows');
+    assert.equal(await page.evaluate(() => document.querySelector('#unseen')?.hasAttribute('ready')), false);
+    assert.deepEqual(
+      asked.filter((path) => path.startsWith('/www/')),
+      [],
+      'the package is whole',
+    );
+    assert.equal(asked.filter((path) => path.endsWith('.wasm')).length, 1, 'the module is fetched once');
 
-  await page.evaluate(() => document.querySelector('#unseen')?.scrollIntoView());
-  await page.waitForFunction(() => document.querySelector('#unseen')?.hasAttribute('ready'));
-  assert.equal(asked.filter((path) => path.endsWith('.wasm')).length, 1, 'the second element shares the module');
-});
+    await page.evaluate(() => document.querySelector('#unseen')?.scrollIntoView());
+    await page.waitForFunction(() => document.querySelector('#unseen')?.hasAttribute('ready'));
+    assert.equal(asked.filter((path) => path.endsWith('.wasm')).length, 1, 'the second element shares the module');
+  },
+);
 
 eachBrowser('a page with only out-of-sight elements loads the shell alone', async ({ open, asked }) => {
   const page = await open('/tests/fixture/blank.html');

@@ -60,7 +60,7 @@ async function playAtTop(page) {
   });
 }
 
-eachBrowser('the page opens with a live cluster of five named nodes in workers', async ({ open }) => {
+eachBrowser.main('the page opens with a live cluster of five named nodes in workers', async ({ open }) => {
   const page = await open();
   await until(page, (element) => (element.status?.frames ?? 0) > 20);
   const found = await ask(page, (element) => ({
@@ -74,7 +74,7 @@ eachBrowser('the page opens with a live cluster of five named nodes in workers',
   assert.match(await textOf(page, '.story .sentence'), /\S+ .*\./);
 });
 
-eachBrowser('the host is removed with one press, and the page tells what follows', async ({ open }) => {
+eachBrowser.main('the host is removed with one press, and the page tells what follows', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await runOn(page, 3000);
@@ -95,7 +95,7 @@ eachBrowser('the host is removed with one press, and the page tells what follows
   );
 });
 
-eachBrowser('going back and acting makes a branch, and both can be compared', async ({ open }) => {
+eachBrowser.main('going back and acting makes a branch, and both can be compared', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await runOn(page, 3000);
@@ -224,7 +224,7 @@ eachBrowser('a script with a mistake is answered with line and column, and the r
   await until(page, (element) => element.lab?.setup.title === 'Three');
 });
 
-eachBrowser('a link leads another reader to the same moment', async ({ open, url }) => {
+eachBrowser.main('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
   await pauseLed(page);
   await press(page, '.try');
@@ -314,7 +314,7 @@ eachBrowser('at top speed the page still answers at once', async ({ open }) => {
   assert.ok(ranMs > 1000, `it ran ${ranMs} ms`);
 });
 
-eachBrowser('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
+eachBrowser.main('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
   const page = await open();
   await choose(page, 'watercraft/w-03-crossed-dials');
   // Each scenario begins at the usual speed.
@@ -634,7 +634,7 @@ eachBrowser(
   },
 );
 
-eachBrowser(
+eachBrowser.main(
   'the page loads the core of the protocol that is shown, and of another when that is chosen',
   async ({ open }) => {
     const page = await open();

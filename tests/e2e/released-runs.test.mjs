@@ -1,9 +1,13 @@
 // The links and saved runs of every release, in the real page.
 
 import assert from 'node:assert/strict';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
 import { PAGE, eachBrowser } from './harness.mjs';
 import { drop, textsOf, until, untilHead } from './lab.mjs';
+
+/** The unit tests open all of them, without a browser. */
+const isInSample = (_, index) => index % 5 === 0;
 
 async function assertOpens(page, fixture) {
   await until(page, (element) => element.lab && element.lab !== window.before);
@@ -13,14 +17,14 @@ async function assertOpens(page, fixture) {
 
 for (const { release, links, records } of releases) {
   eachBrowser(`the links and downloaded runs of ${release} open as they were`, async ({ open }) => {
-    const [first, ...others] = links;
+    const [first, ...others] = sampled(links, isInSample);
     const page = await open(PAGE + first.fragment);
     await assertOpens(page, first);
     for (const link of others) {
       await page.evaluate((fragment) => void location.assign(fragment), link.fragment);
       await assertOpens(page, link);
     }
-    for (const record of records) {
+    for (const record of sampled(records, isInSample)) {
       await drop(page, record.text);
       await assertOpens(page, record);
     }

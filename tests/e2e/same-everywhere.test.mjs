@@ -6,6 +6,7 @@ import path from 'node:path';
 import { targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { BROWSER_NAMES } from '../../xtask/test/browsers.mjs';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { eachBrowser } from './harness.mjs';
 
 /** @typedef {{name: string, script: string, line: string}} Run */
@@ -45,12 +46,21 @@ async function assertSame({ open }, wanted, engine) {
   );
 }
 
-eachBrowser('every scenario runs as natively, nodes in-page', (scene) => assertSame(scene, runs, 'in-page'));
+eachBrowser.main('every scenario runs as natively, nodes in-page', (scene) =>
+  assertSame(
+    scene,
+    sampled(runs, (_, index) => scene.browserName === 'chromium' || index % 5 === 0),
+    'in-page',
+  ),
+);
 
 // What a worker adds is the way there and back, and no protocol knows of that: each scenario goes it in one browser.
-eachBrowser('scenarios run as natively, nodes workers', (scene) => {
+eachBrowser.main('scenarios run as natively, nodes workers', (scene) => {
   const turn = BROWSER_NAMES.indexOf(scene.browserName);
-  const written = runs.filter(({ name }) => !name.startsWith(MENDED));
+  const written = sampled(
+    runs.filter(({ name }) => !name.startsWith(MENDED)),
+    (_, index) => index % 10 === 0,
+  );
   return assertSame(
     scene,
     written.filter((_, index) => index % BROWSER_NAMES.length === turn),

@@ -132,9 +132,23 @@ test('mdBook finds a script that lies beside its chapter', () => {
   assert.equal(status, 0, words);
 });
 
+/** The handbook's chapters as an mdBook, built beside the element's files. */
+const HANDBOOK = {
+  'book.toml': `[book]
+src = '${path.join(ROOT, 'docs')}'
+[build]
+build-dir = '${path.join(ROOT, 'pkg', 'mdbook')}'
+[preprocessor.consensus-lab]
+command = "npx --no-install consensus-lab mdbook"
+`,
+  'theme/head.hbs': `<link rel="stylesheet" href="{{ path_to_root }}../embed.css">
+<script type="module" src="{{ path_to_root }}../element.js"></script>
+`,
+};
+
 let handbook;
 eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leave the chapter', async ({ open }) => {
-  handbook ??= call('mdbook', ['build', 'docs'], ROOT);
+  handbook ??= call('mdbook', ['build'], project('mdBook-handbook', HANDBOOK));
   assert.equal(handbook.status, 0, handbook.words);
   const page = await open('/pkg/mdbook/handbook/first-minute.html');
   await assertLive(page);
@@ -145,7 +159,7 @@ eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leav
 });
 
 test('itf-py reads what the lab writes as ITF', () => {
-  const { status, words } = call(process.execPath, ['xtask/test/itf.mjs'], ROOT);
+  const { status, words } = call(process.execPath, ['xtask/main.mjs', 'itf'], ROOT);
   assert.equal(status, 0, words);
   assert.match(words, /itf-py reads \d+ states/);
 });

@@ -11,7 +11,7 @@ test('the generated fixtures are up to date', () => {
   for (const [file, text] of fixtures())
     assert.ok(
       readFileSync(new URL(file, ROOT), 'utf8') === text,
-      `${file} is stale. Run: node xtask/test/fixtures.mjs`,
+      `${file} is stale. Run: node xtask/main.mjs fixtures`,
     );
 });
 

@@ -10,6 +10,7 @@ import { captureLink, captureRun } from '../../www/run/capture.js';
 import { readLink } from '../../www/run/link.js';
 import { readRecord } from '../../www/run/record.js';
 import { reopenLink, reopenRecord } from '../../www/run/reopen.js';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { protocols } from '../../pkg/wasm/protocols.js';
 import { openLab } from '../fixture/core.mjs';
 
@@ -85,7 +86,7 @@ for (const { key, card, transport } of protocols) {
   test(`what is done by hand in scenarios of ${key} is played again from a link and from a record`, async () => {
     const chance = createChance();
     assert.ok(scripts.length > 0);
-    for (const [number, { file, text }] of scripts.entries()) {
+    for (const [number, { file, text }] of sampled(scripts, (_, index) => index % 4 === 0).entries()) {
       const lab = await open(text);
       // Before each of the first frames in turn, on a branch where the run has gone on; then somewhere else.
       await runTo(lab, 40, ALIVE);

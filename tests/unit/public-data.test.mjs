@@ -8,13 +8,13 @@ import path from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-const SCRIPT = fileURLToPath(new URL('../../xtask/test/public-data.mjs', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../xtask/main.mjs', import.meta.url));
 const scratch = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
 /** Runs the command, which must fail, and returns its message. @param {string[]} args */
 function failure(...args) {
-  const { status, stderr } = spawnSync(process.execPath, [SCRIPT, ...args], { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, [SCRIPT, 'public-data', ...args], { encoding: 'utf8' });
   assert.equal(status, 1);
   return stderr;
 }

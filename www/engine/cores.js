@@ -95,6 +95,8 @@ export function loadCore(script, over) {
 async function load(key) {
   const core = [...protocols, traces].find((one) => one.key === key);
   if (!core) throw new Error('The lab was built without a protocol.');
+  // `npm start` adds this while the module is still compiling.
+  await /** @type {{built?: () => Promise<unknown>}} */ (core).built?.();
   const parts = Promise.all([core.glue(), compile(core.module)]);
   const title = protocols.find((one) => one.key === key)?.card.title ?? 'The reader of traces';
   const [glue, module] = await inTime(parts, `${title} could not be loaded. Check your connection.`);

@@ -1,12 +1,10 @@
 // The checker's part of `npm run bench`: natively against others, and in the page's own worker against its budgets.
-//
-//   node xtask/bench/checker.mjs     how soon the page that is built finds the harm of each rule in docs/harms
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { launch } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
-import { ROOT, command, isMain, must, say } from '../shell.mjs';
+import { ROOT, must, say } from '../shell.mjs';
 
 /** @typedef {{what: string, measured: string, budget: string, holds: boolean}} Row */
 /** @typedef {{asked: object, until: 'over' | 'found' | 'shortest' | 'one intervention'}} Task */
@@ -113,16 +111,14 @@ function inWorker({ asked, until }) {
   });
 }
 
-if (isMain(import.meta.url)) {
-  await command(() =>
-    withChecker(async (time) => {
-      const tables = JSON.parse(readFileSync(path.join(ROOT, 'pkg', 'harms.json'), 'utf8'));
-      for (const [protocol, harms] of Object.entries(tables)) {
-        for (const rule of Object.keys(harms).filter((id) => 'script' in harms[id])) {
-          const { ms } = await time({ asked: { protocol, off: [rule] }, until: 'found' });
-          say(`${protocol} without ${rule}: ${(ms / 1000).toFixed(1)} s${ms > FIND_MAX_MS ? ' MISSED' : ''}`);
-        }
+export async function main() {
+  await withChecker(async (time) => {
+    const tables = JSON.parse(readFileSync(path.join(ROOT, 'pkg', 'harms.json'), 'utf8'));
+    for (const [protocol, harms] of Object.entries(tables)) {
+      for (const rule of Object.keys(harms).filter((id) => 'script' in harms[id])) {
+        const { ms } = await time({ asked: { protocol, off: [rule] }, until: 'found' });
+        say(`${protocol} without ${rule}: ${(ms / 1000).toFixed(1)} s${ms > FIND_MAX_MS ? ' MISSED' : ''}`);
       }
-    }),
-  );
+    }
+  });
 }

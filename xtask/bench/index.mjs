@@ -8,8 +8,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
-import { ROOT, Stop, command, heading, must, say, seconds } from '../shell.mjs';
+import { ROOT, heading, must, say, seconds } from '../shell.mjs';
 import { ensureNodeModules } from '../setup.mjs';
 import { buildPackage, buildWasm, filesUnder, moduleOf, moduleKeys, sizeOf, targetFolder } from '../build/index.mjs';
 import { ensureBrowsers, launch, machine } from '../test/browsers.mjs';
@@ -80,35 +79,35 @@ const IN_WASM = [
   },
 ];
 
-await command(async () => {
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ values }) {
   const began = Date.now();
-  const values = wishes();
   await ensureNodeModules();
   await ensureBrowsers();
   heading('Building');
-  await buildWasm();
+  await buildWasm({ profile: 'release' });
   await buildPackage();
   const feel = await felt();
-  if (values.feel) return print(feel);
+  if (values['feel']) return print(feel);
 
   /** @type {Row[]} */
   let core = [];
-  if (!values.page) {
+  if (!values['page']) {
     heading('The core, natively (criterion)');
-    core = await native(values.quick);
+    core = await native(values['quick']);
   }
   heading('The page, in Chromium');
   const page = await inChromium(core);
   const embed = await embedRows();
   const files = sizes(await moduleKeys());
   heading('The checker');
-  const checker = [...(await checkerInPage()), ...(values.page ? [] : await checkerNatively(values.quick))];
+  const checker = [...(await checkerInPage()), ...(values['page'] ? [] : await checkerNatively(values['quick']))];
 
   heading(`Measured in ${seconds(began)}`);
   const { output } = await must('Asking rustc for its version', 'rustc', ['--version'], { mode: 'capture' });
   say(`${machine()}; ${output.trim()}; Node.js ${process.version}; ${page.version}`);
   print([...files, ...embed, ...page.rows, ...feel, ...checker, ...core]);
-});
+}
 
 /** @returns {Promise<Row[]>} */
 async function embedRows() {
@@ -123,17 +122,6 @@ async function embedRows() {
     ),
     row('the same, to the live lab', `${live_ms.toFixed(0)} ms`),
   ];
-}
-
-function wishes() {
-  try {
-    const flag = /** @type {const} */ ({ type: 'boolean', default: false });
-    return parseArgs({ options: { quick: flag, page: flag, feel: flag } }).values;
-  } catch (error) {
-    throw new Stop(
-      `${error instanceof Error ? error.message : error} Usage: npm run bench -- [--quick] [--page] [--feel]`,
-    );
-  }
 }
 
 /**

@@ -1,16 +1,13 @@
 // How long a reader on a slow line waits for an embed: a page is scrolled to a lab of each kind, in Chromium with
 // nothing in its cache, and the times to the first table and to the live lab go out.
 //
-//   node xtask/bench/slow-line.mjs [--files] [--loads 5] [--scroll] [--page PATH] [KIND…]     after a build
-//
 // The reader jumps to the lab, so nothing is fetched ahead; with `--scroll` the page glides there. `--files` tells when
 // each file came. `--page` is another page with a lab, a bundled one, say.
 
 import { readFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
 import { launch } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
-import { Stop, command, isMain, say } from '../shell.mjs';
+import { Stop, say } from '../shell.mjs';
 
 /** 1.6 Mbit/s, in bytes a second, and 150 ms for each request: what Lighthouse calls slow 4G. */
 const LINE = { download: 200_000, upload: 93_750, latency: 150 };
@@ -131,24 +128,18 @@ export async function onSlowLine(kind = 'scenario', { page = FAR, speed = 0, cou
   }
 }
 
-if (isMain(import.meta.url)) {
-  await command(async () => {
-    const { values, positionals } = parseArgs({
-      allowPositionals: true,
-      options: {
-        files: { type: 'boolean' },
-        scroll: { type: 'boolean' },
-        loads: { type: 'string', default: String(LOADS) },
-        page: { type: 'string', default: FAR },
-      },
-    });
-    const how = { page: values.page, speed: values.scroll ? SCROLL_SPEED : 0, count: Number(values.loads) };
-    say(`The budget of a table’s head is ${TABLE_MAX_MS} ms.`);
-    for (const kind of positionals.length > 0 ? positionals : Object.keys(KINDS)) {
-      const { head_ms, table_ms, live_ms, files } = await onSlowLine(kind, how);
-      if (values.files) for (const file of files) say(file);
-      const [head, table, live] = [head_ms, table_ms, live_ms].map((ms) => `${ms.toFixed(0)} ms`);
-      say(`${kind}: the table’s head stands after ${head}, its values after ${table}, the lab after ${live}.`);
-    }
-  });
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ values, positionals }) {
+  const how = {
+    page: values['page'] ?? FAR,
+    speed: values['scroll'] ? SCROLL_SPEED : 0,
+    count: Number(values['loads'] ?? LOADS),
+  };
+  say(`The budget of a table’s head is ${TABLE_MAX_MS} ms.`);
+  for (const kind of positionals.length > 0 ? positionals : Object.keys(KINDS)) {
+    const { head_ms, table_ms, live_ms, files } = await onSlowLine(kind, how);
+    if (values['files']) for (const file of files) say(file);
+    const [head, table, live] = [head_ms, table_ms, live_ms].map((ms) => `${ms.toFixed(0)} ms`);
+    say(`${kind}: the table’s head stands after ${head}, its values after ${table}, the lab after ${live}.`);
+  }
 }

@@ -36,7 +36,7 @@ export function factoryOf(glue) {
     .replace(READS_STRING, `$&${SHORT_WORDS}`)
     .replace(/^export (?=class|function|async)/gm, '');
   const names = [...namesOf(glue), 'initSync', 'default: __wbg_init'].join(', ');
-  return `// Written by xtask/build/index.mjs: the glue of all cores.\nexport function createGlue() {\n${body}\nreturn { ${names} };\n}\n`;
+  return `// Written by the build: the glue of all cores.\nexport function createGlue() {\n${body}\nreturn { ${names} };\n}\n`;
 }
 
 /**
@@ -46,7 +46,7 @@ export function factoryOf(glue) {
  */
 export function stubOf(glue, from = '../glue.js') {
   const names = [...namesOf(glue), 'initSync'].join(', ');
-  return `// Written by xtask/build/index.mjs.
+  return `// Written by the build.
 import { createGlue } from '${from}';
 
 const glue = createGlue();

@@ -3,7 +3,8 @@
 
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { ROOT, writeList } from '../shell.mjs';
+import { ROOT } from '../shell.mjs';
+import { writeList } from './files.mjs';
 
 const TABLES = path.join(ROOT, 'docs', 'harms');
 const LIST = path.join(ROOT, 'pkg', 'harms.json');

@@ -17,7 +17,8 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { SCENARIOS, protocolFolders } from './scenario-folders.mjs';
-import { ROOT, Stop, writeList } from '../shell.mjs';
+import { ROOT, Stop } from '../shell.mjs';
+import { writeList } from './files.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').Mission} Mission */
 

@@ -1,15 +1,13 @@
 // The handbook: docs/SUMMARY.md names the chapters; a page each goes out to pkg/handbook, with every figure played and
 // drawn by the command line. A figure of what is not so ends the build with its file and line.
 //
-//   node xtask/docs/handbook.mjs     npm run handbook
-//
-// mdBook would do the same, but a bare machine compiles it for minutes; docs/book.toml is for who has it.
+// mdBook would do the same, but a fresh clone would have to compile it for minutes.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine } from '../build/index.mjs';
 import { ensureNodeModules } from '../setup.mjs';
-import { ROOT, Stop, command, isMain, run, say } from '../shell.mjs';
+import { ROOT, Stop, run, say } from '../shell.mjs';
 
 const DOCS = path.join(ROOT, 'docs');
 const BOOK = path.join(ROOT, 'pkg', 'handbook');
@@ -159,8 +157,6 @@ export function handbookAddress() {
   return first && existsSync(path.join(BOOK, place)) ? `/pkg/handbook/${place}` : '';
 }
 
-if (isMain(import.meta.url)) {
-  await command(async () => {
-    say(`${await buildHandbook()} chapters are in ${path.relative(ROOT, BOOK)}.`);
-  });
+export async function main() {
+  say(`${await buildHandbook()} chapters are in ${path.relative(ROOT, BOOK)}.`);
 }

@@ -5,8 +5,8 @@ import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildPackage, buildWasm, commandLine } from '../build/index.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
-import { ROOT, Stop, announced, command, say } from '../shell.mjs';
 import { Cli } from './cli.mjs';
+import { ROOT, Stop, announced, say } from '../shell.mjs';
 import { ITF_SCRIPT, SAMPLES } from './cli-samples.mjs';
 import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
 import { elementNames } from './element.mjs';
@@ -18,8 +18,8 @@ import { inScratch } from './scratch.mjs';
 import { currentScripts } from './scripts.mjs';
 import { writeStoredRuns } from './stored-runs.mjs';
 
-await command(async () => {
-  const [name = '', ...rest] = process.argv.slice(2);
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ positionals: [name = '', ...rest] }) {
   if (!/^\w[\w.-]*$/.test(name) || rest.length > 0)
     throw new Stop('Give the name of the release, like: npm run release:fixtures -- 1.2.0');
   const target = path.join(RELEASED, name);
@@ -40,7 +40,7 @@ await command(async () => {
     cpSync(folder, target, { recursive: true });
   });
   say(`Wrote ${path.relative(ROOT, target)}. Commit it with the release.`);
-});
+}
 
 /** The scripts that no earlier release has. @param {string} folder */
 function writeScripts(folder) {

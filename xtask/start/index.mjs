@@ -1,50 +1,58 @@
-// `npm start`: builds whatever is missing or stale and serves the lab page. Opens nothing.
-//
-//   npm start -- --port 9000
-//
-// The page is bundled; where npm's packages cannot be had, it is served as it stands in www/, which loads in twice the
-// time.
+// `npm start`: serves the lab page as soon as it can run, then builds the other modules, the package and the handbook.
 
 import { readPort } from '../../pkg/bin/file-server.js';
-import { Stop, command, heading, say } from '../shell.mjs';
-import { buildPackage, buildWasm } from '../build/index.mjs';
+import { moduleKeys } from '../build/cargo.mjs';
+import { buildElement } from '../build/element.mjs';
+import { buildFonts } from '../build/fonts.mjs';
+import { recordedCards } from '../build/module-list.mjs';
+import { OPENING, startModules } from '../build/modules.mjs';
+import { buildPage } from '../build/page.mjs';
 import { buildHandbook, handbookAddress } from '../docs/handbook.mjs';
 import { serve } from '../serve.mjs';
+import { ensureNodeModules } from '../setup.mjs';
+import { Stop, heading, say, seconds } from '../shell.mjs';
+import { whileCompiling } from './compiling.mjs';
 
-await command(async () => {
-  const port = readPort(process.argv.slice(2), 'npm start -- --port 9000');
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ values: { port: given } }) {
+  const began = Date.now();
+  const port = readPort(given === undefined ? [] : [`--port=${given}`], 'npm start -- --port 9000');
   heading('Building what is missing');
-  await buildWasm();
-  const isBundled = await bundled();
-  const { url } = await serve({ port });
-  heading('The lab is open');
-  if (port !== 0 && !url.endsWith(`:${port}`)) say(`Port ${port} is taken, so another one was chosen.`);
-  const rest = isBundled
-    ? `\n${url}/www/ is the same as it stands in www/: there a change needs only a reload. After one in src/ start it again.`
-    : 'After a change in src/ start it again; a change in www/ needs only a reload.';
-  process.stdout.write(`\n    ${url}${isBundled ? '/pkg/page/' : '/www/'}\n\nCtrl-C ends it. ${rest}\n`);
-  await handbook(url);
-});
+  const assets = ensureNodeModules().then(buildFonts);
+  assets.catch(() => {});
+  const { queue, writeList } = await startModules();
+  const recorded = recordedCards();
+  const unknown = (await moduleKeys()).filter((key) => !recorded[key]);
+  for (const key of [OPENING, ...unknown]) await queue.request(key);
+  await writeList();
+  // Without npm's packages the page is served unbundled, which takes twice as long to load.
+  const isBundled = await attempt('The page could not be bundled', () => assets.then(buildPage));
 
-/** Builds the handbook while the lab is open already, and says where it is. @param {string} url */
-async function handbook(url) {
-  try {
-    await buildHandbook();
-    say(`The handbook is at ${url}${handbookAddress()}`);
-  } catch (error) {
-    if (!(error instanceof Stop)) throw error;
-    say(`There is no handbook: ${error.message.trimEnd()}`);
-  }
+  const { url } = await serve({ port, intercept: whileCompiling(queue) });
+  heading(`The lab is open (${seconds(began)})`);
+  if (port !== 0 && !url.endsWith(`:${port}`)) say(`Port ${port} is taken, so another one was chosen.`);
+  process.stdout.write(`\n    ${url}${isBundled ? '/pkg/page/' : '/www/'}\n\n`);
+  say(`Ctrl-C stops the server. ${url}/www/ shows a change in www/ after a reload; after one in src/, start again.`);
+
+  if (!(await attempt('Some modules could not be built', () => queue.done.then(writeList)))) return;
+  if (!isBundled || !(await attempt('The package could not be bundled', buildElement))) return;
+  if (!(await attempt('The handbook could not be built', buildHandbook))) return;
+  say(`Everything is built (${seconds(began)}). The handbook is at ${url}${handbookAddress()}`);
 }
 
-/** Whether the page could be bundled. */
-async function bundled() {
+/**
+ * Runs a step whose failure does not stop the server.
+ * @param {string} failure
+ * @param {() => Promise<unknown>} step
+ * @returns {Promise<boolean>} whether it succeeded
+ */
+async function attempt(failure, step) {
   try {
-    await buildPackage({ isQuick: true });
+    await step();
     return true;
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
-    say(`The page is served as it stands, because it could not be bundled: ${error.message.trimEnd()}`);
+    say(`${failure}: ${error.message.trimEnd()}`);
     return false;
   }
 }

@@ -1,20 +1,24 @@
-// What others have made and this project builds on: licences, where it comes from, known weaknesses. What could not be
-// looked at, because a tool or its data could not be had, is said and is no failure.
+// Checks the dependencies' licences, origins and known vulnerabilities. A check whose tool or data is unavailable is
+// reported as not run.
 
+import { ensureCargoTool } from '../setup.mjs';
 import { run, say } from '../shell.mjs';
 
 /** Weaknesses of packages that no page contains are told, and only these end a check. */
 const NPM_LEVEL = 'high';
 
 /**
- * @returns {Promise<{passed: number, failed: number}>}
+ * @returns {Promise<import('./results.mjs').Count>}
  */
 export async function audit() {
   const outcomes = [...(await cratesOutcomes()), await npmOutcome()];
   for (const { what, why } of outcomes) {
     say(why === null ? `${what}: nothing found` : `${what}: ${why}`);
   }
-  return { passed: 0, failed: outcomes.filter(({ isFailure }) => isFailure).length };
+  const unchecked = outcomes.filter(({ why }) => why?.startsWith('NOT checked'));
+  const failed = outcomes.filter(({ isFailure }) => isFailure).length;
+  const notRun = unchecked.map(({ what }) => what).join('; ');
+  return { passed: outcomes.length - unchecked.length - failed, failed, ...(notRun ? { notRun } : {}) };
 }
 
 /** @typedef {{what: string, why: string | null, isFailure: boolean}} Outcome */
@@ -22,8 +26,8 @@ export async function audit() {
 /** @returns {Promise<Outcome[]>} */
 async function cratesOutcomes() {
   const what = 'Licences and origins of the crates';
-  if ((await run('cargo', ['deny', '--version'], { mode: 'capture' })).status !== 0) {
-    const why = 'NOT checked, cargo-deny is not installed (cargo install --locked cargo-deny)';
+  if (!(await ensureCargoTool('deny'))) {
+    const why = 'NOT checked, cargo-deny could not be installed';
     return [
       { what, why, isFailure: false },
       { what: 'Known weaknesses of the crates', why, isFailure: false },

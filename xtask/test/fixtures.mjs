@@ -1,12 +1,10 @@
 // Writes the generated fixtures in tests/histories and tests/traces. A unit test checks that they are up to date.
-//
-//   node xtask/test/fixtures.mjs
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { histories } from './fixtures/histories.mjs';
 import { raftLog } from './fixtures/raft-log.mjs';
-import { ROOT, command, isMain, say } from '../shell.mjs';
+import { ROOT, say } from '../shell.mjs';
 
 /**
  * The text of each generated fixture, by its path in the repository.
@@ -18,10 +16,8 @@ export function fixtures() {
   return files;
 }
 
-if (isMain(import.meta.url)) {
-  await command(async () => {
-    const files = fixtures();
-    for (const [file, text] of files) writeFileSync(path.join(ROOT, file), text);
-    say(`Wrote ${files.size} files.`);
-  });
+export async function main() {
+  const files = fixtures();
+  for (const [file, text] of files) writeFileSync(path.join(ROOT, file), text);
+  say(`Wrote ${files.size} files.`);
 }

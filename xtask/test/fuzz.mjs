@@ -1,17 +1,11 @@
-// Fresh input for the fuzz targets, starting from what is kept in fuzz/corpus. It takes a nightly toolchain and
-// cargo-fuzz; where these are not there it says so, and is no failure.
-//
-//   node xtask/test/fuzz.mjs [SECONDS]     all targets together; 60 where nothing is said
-//   node xtask/test/fuzz.mjs --plain 10000 --record
-//                                     so many inputs a target by chance alone, which takes neither, and the figures
-//                                     into docs/reliability.md
+// Fuzzes each target, starting from fuzz/corpus. Installs a nightly toolchain and cargo-fuzz if they are missing.
 
 import { randomInt } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { record, table } from '../docs/figures.mjs';
-import { ROOT, Stop, command, heading, isMain, run, say } from '../shell.mjs';
+import { ensureCargoTool, ensureNightly } from '../setup.mjs';
+import { ROOT, Stop, heading, run, say } from '../shell.mjs';
 
 const USUAL_S = 60;
 /** An input that takes longer than this would hang a page, and one that takes more memory would end it. */
@@ -19,15 +13,11 @@ const LIMITS = ['-timeout=20', '-rss_limit_mb=2048', '-max_len=512'];
 
 /**
  * @param {number} seconds
- * @returns {Promise<{passed: number, failed: number}>}
+ * @returns {Promise<import('./results.mjs').Count>}
  */
 export async function fuzz(seconds = USUAL_S) {
-  if ((await run('cargo', ['+nightly', 'fuzz', '--version'], { mode: 'capture' })).status !== 0) {
-    say(
-      'Fresh input was NOT tried: it takes a nightly toolchain (rustup toolchain install nightly) and cargo-fuzz (cargo install --locked cargo-fuzz).',
-    );
-    say('What is kept in fuzz/corpus is tried by cargo test all the same.');
-    return { passed: 0, failed: 0 };
+  if (!(await ensureNightly()) || !(await ensureCargoTool('fuzz'))) {
+    return { passed: 0, failed: 0, notRun: 'a nightly toolchain or cargo-fuzz could not be installed' };
   }
   const targets = readdirSync(path.join(ROOT, 'fuzz', 'fuzz_targets'))
     .map((file) => path.parse(file).name)
@@ -92,15 +82,12 @@ async function byChance(count, isRecorded) {
   return 0;
 }
 
-if (isMain(import.meta.url)) {
-  await command(async () => {
-    const { values, positionals } = parseArgs({
-      options: { plain: { type: 'string' }, record: { type: 'boolean' } },
-      allowPositionals: true,
-    });
-    if (values.plain !== undefined) return byChance(values.plain, values.record === true);
-    const seconds = Number(positionals[0] ?? USUAL_S);
-    if (!(seconds > 0)) throw new Stop(`“${positionals[0]}” is no number of seconds.`);
-    return (await fuzz(seconds)).failed;
-  });
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ values: { plain, record }, positionals }) {
+  if (plain !== undefined) return byChance(plain, record === true);
+  const seconds = Number(positionals[0] ?? USUAL_S);
+  if (!(seconds > 0)) throw new Stop(`“${positionals[0]}” is no number of seconds.`);
+  const { failed, notRun } = await fuzz(seconds);
+  if (notRun) throw new Stop(`Not run: ${notRun}`);
+  return failed;
 }

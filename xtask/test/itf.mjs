@@ -1,12 +1,10 @@
 // Whether others read what the lab writes: runs as ITF come in, and itf-py, the reader of Apalache's author, opens them
 // and writes them again. It comes from PyPI, so this is no part of npm test; where pip is missing it says so.
-//
-//   node xtask/test/itf.mjs
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine, targetFolder } from '../build/index.mjs';
-import { ROOT, Stop, command, isMain, must, run, say } from '../shell.mjs';
+import { ROOT, Stop, must, run } from '../shell.mjs';
 
 /** The version whose reader is asked. */
 const READER = 'itf-py==0.5.0';
@@ -25,10 +23,9 @@ for name in sys.argv[1:]:
     print(f"itf-py reads {len(trace.states)} states of {name}")
 `;
 
-async function checkItf() {
+export async function main() {
   if ((await run('python3', ['-m', 'pip', '--version'], { mode: 'capture' })).status !== 0) {
-    say('What the lab writes as ITF was NOT read by another tool: it takes Python 3 with pip.');
-    return 0;
+    throw new Stop('This check needs Python 3 with pip.');
   }
   const program = await commandLine();
   const folder = path.join(await targetFolder(), 'itf');
@@ -47,5 +44,3 @@ async function checkItf() {
   const env = { PYTHONPATH: path.join(folder, 'python') };
   return (await run('python3', ['-c', CHECK, ...files], { env })).status === 0 ? 0 : 1;
 }
-
-if (isMain(import.meta.url)) await command(checkItf);

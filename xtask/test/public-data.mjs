@@ -1,7 +1,5 @@
 // `npm run test:public -- FOLDER`: checks the lab against histories and traces that other projects have published.
 // The data is not in the repository; docs/reliability.md says where it comes from and how to lay out the folder.
-//
-//   node xtask/test/public-data.mjs FOLDER [--cli PROGRAM]    without --cli, the debug build that `npm test` makes
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -12,7 +10,7 @@ import { inspect } from './public-data/folder.mjs';
 import { historyChecks, unsupportedChecks } from './public-data/histories.mjs';
 import { itfChecks } from './public-data/itf.mjs';
 import { raftLogChecks } from './public-data/raft-log.mjs';
-import { ROOT, Stop, command, heading, say, seconds } from '../shell.mjs';
+import { ROOT, Stop, heading, say, seconds } from '../shell.mjs';
 
 /**
  * @typedef {object} Check
@@ -30,10 +28,10 @@ const USAGE = 'Usage: npm run test:public -- FOLDER [--cli PROGRAM], where FOLDE
 const TIMEOUT_MS = 60_000;
 const OUTPUT_BYTES_MAX = 64 << 20;
 
-await command(async () => {
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ values: { cli: program }, positionals: [given, ...rest] }) {
   const began = Date.now();
-  const [given, flag, program, ...rest] = process.argv.slice(2);
-  if (!given || (flag !== undefined && (flag !== '--cli' || !program)) || rest.length > 0) throw new Stop(USAGE);
+  if (!given || rest.length > 0) throw new Stop(USAGE);
   // npm runs scripts in the package's folder, but paths are relative to where it was called.
   const base = (process.env['npm_lifecycle_event'] === 'test:public' && process.env['INIT_CWD']) || '.';
   const folder = path.resolve(base, given);
@@ -56,7 +54,7 @@ await command(async () => {
   const files = `files unsupported: ${unsupported}, not in the catalog: ${unknown.length}`;
   say(`Public data (${seconds(began)}): checks passed: ${passed}, failed: ${failed}; ${files}`);
   return failed > 0 ? 1 : 0;
-});
+}
 
 /** Runs the checks, and prints each one that does not pass. @param {Check[]} checks */
 function runAll(checks) {

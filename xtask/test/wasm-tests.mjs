@@ -9,10 +9,11 @@ import { ROOT, Stop, must, say, seconds } from '../shell.mjs';
 import { WASM_TARGET } from '../setup.mjs';
 import { toolProgram } from '../build/index.mjs';
 import { BROWSER_NAMES, launch } from './browsers.mjs';
+import { countLibtest, sum } from './results.mjs';
 
 /** @typedef {import('./browsers.mjs').BrowserName} BrowserName */
 /** @typedef {import('./browsers.mjs').Browser} Browser */
-/** @typedef {{passed: number, failed: number}} Count */
+/** @typedef {import('./results.mjs').Count} Count */
 
 /** A page that prints nothing new for so long has hung. */
 const SILENCE_MAX_MS = 120_000;
@@ -21,7 +22,8 @@ const SILENCE_MAX_MS = 120_000;
 export async function wasmTests() {
   const programs = await compile();
   const runner = await toolProgram('test-runner');
-  const total = { passed: 0, failed: 0 };
+  /** @type {Count[]} */
+  const results = [];
   /** @type {Map<BrowserName, Browser>} */
   const browsers = new Map();
   let inBrowsers = 0;
@@ -39,20 +41,20 @@ export async function wasmTests() {
               return readPage(browser, name, program.name, page.url);
             }),
           );
-          for (const count of counts) add(total, count);
+          results.push(...counts);
         } finally {
           page.stop();
         }
       } else {
         process.stdout.write(page.output);
-        add(total, countResults(page.output, page.status));
+        results.push(countLibtest(page.output, page.status));
       }
     }
   } finally {
     await Promise.all([...browsers.values()].map((browser) => browser.close()));
   }
   if (inBrowsers === 0) throw new Stop('No test program is made for browsers: tests/web*.rs are missing.');
-  return total;
+  return sum(results);
 }
 
 /** @returns {Promise<{name: string, file: string}[]>} the test programs, each with its source's name */
@@ -138,37 +140,9 @@ async function readPage(browser, browserName, name, url) {
       break;
     }
   }
-  const count = countResults(report, errors.length > 0 ? 1 : 0);
+  const count = countLibtest(report, errors.length > 0 ? 1 : 0);
   say(`${name} in ${browserName}: ${count.passed} passed, ${count.failed} failed (${seconds(began)})`);
   if (count.failed > 0) process.stdout.write(`${report}\n${errors.join('\n')}\n`);
   await page.close();
   return count;
-}
-
-/**
- * Adds up libtest's closing lines.
- * @param {string} output
- * @param {number} status  of the program; a failure that no line counts is one failed test
- * @returns {Count}
- */
-export function countResults(output, status) {
-  const count = { passed: 0, failed: 0 };
-  for (const [, passed, failed, ignored] of output.matchAll(
-    /^test result: .*?(\d+) passed; (\d+) failed; (\d+) ignored/gm,
-  )) {
-    count.passed += Number(passed);
-    // An ignored test is one that nobody runs: it counts as failed.
-    count.failed += Number(failed) + Number(ignored);
-  }
-  if (status !== 0 && count.failed === 0) count.failed = 1;
-  return count;
-}
-
-/**
- * @param {Count} total
- * @param {Count} count
- */
-function add(total, count) {
-  total.passed += count.passed;
-  total.failed += count.failed;
 }

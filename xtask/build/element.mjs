@@ -1,0 +1,92 @@
+// Bundles the element into the npm package, with its types and the scenarios' previews. It needs every module.
+
+import { copyFileSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { ensureNodeModules } from '../setup.mjs';
+import { ROOT, announced } from '../shell.mjs';
+import { importAtOnce, withAddresses } from './addresses.mjs';
+import { bundle, bundleInputs, bundleWorker, moduleBesideIt } from './bundler.mjs';
+import { moduleKeys } from './cargo.mjs';
+import { writeCores, writeTypes } from './extras.mjs';
+import { LIST, PKG, WWW, isUpToDate } from './files.mjs';
+import { TRACE } from './module-list.mjs';
+import { moduleOf } from './modules.mjs';
+import { PREVIEWS, writePreviews } from './previews.mjs';
+import { LIST as SCENARIOS } from './scenarios.mjs';
+import { filesInside } from './single.mjs';
+
+/** The whole package in one file. */
+export const SINGLE = path.join(PKG, 'consensus-lab.js');
+/** Written last. */
+const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
+
+/** The code that decides what a preview shows. */
+const PREVIEW_SOURCES = [
+  'xtask/build/previews.mjs',
+  'www/run/open.js',
+  'www/run/verdict.js',
+  'www/element/columns.js',
+  'www/text/tables.js',
+];
+
+export async function buildElement() {
+  const keys = await moduleKeys();
+  const inRoot = (/** @type {string} */ name) => path.join(ROOT, name);
+  const played = [SCENARIOS, ...keys.map(moduleOf)];
+  if (!isUpToDate([PREVIEWS], [...played, ...PREVIEW_SOURCES.map(inRoot)])) {
+    await announced('Writing the first table of each scenario', writePreviews);
+  }
+  const others = ['CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json'].map(inRoot);
+  const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), SINGLE, CHANGELOG];
+  if (isUpToDate(outputs, [...bundleInputs(), ...played, LIST, moduleOf(TRACE), ...others])) return;
+  await ensureNodeModules();
+  await announced('Bundling the package', () => bundleElement(keys));
+}
+
+/** @param {string[]} keys - of the protocols' modules */
+async function bundleElement(keys) {
+  for (const file of readdirSync(PKG)) {
+    if (file.endsWith('.js')) rmSync(path.join(PKG, file));
+  }
+  const entryPoints = [path.join(WWW, 'element.js')];
+  // The element's shell stays small: what it imports lazily becomes separate files, which share the glue.
+  const metafile = await bundle({
+    entryPoints,
+    outdir: PKG,
+    splitting: true,
+    chunkNames: '[name]-[hash]',
+    plugins: [listInside(), withAddresses(keys), moduleBesideIt({ glue: 'outside', pkg: './' })],
+  });
+  importAtOnce(metafile, 'pkg/element.js');
+  await bundleWorker(PKG);
+  await bundle({
+    format: 'iife',
+    entryPoints,
+    outfile: SINGLE,
+    plugins: [filesInside({ pkg: PKG, modules: [...keys, TRACE] }), moduleBesideIt({ glue: 'inside', pkg: './' })],
+  });
+  // A page on a disk may name no encoding, and esbuild leaves regular expressions as they are written.
+  const escaped = (/** @type {string} */ sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  writeFileSync(SINGLE, readFileSync(SINGLE, 'utf8').replace(/[\x80-\uffff]/g, escaped));
+  await writeTypes(PKG);
+  writeCores(PKG, [...keys, TRACE]);
+  for (const name of ['LICENSE-MIT', 'LICENSE-APACHE']) copyFileSync(path.join(ROOT, name), path.join(PKG, name));
+  writeFileSync(CHANGELOG, readFileSync(path.join(ROOT, 'CHANGELOG.md')));
+}
+
+/**
+ * The element has the list of protocols in its code: as a file, each core would wait a round trip for it.
+ * @returns {import('esbuild').Plugin}
+ */
+function listInside() {
+  return {
+    name: 'list-inside',
+    setup(plugin) {
+      plugin.onResolve({ filter: /\/wasm\/protocols\.js$/ }, () => ({ path: 'protocols', namespace: 'list' }));
+      plugin.onResolve({ filter: /./, namespace: 'list' }, ({ path: glue }) => ({ path: glue, external: true }));
+      plugin.onLoad({ filter: /./, namespace: 'list' }, () => ({
+        contents: readFileSync(LIST, 'utf8').replaceAll("('./", "('./wasm/"),
+      }));
+    },
+  };
+}

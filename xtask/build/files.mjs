@@ -1,0 +1,65 @@
+// The folders that the build writes to, and helpers that compare files.
+
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { ROOT } from '../shell.mjs';
+
+export const WWW = path.join(ROOT, 'www');
+export const PKG = path.join(ROOT, 'pkg');
+/** One folder per wasm module, the list of them, and their shared glue. */
+export const MODULES = path.join(PKG, 'wasm');
+export const LIST = path.join(MODULES, 'protocols.js');
+export const GLUE = path.join(MODULES, 'glue.js');
+
+/**
+ * @param {string} file
+ * @returns {{raw: number, gzip: number}} its size in bytes
+ */
+export function sizeOf(file) {
+  const bytes = readFileSync(file);
+  return { raw: bytes.length, gzip: gzipSync(bytes, { level: 9 }).length };
+}
+
+/**
+ * @param {string} folder
+ * @returns {string[]} all files under it, at any depth; none where it does not exist
+ */
+export function filesUnder(folder) {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { withFileTypes: true, recursive: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => path.join(entry.parentPath ?? entry.path, entry.name));
+}
+
+/** @param {string} file @returns {number | undefined} */
+export function modifiedMs(file) {
+  return statSync(file, { throwIfNoEntry: false })?.mtimeMs;
+}
+
+/** When the last of these inputs changed. A missing one counts as just changed. @param {string[]} files */
+export function newest(files) {
+  return Math.max(...files.map((file) => modifiedMs(file) ?? Infinity));
+}
+
+/** Whether all outputs exist and are newer than all inputs. @param {string[]} outputs @param {string[]} inputs */
+export function isUpToDate(outputs, inputs) {
+  const changedMs = newest(inputs);
+  return outputs.every((file) => (modifiedMs(file) ?? 0) > changedMs);
+}
+
+/**
+ * Leaves an identical file alone, so that what is built from it stays up to date.
+ * @param {string} file
+ * @param {string} text
+ */
+export function writeIfChanged(file, text) {
+  if (existsSync(file) && readFileSync(file, 'utf8') === text) return;
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}
+
+/** @param {string} file @param {unknown} list */
+export function writeList(file, list) {
+  writeIfChanged(file, `${JSON.stringify(list)}\n`);
+}

@@ -1,0 +1,197 @@
+// Compiles the wasm modules. Each is the root crate as a cdylib with its own features, so that a page downloads only
+// what it uses. All share one target directory, in which the engine is compiled once.
+//
+// Cargo keeps a single cdylib per crate and relinks it whenever the features differ. So each module has a stamp with
+// its profile and the source files that cargo reported for it, and is left alone while those are unchanged.
+
+import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
+import { ROOT, announced, must } from '../shell.mjs';
+import { toolProgram, workspace } from './cargo.mjs';
+import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
+import { factoryOf, plainTypes, stubOf } from './glue.mjs';
+import { listHarms } from './harms.mjs';
+import { TRACE, writeModuleList } from './module-list.mjs';
+import { workQueue } from './queue.mjs';
+import { listScenarios } from './scenarios.mjs';
+
+/** @typedef {'page' | 'release'} Profile  `page` builds quickly; `release` is as small as possible, and is published */
+/** @typedef {import('./cargo.mjs').Workspace} Workspace */
+
+/**
+ * @typedef {object} Stamp
+ * @property {Profile} profile
+ * @property {string[]} sources
+ * @property {number} beganMs  when the compiler started
+ * @property {number} [writtenMs]  modification time of the module in pkg/
+ * @property {string} warnings
+ */
+
+/** The module that plays the page's opening story. It is built first. */
+export const OPENING = 'raft';
+const EDITOR = 'editor';
+const CHECKER = 'check';
+/** Inputs of every module, besides its sources and the manifests. */
+const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
+
+/** Every module, with the rarely used ones last. @param {Workspace} workspace */
+function buildOrder({ modules }) {
+  return [...new Set([OPENING, ...modules, TRACE, EDITOR, CHECKER])];
+}
+
+/** @param {string} key @param {Workspace} workspace */
+function featuresOf(key, { modules }) {
+  if (key === EDITOR) return [key, ...modules];
+  return key === CHECKER ? [key, ...modules.filter((one) => !one.includes('-'))] : [key];
+}
+
+/** @param {string} key */
+export function folderOf(key) {
+  return { [CHECKER]: path.join(PKG, 'checker'), [EDITOR]: path.join(PKG, 'editor') }[key] ?? path.join(MODULES, key);
+}
+
+/** @param {string} key */
+export function moduleOf(key) {
+  return path.join(folderOf(key), 'core_bg.wasm');
+}
+
+/**
+ * Where a module's intermediate files are kept: `.wasm` from rustc, `.js` from wasm-bindgen, and the stamp as `.json`.
+ * @param {string} key
+ * @param {Workspace} workspace
+ */
+function keptAt(key, { target }) {
+  return path.join(target, 'modules', key);
+}
+
+/** @param {string} key @param {Workspace} workspace @returns {Stamp | undefined} */
+function stampOf(key, workspace) {
+  const file = `${keptAt(key, workspace)}.json`;
+  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+}
+
+/** @param {string} key @param {Profile} profile @param {Workspace} workspace */
+function isFresh(key, profile, workspace) {
+  const stamp = stampOf(key, workspace);
+  if (!stamp || stamp.writtenMs !== modifiedMs(moduleOf(key))) return false;
+  // A release module serves every purpose.
+  if (stamp.profile !== profile && stamp.profile !== 'release') return false;
+  const manifests = workspace.packages.map((one) => one.manifest_path);
+  return newest([...stamp.sources, ...manifests, ...SETTINGS.map((name) => path.join(ROOT, name))]) < stamp.beganMs;
+}
+
+/** What rustc warned of when it last compiled each module. */
+export async function moduleWarnings() {
+  const all = await workspace();
+  return buildOrder(all).flatMap((key) => {
+    const warnings = stampOf(key, all)?.warnings;
+    return warnings ? [`${key}:\n${warnings}`] : [];
+  });
+}
+
+/** @typedef {{profile?: Profile, isBackground?: boolean}} Options  `isBackground`: at a low priority */
+
+/**
+ * Brings all modules, their list and the list of scenarios up to date.
+ * @param {Options} [options]
+ */
+export async function buildWasm(options) {
+  const { queue, writeList } = await startModules(options);
+  await queue.done;
+  await writeList();
+}
+
+/**
+ * Starts to build the stale modules.
+ * @param {Options} [options]
+ */
+export async function startModules({ profile = 'page', isBackground = false } = {}) {
+  listScenarios();
+  listHarms();
+  await ensureRust();
+  await ensureWasmTarget();
+  const all = await workspace();
+  removeStrays(all);
+  // TEMPORARY until the workspace has the profile.
+  if (!readFileSync(path.join(ROOT, 'Cargo.toml'), 'utf8').includes('[profile.page]')) profile = 'release';
+  const stale = buildOrder(all).filter((key) => !isFresh(key, profile, all));
+  // The glue writer is in another profile's directory, so it compiles while the first module does.
+  const tool = stale.length > 0 ? toolProgram('xtask') : Promise.resolve('');
+  tool.catch(() => {});
+  /** @type {import('./queue.mjs').Queue} */
+  const queue = workQueue(
+    stale,
+    (key) =>
+      compile(key, all, { profile, isBackground: isBackground || (key !== OPENING && queue.pending.has(OPENING)) }),
+    async (key, stamp) => bind(key, all, stamp, await tool),
+  );
+  const writeList = () => {
+    const built = all.modules.filter((key) => !queue.pending.has(key));
+    return writeModuleList(all, new Map(built.map((key) => [key, readFileSync(`${keptAt(key, all)}.js`, 'utf8')])));
+  };
+  return { queue, writeList };
+}
+
+/** What wasm-pack or an older build left in pkg/wasm would be packed too. @param {Workspace} workspace */
+function removeStrays({ modules }) {
+  const own = [TRACE, ...modules, 'protocols.js', 'protocols.d.ts', 'glue.js', 'glue.d.ts', 'core.d.ts'];
+  for (const name of existsSync(MODULES) ? readdirSync(MODULES) : []) {
+    if (!own.includes(name.replace(/\.(br|gz)$/, ''))) rmSync(path.join(MODULES, name), { recursive: true });
+  }
+}
+
+/**
+ * @param {string} key
+ * @param {Workspace} workspace
+ * @param {Required<Options>} options
+ * @returns {Promise<Stamp>}
+ */
+async function compile(key, workspace, { profile, isBackground }) {
+  const beganMs = Date.now();
+  const args = ['rustc', '--quiet', '--profile', profile, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
+  args.push('--no-default-features', '--features', featuresOf(key, workspace).join());
+  const what = `Compiling ${key} to WebAssembly`;
+  const { output } = await announced(what, () =>
+    must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),
+  );
+  process.stdout.write(output);
+  const compiled = path.join(workspace.target, WASM_TARGET, profile, 'consensus_lab');
+  const kept = keptAt(key, workspace);
+  mkdirSync(path.dirname(kept), { recursive: true });
+  copyFileSync(`${compiled}.wasm`, `${kept}.wasm`);
+  // A Makefile rule, `output: source source`, with spaces in paths escaped.
+  const [rule = ''] = readFileSync(`${compiled}.d`, 'utf8').split('\n');
+  const [, ...sources] = rule.trim().split(/(?<!\\) /);
+  return {
+    profile,
+    sources: sources.map((file) => path.resolve(ROOT, file.replaceAll('\\ ', ' '))),
+    beganMs,
+    warnings: /^warning/m.test(output) ? output : '',
+  };
+}
+
+/**
+ * Runs wasm-bindgen on a compiled module and writes the result to pkg/.
+ * @param {string} key
+ * @param {Workspace} workspace
+ * @param {Stamp} stamp
+ * @param {string} tool
+ */
+async function bind(key, workspace, stamp, tool) {
+  const [folder, kept] = [folderOf(key), keptAt(key, workspace)];
+  rmSync(folder, { recursive: true, force: true });
+  await must('Writing the JavaScript glue', tool, ['bindgen', `${kept}.wasm`, folder]);
+  const [script, types] = [path.join(folder, 'core.js'), path.join(folder, 'core.d.ts')];
+  writeFileSync(types, plainTypes(readFileSync(types, 'utf8')));
+  const glue = readFileSync(script, 'utf8');
+  writeFileSync(`${kept}.js`, glue);
+  if (key === TRACE) {
+    // It draws no seed, so its glue may differ from that of the protocols.
+    writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
+    writeFileSync(script, stubOf(glue, './glue.js'));
+  } else if (workspace.modules.includes(key)) {
+    writeFileSync(script, stubOf(glue));
+  }
+  writeFileSync(`${kept}.json`, JSON.stringify({ ...stamp, writtenMs: modifiedMs(moduleOf(key)) }));
+}

@@ -1,0 +1,136 @@
+// The entry point of all project tasks: `node xtask/main.mjs --help`. The npm scripts are shortcuts for it.
+// A command's module is imported only when it runs, so this file works before `npm ci`.
+
+import { parseArgs } from 'node:util';
+import { Stop, command } from './shell.mjs';
+
+/** @typedef {{values: Record<string, any>, positionals: string[]}} Arguments */
+
+/**
+ * @typedef {object} Command
+ * @property {string} about
+ * @property {string} [operands]  the positional arguments, as the help shows them
+ * @property {Record<string, string>} [options]  `name` or `name VALUE`, and its description
+ * @property {() => Promise<{main: (args: Arguments) => unknown, help?: string}>} load  a number that `main` returns is
+ *   the exit status
+ */
+
+/** @type {Record<string, Command>} */
+const COMMANDS = {
+  start: {
+    about: 'Serve the lab page, and build what is stale',
+    options: { 'port N': 'default 8080; 0 takes any free port' },
+    load: () => import('./start/index.mjs'),
+  },
+  build: {
+    about: 'Build the npm package in pkg/',
+    options: { 'profile NAME': 'release (default) is what is published; page is quicker and omits the CLI' },
+    load: () => import('./build/index.mjs'),
+  },
+  test: {
+    about: 'Run the tests, or the named parts of them',
+    operands: '[PART…]',
+    options: {
+      quick: 'the edit loop: unit tests and scenarios; the operands are crates, like raft',
+      all: 'also the slow parts, and every case of the other parts',
+    },
+    load: () => import('./test/index.mjs'),
+  },
+  fuzz: {
+    about: 'Fuzz all targets, starting from fuzz/corpus (default: 60 s)',
+    operands: '[SECONDS]',
+    options: {
+      'plain N': 'N random inputs per target instead, without cargo-fuzz',
+      record: 'with --plain: write the result to docs/reliability.md',
+    },
+    load: () => import('./test/fuzz.mjs'),
+  },
+  'public-data': {
+    about: 'Check published histories and traces against their known verdicts',
+    operands: 'FOLDER',
+    options: { 'cli PROGRAM': 'use this program instead of a debug build' },
+    load: () => import('./test/public-data.mjs'),
+  },
+  itf: { about: 'Check that itf-py reads the ITF files that the lab writes', load: () => import('./test/itf.mjs') },
+  fixtures: { about: 'Regenerate the test histories and traces', load: () => import('./test/fixtures.mjs') },
+  bench: {
+    about: 'Measure sizes and speeds against their budgets',
+    options: { quick: 'shorter, less exact', page: 'only the page', feel: 'only dragging, views and first paint' },
+    load: () => import('./bench/index.mjs'),
+  },
+  'bench checker': {
+    about: 'Time the built page’s search for each rule’s counterexample',
+    load: () => import('./bench/checker.mjs'),
+  },
+  'bench embeds': {
+    about: 'Time each kind of embed on a slow connection, after a build',
+    operands: '[KIND…]',
+    options: {
+      files: 'show when each file arrives',
+      scroll: 'scroll to the embed instead of jumping',
+      'loads N': 'page loads per kind',
+      'page PATH': 'the host page',
+    },
+    load: () => import('./bench/slow-line.mjs'),
+  },
+  docs: {
+    about: 'Build the handbook in pkg/handbook, and check its figures',
+    load: () => import('./docs/handbook.mjs'),
+  },
+  release: {
+    about: 'Record in tests/released/VERSION what this version promises',
+    operands: 'VERSION',
+    load: () => import('./release/fixtures.mjs'),
+  },
+  prepack: {
+    about: 'Run by npm before it packs',
+    load: async () => ({ main: (await import('./build/npm-hooks.mjs')).prepack }),
+  },
+  prepare: {
+    about: 'Run by npm when it installs from git',
+    load: async () => ({ main: (await import('./build/npm-hooks.mjs')).prepare }),
+  },
+};
+
+/** @param {string} name @param {string} text */
+const row = (name, text) => `  ${name.padEnd(16)}${text}\n`;
+
+function overview() {
+  const rows = Object.entries(COMMANDS).map(([name, { about }]) => row(name, about));
+  return `Usage: node xtask/main.mjs COMMAND [--help]\n\n${rows.join('')}`;
+}
+
+/** @param {string} name @param {Command} command */
+function usage(name, { about, operands, options = {} }) {
+  const rows = Object.entries(options).map(([option, text]) => row(`--${option}`, text));
+  const words = [name, rows.length > 0 && '[OPTIONS]', operands].filter(Boolean).join(' ');
+  return `Usage: node xtask/main.mjs ${words}\n\n${about}.\n${rows.join('')}`;
+}
+
+/** @param {string} name @param {Command} chosen @param {string[]} args @returns {Arguments} */
+function parse(name, chosen, args) {
+  /** @type {Record<string, {type: 'string' | 'boolean', short?: string}>} */
+  const options = { help: { type: 'boolean', short: 'h' } };
+  for (const [option = '', value] of Object.keys(chosen.options ?? {}).map((one) => one.split(' '))) {
+    options[option] = { type: value ? 'string' : 'boolean' };
+  }
+  try {
+    return parseArgs({ args, options, allowPositionals: chosen.operands !== undefined });
+  } catch (error) {
+    throw new Stop(`${error instanceof Error ? error.message : error}\n${usage(name, chosen)}`);
+  }
+}
+
+await command(async () => {
+  const words = process.argv.slice(2);
+  const [first = 'help'] = words;
+  if (['help', '--help', '-h'].includes(first)) return void process.stdout.write(overview());
+  const name = [words.slice(0, 2).join(' '), first].find((one) => Object.hasOwn(COMMANDS, one)) ?? '';
+  const chosen = COMMANDS[name];
+  if (!chosen) throw new Stop(`Unknown command "${first}".\n${overview()}`);
+  const args = parse(name, chosen, words.slice(name.split(' ').length));
+  const { main, help = '' } = await chosen.load();
+  if (args.values['help']) return void process.stdout.write(usage(name, chosen) + help);
+  const status = await main(args);
+  return typeof status === 'number' ? status : 0;
+});

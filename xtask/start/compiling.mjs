@@ -1,0 +1,74 @@
+// Lets the page run while some of its modules still compile. The server holds a request for such a module until it is
+// built, and appends a script to the list of modules that tells the user what the page is waiting for.
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { LIST } from '../build/files.mjs';
+import { folderOf } from '../build/modules.mjs';
+import { ROOT } from '../shell.mjs';
+
+const STATUS = '/compiling.json';
+
+/** @type {Record<string, string>} */
+const TITLES = { check: 'The checker', editor: 'The script editor’s help', trace: 'The trace reader' };
+
+/** @param {string} file */
+const urlOf = (file) => `/${path.relative(ROOT, file).replaceAll(path.sep, '/')}`;
+
+/**
+ * @param {import('../build/queue.mjs').Queue} queue
+ * @returns {import('../serve.mjs').Interceptor}
+ */
+export function whileCompiling({ pending, request }) {
+  /** What the user is told about each module that the page has asked for. @type {Map<string, string>} */
+  const notices = new Map();
+  return async (pathname) => {
+    if (pathname === STATUS) {
+      const body = JSON.stringify({ isDone: pending.size === 0, notice: [...notices.values()].join(' ') });
+      return { status: 200, contentType: 'application/json', body };
+    }
+    if (pathname === urlOf(LIST) && pending.size > 0) {
+      const body = `${readFileSync(LIST, 'utf8')}(${inPage})([...protocols, traces], '${STATUS}');\n`;
+      return { status: 200, contentType: 'text/javascript; charset=utf-8', body };
+    }
+    const key = [...pending].find((one) => pathname.startsWith(`${urlOf(folderOf(one))}/`));
+    if (key === undefined) return undefined;
+    const title = TITLES[key] ?? `The module “${key}”`;
+    if (!notices.has(key)) notices.set(key, `${title} is still compiling. The page will continue when it is ready.`);
+    try {
+      await request(key);
+      notices.delete(key);
+      return undefined;
+    } catch {
+      const body = `${title} could not be built. The terminal that runs npm start shows why.`;
+      notices.set(key, body);
+      return { status: 500, body };
+    }
+  };
+}
+
+/**
+ * Runs in the browser, from its source text.
+ * @param {{module: URL, built?: () => Promise<unknown>}[]} modules
+ * @param {string} statusUrl
+ */
+async function inPage(modules, statusUrl) {
+  // The page waits for this before it starts the timeout of a download.
+  for (const one of modules) one.built = () => fetch(one.module, { method: 'HEAD' }).catch(() => {});
+  if (typeof document === 'undefined') return;
+  const banner = Object.assign(document.createElement('p'), { id: 'compiling', role: 'status' });
+  banner.style.cssText = `position: fixed; inset: auto 0 0; z-index: 1000; margin: 0; padding: 0.75em;
+    text-align: center; font: 1rem system-ui; color: #000; background: #ffe9a8`;
+  for (let isDone = false; !isDone; ) {
+    await new Promise((resolve) => setTimeout(resolve, 300));
+    const status = await fetch(statusUrl).then(
+      (response) => response.json(),
+      () => ({ isDone: true, notice: '' }),
+    );
+    isDone = status.isDone;
+    if (!status.notice) banner.remove();
+    else if (!banner.isConnected) document.body.append(banner);
+    if (banner.textContent !== status.notice) banner.textContent = status.notice;
+  }
+  banner.remove();
+}

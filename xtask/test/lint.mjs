@@ -1,0 +1,79 @@
+// The checks that run no test: formatting, lints, documentation and types.
+
+import path from 'node:path';
+import { filesUnder } from '../build/files.mjs';
+import { moduleWarnings } from '../build/modules.mjs';
+import { WASM_TARGET, ensureComponent } from '../setup.mjs';
+import { ROOT, run, say } from '../shell.mjs';
+import { countExit, sum } from './results.mjs';
+
+/** @typedef {import('./results.mjs').Count} Count */
+
+/** Generated or downloaded. Some packages of the host tests bring Rust along. */
+const FOREIGN_FOLDERS = ['target', 'node_modules', 'built'];
+
+/** @returns {Promise<Count>} */
+export async function lint() {
+  return sum([await biome(), await rustfmt(), await clippy(), await rustdoc()]);
+}
+
+/** @returns {Promise<Count>} */
+export async function biome() {
+  const program = path.join(ROOT, 'node_modules', '@biomejs', 'biome', 'bin', 'biome');
+  const outcome = await run(process.execPath, [program, 'check', '--error-on-warnings']);
+  if (outcome.status !== 0) say('`npm run format` fixes the formatting and some of the lints.');
+  return countExit(outcome);
+}
+
+/** @param {string} component @returns {Count} */
+function missing(component) {
+  return { passed: 0, failed: 0, notRun: `${component} is missing (rustup component add ${component})` };
+}
+
+/** @returns {Promise<Count>} */
+async function rustfmt() {
+  if (!(await ensureComponent('rustfmt', 'fmt'))) return missing('rustfmt');
+  // `cargo fmt` misses the modules that a macro declares, such as the rules.
+  const folders = ['src', 'tests', 'benches', 'examples', 'xtask', 'fuzz'];
+  const sources = folders
+    .flatMap((folder) => filesUnder(path.join(ROOT, folder)))
+    .map((file) => path.relative(ROOT, file))
+    .filter((file) => file.endsWith('.rs') && !file.split(path.sep).some((name) => FOREIGN_FOLDERS.includes(name)));
+  return countExit(await run('rustfmt', ['--edition', '2024', '--check', ...sources]));
+}
+
+/** @returns {Promise<Count>} */
+async function clippy() {
+  if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
+  // The test runner has a few lines and more dependencies than all else.
+  const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', '--features', 'cli'];
+  // Only the wasm boundary differs on this target, and it is the same for all protocols.
+  const wasm = ['--target', WASM_TARGET, '--lib', '--no-default-features', '--features', 'watercraft'];
+  const counts = [];
+  for (const args of [native, wasm])
+    counts.push(countExit(await run('cargo', ['clippy', ...args, '--', '-Dwarnings'])));
+  return sum(counts);
+}
+
+/** @returns {Promise<Count>} */
+async function rustdoc() {
+  const args = ['doc', '--no-deps', '--features', 'cli', '--lib'];
+  return countExit(await run('cargo', args, { env: { RUSTDOCFLAGS: '-D warnings' } }));
+}
+
+/**
+ * Each module enables other features, so it can have dead code that no lint of the whole workspace sees.
+ * @returns {Promise<Count>}
+ */
+export async function modules() {
+  const warnings = await moduleWarnings();
+  for (const text of warnings) say(`In the module ${text}`);
+  return countExit({ status: warnings.length });
+}
+
+/** @returns {Promise<Count>} */
+export async function types() {
+  const tsc = path.join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
+  const check = (/** @type {string} */ project) => run(process.execPath, [tsc, '--project', project]).then(countExit);
+  return sum(await Promise.all(['www', 'www/run', 'xtask'].map(check)));
+}

@@ -1,0 +1,69 @@
+// The Rust tests on this machine: all of them, or the quick ones of some crates.
+
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { commandLine, workspace } from '../build/cargo.mjs';
+import { ROOT, Stop, must, run } from '../shell.mjs';
+import { countExit, countLibtest, sum } from './results.mjs';
+
+/** @typedef {import('./results.mjs').Count} Count */
+
+const PREFIX = 'consensus-lab-';
+/** Where a protocol's crate and its folder of scenarios have different names. @type {Record<string, string>} */
+const SCENARIO_FOLDERS = { sockets: 'pocket' };
+
+let hasRun = false;
+
+/** @param {string[]} args @returns {Promise<Count>} */
+async function cargoTest(args) {
+  const { status, output } = await run('cargo', ['test', '--no-fail-fast', ...args], { mode: 'tee' });
+  return countLibtest(output, status);
+}
+
+/** @returns {Promise<Count>} */
+export async function nativeTests() {
+  hasRun = true;
+  const cli = ['--features', 'cli'];
+  return sum([
+    // The library is compiled once more for its own tests, which are short: optimising takes longer than they do.
+    await cargoTest([...cli, '--lib', '--config', 'profile.dev.package.consensus-lab.opt-level=0']),
+    await cargoTest([...cli, '--bins', '--examples', '--test', '*']),
+    await cargoTest([...cli, '--doc']),
+  ]);
+}
+
+/** Has the native tests write the frames that the browsers' frames are compared with. */
+export async function writeNativeFrames() {
+  const args = ['test', '--quiet', '--features', 'cli', '--test', 'same_everywhere'];
+  if (!hasRun) await must('The native run', 'cargo', args, { mode: 'quiet' });
+}
+
+/**
+ * The packages that short names like `raft` stand for; without names, all of the lab's.
+ * @param {string[]} names
+ */
+async function packagesOf(names) {
+  const all = (await workspace()).packages.map(({ name }) => name).filter((name) => name.startsWith(PREFIX));
+  const known = all.map((name) => name.slice(PREFIX.length));
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown) throw new Stop(`Unknown crate "${unknown}": expected one of ${known.join(', ')}.`);
+  return names.length > 0 ? names.map((name) => PREFIX + name) : all;
+}
+
+/** @param {string[]} names @returns {Promise<Count>} */
+export async function crateTests(names) {
+  return cargoTest(['--quiet', '--tests', ...(await packagesOf(names)).flatMap((name) => ['--package', name])]);
+}
+
+/**
+ * Plays the scenarios of the named protocols. Any other crate can affect all of them.
+ * @param {string[]} names
+ * @returns {Promise<Count>}
+ */
+export async function scenarioTests(names) {
+  await packagesOf(names);
+  const all = path.join('tests', 'scenarios');
+  const folders = names.map((name) => path.join(all, SCENARIO_FOLDERS[name] ?? name));
+  const areProtocols = folders.length > 0 && folders.every((folder) => existsSync(path.join(ROOT, folder)));
+  return countExit(await run(await commandLine(), ['run', ...(areProtocols ? folders : [all])]));
+}

@@ -1,0 +1,40 @@
+// Runs the JavaScript tests with Node's own test runner.
+
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { ROOT, Stop, run } from '../shell.mjs';
+import { countTap } from './results.mjs';
+
+/** @typedef {import('./results.mjs').Count} Count */
+
+/**
+ * Runs the `*.test.mjs` of a folder with Node's own test runner.
+ * @param {string} folder
+ * @param {{entry?: string, isFull?: boolean}} [options]  `entry`: one module that imports them all, if they share
+ *   something costly; `isFull`: every case in both browsers, whatever the tier
+ * @returns {Promise<Count>}
+ */
+export async function nodeTests(folder, { entry, isFull = false } = {}) {
+  const absolute = path.join(ROOT, folder);
+  const files = existsSync(absolute) ? readdirSync(absolute).filter((name) => name.endsWith('.test.mjs')) : [];
+  if (files.length === 0) throw new Stop(`${folder} holds no *.test.mjs.`);
+  const scratch = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));
+  try {
+    const report = path.join(scratch, 'report.tap');
+    const reporters = [
+      '--test-reporter=spec',
+      '--test-reporter-destination=stdout',
+      '--test-reporter=tap',
+      `--test-reporter-destination=${report}`,
+    ];
+    // Node would leave one processor idle, of two as well.
+    const atOnce = `--test-concurrency=${os.availableParallelism()}`;
+    const started = (entry ? [entry] : files).map((name) => path.join(absolute, name));
+    const options = isFull ? { env: { CONSENSUS_LAB_TESTS: 'all' } } : {};
+    const { status } = await run(process.execPath, ['--test', atOnce, ...reporters, ...started], options);
+    return countTap(existsSync(report) ? readFileSync(report, 'utf8') : '', status);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
