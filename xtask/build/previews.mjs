@@ -4,6 +4,7 @@
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { LIST } from './scenarios.mjs';
 import { ROOT } from '../shell.mjs';
@@ -30,6 +31,8 @@ export async function writePreviews() {
   /** @type {Map<string, string>} */
   const files = new Map();
   for (const { id, text } of scenarios) {
+    // Under `npm start` this process also serves the page.
+    await setImmediate();
     const folder = path.join(ROOT, 'pkg', 'wasm', coreOf(text));
     const { initSync, Core } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
     initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });

@@ -33,9 +33,12 @@ export function workQueue(keys, first, second) {
       }
       const started = first(key);
       const outcome = started.then((result) => second(key, result)).then(() => void pending.delete(key));
-      outcome.catch(() => (failure ??= outcome));
+      const fail = () => {
+        failure ??= outcome;
+      };
+      outcome.catch(fail);
       settle(outcome);
-      await started.catch(() => (failure ??= outcome));
+      await started.catch(fail);
     }
   };
   queueMicrotask(work);

@@ -1,0 +1,76 @@
+// The page under `npm start`, while one of its modules is still compiling.
+
+import assert from 'node:assert/strict';
+import { workQueue } from '../../xtask/build/queue.mjs';
+import { Stop } from '../../xtask/shell.mjs';
+import { whileCompiling } from '../../xtask/start/compiling.mjs';
+import { PAGE, eachBrowser } from './harness.mjs';
+import { ask, until, untilHead } from './lab.mjs';
+
+/** The harness takes the status of the build for a missing file. */
+const STATUS = /404: \/compiling\.json/;
+
+/**
+ * Opens the page while a module compiles, which goes on until the test ends it.
+ * @param {import('./harness.mjs').Scene} scene
+ * @param {string} key
+ */
+async function openWhileCompiling({ open, intercept }, key) {
+  const build = { finish() {}, fail() {} };
+  const compile = () =>
+    new Promise((finish, reject) => Object.assign(build, { finish, fail: () => reject(new Stop('no')) }));
+  intercept(whileCompiling(workQueue([key], compile, async () => {})));
+  const page = await open(PAGE);
+  await untilHead(page);
+  assert.equal(await page.$('#compiling'), null);
+  return { page, build };
+}
+
+/** @param {import('puppeteer-core').Page} page */
+async function noticeOf(page) {
+  await page.waitForSelector('#compiling');
+  return page.$eval('#compiling', (notice) => notice.textContent);
+}
+
+eachBrowser.main(
+  'a protocol that is still compiling is announced, and opens when it is built',
+  async (scene) => {
+    const { page, build } = await openWhileCompiling(scene, 'watercraft');
+    await page.evaluate(() => location.assign('#live'));
+    assert.match(await noticeOf(page), /“watercraft” is still compiling/);
+    // The wait must not count towards the timeout of the download, so that has not started.
+    assert.equal(scene.asked.filter((file) => file.includes('/watercraft/')).length, 1);
+    build.finish();
+    await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft');
+    await page.waitForSelector('#compiling', { hidden: true });
+  },
+  { allowed: [STATUS] },
+);
+
+eachBrowser(
+  'the checker answers a question that was asked while it compiled',
+  async (scene) => {
+    const { page, build } = await openWhileCompiling(scene, 'check');
+    const known = ask(page, async () => {
+      const { startSearch } = await import(/** @type {string} */ ('/www/engine/checker.js'));
+      const asked = { protocol: 'raft', off: ['vote_once'] };
+      return new Promise((hear, fail) => startSearch('hunt', asked, { hear, fail }));
+    });
+    assert.match(await noticeOf(page), /The checker is still compiling/);
+    build.finish();
+    assert.ok('isOver' in (await known));
+  },
+  { allowed: [STATUS] },
+);
+
+eachBrowser(
+  'a module that fails to compile is reported',
+  async (scene) => {
+    const { page, build } = await openWhileCompiling(scene, 'editor');
+    await page.locator('#edit').click();
+    assert.match(await noticeOf(page), /still compiling/);
+    build.fail();
+    await until(page, () => document.querySelector('#compiling')?.textContent?.includes('could not be built'));
+  },
+  { allowed: [STATUS, /500/] },
+);
