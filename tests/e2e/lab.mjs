@@ -240,3 +240,41 @@ export async function drop(page, text) {
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
   }, text);
 }
+
+/**
+ * Plays at top speed: how long the page usually took to answer meanwhile, and seldom, in units of a fixed piece of work
+ * that was done in the same seconds, so that a slow or busy machine judges alike; and how much virtual time it ran.
+ * `npm run bench` prints milliseconds.
+ * @param {Page} page
+ */
+export async function playAtTop(page) {
+  return ask(page, async (element) => {
+    const speed = /** @type {HTMLSelectElement} */ (element.shadowRoot?.querySelector('.speed select'));
+    speed.value = 'Infinity';
+    speed.dispatchEvent(new Event('change'));
+    await element.play();
+    const began = element.status?.timeMs ?? 0;
+    const answersMs = [];
+    for (let at = 0; at < 61; at += 1) {
+      const before = performance.now();
+      await new Promise((done) => setTimeout(done, 0));
+      answersMs.push(performance.now() - before);
+    }
+    // How fast this machine is just now, with whatever else it does: the same work over and over, between answers.
+    const workMs = [];
+    for (let at = 0; at < 15; at += 1) {
+      const before = performance.now();
+      let sum = 0;
+      for (let step = 0; step < 5e6; step += 1) sum = (sum * 31 + step) | 0;
+      workMs.push(performance.now() - before + (sum === 1 ? 1 : 0));
+      await new Promise((done) => setTimeout(done, 0));
+    }
+    // A slow machine is given the time that it needs.
+    while ((element.status?.timeMs ?? 0) - began <= 1000 && !element.paused)
+      await new Promise((done) => setTimeout(done, 10));
+    await element.pause();
+    for (const all of [answersMs, workMs]) all.sort((one, other) => one - other);
+    const [usualMs = 0, seldomMs = 0, unitMs = 1] = [answersMs[30], answersMs[55], workMs[7]];
+    return { usual: usualMs / unitMs, seldom: seldomMs / unitMs, unitMs, ranMs: (element.status?.timeMs ?? 0) - began };
+  });
+}

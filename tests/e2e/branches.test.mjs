@@ -1,0 +1,137 @@
+// Going back, acting again, and comparing the branches that result.
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from './harness.mjs';
+import { ask, drawn, pauseLed, press, runOn, settle, textOf, textsOf, until } from './lab.mjs';
+
+eachBrowser.main('going back and acting makes a branch, and both can be compared', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 3000);
+  const before = await ask(page, (element) => ({
+    frames: element.status?.frames ?? 0,
+    fingerprint: element.lab?.frame().fingerprint,
+  }));
+  await ask(page, (element) => element.seek('50%'));
+  await press(page, '.try');
+  await until(page, (element) => element.branch === 1);
+  await settle(page);
+  assert.match(await textOf(page, '.branched'), /You changed the past, so this is a new branch.*“main” is unchanged/);
+  assert.equal((await textsOf(page, '.lane')).length, 2);
+  await runOn(page, 3000);
+  const found = await ask(page, (element) => element.compare(0, 1));
+  assert.ok(found?.frame !== null && found !== null && found.frame > 0, JSON.stringify(found));
+  assert.match(await textOf(page, '.compare'), /main/);
+  // The lane of main leads back to it as it was.
+  await press(page, '.lane .lane-name');
+  await until(page, (element) => element.branch === 0);
+  const after = await ask(page, (element) => ({
+    frames: element.status?.frames ?? 0,
+    fingerprint: element.lab?.frame().fingerprint,
+  }));
+  assert.deepEqual(after, before);
+});
+
+eachBrowser('what differs right after a branch is told: links, rules and parameters too', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 1000);
+  await ask(page, async (element) => {
+    await element.seek('70%');
+    const [one, two] = element.lab?.frame().rows.map((row) => row.name) ?? [];
+    await element.act(`cut ${one} -> ${two}`);
+    await element.act(`rule ${element.lab?.setup.rules[0]?.id} off`);
+    await element.act('network loss=5%');
+    await element.compare(0, 1);
+  });
+  await press(page, '[aria-label="last moment of both runs"]');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:last-child[aria-current]'));
+  const rows = await textsOf(page, '.compare tfoot tr');
+  for (const kind of ['links', 'rules', 'network'])
+    assert.ok(
+      rows.some((row) => row.startsWith(kind)),
+      `${kind}: ${rows.join('\n')}`,
+    );
+  // The chip of a live cluster sets its network, and tells of the branch that is shown.
+  const chip = await textOf(page, '.network-chip :checked');
+  await (await page.$('consensus-lab >>> .network-chip select'))?.select('1ms');
+  await until(page, (element) => element.script.includes('latency=1ms'));
+  await ask(page, (element) => element.show(0));
+  assert.equal(await textOf(page, '.network-chip :checked'), chip);
+});
+
+eachBrowser('an action that was struck out is gone in a branch of its own', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await press(page, '.try');
+  await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
+  const struck = await ask(page, (element) => ({ frame: element.frame, timeMs: element.status?.timeMs ?? 0 }));
+  await runOn(page, 4000);
+  await ask(page, (element, frame) => element.seek(frame), struck.frame);
+  await press(page, '.story .strike button');
+  await until(page, (element) => element.branch === 1 && !element.shadowRoot?.querySelector('.state tr.crashed'));
+  // One stays at that moment, though the run without it goes on.
+  const here = await ask(page, (element) => ({
+    timeMs: element.status?.timeMs ?? 0,
+    endMs: element.status?.endMs ?? 0,
+    name: element.status?.branches[1]?.name ?? '',
+  }));
+  assert.ok(
+    here.timeMs <= struck.timeMs && here.timeMs > struck.timeMs - 1000 && here.endMs > struck.timeMs + 1000,
+    JSON.stringify({ here, struck }),
+  );
+  assert.match(here.name, /^without crash \S+, \d+\.\d\d s$/);
+  // Whoever comes back to that branch can still take it back: the run in which it is done is there.
+  await ask(page, (element) => element.show(0));
+  await ask(page, (element) => element.show(1));
+  assert.match(await textOf(page, '.story .struck'), /^Left out in this branch: “crash \S+”\. Put it back$/);
+  await press(page, '.story .struck button');
+  await until(page, (element) => element.branch === 0 && element.shadowRoot?.querySelector('.state tr.crashed'));
+  assert.equal(await ask(page, (element) => element.frame), struck.frame);
+});
+
+eachBrowser('back and forward give the same pictures', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 5000);
+  const isSame = await ask(page, async (element) => {
+    const picture = () =>
+      `${element.frame}: ${element.lab?.frame().fingerprint} ${element.shadowRoot?.querySelector('.state tbody')?.textContent}`;
+    const there = [];
+    const back = [];
+    for (let at = 0; at < 15; at += 1) {
+      there.push(picture());
+      await element.step(-1, { key: false });
+    }
+    for (let at = 0; at < 15; at += 1) {
+      await element.step(1, { key: false });
+      back.unshift(picture());
+    }
+    return (
+      JSON.stringify(there.map((text) => text.replace(/\d+\.\d+ s/g, ''))) ===
+      JSON.stringify(back.map((text) => text.replace(/\d+\.\d+ s/g, '')))
+    );
+  });
+  assert.ok(isSame);
+});
+
+eachBrowser('what is said of a scenario follows the shown branch', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await ask(page, (element) => element.seek('100%'));
+  const said = async () => {
+    await drawn(page);
+    return (await textsOf(page, '.about :is(.description, .ruled)')).join(' | ');
+  };
+  const before = await said();
+  assert.match(before, /^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
+  await press(page, '.try');
+  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await ask(page, (element) => element.seek('100%'));
+  assert.match(await said(), /^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  const { hash } = new URL(await ask(page, (element) => element.toURL()));
+  await ask(page, (element) => element.show(0));
+  assert.equal(await said(), before);
+  const linked = await open(PAGE + hash);
+  await drawn(linked);
+  assert.match(await textOf(linked, '.about .description'), /^In the original run: Aïcha votes/);
+});

@@ -1,0 +1,171 @@
+// Playing, stepping and dragging: what is shown stays consistent at every speed.
+
+import assert from 'node:assert/strict';
+import { eachBrowser } from './harness.mjs';
+import { ask, pauseLed, playAtTop, press, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
+
+eachBrowser('a hidden tab pauses', async ({ open }) => {
+  const page = await open();
+  await until(page, (element) => (element.status?.frames ?? 0) > 5);
+  await page.evaluate(() => {
+    Object.defineProperty(document, 'hidden', { configurable: true, get: () => true });
+    document.dispatchEvent(new Event('visibilitychange'));
+  });
+  await until(page, (element) => element.paused);
+});
+
+eachBrowser('at top speed the page still answers at once', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  const { usual, seldom, unitMs, ranMs } = await playAtTop(page);
+  assert.ok(usual < 10 && seldom < 40, `answers took ${usual} times ${unitMs} ms, and some ${seldom} times`);
+  assert.ok(ranMs > 1000, `it ran ${ranMs} ms`);
+});
+
+eachBrowser('heading, table, sentence, cursor and clock are of one moment at every speed', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  for (const speed of ['0.5', '1', '8', '64', 'top']) {
+    const { looks, frames } = await ask(
+      page,
+      async (element, wanted) => {
+        element.setAttribute('speed', wanted);
+        await element.play();
+        const root = /** @type {ShadowRoot} */ (element.shadowRoot);
+        const words = (/** @type {string} */ part) => root.querySelector(part)?.textContent ?? '';
+        const looks = [];
+        const seen = new Set();
+        for (let at = 0; at < 60 || (seen.size < 4 && at < 2000); at += 1) {
+          // At any time, not only after a picture: what stands there is what a person sees.
+          await new Promise((done) => (at % 2 ? requestAnimationFrame(done) : setTimeout(done, 7)));
+          const ids = ['.outcome-room', '.story', '.main', '.bar'].map(
+            (part) => /** @type {HTMLElement | null} */ (root.querySelector(part))?.dataset['moment'] ?? '',
+          );
+          const caption = words('.state caption');
+          const slider = /** @type {HTMLInputElement} */ (root.querySelector('.rail input'));
+          looks.push({
+            ids,
+            caption,
+            when: words('.story .when'),
+            clock: words('.place .clock'),
+            where: words('.place .where'),
+            cursor: Number(slider.value),
+            said: slider.getAttribute('aria-valuetext') ?? '',
+            sentence: words('.story .sentence'),
+          });
+          seen.add(ids[0]);
+        }
+        await element.pause();
+        return { looks, frames: seen.size };
+      },
+      speed,
+    );
+    assert.ok(frames > 3, `at ${speed} only ${frames} pictures were seen`);
+    for (const { ids, caption, when, clock, where, cursor, said, sentence } of looks) {
+      const all = JSON.stringify({ speed, ids, caption, when, clock, where, cursor, said });
+      assert.equal(new Set(ids).size, 1, all);
+      const [, frame = 0, since = 0, told = 0] = (ids[0] ?? '').split('.').map(Number);
+      assert.ok(since < told && told <= frame, all);
+      assert.ok(caption.startsWith(`${where} · ${clock} · `), all);
+      assert.ok(where.replaceAll(',', '').startsWith(`frame ${frame} of`), all);
+      assert.ok(said.startsWith(`${where}, ${clock}: `) && said.endsWith(sentence), all);
+      // The table says since when it marks in the words in which the story says of when it tells.
+      assert.equal(/ since (.*)$/.exec(caption)?.[1], /^since (.*)$/.exec(when)?.[1], all);
+      const seconds = /^(?:(\d+) min )?([\d.]+) s$/.exec(clock);
+      assert.ok(Math.abs(cursor / 1000 - Number(seconds?.[1] ?? 0) * 60 - Number(seconds?.[2])) < 0.11, all);
+    }
+  }
+});
+
+eachBrowser('who steps through key frames reads in both places from when on the marks tell', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 5000);
+  let spans = 0;
+  for (let at = 0; at < 8; at += 1) {
+    await ask(page, (element) => element.step(-1));
+    const [caption, when, smaller] = [
+      await textOf(page, '.state caption'),
+      await textOf(page, '.story .when'),
+      await textOf(page, '.story .smaller'),
+    ];
+    const [, frame] = /^frame ([\d,]+) of/.exec(caption) ?? [];
+    assert.ok(frame && when.endsWith(`(frame ${frame.replaceAll(',', '')})`), `${caption} | ${when}`);
+    const since = / since (.*)$/.exec(caption)?.[1];
+    if (since === undefined) continue;
+    spans += 1;
+    assert.ok(smaller.endsWith(`since ${since}.`), `${caption} | ${smaller}`);
+  }
+  assert.ok(spans > 0);
+});
+
+eachBrowser('End leads to the end of time, also where nothing happens at last', async ({ open }) => {
+  const page = await open();
+  await ask(page, async (element) => {
+    element.setAttribute('speed', '64');
+    element.script = 'title Silence\nprotocol watercraft\nnodes a b\nat 1s crash a\nat 1s crash b\nrun 20s\n';
+    await element.ready;
+    await element.play();
+  });
+  const clock = () => textOf(page, '.place .clock');
+  await until(page, (element) => element.paused && (element.status?.endMs ?? 0) > 900);
+  await settle(page);
+  const end = await clock();
+  assert.equal(end, '20.00 s');
+  await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
+  assert.equal(await clock(), end);
+  await ask(page, (element) => element.seek(0));
+  assert.equal(await clock(), '0.00 s');
+  await press(page, '.walk[aria-label="last frame"]');
+  await until(page, (element) => element.shadowRoot?.querySelector('.place .clock')?.textContent === '20.00 s');
+});
+
+eachBrowser('a fast drag hides the timers, and they are right where it rests', async ({ open }) => {
+  const page = await open();
+  await runOn(page, 120_000);
+  const timers = '.state .timer-left';
+  const before = await textsOf(page, timers);
+  const dragged = await ask(page, async (element) => {
+    const part = (/** @type {string} */ selector) => /** @type {any} */ (element.shadowRoot?.querySelector(selector));
+    const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
+    Object.assign(part('.rail input'), { value: 1700 }).dispatchEvent(new Event('input'));
+    await drawn;
+    const { visibility } = getComputedStyle(part('.state .timers'));
+    return { visibility, caption: part('.state caption').textContent, frame: element.frame };
+  });
+  assert.equal(dragged.visibility, 'hidden');
+  assert.match(dragged.caption, new RegExp(`^frame ${dragged.frame} `));
+  await until(page, ({ shadowRoot }) =>
+    shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true }),
+  );
+  const rested = await textsOf(page, timers);
+  await ask(page, (element) => element.seek(element.frame));
+  assert.deepEqual(rested, await textsOf(page, timers));
+  assert.notDeepEqual(rested, before);
+});
+
+eachBrowser('25 nodes at top speed keep the focus and print whole; their history fits 1280 px', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await ask(page, async (element) => {
+    const names = Array.from({ length: 25 }, (_, index) => `n${index + 1}`);
+    const script = `protocol raft\nspacing 0ms\nseed 1\nnodes ${names.join(' ')}`;
+    Object.assign(element, { autoplay: false, engine: 'in-page', speed: 'top', script });
+    await element.ready;
+    /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.state .force'))?.focus();
+    await element.play();
+  });
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-skimmed] .pane:focus'));
+  const isPrinted = await ask(page, ({ shadowRoot }) => {
+    dispatchEvent(new Event('beforeprint'));
+    return shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true });
+  });
+  assert.equal(isPrinted, true);
+  await view(page, 'over-time');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.over-time .sign-head').length === 25);
+  const beyond = await ask(page, ({ shadowRoot }) => {
+    const pane = /** @type {Element} */ (shadowRoot?.querySelector('.pane-over-time'));
+    return pane.scrollWidth - pane.clientWidth;
+  });
+  assert.equal(beyond, 0);
+});

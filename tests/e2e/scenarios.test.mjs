@@ -1,0 +1,323 @@
+// Finding, opening and playing scenarios, and what the page says about them.
+
+import assert from 'node:assert/strict';
+import { assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, choose, pauseLed, press, runOn, settle, textOf, textsOf, until, write } from './lab.mjs';
+
+eachBrowser('a script with a mistake is answered with line and column, and the run stays', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  const before = await ask(page, (element) => element.lab?.setup.seed);
+  await page.locator('#edit').click();
+  await page.waitForSelector('#code >>> .cm-content');
+  await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
+  await page.locator('#run').click();
+  await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
+  const diagnostic = await page.$eval('#diagnostic', (element) => element.textContent ?? '');
+  assert.match(diagnostic, /Line 3, column \d+/);
+  assert.match(diagnostic, /crash/);
+  assert.equal(await ask(page, (element) => element.lab?.setup.seed), before);
+  await write(page, 'title Three\nprotocol watercraft\nnodes a b c\nat 1s crash a\n');
+  await page.locator('#run').click();
+  await until(page, (element) => element.lab?.setup.title === 'Three');
+});
+
+eachBrowser.main('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
+  const page = await open();
+  await choose(page, 'watercraft/w-03-crossed-dials');
+  // Each scenario begins at the usual speed.
+  await until(page, (element) => element.lab?.setup.endMs);
+  await ask(page, (element) => element.setAttribute('speed', 'top'));
+  await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
+  await until(page, (element) => element.paused);
+  await settle(page);
+  assert.match(await textOf(page, '.outcome'), /fails at frame \d+, as intended/);
+  assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
+  const first = Number(/\d+/.exec(await textOf(page, '.outcome'))?.[0]);
+  await press(page, '.outcome');
+  assert.equal(
+    await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame)),
+    first,
+    'heading and key lead to the same frame',
+  );
+  await press(page, '.panel-checks summary');
+  await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
+  assert.ok(
+    (await textsOf(page, '.checks .broken .link')).includes(`go to frame ${first}`),
+    'and so does the list of what was expected',
+  );
+  assert.match(await textOf(page, '.try'), /^Turn on “.*” and replay$/);
+  await press(page, '.try');
+  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await settle(page);
+  assert.equal(await textOf(page, '.outcome'), 'works now; the original script fails');
+  assert.match(await textOf(page, '.try'), /^Crash /, 'at its end the cluster is the reader’s');
+  await ask(page, (element) => element.seek(5));
+  assert.equal(await textOf(page, '.try'), '');
+});
+
+eachBrowser(
+  'a scenario is found by words of its title, its id or its rule, with the keyboard alone',
+  async ({ open }) => {
+    const page = await open();
+    await pauseLed(page);
+    await page.waitForSelector('#scenario:not([disabled])');
+    await page.focus('#scenario');
+    await page.keyboard.press('ArrowDown');
+    // The tours come later, and the list is filled anew with them.
+    await page.waitForSelector('#scenarios [data-id^="tour "]');
+    const look = () =>
+      page.evaluate(() => {
+        const field = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
+        const options = [...document.querySelectorAll('#scenarios [role="option"]')];
+        return {
+          isOpen: field.getAttribute('aria-expanded'),
+          value: field.value,
+          options: options.map((option) => option.textContent ?? ''),
+          count: document.querySelector('.picker-count')?.textContent ?? '',
+          groups: [...document.querySelectorAll('#scenarios .picker-group')].map((group) => group.textContent),
+          active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
+        };
+      });
+    assert.deepEqual(
+      (await look()).groups.filter((title) => !title?.startsWith('Tours: ')),
+      ['Missions'],
+    );
+    await page.keyboard.press('ArrowRight');
+    const all = await look();
+    assert.deepEqual([all.isOpen, all.active, all.value], ['true', 'Live cluster', 'Live cluster']);
+    assert.ok(all.options.length > 150 && all.groups.includes('Raft: the talk, step by step'), all.groups.join());
+    await assertAccessible(page);
+    await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
+    await page.keyboard.type('leader zebra');
+    assert.equal((await look()).options.length, 0, 'no title has these words');
+    await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
+    await page.keyboard.type('log_length fell behind');
+    const few = await look();
+    assert.deepEqual(few.options, [few.active, '●○○ Build Raft, card by card · 15 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ a-s12 · A node that fell behind must not win');
+    assert.match(few.count, /^2 of \d+ scenarios/);
+    // What was only looked at is not chosen.
+    await page.keyboard.press('Escape');
+    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Live cluster']);
+    await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('ArrowDown');
+    const tour = await look();
+    assert.equal(tour.active, tour.options[1]);
+    await page.keyboard.press('ArrowRight');
+    for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
+      await page.keyboard.press('ArrowDown');
+    const second = await look();
+    await page.keyboard.press('Enter');
+    await until(page, (element) => element.lab?.setup.endMs);
+    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', second.active]);
+    assert.equal(await page.evaluate(() => document.activeElement?.id), 'scenario');
+    // What the rules of a protocol say is known once it was shown.
+    await choose(page, 'raft/a-s13-late-node-refused');
+    await until(page, (element) => element.lab?.setup.protocol.key === 'raft');
+    await page.waitForFunction(() => document.title.startsWith('A shorter log gets no vote'));
+    await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
+    await page.keyboard.type('no vote for a candidate with a shorter log');
+    await page.waitForFunction(() =>
+      [...document.querySelectorAll('#scenarios [role="option"]')].some((option) =>
+        option.textContent?.includes('a-s12'),
+      ),
+    );
+  },
+);
+
+eachBrowser(
+  'a scenario says what it shows, plays to its end at once, and tells what came of it with the rule and without',
+  async ({ open }) => {
+    const page = await open();
+    await choose(page, 'raft/a-s12-late-node-wins');
+    await until(page, (element) => element.lab?.setup.endMs);
+    await settle(page);
+    assert.match(await textOf(page, '.about .description'), /2 and 3 are with two of three nodes/);
+    assert.match(
+      await textOf(page, '.about .claim'),
+      /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end More$/,
+    );
+    assert.equal(
+      await page.evaluate(() =>
+        document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.about .unfold')?.checkVisibility(),
+      ),
+      true,
+      'what is long is folded',
+    );
+    await press(page, '.about .finish-now');
+    await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome'));
+    assert.match(await textOf(page, '.about .measured'), /^Result: fails at frame \d+, as intended$/);
+    assert.equal(await textOf(page, '.place .clock'), '20.00 s');
+    await press(page, '.try');
+    await until(page, (element) => element.branch === 1 && !element.paused);
+    await settle(page);
+    await press(page, '.player .finish');
+    await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
+    assert.deepEqual(
+      (await textsOf(page, '.about .outcome')).map((words) => words.replace('Result: ', '').split(' ')[0]),
+      ['broken', 'holds'],
+    );
+    // Compared with the run without the rule, what counts is what the nodes do.
+    await press(page, '.lane-actions .link');
+    await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
+    assert.match(
+      await textOf(page, '.compare p'),
+      /^Different settings from the start; the nodes first act differently at frame \d+ of “main” and frame \d+ of /,
+    );
+    assert.match(await textOf(page, '.compare caption'), /^First difference, at \d/);
+    const [, frame = ''] = /at frame (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
+    assert.deepEqual(await textsOf(page, '.compare td.changed'), ['Aïcha versus –']);
+    await press(page, '.compare .buttons .quiet');
+    await until(page, (element) => element.branch === 0);
+    assert.equal(String(await ask(page, (element) => element.frame)), frame);
+    await press(page, '[aria-label="next difference"]');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:nth-child(2)[aria-current]'));
+    assert.match(await textOf(page, '.compare tbody tr:last-child td.changed'), /leader versus .*candidate/);
+    assert.equal(await ask(page, (element) => element.status?.timeMs), 10_020, 'the shown run goes along');
+    await assertAccessible(page);
+    await ask(page, (element) => element.show(1));
+    // A link carries the words too.
+    const link = await ask(page, (element) => element.toURL());
+    await page.goto('about:blank');
+    await page.goto(link);
+    assert.match(await textOf(page, '.about .description'), /2 and 3 are with two of three nodes/);
+  },
+);
+
+eachBrowser(
+  'another run loses nothing of the one before: Back and the list lead to it, as it was',
+  async ({ open }) => {
+    const page = await open();
+    await pauseLed(page);
+    await runOn(page, 3000);
+    await ask(page, (element) => element.seek('50%'));
+    const left = await ask(page, (element) => element.frame);
+    await press(page, '.try');
+    await until(page, (element) => element.branch === 1);
+    await runOn(page, 1000);
+    await page.locator('#edit').click();
+    await page.waitForSelector('#code >>> .cm-content');
+    await write(page, 'title A draft\nprotocol watercraft\nnodes a b\n');
+    const state = () =>
+      ask(page, (element) => ({
+        branches: element.status?.branches.map(({ name, frames }) => `${name}: ${frames}`),
+        branch: element.branch,
+        frame: element.frame,
+        chain: element.lab?.chain(),
+        seed: element.lab?.setup.seed,
+      }));
+    const before = await state();
+    await page.locator('#run').click();
+    await until(page, (element) => element.lab?.setup.title === 'A draft');
+    await choose(page, 'raft/a-s12-late-node-wins');
+    await until(page, (element) => element.lab?.setup.endMs);
+    // Twice back is the first run at its frame, and forward again leads on.
+    await page.evaluate(() => history.back());
+    await until(page, (element) => element.lab?.setup.title === 'A draft');
+    await page.evaluate(() => history.back());
+    await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
+    assert.deepEqual(await state(), before);
+    // Before that lies the branch from which this one was made.
+    await page.evaluate(() => history.back());
+    await until(page, (element) => element.branch === 0);
+    assert.equal(await ask(page, (element) => element.frame), left);
+    await page.evaluate(() => history.forward());
+    await until(page, (element) => element.branch === 1);
+    assert.deepEqual(await state(), before);
+    await page.evaluate(() => history.forward());
+    await until(page, (element) => element.lab?.setup.title === 'A draft');
+    // The list has them too, with what they hold; there they can be discarded.
+    await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
+    const listedRuns = () =>
+      page.$$eval('#scenarios [data-id^="run "]', (all) => all.map((one) => one.textContent ?? ''));
+    const listed = await listedRuns();
+    assert.equal(listed.length, 2);
+    assert.match(listed[1] ?? '', /^Five nodes.* · paused at .*, 2 branches.*Discard$/);
+    await page.locator('#scenarios [data-id^="run "] .discard').click();
+    await page.waitForFunction(() => document.querySelectorAll('consensus-lab').length === 2);
+    assert.equal((await listedRuns()).length, 1);
+    await page.locator('#scenarios [data-id^="run "]').click();
+    await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
+    assert.deepEqual(await state(), before);
+  },
+);
+
+eachBrowser('a scenario without a seed runs the same for every reader, and others can be drawn', async ({ open }) => {
+  const id = 'watercraft/w-01-remove-silent';
+  const seeds = [];
+  for (const reader of ['one', 'other']) {
+    const page = await open();
+    await choose(page, id);
+    await until(page, (element) => element.lab?.setup.endMs);
+    await page.waitForFunction(() => document.querySelector('#seed')?.textContent === '1');
+    seeds.push(
+      await ask(page, async (element) => {
+        await element.pause();
+        const end = await element.lab?.finish();
+        return [element.lab?.setup.seedWasDrawn, end?.frames, element.lab?.chain()];
+      }),
+    );
+    if (reader === 'one') {
+      await page.close();
+      continue;
+    }
+    assert.match(
+      await page.$eval('#seed', (element) => /** @type {HTMLElement} */ (element).title),
+      /same for whoever opens/,
+    );
+    await page.locator('#set-up').click();
+    await page.locator('#reroll').click();
+    await until(page, (element) => element.lab?.setup.seedWasDrawn);
+    await page.waitForFunction(() => document.querySelector('#seed')?.textContent !== '1');
+    assert.equal(await page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id']), id);
+  }
+  assert.equal(seeds[0]?.[0], false);
+  assert.deepEqual(seeds[0], seeds[1]);
+});
+
+eachBrowser(
+  'rules stand in groups, are found by words, and those that are not as usual stand on top',
+  async ({ open }) => {
+    const page = await open();
+    await choose(page, 'raft/b-15b-committed-and-lost');
+    await until(page, (element) => element.lab?.setup.endMs);
+    await ask(page, (element) => element.pause());
+    await press(page, '.panel-rules summary');
+    await until(page, (element) => element.shadowRoot?.querySelector('.rules li'));
+    const seen = (/** @type {string} */ selector) =>
+      ask(
+        page,
+        (element, selector) =>
+          [...(element.shadowRoot?.querySelectorAll(selector) ?? [])]
+            .filter((one) => one.checkVisibility())
+            .map((one) => one.textContent?.trim() ?? ''),
+        selector,
+      );
+    assert.equal(await textOf(page, '.rules-words'), 'Rule set B15 (“An entry that a majority has is committed”).');
+    assert.ok((await seen('.rule-groups h4')).includes('Snapshots'));
+    const all = (await seen('.rules li')).length;
+    await page.locator('consensus-lab >>> .rules-filter input').fill('log vote shorter');
+    assert.deepEqual(await seen('.rule-groups h4'), ['Votes look at logs']);
+    assert.deepEqual(await seen('.rule-title'), ['No vote for a candidate with a shorter log']);
+    await page.locator('consensus-lab >>> .rules-filter input').fill('zebra');
+    assert.equal((await seen('.rules li')).length, 0);
+    assert.match((await seen('.panel-rules [role="status"]')).join(), /No rule/);
+    await page.focus('consensus-lab >>> .rules-filter input');
+    for (const _ of 'zebra') await page.keyboard.press('Backspace');
+    assert.equal((await seen('.rules li')).length, all);
+    await assertAccessible(page);
+    // Of few that are not as usual each is named, with the way back.
+    await choose(page, 'watercraft/w-03-crossed-dials');
+    await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
+    await ask(page, (element) => element.pause());
+    await press(page, '.panel-rules summary');
+    await until(page, (element) => element.shadowRoot?.querySelector('.unusual li'));
+    const before = await seen('.unusual li');
+    assert.equal(before.length, 2);
+    await press(page, '.unusual li button');
+    await until(page, (element) => element.shadowRoot?.querySelectorAll('.unusual li').length === 1);
+    assert.deepEqual(await seen('.unusual li'), before.slice(1));
+  },
+);
