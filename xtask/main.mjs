@@ -24,7 +24,7 @@ const COMMANDS = {
   },
   build: {
     about: 'Build the npm package in pkg/',
-    options: { 'profile NAME': 'release (default) is what is published; page is quicker and omits the CLI' },
+    options: { 'profile NAME': 'dist (default) is what is published; page is quicker and omits the CLI' },
     load: () => import('./build/index.mjs'),
   },
   test: {

@@ -85,7 +85,7 @@ export async function main({ values }) {
   await ensureNodeModules();
   await ensureBrowsers();
   heading('Building');
-  await buildWasm({ profile: 'release' });
+  await buildWasm({ profile: 'dist' });
   await buildPackage();
   const feel = await felt();
   if (values['feel']) return print(feel);

@@ -4,7 +4,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { WASI_TARGET, ensureRust, ensureTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, heading, must, say } from '../shell.mjs';
-import { targetFolder } from './cargo.mjs';
+import { cargoProfile, targetFolder } from './cargo.mjs';
 import { SINGLE, buildElement } from './element.mjs';
 import { compress } from './extras.mjs';
 import { PKG, filesUnder, sizeOf } from './files.mjs';
@@ -41,7 +41,7 @@ export async function buildRelease() {
   await ensureRust();
   // Before anything is compiled, so that a missing target fails early.
   await ensureTarget(WASI_TARGET);
-  await buildWasm({ profile: 'release' });
+  await buildWasm({ profile: 'dist' });
   // The program is one long link step, which leaves a processor free for the bundling.
   await Promise.all([buildProgram(), buildPackage()]);
   writeFileSync(NOTICES, await thirdPartyNotices());
@@ -50,16 +50,27 @@ export async function buildRelease() {
 /** Compiles the command-line program for WASI. Cargo decides whether it is up to date. */
 async function buildProgram() {
   const flags = ['-C', `link-arg=-zstack-size=${PROGRAM_STACK_BYTES}`, '-C', 'strip=symbols'];
-  const args = ['rustc', '--quiet', '--release', '--target', WASI_TARGET, '--bin', 'consensus-lab', '--', ...flags];
+  const args = [
+    'rustc',
+    '--quiet',
+    '--profile',
+    cargoProfile('dist'),
+    '--target',
+    WASI_TARGET,
+    '--bin',
+    'consensus-lab',
+    '--',
+    ...flags,
+  ];
   const what = 'Compiling the command line to WebAssembly';
   await announced(what, () => must(what, 'cargo', args));
-  copyFileSync(path.join(await targetFolder(), WASI_TARGET, 'release', 'consensus-lab.wasm'), PROGRAM);
+  copyFileSync(path.join(await targetFolder(), WASI_TARGET, cargoProfile('dist'), 'consensus-lab.wasm'), PROGRAM);
 }
 
 /** @param {import('../main.mjs').Arguments} args */
-export async function main({ values: { profile = 'release' } }) {
+export async function main({ values: { profile = 'dist' } }) {
   if (profile === 'page') return buildWasm({ profile }).then(() => buildPackage({ isQuick: true }));
-  if (profile !== 'release') throw new Stop(`Unknown profile "${profile}": expected page or release.`);
+  if (profile !== 'dist') throw new Stop(`Unknown profile "${profile}": expected page or dist.`);
   await buildRelease();
   heading('The package');
   const kilobytes = (/** @type {number} */ bytes) => `${(bytes / 1000).toFixed(1)} kB`.padStart(9);

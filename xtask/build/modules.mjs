@@ -8,7 +8,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync,
 import path from 'node:path';
 import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, announced, must } from '../shell.mjs';
-import { toolProgram, workspace } from './cargo.mjs';
+import { cargoProfile, toolProgram, workspace } from './cargo.mjs';
 import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHarms } from './harms.mjs';
@@ -16,7 +16,7 @@ import { TRACE, writeModuleList } from './module-list.mjs';
 import { workQueue } from './queue.mjs';
 import { listScenarios } from './scenarios.mjs';
 
-/** @typedef {'page' | 'release'} Profile  `page` builds quickly; `release` is as small as possible, and is published */
+/** @typedef {'page' | 'dist'} Profile  `page` builds quickly; `dist` is as small as possible, and is published */
 /** @typedef {import('./cargo.mjs').Workspace} Workspace */
 
 /**
@@ -75,8 +75,8 @@ function stampOf(key, workspace) {
 function isFresh(key, profile, workspace) {
   const stamp = stampOf(key, workspace);
   if (!stamp || stamp.writtenMs !== modifiedMs(moduleOf(key))) return false;
-  // A release module serves every purpose.
-  if (stamp.profile !== profile && stamp.profile !== 'release') return false;
+  // A published module serves every purpose.
+  if (stamp.profile !== profile && stamp.profile !== 'dist') return false;
   const manifests = workspace.packages.map((one) => one.manifest_path);
   return newest([...stamp.sources, ...manifests, ...SETTINGS.map((name) => path.join(ROOT, name))]) < stamp.beganMs;
 }
@@ -113,8 +113,6 @@ export async function startModules({ profile = 'page', isBackground = false } = 
   await ensureWasmTarget();
   const all = await workspace();
   removeStrays(all);
-  // TEMPORARY until the workspace has the profile.
-  if (!readFileSync(path.join(ROOT, 'Cargo.toml'), 'utf8').includes('[profile.page]')) profile = 'release';
   const stale = buildOrder(all).filter((key) => !isFresh(key, profile, all));
   // The glue writer is in another profile's directory, so it compiles while the first module does.
   const tool = stale.length > 0 ? toolProgram('xtask') : Promise.resolve('');
@@ -149,14 +147,24 @@ function removeStrays({ modules }) {
  */
 async function compile(key, workspace, { profile, isBackground }) {
   const beganMs = Date.now();
-  const args = ['rustc', '--quiet', '--profile', profile, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
+  const args = [
+    'rustc',
+    '--quiet',
+    '--profile',
+    cargoProfile(profile),
+    '--target',
+    WASM_TARGET,
+    '--lib',
+    '--crate-type',
+    'cdylib',
+  ];
   args.push('--no-default-features', '--features', featuresOf(key, workspace).join());
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
     must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),
   );
   process.stdout.write(output);
-  const compiled = path.join(workspace.target, WASM_TARGET, profile, 'consensus_lab');
+  const compiled = path.join(workspace.target, WASM_TARGET, cargoProfile(profile), 'consensus_lab');
   const kept = keptAt(key, workspace);
   mkdirSync(path.dirname(kept), { recursive: true });
   copyFileSync(`${compiled}.wasm`, `${kept}.wasm`);

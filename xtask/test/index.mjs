@@ -139,7 +139,7 @@ function prepare(parts) {
     async modules() {
       await ready('target');
       if ('wasm' in parts) await buildTools(['xtask', 'test-runner']);
-      await buildWasm({ profile: isRelease ? 'release' : 'page', isBackground: true });
+      await buildWasm({ profile: isRelease ? 'dist' : 'page', isBackground: true });
     },
     async bundle() {
       await Promise.all([ready('modules'), ready('packages')]);
