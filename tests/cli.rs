@@ -123,7 +123,7 @@ fn each_scenario_is_a_json_object_and_the_total_the_last() {
 #[test]
 fn a_junit_report_has_a_case_a_file() {
     let broken = GOOD.replace("is b", "is c").replace("Two nodes", "<&\">");
-    let folder = folder("junit", &[("1.txt", GOOD), ("2.txt", &broken), ("3.txt", "nonsense & <more>\n")]);
+    let folder = folder("junit", &[("1.txt", GOOD), ("2.txt", &broken), ("3.txt", "nonsense<more>&\u{1}\u{ffff}\n")]);
     let report = folder.join("report.xml");
     let files: Vec<String> =
         ["1.txt", "2.txt", "3.txt"].map(|name| folder.join(name).to_string_lossy().into_owned()).to_vec();
@@ -131,10 +131,11 @@ fn a_junit_report_has_a_case_a_file() {
     let output = call(&args.each_ref().map(String::as_str));
     assert_eq!(output.status.code(), Some(2));
     let xml = fs::read_to_string(&report).expect("it was written");
-    assert!(xml.contains("tests=\"3\" failures=\"1\" errors=\"1\""), "{xml}");
+    assert!(xml.contains("tests=\"3\" skipped=\"0\" failures=\"1\" errors=\"1\""), "{xml}");
     assert_eq!(xml.matches("<testcase ").count(), 3, "{xml}");
     assert!(xml.contains("<failure message=\"declared to hold, but broken: line 6, “host everyone is c”"), "{xml}");
-    assert!(xml.contains("No line starts with “nonsense”"), "{xml}");
+    assert!(xml.contains("No line starts with “nonsense&lt;more&gt;&amp;"), "{xml}");
+    assert!(!xml.contains(['\u{1}', '\u{ffff}']), "XML has no such characters: {xml}");
     assert!(!xml.contains("<more>"), "what is in a script is no markup: {xml}");
 }
 
@@ -430,6 +431,13 @@ fn one_script_is_shown_broken_and_mended_and_the_prose_has_to_say_so() {
         let found = woven(prose, options);
         assert!(found.0 == Some(status) && found.1.contains(words), "{prose} {options}: {found:?}");
     }
+}
+
+#[test]
+fn the_text_around_a_block_is_not_normalised() {
+    let text =
+        figure("--blocks", &format!("Ai\u{308}cha\r\n\n> ```consensus-lab\n> {}```\n", GOOD.replace('\n', "\n> ")));
+    assert!(text.starts_with("Ai\u{308}cha\r\n\n> <div"), "{text}");
 }
 
 #[test]

@@ -1,15 +1,15 @@
 //! What became of each scenario file: a file's text comes in, a [`Report`] goes out, as a line for people, as a JSON
 //! object or as a case of a JUnit report.
 
-use std::fmt::Write as _;
 use std::path::Path;
 
+use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
 use super::files::composed;
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
-use super::{Context, Done, SEED, tables};
+use super::{Context, Done, NAME, SEED, tables};
 use consensus_lab::scenario::{Diagnostic, Fix, Measured, Scenario, Verdict, measure};
 use consensus_lab::view::Outcome;
 
@@ -224,48 +224,21 @@ pub fn to_json(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("texts, numbers and lists always have a JSON form")
 }
 
-/// A JUnit report, as Jenkins, GitLab and others read it: a case a file. A mistake in a script is an error, an outcome
-/// that is not the declared one a failure.
+/// A JUnit report with one test case per file. An invalid script is an error, and a wrong outcome is a failure.
 pub fn junit(reports: &[Report]) -> String {
-    let count = |done: Done| reports.iter().filter(|report| report.done == done).count();
-    let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    // Writing to a string cannot fail.
-    let _ = writeln!(
-        xml,
-        "<testsuite name=\"consensus-lab\" tests=\"{}\" failures=\"{}\" errors=\"{}\">",
-        reports.len(),
-        count(Done::Failed),
-        count(Done::Mistaken),
-    );
+    // XML forbids these two characters, and quick-junit lets them through.
+    let valid = |text: &str| text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
+    let mut suite = TestSuite::new(NAME);
     for report in reports {
-        let class = report.outcome.as_ref().map_or("script", |played| played.scenario.module.protocol);
-        let _ = write!(xml, "  <testcase classname=\"{}\" name=\"{}\"", escaped(class), escaped(&report.file));
-        let words = escaped(&report.words());
-        let _ = match report.done {
-            Done::Passed => writeln!(xml, "/>"),
-            Done::Failed => writeln!(xml, "><failure message=\"{words}\"/></testcase>"),
-            Done::Mistaken => writeln!(xml, "><error message=\"{words}\"/></testcase>"),
+        let mut status = match report.done {
+            Done::Passed => TestCaseStatus::success(),
+            Done::Failed => TestCaseStatus::non_success(NonSuccessKind::Failure),
+            Done::Mistaken => TestCaseStatus::non_success(NonSuccessKind::Error),
         };
+        status.set_message(valid(&report.words()));
+        let mut case = TestCase::new(valid(&report.file), status);
+        case.set_classname(report.outcome.as_ref().map_or("script", |played| played.scenario.module.protocol));
+        suite.add_test_case(case);
     }
-    xml.push_str("</testsuite>\n");
-    xml
-}
-
-/// A text as the value of an XML attribute. Characters that XML does not have become a replacement character.
-fn escaped(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            '\n' | '\r' | '\t' => {
-                let _ = write!(out, "&#{};", u32::from(c));
-            }
-            c if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') => out.push('\u{fffd}'),
-            c => out.push(c),
-        }
-    }
-    out
+    quick_junit::Report::new(NAME).add_test_suite(suite).to_string().expect("writing to a string cannot fail")
 }

@@ -1,4 +1,5 @@
-//! A text in Markdown with scripts in it: each fenced block of the language `consensus-lab` is drawn, all else stays.
+//! Replaces each fenced block of the language `consensus-lab` in a Markdown document by its figure. All other lines
+//! stay byte for byte.
 //!
 //! ```text
 //! ~~~consensus-lab at=first-failure view=picture
@@ -9,11 +10,13 @@
 //!
 //! What the prose since the last figure says of the run's verdict has to be so.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::mem;
 use std::path::Path;
 
 use consensus_lab::scenario::Diagnostic;
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::super::system::cannot_read;
 use super::figure::FigureError;
@@ -21,78 +24,90 @@ use super::{Context, FigureOptions, draw};
 
 const LANGUAGE: &str = "consensus-lab";
 
-/// The opening of a fenced block: its indent, the sign and how often it stands there, and what stands behind.
-struct Fence<'t> {
-    indent: usize,
-    sign: char,
-    length: usize,
-    info: &'t str,
+/// A fenced code block of any language.
+struct Block {
+    /// How many lines it takes, with its fences.
+    lines: usize,
+    info: String,
+    content: String,
 }
 
-fn fence(line: &str) -> Option<Fence<'_>> {
-    let rest = line.trim_start_matches(' ');
-    let sign = rest.chars().next().filter(|sign| "`~".contains(*sign))?;
-    let info = rest.trim_start_matches(sign);
-    let length = rest.len() - info.len();
-    let is_fence = length >= 3 && !(sign == '`' && info.contains('`'));
-    is_fence.then(|| Fence { indent: line.len() - rest.len(), sign, length, info: info.trim() })
-}
-
-impl Fence<'_> {
-    fn is_closed_by(&self, line: &str) -> bool {
-        fence(line).is_some_and(|end| end.sign == self.sign && end.length >= self.length && end.info.is_empty())
+/// The fenced blocks that CommonMark finds in `text`, by the index of their first line, counted from `first_line`.
+fn parse_blocks(text: &str, first_line: usize) -> BTreeMap<usize, Block> {
+    let line_ends: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
+    let line_of = |offset: usize| line_ends.partition_point(|end| *end < offset);
+    let mut blocks = BTreeMap::new();
+    let mut events = Parser::new(text).into_offset_iter();
+    while let Some((event, range)) = events.next() {
+        let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else { continue };
+        let mut content = String::new();
+        while let Some((Event::Text(text), _)) = events.next() {
+            content.push_str(&text);
+        }
+        let (first, last) = (line_of(range.start), line_of(range.end - 1));
+        blocks.insert(first_line + first, Block { lines: last - first + 1, info: info.to_string(), content });
     }
+    blocks
 }
 
-/// The text with its figures. `asked` is what a block wants that does not say otherwise; `folder`: where the files lie
-/// that blocks name.
+/// The block that the first line opens if its context is ignored. CommonMark sees no fence directly below an HTML tag
+/// or in an indented admonition, but site generators do, and a block that is missed would go unchecked.
+fn parse_block_alone(lines: &[&str]) -> Option<Block> {
+    let fence = lines[0].trim_start_matches(' ');
+    if !fence.starts_with("```") && !fence.starts_with("~~~") {
+        return None;
+    }
+    let indent = &lines[0][..lines[0].len() - fence.len()];
+    let dedented = lines.iter().map_while(|line| line.strip_prefix(indent).or(line.trim().is_empty().then_some("\n")));
+    parse_blocks(&dedented.collect::<String>(), 0).remove(&0)
+}
+
+/// The document with its figures. `asked` has the defaults for a block's options, and `src=` is relative to `folder`.
 ///
 /// # Errors
-/// All blocks that have no figure: the line of each, from 1, and why.
+/// Every block that has no figure, with its line number.
 pub fn weave(
     cx: &Context,
     text: &str,
     asked: &FigureOptions,
     folder: &Path,
 ) -> Result<String, Vec<(usize, FigureError)>> {
-    let mut out = String::with_capacity(text.len());
-    let mut refusals = Vec::new();
-    let mut prose = String::new();
-    let mut lines = (1..).zip(text.split_inclusive('\n'));
-    while let Some((number, line)) = lines.next() {
-        let Some(open) = fence(line.trim_end()) else {
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    let mut blocks = parse_blocks(text, 0);
+    let (mut out, mut prose, mut refusals) = (String::new(), String::new(), Vec::new());
+    let mut next = 0;
+    while let Some(line) = lines.get(next) {
+        let first = next;
+        let block = if let Some(block) = blocks.remove(&first) {
+            block
+        } else if let Some(block) = parse_block_alone(&lines[first..]) {
+            // The first parse may have taken this block's closing fence for an opening one.
+            let end = first + block.lines;
+            blocks = parse_blocks(&lines[end..].concat(), end);
+            block
+        } else {
             out.push_str(line);
             prose.push_str(line);
+            next += 1;
             continue;
         };
-        let words = open.info.split(|sign: char| sign.is_whitespace() || "{}".contains(sign));
+        next += block.lines;
+        let words = block.info.split(|sign: char| sign.is_whitespace() || "{}".contains(sign));
         let mut words = words.filter(|word| !word.is_empty());
-        let is_ours = words.next().is_some_and(|word| word.trim_start_matches('.') == LANGUAGE);
-        if !is_ours {
-            out.push_str(line);
-        }
-        let mut script = String::new();
-        for (_, line) in lines.by_ref() {
-            let is_end = open.is_closed_by(line.trim_end());
-            if !is_ours {
-                out.push_str(line);
-            } else if !is_end {
-                let indent = line.len() - line.trim_start_matches(' ').len();
-                script.push_str(&line[indent.min(open.indent)..]);
-            }
-            if is_end {
-                break;
-            }
-        }
-        if !is_ours {
+        if words.next().is_none_or(|word| word.trim_start_matches('.') != LANGUAGE) {
+            out.extend(lines[first..next].iter().copied());
             continue;
         }
-        match figure_of(cx, words, &script, &mem::take(&mut prose), asked.clone(), folder) {
+        match figure_of(cx, words, &block.content, &mem::take(&mut prose), asked.clone(), folder) {
             Ok(figure) => {
-                let indent = " ".repeat(open.indent);
-                figure.lines().for_each(|line| out.extend([&indent, line, "\n"]));
+                // The figure stays in the block's quotes and list items; only its first line has their bullets.
+                let mut prefix = line.split(['`', '~']).next().unwrap_or_default().to_owned();
+                for line in figure.lines() {
+                    out.extend([&prefix, line, "\n"]);
+                    prefix = prefix.replace(|sign| sign != '>' && sign != '\t', " ");
+                }
             }
-            Err(refusal) => refusals.push((number, refusal)),
+            Err(refusal) => refusals.push((first + 1, refusal)),
         }
     }
     if refusals.is_empty() { Ok(out) } else { Err(refusals) }
@@ -142,6 +157,54 @@ mod tests {
         let (figure, after) = after.split_once("</div>\n\n").expect("the figure has an end");
         assert_eq!((before, after), ("# Hosts\n\n", "```text\n~~~consensus-lab\n```\nEnd"));
         assert!(!figure.contains("\n\n") && figure.contains("protocol watercraft&#10;&#10;nodes"), "{figure}");
+    }
+
+    /// Text before the block, the prefix of its first line and of its other lines, and text after it.
+    const PLACES: [[&str; 4]; 9] = [
+        ["> Quote\n", "> ", "> ", ">\n> More\n"],
+        ["", "- ", "  ", "- Next\n"],
+        ["9. Item\n\n", "   ", "   ", "\n   More\n"],
+        ["", "> 10. > ", ">     > ", "\nEnd"],
+        ["- Item\n", "  * ", "    ", ""],
+        ["Windows\r\n\r\n", "", "", "\r\nEnd \t\r\n"],
+        ["!!! note\n", "    ", "    ", "\nEnd\n"],
+        ["!!! note\n\n", "    ", "    ", "\nEnd\n"],
+        ["<details>\n", "", "", "</details>\n"],
+    ];
+
+    fn placed(text: &str, [before, first, rest, after]: [&str; 4]) -> String {
+        let prefixes = std::iter::once(first).chain(std::iter::repeat(rest));
+        let lines: String = prefixes.zip(text.lines()).map(|(prefix, line)| format!("{prefix}{line}\n")).collect();
+        format!("{before}{lines}{after}")
+    }
+
+    #[test]
+    fn a_nested_block_is_drawn_in_its_place_and_checked() {
+        let block = format!("```consensus-lab at=end\n{SCRIPT}```\n");
+        let figure = woven(&block).expect("the run is as it says");
+        for place in PLACES {
+            // The second block shows that the first one's end was found.
+            let document =
+                |first: &str, second: &str| format!("{}\n\n{}", placed(first, place), placed(second, PLACES[0]));
+            assert_eq!(woven(&document(&block, &block)).ok(), Some(document(&figure, &figure)), "{place:?}");
+            let refusals = woven(&placed(&block.replace("is b", "is c"), place)).expect_err("c is no host");
+            let line = place[0].lines().count() + 1;
+            assert!(matches!(refusals[..], [(at, FigureError::Untrue(_))] if at == line), "{place:?}");
+        }
+    }
+
+    #[test]
+    fn a_block_inside_another_block_is_left_alone() {
+        for place in PLACES {
+            let text = placed("````markdown\n```consensus-lab\nnonsense\n```\n````\n", place);
+            assert_eq!(woven(&text).ok(), Some(text));
+        }
+    }
+
+    #[test]
+    fn an_unclosed_block_ends_with_its_quote() {
+        let text = placed(&format!("```consensus-lab\n{SCRIPT}"), ["", "> ", "> ", "End\n"]);
+        assert!(woven(&text).expect("the run is as it says").ends_with("</div>\nEnd\n"));
     }
 
     #[test]

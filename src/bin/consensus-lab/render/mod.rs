@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use consensus_lab::scenario::Diagnostic;
 
-use super::files::read_file;
+use super::files::{composed, read_verbatim};
 use super::{CallError, Context, Done, SEED, args};
 use figure::{Figure, FigureError, Moment};
 
@@ -151,6 +151,7 @@ fn draw(cx: &Context, script: &str, asked: &FigureOptions, prose: &str) -> Resul
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", asked.view().word());
         return Err(Diagnostic::plain(words).into());
     }
+    let script = &composed(script);
     let switched = asked.rules.as_deref().map(|rules| switched::script(cx, script, rules)).transpose()?;
     let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &asked.moments, asked.seed)?;
     claim::check(prose, &figure)?;
@@ -183,7 +184,7 @@ pub struct Render {
 impl Render {
     /// Prints the figure, or says on the error output what is wrong with it.
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
-        let text = read_file(&self.path)?;
+        let text = read_verbatim(&self.path)?;
         let name = self.path.display().to_string();
         let folder = self.path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
