@@ -8,6 +8,7 @@ mod branch_progress;
 pub mod checker;
 mod clients;
 mod compat;
+pub mod figure;
 pub mod frame;
 #[cfg(feature = "search")]
 pub mod itf;

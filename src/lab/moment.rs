@@ -19,7 +19,7 @@ pub enum Moment {
     Frame(usize),
     /// `250ms`, `4.2s` or `3min`: the last frame not later than this virtual time, in milliseconds.
     Time(u64),
-    /// `when role some is leader`: the first frame that this query matches.
+    /// `when role some is leader`: the first frame at which this condition holds.
     When(String),
 }
 

@@ -69,7 +69,7 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Done, CallErro
     }
     let stop = Interrupt::catch()?;
     let known = hunt(cx, &asked, &stop)?;
-    let words = words_of(&known);
+    let words = known.summary();
     let found = known.found.as_ref();
     if find.is_json {
         let lines = found.map(|found| found.lines.iter().map(|line| line.words.as_str()).collect());
@@ -107,60 +107,6 @@ pub fn hunt(cx: &Context, asked: &Asked, stop: &Interrupt) -> Result<Known, Call
     let mut hunt = cx.hunt(asked).map_err(|diagnostic| CallError::Usage(diagnostic.to_string()))?;
     while !stop.is_requested() && !hunt.advance() {}
     Ok(hunt.known())
-}
-
-/// What is known, for people.
-pub fn words_of(known: &Known) -> String {
-    let Known { scope, states, proved_lines, runs, interventions, others, .. } = known;
-    let lines = known.found.as_ref().map_or(0, |found| found.lines.len());
-    let property = known.found.as_ref().and_then(|found| found.property);
-    let length = if lines == 1 { "1 line".to_owned() } else { format!("{lines} lines") };
-    let what = match property {
-        Some(property) => format!("{property} breaks after {length}"),
-        None => format!("It comes to that after {length}"),
-    };
-    let met = met_words(&known.met);
-    let whatever = if *others > 0 { format!("; {others} break it whatever the rule") } else { String::new() };
-    let disturbed = match (runs, interventions) {
-        (0, _) => String::new(),
-        (_, 0) => format!("; none in {runs} disturbed runs{whatever}"),
-        _ => format!("; none in {runs} disturbed runs, all with up to {interventions} interventions{whatever}"),
-    };
-    let disturbed = match (known.moves, known.later_openings) {
-        (0, _) => disturbed,
-        (moves, 0) => format!("{disturbed}; none in {moves} random moves"),
-        (moves, later) => format!("{disturbed}; none in {moves} random moves, also from {later} later openings"),
-    };
-    match known.ending {
-        Ending::Shortest => format!("{what}: shortest within {scope} ({states} states)"),
-        Ending::Fewest if lines == 0 => {
-            format!("{} breaks by itself: fewest ({runs} runs{whatever})", property.unwrap_or_default())
-        }
-        Ending::Fewest => format!("{what}: fewest ({runs} runs{whatever})"),
-        Ending::Short if known.found.iter().flat_map(|found| &found.lines).all(|line| line.before.is_none()) => {
-            format!("{what}: short; none with up to {interventions} interventions ({runs} runs{whatever})")
-        }
-        Ending::Short => {
-            format!("{what}: short; none with up to {proved_lines} lines within {scope} ({states} states)")
-        }
-        Ending::None => format!("none at all within {scope} ({states} states: {met}){disturbed}"),
-        Ending::NoneUpTo => match known.proved_steps {
-            Some(steps) => format!(
-                "none with up to {steps} of {scope} and any deliveries ({states} states: {met}); \
-                 beyond nothing is known{disturbed}"
-            ),
-            None => format!(
-                "none up to {proved_lines} lines within {scope} ({states} states: {met}); \
-                 beyond nothing is known{disturbed}"
-            ),
-        },
-        Ending::NothingToSee => {
-            format!("nothing to see within {scope}: nobody ever led or committed anything ({states} states){disturbed}")
-        }
-        Ending::Fault => {
-            "The run does otherwise than the search did. This is a fault of the checker: please report it.".to_owned()
-        }
-    }
 }
 
 /// Searches as each script asks, and compares what is found with what it expects.
@@ -215,7 +161,7 @@ fn check_one(cx: &Context, text: &str) -> Result<Result<(bool, String), Diagnost
     };
     let conclusion = finish(&mut *search)?;
     let known = Known::of(&*search, scope);
-    let (words, lines) = (words_of(&known), known.found.as_ref().map(|found| found.lines.len() as u32));
+    let (words, lines) = (known.summary(), known.found.as_ref().map(|found| found.lines.len() as u32));
     Ok(Ok(match expected {
         Some(Shortest::Lines(expected)) if conclusion != Conclusion::Shortest || lines != Some(expected) => {
             (false, format!("expected shortest {expected}: {words}"))
@@ -246,13 +192,6 @@ fn finish(search: &mut dyn Searcher) -> Result<Conclusion, CallError> {
             return Ok(search.judge());
         }
     }
-}
-
-/// What the states had in them: where nobody led, it is no news that no leader did wrong.
-fn met_words(met: &Met) -> String {
-    let leaders = if met.leaders { "leaders" } else { "no leader" };
-    let restarts = if met.restarts { ", restarts" } else { "" };
-    format!("{leaders}, terms up to {}, {} committed{restarts}", met.term_max, met.committed_max)
 }
 
 #[derive(Serialize)]

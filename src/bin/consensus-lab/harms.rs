@@ -15,7 +15,7 @@ use consensus_lab::scenario::{Scenario, measure};
 use consensus_lab::view::Rule;
 
 use super::files::{find_files, read_file};
-use super::find::{hunt, words_of};
+use super::find::hunt;
 use super::search_options::SearchOptions;
 use super::system::{Interrupt, cannot_write};
 use super::{CallError, Context, Done, SEED};
@@ -120,7 +120,7 @@ fn harm_of(
     let Some(found) = &known.found else { return Ok(None) };
     let name = format!("{protocol}/{id}.txt");
     write_file(&harms.folder.join(&name), &found.script)?;
-    let (property, lines, words) = (found.property.unwrap_or_default(), found.lines.len(), words_of(&known));
+    let (property, lines, words) = (found.property.unwrap_or_default(), found.lines.len(), known.summary());
     let proof = words.split_once(": ").map_or(words.as_str(), |(_, proof)| proof);
     Ok(Some(format!("| [`{id}`]({name}) | {title} | `{property}` | {lines} | {proof} | {} |", known.opening)))
 }

@@ -1,10 +1,9 @@
 //! What a document shows of a run: a script and moments come in, the shapes that the page draws from go out.
 
 use std::collections::BTreeSet;
-use std::str::FromStr;
 
-use consensus_lab::lab::{Lab, Limits, Progress, Unit};
-use consensus_lab::node::{read_duration_ms, write_duration_ms};
+use consensus_lab::lab::{Lab, Limits, Moment, Progress, Unit};
+use consensus_lab::node::write_duration_ms;
 use consensus_lab::scenario::{Diagnostic, Measured, Scenario, measure};
 use consensus_lab::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, StoryLine};
 use serde::Serialize;
@@ -22,36 +21,6 @@ const MESSAGES_MAX: usize = 200;
 pub const STORY_LINES_MAX: usize = 40;
 /// A table with more columns than this beside the nodes' names is wide, the page's too.
 const WIDE_COLUMNS: usize = 7;
-
-/// Where to look.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
-    /// Where a reader begins who wants no other: all nodes run and one leads.
-    Opening,
-    FirstFailure,
-    End,
-    Frame(usize),
-    Time(u64),
-}
-
-impl FromStr for Moment {
-    type Err = String;
-
-    fn from_str(word: &str) -> Result<Self, String> {
-        let number = word.parse().map(Moment::Frame).ok();
-        let named = match word {
-            "opening" => Some(Moment::Opening),
-            "first-failure" => Some(Moment::FirstFailure),
-            "end" => Some(Moment::End),
-            _ => None,
-        };
-        let expected = "expected a frame, a time like 4s, opening, first-failure or end";
-        named
-            .or(number)
-            .or_else(|| read_duration_ms(word).map(Moment::Time))
-            .ok_or_else(|| format!("“{word}” is no moment: {expected}."))
-    }
-}
 
 /// Why there is no figure.
 #[derive(Debug)]
@@ -120,7 +89,7 @@ impl Figure {
         let mut lab = cx.open(text, Some(&seed.to_string()))?;
         let limits = Limits { until_ms: scenario.end_ms(), events_max: FRAMES_MAX };
         while lab.run(limits)? == Progress::Behind {}
-        let frames = moments.iter().map(|moment| frame_of(&mut *lab, *moment, scenario.end_ms()));
+        let frames = moments.iter().map(|moment| frame_of(&mut *lab, moment, scenario.end_ms()));
         let frames = frames.collect::<Result<BTreeSet<usize>, _>>()?;
         let mut seen: Vec<Seen> = Vec::new();
         for frame in frames.iter().copied() {
@@ -213,10 +182,10 @@ fn claim_of(scenario: &Scenario, measured: &Measured) -> Option<String> {
 }
 
 /// The frame of a moment.
-fn frame_of(lab: &mut dyn Lab, moment: Moment, end_ms: u64) -> Result<usize, FigureError> {
+fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, FigureError> {
     let status = lab.status();
     let untrue = |words: String| Err(FigureError::Untrue(words));
-    match moment {
+    match *moment {
         Moment::Opening => Ok(lab.opening().min(status.frames)),
         Moment::End => Ok(status.frames),
         Moment::Frame(frame) if frame > status.frames => {
@@ -236,6 +205,7 @@ fn frame_of(lab: &mut dyn Lab, moment: Moment, end_ms: u64) -> Result<usize, Fig
             first
                 .ok_or_else(|| FigureError::Untrue("There is no first failure: nothing breaks in this run.".to_owned()))
         }
+        _ => Err(Diagnostic::plain("A figure cannot be placed by a condition: give a frame or a time.").into()),
     }
 }
 
@@ -264,13 +234,5 @@ mod tests {
     fn times_read_as_on_the_page() {
         let clocks = [4_120.0, 123_560.0, 3_600_000.0, 4_500_000.0].map(clock);
         assert_eq!(clocks, ["4.12 s", "2 min 03.5 s", "1 h", "1 h 15 min"]);
-    }
-
-    #[test]
-    fn a_moment_is_a_frame_a_time_or_a_word() {
-        let moments = ["37", "4s", "1.5s", "first-failure"].map(str::parse);
-        let wanted = [Moment::Frame(37), Moment::Time(4_000), Moment::Time(1_500), Moment::FirstFailure];
-        assert_eq!(moments, wanted.map(Ok));
-        assert!("soon".parse::<Moment>().is_err_and(|words| words.contains("“soon” is no moment")));
     }
 }

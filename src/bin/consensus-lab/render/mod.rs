@@ -6,12 +6,9 @@
 
 mod blocks;
 mod claim;
+mod document;
 mod figure;
-mod html;
-mod markdown;
-mod markup;
 mod mdbook;
-mod svg;
 mod switched;
 
 use std::fs;
@@ -19,11 +16,12 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
+use consensus_lab::lab::{BareNumber, Moment};
 use consensus_lab::scenario::Diagnostic;
 
 use super::files::{composed, read_verbatim};
 use super::{CallError, Context, Done, SEED, args};
-use figure::{Figure, FigureError, Moment};
+use figure::{Figure, FigureError};
 
 pub use mdbook::Book;
 
@@ -89,7 +87,10 @@ fn moments(list: &str) -> Result<Vec<Moment>, String> {
     if list.split(',').count() > MOMENTS_MAX {
         return Err(format!("Choose at most {MOMENTS_MAX} frames."));
     }
-    list.split(',').map(|moment| moment.trim().parse()).collect()
+    let expected = "expected a frame, a time like 4s, opening, first-failure or end";
+    let parse =
+        |text| Moment::parse(text, BareNumber::Frame).ok_or_else(|| format!("“{text}” is no moment: {expected}."));
+    list.split(',').map(str::trim).map(parse).collect()
 }
 
 fn rules(list: &str) -> Result<String, String> {
@@ -156,9 +157,9 @@ fn draw(cx: &Context, script: &str, asked: &FigureOptions, prose: &str) -> Resul
     let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &asked.moments, asked.seed)?;
     claim::check(prose, &figure)?;
     match asked.form {
-        Form::Html => Ok(html::html(&figure, asked)),
-        Form::Markdown => Ok(markdown::markdown(&figure)),
-        Form::Svg => Ok(svg::file(&figure, asked.view())),
+        Form::Html => Ok(document::html(&figure, asked)),
+        Form::Markdown => Ok(document::markdown(&figure)),
+        Form::Svg => Ok(document::svg(&figure, asked.view())),
         Form::Json => Ok(format!("{}\n", figure.json())),
     }
 }

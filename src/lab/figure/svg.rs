@@ -1,0 +1,141 @@
+//! SVG primitives, and the frames around a finished drawing. All lengths are in em.
+
+use std::fmt::Write as _;
+
+use super::escape_html;
+
+/// The reader's font is unknown, so this is the average width in a wide one.
+pub(super) const CHAR_WIDTH: f64 = 0.66;
+pub(super) const LINE: f64 = 1.45;
+pub(super) const PADDING: f64 = 0.5;
+const PX_PER_EM: f64 = 15.0;
+const CAPTION_CHARS: usize = 60;
+const MARGIN: f64 = 1.6;
+const TITLE_SIZE: f64 = 1.2;
+const SHEET_WIDTH_MIN: f64 = 26.0;
+
+pub(super) const ACCENT: &str = "#3f7fbf";
+pub(super) const FAILED: &str = "#d0453a";
+pub(super) const BOLD: &str = " font-weight=\"600\"";
+pub(super) const MUTED: &str = " font-size=\".87\" opacity=\".75\"";
+
+/// Where a drawing will be shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Style {
+    /// In a column of text, light or dark: compact, and in the colour of the surrounding text. Users commit these
+    /// figures and compare them with `render --check`, so a change to the output is a breaking change.
+    Inline,
+    /// By itself on a white background, as on a slide: wider, and with a colour for each role.
+    Standalone,
+}
+
+/// SVG elements and their size.
+#[derive(Clone, Debug)]
+pub struct Drawing {
+    pub(super) width: f64,
+    pub(super) height: f64,
+    pub(super) body: String,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Point {
+    pub x: f64,
+    pub y: f64,
+}
+
+impl Drawing {
+    /// Puts drawings below each other, each with a caption and a smaller note under it.
+    pub fn stack<'a>(parts: impl IntoIterator<Item = (Drawing, &'a str, String)>) -> Self {
+        let (mut width, mut top, mut body) = (CAPTION_CHARS as f64 * CHAR_WIDTH, 0.0, String::new());
+        for (part, caption, note) in parts {
+            let _ = write!(body, "<g transform=\"translate(0 {})\">{}</g>", round(top), part.body);
+            width = width.max(part.width);
+            top += part.height;
+            for row in wrap(caption, CAPTION_CHARS, Style::Inline) {
+                top += LINE;
+                text(&mut body, Point { x: PADDING, y: top }, "", "", &row);
+            }
+            text(&mut body, Point { x: PADDING, y: top + LINE }, "", MUTED, &note);
+            top += 2.0 * LINE;
+        }
+        Self { width: round(width), height: round(top), body }
+    }
+
+    /// An SVG file with a white background, the title above the drawing, and the caption and the run's URL below it.
+    pub fn sheet(&self, title: &str, caption: &str, url: &str) -> String {
+        let width_of = |text: &str| text.chars().count() as f64 * CHAR_WIDTH;
+        let width = self.width.max(TITLE_SIZE * width_of(title)).max(width_of(url)).max(SHEET_WIDTH_MIN);
+        let mut body = format!("<title>{}</title>", escape_html(title));
+        body +=
+            "<rect width=\"100%\" height=\"100%\" fill=\"#fff\" stroke=\"none\"/><g color=\"#111\" stroke=\"#111\">";
+        let look = format!(" font-size=\"{TITLE_SIZE}\"{BOLD}");
+        text(&mut body, Point { x: MARGIN, y: MARGIN + 0.6 }, "", &look, title);
+        let top = 2.0 * MARGIN;
+        let _ = write!(body, "<g transform=\"translate({MARGIN} {top})\">{}</g>", self.body);
+        let mut bottom = top + self.height + PADDING;
+        let rows = wrap(caption, (width / CHAR_WIDTH) as usize, Style::Standalone);
+        for row in rows.iter().map(String::as_str).chain([url]) {
+            bottom += LINE;
+            text(&mut body, Point { x: MARGIN, y: bottom }, "", " opacity=\".75\"", row);
+        }
+        body += "</g>";
+        let sheet = Self { width: round(width + 2.0 * MARGIN), height: round(bottom + MARGIN), body };
+        sheet.svg(&format!("{title}: {caption}")) + "\n"
+    }
+
+    /// An `<svg>` element on one line. `label` is its text alternative.
+    pub fn svg(&self, label: &str) -> String {
+        let Self { width, height, body } = self;
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-label=\"{}\" viewBox=\"0 0 {width} {height}\" \
+             width=\"{}\" height=\"{}\" fill=\"none\" stroke=\"currentColor\" stroke-width=\".1\" \
+             font-family=\"sans-serif\" font-size=\"1\">{body}</svg>",
+            escape_html(label),
+            (width * PX_PER_EM).round(),
+            (height * PX_PER_EM).round(),
+        )
+    }
+}
+
+/// Two decimals hide the differences between platforms' trigonometry. Adding zero turns -0 into 0.
+pub(super) fn round(value: f64) -> f64 {
+    (value * 100.0).round() / 100.0 + 0.0
+}
+
+/// The direction from one point to another, in whole degrees.
+pub(super) fn angle(from: Point, to: Point) -> f64 {
+    (to.y - from.y).atan2(to.x - from.x).to_degrees().round() + 0.0
+}
+
+pub(super) fn text(out: &mut String, at: Point, anchor: &str, attributes: &str, content: &str) {
+    let (x, y) = (round(at.x), round(at.y));
+    let anchor = if anchor.is_empty() { String::new() } else { format!(" text-anchor=\"{anchor}\"") };
+    let _ = write!(
+        out,
+        "<text x=\"{x}\" y=\"{y}\"{anchor} stroke=\"none\" fill=\"currentColor\"{attributes}>{}</text>",
+        escape_html(content)
+    );
+}
+
+pub(super) fn line(out: &mut String, from: Point, to: Point, attributes: &str) {
+    let [x1, y1, x2, y2] = [from.x, from.y, to.x, to.y].map(round);
+    let _ = write!(out, "<path d=\"M{x1} {y1}L{x2} {y2}\"{attributes}/>");
+}
+
+/// Wraps text at `chars_max` characters and at newlines. A longer word is split, except in an inline figure.
+pub(super) fn wrap(text: &str, chars_max: usize, style: Style) -> Vec<String> {
+    let word_max = if style == Style::Inline { usize::MAX } else { chars_max };
+    let mut rows: Vec<String> = Vec::new();
+    for paragraph in text.lines() {
+        let first = rows.len();
+        for word in paragraph.split_whitespace() {
+            for piece in word.chars().collect::<Vec<char>>().chunks(word_max) {
+                match rows[first..].last_mut() {
+                    Some(row) if row.chars().count() + piece.len() < chars_max => row.extend([' '].iter().chain(piece)),
+                    _ => rows.push(piece.iter().collect()),
+                }
+            }
+        }
+    }
+    rows
+}
