@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, SortedSet};
 
 use super::model::{CasRegister, Invocation, Model, Response, TextAnswered, TextAsked, TextStore};
 use super::{Judgement, Operation, judge};
@@ -87,12 +87,12 @@ struct Recorder<M: Model> {
     operations: Vec<Operation<M>>,
     open: SortedMap<u64, usize>,
     /// Those that had no effect.
-    void: Vec<usize>,
+    void: SortedSet<usize>,
 }
 
 impl<M: Model> Default for Recorder<M> {
     fn default() -> Self {
-        Self { operations: Vec::new(), open: SortedMap::new(), void: Vec::new() }
+        Self { operations: Vec::new(), open: SortedMap::new(), void: SortedSet::new() }
     }
 }
 

@@ -1,5 +1,8 @@
 //! Histories whose judgement is plain to see, and thousands that a slower judge of all orders judges too.
 
+use std::cell::Cell;
+use std::marker::PhantomData;
+
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
@@ -29,6 +32,81 @@ fn has_order(operations: &[Op], left: &[usize], stored: Option<i64>) -> bool {
 
 fn brute_force(operations: &[Op]) -> bool {
     has_order(operations, &(0..operations.len()).collect::<Vec<_>>(), None)
+}
+
+/// The most responses in any valid beginning of an order.
+fn most_responses(operations: &[Op], order: &mut Vec<usize>) -> usize {
+    let mut most = responses(operations, order);
+    for index in 0..operations.len() {
+        order.push(index);
+        if is_valid(operations, order) {
+            most = most.max(most_responses(operations, order));
+        }
+        order.pop();
+    }
+    most
+}
+
+fn responses(operations: &[Op], order: &[usize]) -> usize {
+    order.iter().filter(|index| operations[**index].returned.is_some()).count()
+}
+
+/// Whether an order has no duplicates, respects real time, and gives each operation in it its response.
+fn is_valid(operations: &[Op], order: &[usize]) -> bool {
+    let step = |stored, (position, &index): (usize, &usize)| {
+        let (operation, before) = (&operations[index], &order[..position]);
+        let precedes = |other: &usize| operations[*other].returned.is_some_and(|(_, at)| at < operation.called);
+        let is_ready = (0..operations.len()).filter(precedes).all(|other| before.contains(&other));
+        let response = operation.returned.as_ref().map(|(response, _)| response);
+        CasRegister::step(&stored, &operation.asked, response).filter(|_| is_ready && !before.contains(&index))
+    };
+    order.iter().enumerate().try_fold(None, step).is_some()
+}
+
+/// An operation whose response the checker learns only when it arrives, as during a run.
+impl Transition for Invocation {
+    type State = Option<i64>;
+    type Output = (Option<i64>, bool);
+    type Trail = ();
+
+    fn apply(&self, state: &Option<i64>) -> Option<(Option<i64>, Self::Output)> {
+        let output = match *self {
+            Self::Read => (*state, true),
+            Self::Write(_) => (None, true),
+            Self::Cas(from, _) => (None, *state == Some(from)),
+        };
+        Some((CasRegister::step(state, self, None)?, output))
+    }
+
+    fn is_read(&self) -> bool {
+        *self == Self::Read
+    }
+}
+
+/// Feeds a history to the checker without looking ahead. Lost operations are abandoned at the next response.
+fn checked_online(operations: &[Op], limits: &Limits) -> Checker<Invocation> {
+    let mut events = Vec::new();
+    for (index, operation) in operations.iter().enumerate() {
+        events.push((operation.called, index, None));
+        events.extend(operation.returned.map(|(response, at)| (at, index, Some(response))));
+    }
+    events.sort_by_key(|(at, index, _)| (*at, *index));
+    let mut checker = Checker::default();
+    let mut lost = Vec::new();
+    for (_, index, response) in events {
+        let expected = match response {
+            None => {
+                checker.invoke(index as u64, operations[index].asked, ());
+                lost.extend(operations[index].returned.is_none().then_some(index as u64));
+                continue;
+            }
+            Some(Response::Value(value)) => (value, true),
+            Some(response) => (None, response == Response::Done),
+        };
+        checker.respond(&[index as u64], &|output| *output == expected, limits);
+        lost.drain(..).for_each(|id| checker.abandon(id, limits));
+    }
+    checker
 }
 
 /// A history of a register that works: each operation takes effect at a moment between its call and its return. Of some
@@ -99,10 +177,10 @@ fn mutated(mut history: Vec<Op>, (at, what, value): (usize, u8, i64)) -> Vec<Op>
 }
 
 #[test]
-fn what_a_judge_of_all_orders_says_of_a_thousand_mutated_histories_is_said_here_too() {
+fn verdicts_and_orders_agree_with_brute_force() {
     let config = Config { cases: 3_000, failure_persistence: None, ..Config::default() };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
-    let counts = std::cell::Cell::new((0, 0));
+    let counts = Cell::new((0, 0));
     let change = (0..8_usize, 0..5_u8, 0..3_i64);
     let run = runner.run(&(good_history(), prop::collection::vec(change, 1..6)), |(good, changes)| {
         prop_assert_eq!(judge(&good), Judgement::Linearizable);
@@ -115,12 +193,63 @@ fn what_a_judge_of_all_orders_says_of_a_thousand_mutated_histories_is_said_here_
             Judgement::Broken(_) => prop_assert!(!is_good),
             Judgement::Unchecked(place) => prop_assert!(false, "not checked from {} on", place),
         }
+        let wide = Limits { steps_max: WAYS_MAX, candidates_max: WAYS_MAX, ..Limits::ONLINE };
+        let Linearization { order, .. } = linearize(&history, &wide);
+        prop_assert!(is_valid(&history, &order), "{:?}", order);
+        prop_assert_eq!(responses(&history, &order), most_responses(&history, &mut Vec::new()));
+        let online = checked_online(&history, &wide);
+        prop_assert_eq!((online.witness().is_some(), online.is_exhaustive()), (is_good, true));
+
+        // Tight limits may cost the verdict, but never make it wrong.
+        let tight = Limits { steps_max: 2, steps_after_cut_max: 1, candidates_max: 2, kinds_max: 1, ..wide };
+        let Linearization { judgement, order } = linearize(&history, &tight);
+        prop_assert!(is_valid(&history, &order), "{:?}", order);
+        prop_assert!(matches!(judgement, Judgement::Unchecked(_)) || judgement == judge(&history), "{:?}", judgement);
+        let online = checked_online(&history, &tight);
+        let is_explained = online.witness().is_some();
+        prop_assert!(is_explained == is_good || (!is_explained && !online.is_exhaustive()));
         Ok(())
     });
     run.unwrap_or_else(|failure| panic!("{failure}"));
     let (good, bad) = counts.get();
     println!("{good} mutated histories are linearizable, {bad} are not");
     assert!(good > 500 && bad > 500, "{good} are good and {bad} are bad");
+}
+
+/// A register that counts the steps it is asked for.
+struct Counted<'c>(PhantomData<&'c ()>);
+
+impl<'c> Model for Counted<'c> {
+    type Stored = Option<i64>;
+    type Invocation = (Invocation, &'c Cell<usize>);
+    type Response = Response;
+
+    fn step(stored: &Option<i64>, (asked, steps): &Self::Invocation, answer: Option<&Response>) -> Option<Option<i64>> {
+        steps.set(steps.get() + 1);
+        CasRegister::step(stored, asked, answer)
+    }
+
+    fn is_silent((asked, _): &Self::Invocation, answer: &Response) -> bool {
+        CasRegister::is_silent(asked, answer)
+    }
+}
+
+#[test]
+fn a_sequential_history_takes_a_constant_number_of_steps_per_operation() {
+    const LEN: usize = 50_000;
+    let steps = &Cell::new(0);
+    let operation = |index: usize| {
+        let value = index as i64 / 2;
+        let (asked, response) = match index % 2 {
+            0 => (Invocation::Write(value), Response::Done),
+            _ => (Invocation::Read, Response::Value(Some(value))),
+        };
+        Operation::<Counted<'_>> { asked: (asked, steps), called: 2 * index, returned: Some((response, 2 * index + 1)) }
+    };
+    let found = linearize(&(0..LEN).map(operation).collect::<Vec<_>>(), &Limits::ONLINE);
+    assert_eq!(found.judgement, Judgement::Linearizable);
+    assert!(found.order.into_iter().eq(0..LEN));
+    assert!(steps.get() <= 2 * LEN, "{} steps", steps.get());
 }
 
 fn judged(lines: &[&str]) -> Result<Judgement, FormError> {

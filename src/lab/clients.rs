@@ -1,14 +1,13 @@
-//! What clients asked and were answered: the frames of a branch come in; a card for each request goes out, with its
-//! place in the longest order that explains the answers.
-//!
-//! Requests about one key of a store are ordered: each takes effect between its call and its answer, and finds what the
-//! one before has left (Herlihy and Wing, 1990). Keys do not touch each other, so each is searched alone.
+//! The data of the Clients view: every request on a branch with its answer, and its place in the longest order that
+//! explains the answers. The order comes from the linearizability checker, which runs once per key.
 
+use std::fmt;
+use std::marker::PhantomData;
 use std::mem;
 use std::sync::Arc;
 use std::task::Poll;
 
-use crate::collections::SortedSet;
+use crate::history::{self, Judgement, Limits, Model, linearize};
 use crate::node::{Answer, NodeId, Protocol};
 use crate::scenario::Diagnostic;
 use crate::timeline::{Cursor, Position, Timeline};
@@ -17,9 +16,10 @@ use crate::world::Action;
 
 /// The most requests that are told of.
 pub const CALLS_MAX: usize = 500;
-/// The most requests about one key that are ordered, and the most ways that are looked at for it.
+/// The most operations on one key that are ordered.
 const ORDERED_MAX: usize = 64;
-const WAYS_MAX: usize = 20_000;
+/// The limits of a second search, for a key on which the first was inconclusive.
+const WIDE: Limits = Limits { steps_max: 8_192, candidates_max: 2_048, ..Limits::ONLINE };
 
 /// The requests of a branch, in the making.
 pub struct Clients<P: Protocol> {
@@ -35,6 +35,46 @@ struct Operation {
     call: usize,
     /// When the first of them was asked.
     asked_frame: usize,
+}
+
+/// One key of the protocol's store, as a model for the checker.
+struct Store<'c>(PhantomData<&'c ()>);
+
+type Held = Option<Arc<str>>;
+/// [`Exhibit::held_after`] for the request with an index.
+type HeldAfter<'c> = &'c dyn Fn(usize, Option<&str>, Option<&str>) -> Option<Held>;
+
+#[derive(Clone)]
+struct Invocation<'c> {
+    /// The index of the first equal request.
+    request: usize,
+    held_after: HeldAfter<'c>,
+}
+
+impl PartialEq for Invocation<'_> {
+    fn eq(&self, other: &Self) -> bool {
+        self.request == other.request
+    }
+}
+
+impl fmt::Debug for Invocation<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.request.fmt(f)
+    }
+}
+
+impl<'c> Model for Store<'c> {
+    type Stored = Held;
+    type Invocation = Invocation<'c>;
+    type Response = &'c str;
+
+    fn step(held: &Held, invocation: &Invocation<'c>, answer: Option<&&'c str>) -> Option<Held> {
+        (invocation.held_after)(invocation.request, held.as_deref(), answer.copied())
+    }
+
+    fn is_silent(_: &Invocation<'c>, _: &&'c str) -> bool {
+        false
+    }
 }
 
 impl<P: Exhibit> Clients<P> {
@@ -146,37 +186,22 @@ impl<P: Exhibit> Clients<P> {
         operations
     }
 
-    /// The longest order of these operations, by their places, in which each finds what the one before has left.
+    /// Indices into `operations`, in the longest order that explains their answers.
     fn longest(&self, operations: &[Operation]) -> Vec<usize> {
-        let call = |place: usize| &self.calls[operations[place].call];
-        let answered = |order: &[usize]| order.iter().filter(|place| call(**place).standing == "done").count();
-        let all = (0..operations.len()).filter(|place| call(*place).standing == "done").count();
-        let mut best: Vec<usize> = Vec::new();
-        let mut seen: SortedSet<(u64, Option<Arc<str>>)> = SortedSet::new();
-        let mut ways: Vec<(u64, Option<Arc<str>>, Vec<usize>)> = vec![(0, None, Vec::new())];
-        while let Some((done, held, order)) = ways.pop() {
-            if answered(&order) > answered(&best) {
-                best.clone_from(&order);
+        let held_after: HeldAfter<'_> = &|at, held, answer| P::held_after(&self.asked[at].1, held, answer);
+        let recorded = |operation: &Operation| {
+            let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
+            let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
+            // Within a frame, the request comes before the answers.
+            history::Operation::<Store<'_>> {
+                asked: Invocation { request, held_after },
+                called: 2 * operation.asked_frame,
+                returned: call.answered_frame.map(|frame| (&*call.answer, 2 * frame + 1)),
             }
-            if answered(&best) == all || seen.len() > WAYS_MAX {
-                break;
-            }
-            let is_left = |place: &usize| done & (1 << place) == 0;
-            // Nothing takes effect after something that was asked when its answer was there already.
-            let returned = |place: usize| call(place).answered_frame.unwrap_or(usize::MAX);
-            let first = (0..operations.len()).filter(is_left).map(returned).min().unwrap_or(0);
-            let may = |place: &usize| is_left(place) && operations[*place].asked_frame <= first;
-            // The one that was asked first is tried first.
-            for place in (0..operations.len()).rev().filter(may) {
-                let (at, done) = (operations[place].call, done | (1 << place));
-                let answer = Some(&*self.calls[at].answer).filter(|_| self.calls[at].standing == "done");
-                let Some(held) = P::held_after(&self.asked[at].1, held.as_deref(), answer) else { continue };
-                if seen.insert((done, held.clone())) {
-                    ways.push((done, held, [&order[..], &[place]].concat()));
-                }
-            }
-        }
-        best
+        };
+        let history: Vec<_> = operations.iter().map(recorded).collect();
+        let found = linearize(&history, &Limits::ONLINE);
+        if matches!(found.judgement, Judgement::Unchecked(_)) { linearize(&history, &WIDE) } else { found }.order
     }
 }
 

@@ -1,40 +1,28 @@
-//! Whether one order of the clients' requests explains all answers: requests and answers come in, a judgement goes out.
+//! Raft's linearizability property: feeds client requests and their answers to one [`Checker`] per key.
 //!
-//! Each key is judged alone (linearizability is local), and after each answer (what a longer history allows, a shorter
-//! one does). The commands of a client that numbers them take effect in that order, each once at most.
-//!
-//! Kept are the candidates in which all answers so far can be explained: what the key holds in each, and which open
-//! commands have taken effect in it. An answer lets open commands take effect, one after the other, until it fits (Wing
-//! and Gong's search, just in time as in Lowe's); candidates that come to the same are one. The search has a bound. As
-//! long as any candidate is left, the history is explained for sure; if the last one goes and the bound was met before,
-//! then nothing is known, and that is the judgement.
+//! Linearizability is local, so each key is checked alone. This module knows what the checker does not: which request
+//! an answer belongs to, that a client's numbered commands take effect in order and at most once, and that a stopped
+//! node answers nothing.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
+use crate::history::{Checker, Limits, Pending, Transition};
 use crate::node::{Answer, NodeId};
 use crate::protocol::raft::clients::reads::NOTHING;
 use crate::protocol::raft::message::Request;
 use crate::protocol::raft::storage::entry::{ClientSession, Command};
 
-/// The most candidates that are looked at for one answer.
-const LOOKS_MAX: usize = 1_024;
-/// The same, once not all candidates are known any more.
-const LOOKS_WHERE_NOT_WHOLE_MAX: usize = 128;
-/// The most candidates that are kept of a key.
-const CANDIDATES_MAX: usize = 64;
-/// The most keys that are judged, and the most clients whose requests are told apart.
+const LIMITS: Limits = Limits::ONLINE;
+/// The most keys that are checked, and the most clients whose requests are told apart.
 const KEYS_MAX: usize = 256;
-/// The most commands about a key that are open at a time, and the most kinds of commands whose outcome nobody learns.
+/// The most pending requests for one key.
 const OPEN_MAX: usize = 256;
-/// The most reads of a key that are open at a time, and the most values that the key holds while one is. A read beyond
-/// that is let go, the oldest first: until its node has answered it too, nothing is said of that node's answers to such
-/// a read.
+/// The most pending reads of one key. Beyond that the oldest is dropped, and its node's answers to reads are not
+/// checked until that node has answered the dropped read too.
 const READS_MAX: usize = 4;
-const HELD_MAX: usize = 8;
 
 type Value = Option<Arc<str>>;
 
@@ -57,53 +45,45 @@ enum Operation {
     Increase(u32),
 }
 
-impl Operation {
-    /// What the key holds afterwards; `None` for what changes nothing because it cannot be done.
-    fn after(&self, before: &Value) -> Option<Value> {
-        match self {
-            Self::Read => None,
-            Self::Write(value) => Some(Some(Arc::clone(value))),
+impl Transition for Operation {
+    type State = Value;
+    /// What the key holds afterwards.
+    type Output = Value;
+    type Trail = ();
+
+    fn apply(&self, before: &Value) -> Option<(Value, Value)> {
+        let after = match self {
+            Self::Read => before.clone(),
+            Self::Write(value) => Some(Arc::clone(value)),
             Self::Increase(by) => {
                 let number = before.as_ref().map_or(Some(0_u64), |value| value.parse().ok());
-                Some(Some(Arc::from(number?.checked_add((*by).into())?.to_string())))
+                Some(Arc::from(number?.checked_add((*by).into())?.to_string()))
             }
-        }
+        };
+        Some((after.clone(), after))
+    }
+
+    fn is_read(&self) -> bool {
+        matches!(self, Self::Read)
     }
 }
 
-/// A request that is not answered yet.
+/// Who sent a pending request, and to whom.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Open {
-    number: u64,
-    operation: Operation,
+struct Caller {
     session: Option<ClientSession>,
-    /// The nodes that may still answer it: each that was asked.
+    /// The nodes that were asked and may still answer.
     asked: Vec<NodeId>,
 }
 
-/// One candidate in which all answers can be explained.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Candidate {
-    value: Value,
-    /// The open commands that have taken effect, and what the key held then, in the order of their numbers.
-    done: Vec<(u64, Value)>,
-    /// The open reads, and all that the key held since each was asked.
-    reads: Vec<(u64, Vec<Value>)>,
-    /// How many of each kind of abandoned commands have taken effect.
-    used: Vec<u32>,
-}
+type Open = Pending<Operation, Caller>;
 
-/// What clients asked about one key.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+/// The history of one key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Register {
-    open: Vec<Open>,
-    /// Commands of whose outcome nobody will hear, and how many of each: they take effect at any time, or never.
-    abandoned: Vec<(Operation, u32)>,
-    /// How many reads were let go that a node may still answer.
-    let_go: SortedMap<NodeId, u32>,
-    candidates: Vec<Candidate>,
-    /// Whether these are all candidates.
-    is_whole: bool,
+    checker: Checker<Operation, Caller>,
+    /// How many dropped reads each node may still answer.
+    dropped_reads: SortedMap<NodeId, u32>,
 }
 
 /// A client's last command.
@@ -165,9 +145,9 @@ impl History {
         });
         self.count += 1;
         self.asked = Some(New { number: self.count, before });
-        let open = Open { number: self.count, operation, session: session.cloned(), asked: vec![node] };
-        let register = self.registers.get_or_insert_with(Arc::clone(&key), Register::new);
-        if !register.begin(open) {
+        let caller = Caller { session: session.cloned(), asked: vec![node] };
+        let register = self.registers.get_or_insert_with(Arc::clone(&key), Register::default);
+        if !register.invoke(self.count, operation, caller) {
             self.judgement = Linearizability::Unchecked(key);
         }
     }
@@ -184,24 +164,23 @@ impl History {
         let Some(register) = self.registers.get_mut(&*key).filter(|_| self.judgement == Linearizability::Holds) else {
             return;
         };
-        let is_meant = |open: &&Open| {
+        // If a node was asked the same thing twice, its answer may belong to either request.
+        let meant = register.ids(&|open| {
             open.operation == operation
-                && open.session.as_ref() == session
-                && (session.is_some() || open.asked.contains(&node))
-        };
-        // Where a node was asked the same twice, nobody can tell which of them it answers.
-        let meant: Vec<u64> = register.open.iter().filter(is_meant).map(|open| open.number).collect();
-        let is_unsure = operation == Operation::Read && register.let_go.contains_key(&node);
+                && open.caller.session.as_ref() == session
+                && (session.is_some() || open.caller.asked.contains(&node))
+        });
+        let is_unsure = operation.is_read() && register.dropped_reads.contains_key(&node);
         let Some(&number) = meant.last() else {
-            if operation == Operation::Read {
-                register.hear_of_let_go(node);
+            if operation.is_read() {
+                register.answer_dropped_read(node);
             }
             return;
         };
         match answer {
             // Nothing was done with it yet.
             Answer::Refused(_) if just_asked == Some(number) => {
-                register.forget(number);
+                register.checker.cancel(number);
                 let before = self.just_asked.take().and_then(|new| new.before);
                 match (session, before) {
                     (Some(session), Some(before)) => _ = self.clients.insert(Arc::clone(&session.client), before),
@@ -209,14 +188,15 @@ impl History {
                     (None, _) => {}
                 }
             }
-            Answer::Refused(_) => register.is_not_answered(number, node),
-            // It may be the answer to a read that was let go: whichever it is, one less is open.
-            Answer::Done(_) if is_unsure => register.forget(number),
+            Answer::Refused(_) => register.lose_answer(number, node),
+            // This may answer a dropped read. Either way, one read fewer is pending.
+            Answer::Done(_) if is_unsure => register.checker.cancel(number),
             Answer::Done(result) => {
-                let is_explained =
-                    register.explain(&meant, &operation, |after| is_result(&key, &operation, after, result));
-                if !is_explained {
-                    self.judgement = if register.is_whole {
+                let accepts = |after: &Value| is_result(&key, &operation, after, result);
+                let dropped = register.checker.respond(&meant, &accepts, &LIMITS);
+                register.count_dropped(&dropped);
+                if register.checker.witness().is_none() {
+                    self.judgement = if register.checker.is_exhaustive() {
                         Linearizability::Broken { node, request: request.clone(), result: result.clone() }
                     } else {
                         Linearizability::Unchecked(key)
@@ -232,10 +212,9 @@ impl History {
     /// A node ends: it answers nothing that it was asked.
     pub fn end(&mut self, node: NodeId) {
         for register in self.registers.values_mut() {
-            register.let_go.remove(&node);
-            let open = register.open.iter().filter(|open| open.asked.contains(&node));
-            for number in open.map(|open| open.number).collect::<Vec<_>>() {
-                register.is_not_answered(number, node);
+            register.dropped_reads.remove(&node);
+            for number in register.ids(&|open| open.caller.asked.contains(&node)) {
+                register.lose_answer(number, node);
             }
         }
     }
@@ -247,285 +226,76 @@ impl History {
             return false;
         };
         let is_same = client.serial == session.serial && client.key == *key && client.operation == *operation;
-        let register = self.registers.get_or_insert_with(Arc::clone(key), Register::new);
-        let open = register
-            .open
-            .iter_mut()
-            .find(|open| open.session.as_ref() == Some(session) && open.operation == *operation);
-        match open {
-            Some(open) => open.asked.push(node),
+        let register = self.registers.get_or_insert_with(Arc::clone(key), Register::default);
+        let equal = register.ids(&|open| open.caller.session.as_ref() == Some(session) && open.operation == *operation);
+        match equal.first().and_then(|&id| register.checker.caller_mut(id)) {
+            Some(caller) => caller.asked.push(node),
             None if is_same => {}
-            None => _ = register.kind_of(operation.clone()),
+            None => _ = register.checker.invoke_abandoned(operation.clone(), &LIMITS),
         }
         true
     }
 
     /// A client's commands take effect in the order of their numbers: what it asked before has no effect any more.
     fn go_past(&mut self, session: &ClientSession) {
-        let is_earlier = |open: &&Open| {
-            let other = open.session.as_ref();
+        let is_earlier = |open: &Open| {
+            let other = open.caller.session.as_ref();
             other.is_some_and(|other| other.client == session.client && other.serial < session.serial)
         };
         for register in self.registers.values_mut() {
-            let earlier: Vec<u64> = register.open.iter().filter(is_earlier).map(|open| open.number).collect();
-            earlier.into_iter().for_each(|number| register.end(number));
+            for id in register.ids(&is_earlier) {
+                let dropped = register.checker.expire(id, &LIMITS);
+                register.count_dropped(&dropped);
+            }
         }
     }
 }
 
 impl Register {
-    fn new() -> Self {
-        Self {
-            open: Vec::new(),
-            abandoned: Vec::new(),
-            let_go: SortedMap::new(),
-            candidates: vec![Candidate::default()],
-            is_whole: true,
+    /// The ids of the matching pending requests, oldest first.
+    fn ids(&self, matches: &dyn Fn(&Open) -> bool) -> Vec<u64> {
+        self.checker.pending().iter().filter(|open| matches(open)).map(|open| open.id).collect()
+    }
+
+    /// Adds a pending request. Returns whether there are still at most [`OPEN_MAX`].
+    fn invoke(&mut self, id: u64, operation: Operation, caller: Caller) -> bool {
+        let mut reads = self.checker.pending().iter().filter(|open| open.operation.is_read());
+        if operation.is_read()
+            && reads.clone().count() >= READS_MAX
+            && let Some(oldest) = reads.next().cloned()
+        {
+            self.checker.cancel(oldest.id);
+            self.count_dropped(&[oldest.caller]);
+        }
+        self.checker.invoke(id, operation, caller);
+        self.checker.pending().len() <= OPEN_MAX
+    }
+
+    /// Remembers that these reads are no longer checked but may still be answered.
+    fn count_dropped(&mut self, reads: &[Caller]) {
+        for node in reads.iter().flat_map(|read| &read.asked) {
+            *self.dropped_reads.get_or_insert_with(*node, || 0) += 1;
         }
     }
 
-    /// A request is open from here on. Whether there is room for it.
-    fn begin(&mut self, open: Open) -> bool {
-        if open.operation == Operation::Read {
-            let reads = || self.open.iter().filter(|open| open.operation == Operation::Read);
-            let oldest = reads().next().filter(|_| reads().count() >= READS_MAX).map(|open| open.number);
-            if let Some(oldest) = oldest {
-                self.let_go(oldest);
-                self.forget(oldest);
-            }
-            self.candidates
-                .iter_mut()
-                .for_each(|candidate| candidate.reads.push((open.number, vec![candidate.value.clone()])));
-        }
-        self.open.push(open);
-        self.open.len() <= OPEN_MAX
-    }
-
-    /// A read is not looked at any more, though it may still be answered.
-    fn let_go(&mut self, number: u64) {
-        for open in self.open.iter().filter(|open| open.number == number) {
-            open.asked.iter().for_each(|node| *self.let_go.get_or_insert_with(*node, || 0) += 1);
-        }
-    }
-
-    /// A node answers a read that was let go.
-    fn hear_of_let_go(&mut self, node: NodeId) {
-        let Some(count) = self.let_go.get_mut(&node) else { return };
+    fn answer_dropped_read(&mut self, node: NodeId) {
+        let Some(count) = self.dropped_reads.get_mut(&node) else { return };
         *count -= 1;
         if *count == 0 {
-            self.let_go.remove(&node);
+            self.dropped_reads.remove(&node);
         }
     }
 
-    /// A request that had no effect and has none.
-    fn forget(&mut self, number: u64) {
-        self.open.retain(|open| open.number != number);
-        for candidate in &mut self.candidates {
-            candidate.done.retain(|(done, _)| *done != number);
-            candidate.reads.retain(|(read, _)| *read != number);
+    /// Records that `node` will not answer a request.
+    fn lose_answer(&mut self, id: u64, node: NodeId) {
+        let Some(caller) = self.checker.caller_mut(id) else { return };
+        if let Some(index) = caller.asked.iter().position(|asked| *asked == node) {
+            caller.asked.remove(index);
         }
-        let candidates = std::mem::take(&mut self.candidates);
-        self.unite(candidates);
-    }
-
-    /// A command has taken effect by now, or never will.
-    fn end(&mut self, number: u64) {
-        let Some(operation) = self.open.iter().find(|open| open.number == number).map(|open| open.operation.clone())
-        else {
-            return;
-        };
-        let never: Vec<Candidate> =
-            self.candidates.iter().map(|candidate| candidate.clone().without(number, number)).collect();
-        self.explain(&[number], &operation, |_| true);
-        let candidates = never.into_iter().chain(std::mem::take(&mut self.candidates)).collect();
-        self.unite(candidates);
-    }
-
-    /// One that was asked will not answer.
-    fn is_not_answered(&mut self, number: u64, node: NodeId) {
-        let Some(open) = self.open.iter_mut().find(|open| open.number == number) else { return };
-        if let Some(place) = open.asked.iter().position(|asked| *asked == node) {
-            open.asked.remove(place);
+        // A command with a session may be sent again.
+        if caller.asked.is_empty() && caller.session.is_none() {
+            self.checker.abandon(id, &LIMITS);
         }
-        // A command of a known client may be sent again.
-        if open.asked.is_empty() && open.session.is_none() {
-            self.abandon(number);
-        }
-    }
-
-    /// Nobody will learn what came of a request.
-    fn abandon(&mut self, number: u64) {
-        let Some(place) = self.open.iter().position(|open| open.number == number) else { return };
-        if self.open[place].operation == Operation::Read {
-            return self.forget(number);
-        }
-        let Open { operation, .. } = self.open.remove(place);
-        let kind = self.kind_of(operation);
-        for candidate in &mut self.candidates {
-            let Some(place) = candidate.done.iter().position(|(done, _)| *done == number) else { continue };
-            candidate.done.remove(place);
-            if let Some(used) = candidate.used.get_mut(kind) {
-                *used += 1;
-            }
-        }
-        let candidates = std::mem::take(&mut self.candidates);
-        self.unite(candidates);
-    }
-
-    /// The place of a kind of abandoned commands, of which there is one more.
-    fn kind_of(&mut self, operation: Operation) -> usize {
-        let place = self.abandoned.iter().position(|(other, _)| *other == operation);
-        let place = place.unwrap_or_else(|| {
-            self.abandoned.push((operation, 0));
-            self.candidates.iter_mut().for_each(|candidate| candidate.used.push(0));
-            self.abandoned.len() - 1
-        });
-        self.abandoned[place].1 += 1;
-        place
-    }
-
-    /// Lets open commands take effect until one of these equal requests has the result that its answer tells. The last
-    /// of them is open no longer. Whether any candidate is left.
-    fn explain(&mut self, meant: &[u64], operation: &Operation, fits: impl Fn(&Value) -> bool) -> bool {
-        let Some(&last) = meant.last() else { return true };
-        // The first of several reads may have seen whatever the others may.
-        let judged = if *operation == Operation::Read { &meant[..1] } else { meant };
-        let mut left = if self.is_whole { LOOKS_MAX } else { LOOKS_WHERE_NOT_WHOLE_MAX };
-        let mut seen = Candidates::default();
-        let mut queue: VecDeque<Candidate> = std::mem::take(&mut self.candidates).into();
-        let mut explained = Vec::new();
-        while let Some(candidate) = queue.pop_front() {
-            let mut is_over = true;
-            for number in judged {
-                let (found, is_done) = candidate.outcome(*number, operation, &fits);
-                let closed = if *operation == Operation::Read { last } else { *number };
-                explained.extend(found.map(|candidate| candidate.without(closed, last)));
-                is_over &= is_done;
-            }
-            if is_over {
-                continue;
-            }
-            let mut is_cut = false;
-            for next in self.next_candidates(&candidate).filter(|next| seen.admits(next)) {
-                is_cut = left == 0;
-                if is_cut {
-                    break;
-                }
-                left -= 1;
-                queue.push_back(next);
-            }
-            self.is_whole &= !is_cut;
-        }
-        self.open.retain(|open| open.number != last);
-        self.unite(explained);
-        !self.candidates.is_empty()
-    }
-
-    /// What may happen before a request takes effect: that another does.
-    fn next_candidates(&self, candidate: &Candidate) -> impl Iterator<Item = Candidate> {
-        let is_open = move |open: &&Open| candidate.done.binary_search_by_key(&open.number, |(done, _)| *done).is_err();
-        let of_open = self.open.iter().filter(is_open).filter_map(|open| {
-            let mut next = candidate.moved(open.operation.after(&candidate.value)?);
-            let place = next.done.partition_point(|(done, _)| *done < open.number);
-            next.done.insert(place, (open.number, next.value.clone()));
-            Some(next)
-        });
-        let of_abandoned = self.abandoned.iter().enumerate().filter_map(|(kind, (operation, count))| {
-            let is_left = candidate.used.get(kind).is_some_and(|used| used < count);
-            let mut next = candidate.moved(operation.after(&candidate.value).filter(|_| is_left)?);
-            *next.used.get_mut(kind)? += 1;
-            Some(next)
-        });
-        of_open.chain(of_abandoned)
-    }
-
-    /// Keeps these candidates, each once, and none that leaves less open than another.
-    fn unite(&mut self, mut candidates: Vec<Candidate>) {
-        let long = |candidate: &Candidate| {
-            candidate.reads.iter().find(|(_, held)| held.len() > HELD_MAX).map(|(read, _)| *read)
-        };
-        while let Some(read) = candidates.iter().find_map(long) {
-            self.let_go(read);
-            self.open.retain(|open| open.number != read);
-            candidates.iter_mut().for_each(|candidate| candidate.reads.retain(|(other, _)| *other != read));
-        }
-        let mut seen = Candidates::default();
-        self.candidates = candidates.into_iter().filter(|candidate| seen.admits(candidate)).collect();
-        if self.candidates.len() > CANDIDATES_MAX {
-            self.candidates.truncate(CANDIDATES_MAX);
-            self.is_whole = false;
-        }
-        // What nobody can tell apart any more need not be remembered: kinds that no candidate has left.
-        if self.abandoned.len() > OPEN_MAX {
-            self.is_whole = false;
-            self.abandoned.remove(0);
-            self.candidates.iter_mut().for_each(|candidate| _ = candidate.used.remove(0));
-        }
-    }
-}
-
-impl Candidate {
-    /// The candidate if this request gets such an answer in it; and whether more cannot come of it.
-    fn outcome(&self, number: u64, operation: &Operation, fits: impl Fn(&Value) -> bool) -> (Option<Self>, bool) {
-        if *operation == Operation::Read {
-            let held = |reads: &(u64, Vec<Value>)| reads.0 == number && reads.1.iter().any(&fits);
-            let is_held = self.reads.iter().any(held);
-            return (is_held.then(|| self.clone()), is_held);
-        }
-        match self.done.iter().find(|(done, _)| *done == number) {
-            Some((_, after)) => (fits(after).then(|| self.clone()), true),
-            None => (operation.after(&self.value).filter(fits).map(|after| self.moved(after)), false),
-        }
-    }
-
-    /// The candidate without what it tells of a request. An equal command that was asked last takes its number.
-    fn without(mut self, number: u64, last: u64) -> Self {
-        self.done.retain(|(done, _)| *done != number);
-        self.reads.retain(|(read, _)| *read != number);
-        if let Some(place) = self.done.iter().position(|(done, _)| *done == last) {
-            let (_, after) = self.done.remove(place);
-            let place = self.done.partition_point(|(done, _)| *done < number);
-            self.done.insert(place, (number, after));
-        }
-        self
-    }
-
-    /// The candidate with the key holding something else now.
-    fn moved(&self, value: Value) -> Self {
-        let mut candidate = self.clone();
-        for (_, held) in &mut candidate.reads {
-            if let Err(place) = held.binary_search(&value) {
-                held.insert(place, value.clone());
-            }
-        }
-        candidate.value = value;
-        candidate
-    }
-
-    /// Whether whatever can come of another candidate can come of this one, where both stand the same.
-    fn covers(&self, other: &Self) -> bool {
-        let has_used_less = self.used.iter().zip(&other.used).all(|(own, theirs)| own <= theirs);
-        let mut reads = self.reads.iter().zip(&other.reads);
-        has_used_less && reads.all(|((_, own), (_, theirs))| theirs.iter().all(|held| own.binary_search(held).is_ok()))
-    }
-}
-
-/// What the key holds, and which open commands have taken effect.
-type Standing = (Value, Vec<(u64, Value)>);
-
-/// Candidates that were seen, by how they stand.
-#[derive(Default)]
-struct Candidates(SortedMap<Standing, Vec<Candidate>>);
-
-impl Candidates {
-    /// Whether a candidate is new: none that stands the same leaves as much open.
-    fn admits(&mut self, candidate: &Candidate) -> bool {
-        let known = self.0.get_or_insert_with((candidate.value.clone(), candidate.done.clone()), Vec::new);
-        let is_new = !known.iter().any(|known| known.covers(candidate));
-        if is_new {
-            known.push(candidate.clone());
-        }
-        is_new
     }
 }
 
@@ -552,8 +322,7 @@ pub fn key_of(request: &Request) -> Option<Arc<str>> {
 /// What the key holds after a request that finds it so; `None` where it cannot have this answer.
 pub fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Value> {
     let (key, operation, _) = parts(request)?;
-    let held: Value = held.map(Arc::from);
-    let after = if operation == Operation::Read { held } else { operation.after(&held)? };
+    let (after, _) = operation.apply(&held.map(Arc::from))?;
     answer.is_none_or(|result| is_result(&key, &operation, &after, result)).then_some(after)
 }
 

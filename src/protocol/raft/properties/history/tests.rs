@@ -219,7 +219,7 @@ fn lost_commands_of_one_kind_are_no_burden() {
 
 #[test]
 fn so_many_lost_commands_are_told_apart_and_no_more() {
-    for (count, expected) in [(OPEN_MAX, "broken"), (OPEN_MAX + 1, "unchecked")] {
+    for (count, expected) in [(LIMITS.kinds_max, "broken"), (LIMITS.kinds_max + 1, "unchecked")] {
         let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value}")).collect();
         let lines: Vec<&str> = writes.iter().flat_map(|line| [&**line, "a ends"]).chain(["b: write x=right"]).collect();
         assert_eq!(fate(&lines, "b: write x=right -> x=wrong"), expected, "{count} kinds");
@@ -229,7 +229,7 @@ fn so_many_lost_commands_are_told_apart_and_no_more() {
 #[test]
 fn so_many_candidates_are_kept_and_no_more() {
     // Each of the open writes may have come before the answered one or not.
-    let open = CANDIDATES_MAX.ilog2();
+    let open = LIMITS.candidates_max.ilog2();
     for (count, expected) in [(open, "broken"), (open + 1, "unchecked")] {
         let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value}")).collect();
         let mut lines: Vec<&str> = writes.iter().map(|line| &**line).collect();
@@ -241,7 +241,7 @@ fn so_many_candidates_are_kept_and_no_more() {
 #[test]
 fn a_read_is_judged_until_the_key_has_held_too_much_meanwhile() {
     // It holds nothing at first, and what the open write brings at any time: both count too.
-    for (count, expected) in [(HELD_MAX - 2, "broken"), (HELD_MAX - 1, "holds")] {
+    for (count, expected) in [(LIMITS.outputs_max - 2, "broken"), (LIMITS.outputs_max - 1, "holds")] {
         let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value} => x={value}")).collect();
         let mut lines = vec!["a: write x=open", "b: read x"];
         lines.extend(writes.iter().map(|line| &**line));
