@@ -16,7 +16,10 @@ import { EngineError, inTime } from './engine/engine-error.js';
 /** They say which script is played, and so take the place of one that was set. */
 const SOURCES = ['scenario', 'src'];
 
-/** Room is kept for the lab before it is there: what stands below does not move, and what is far away stays there. */
+/**
+ * Reserves the lab's height before it loads. Not a .css file, because it must apply as soon as the element is defined:
+ * without a height, every lab of a page would count as near the viewport and open.
+ */
 const SHELL_STYLE =
   ':host{display:block;overflow:auto}' +
   ':host(:not([controls=full])){height:var(--lab-height,34em);min-height:var(--lab-min-height,auto)}' +
@@ -57,6 +60,11 @@ let hasDrawn = false;
 
 /** @template T @param {Promise<T>} code */
 const loaded = (code) => inTime(code, 'The lab could not be loaded.');
+
+async function loadStage() {
+  const { createStage, loadStyle } = await import('./element/stage.js');
+  return { createStage, sheet: await loadStyle() };
+}
 
 /**
  * @template T
@@ -244,12 +252,13 @@ export class ConsensusLab extends withProperties(Base) {
     const options = this.#options();
     if (isPlain && !this.frames) void showWritten(this, options.wanted, signal);
     const opened = await openRun(this, options, (stop) => this.#showWay(stop), signal);
-    if (isPlain && !hasDrawn) await showOpened(this, opened.lab);
-    const { createStage } = await loaded(import('./element/stage.js'));
+    if (isPlain && !hasDrawn) await showOpened(this, opened.lab, signal);
+    const { createStage, sheet } = await loaded(loadStage());
     signal.throwIfAborted();
     hasDrawn = true;
     // What was set meanwhile counts.
     const root = /** @type {ShadowRoot} */ (this.shadowRoot);
+    root.adoptedStyleSheets = [sheet];
     const stage = createStage(this, root, options, opened, signal);
     const frame = readFrame(this.getAttribute('frame'));
     if (frame !== null && frame !== options.wanted.frame) await stage.send({ do: 'seek', frame });
@@ -261,7 +270,7 @@ export class ConsensusLab extends withProperties(Base) {
     const core = this.#isPlain() && askForCore(this.#text(), this);
     const opening = import('./element/open-run.js');
     const engine = this.#opener ?? import('./engine/lab.js');
-    const staging = Promise.allSettled([core]).then(() => import('./element/stage.js'));
+    const staging = Promise.allSettled([core]).then(loadStage);
     // What fails is told where it is needed.
     void Promise.allSettled([opening, engine, staging]);
     return opening;

@@ -79,6 +79,20 @@ eachBrowser(
 );
 
 eachBrowser(
+  'a style sheet that fails to load is reported, and loaded again on request',
+  async ({ open, intercept }) => {
+    const restore = badly(intercept, 'style/player.css', { status: 404 });
+    const page = await open(PLAIN);
+    assert.match(await panelOf(page), /^The lab could not be loaded\..*player\.css answered 404/);
+    restore();
+    await choose(page, 'Try again');
+    const position = await ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.bar')).position);
+    assert.equal(position, 'sticky');
+  },
+  { allowed: [/404/] },
+);
+
+eachBrowser(
   'a list of scenarios that is not there can be asked for again',
   async ({ open, intercept }) => {
     const mend = badly(intercept, 'scenarios.json', { status: 404 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EVENTS, METHODS, PROPERTIES, STYLES } from '../../xtask/docs/element-api.mjs';
 import { manifest, withTables } from '../../xtask/docs/element-docs.mjs';
@@ -32,7 +32,11 @@ test('what the tables say of the element is there', () => {
   const told = code.flatMap((file) => read(`www/${file}`).match(/'lab-[a-z]+'/g) ?? []);
   const heard = [...new Set(told.map((name) => name.slice(1, -1)))].filter((name) => name !== 'lab-address').sort();
   assert.deepEqual(heard, EVENTS.map(({ name }) => name).sort());
-  const styles = new Set(`${read('www/element/style.js')}${read('www/element.js')}`.match(/--lab-[a-z-]+/g));
+  const sheets = readdirSync(new URL('../../www/element/style/', import.meta.url)).map(
+    (name) => `element/style/${name}`,
+  );
+  const sources = ['element.js', ...sheets].map((file) => read(`www/${file}`));
+  const styles = new Set(sources.join('').match(/--lab-[a-z-]+/g));
   assert.deepEqual([...styles].sort(), STYLES.map(({ name }) => name).sort());
 });
 

@@ -22,7 +22,7 @@ test('what a run says is text in a slide and no markup', () => {
     picture: '<svg></svg>',
     notes: ['</aside>'],
   };
-  const text = toSlides({ title: '</title><script>', link: 'https://a.example/#"x"', slides: [slide] });
+  const text = toSlides({ title: '</title><script>', link: 'https://a.example/#"x"', slides: [slide] }, '');
   assert.match(text, /<h1>a &lt;b&gt; &amp; c<\/h1>/);
   assert.match(text, /<th scope="row">&lt;i&gt;<\/th>/);
   assert.match(text, /<p>&lt;\/aside&gt;<\/p>/);

@@ -59,7 +59,7 @@ function outliner(host, signal) {
     cancel();
     // A page that is nothing but a lab says itself what it waits for.
     if (host.matches('[hash="own"][controls="full"]')) return;
-    timer = window.setTimeout(() => signal.aborted || showOutline(host, outline), OUTLINE_AFTER_MS);
+    timer = window.setTimeout(() => showOutline(host, outline, signal), OUTLINE_AFTER_MS);
   };
   return { onOutline, cancel };
 }
@@ -75,23 +75,21 @@ export async function showWritten(host, { scenario, startAt, text, frame, src, r
   if (host.getAttribute('columns')) return;
   if (!scenario || text !== null || frame !== null || src || rules || seed || transport) return;
   const preview = (await loadWritten(scenario))?.tables[startAt];
-  if (preview && !signal.aborted) showPreview(host, /** @type {import('./preview.js').Preview} */ (preview));
+  if (preview) await showPreview(host, /** @type {import('./preview.js').Preview} */ (preview), signal);
 }
 
 /**
  * Shows the table at which a lab stands, and lets it be painted: the first drawing of a stage takes much longer.
  * @param {HTMLElement} host
  * @param {import('../engine/messages.js').Lab} lab
+ * @param {AbortSignal} signal
  */
-export async function showOpened(host, lab) {
+export async function showOpened(host, lab, signal) {
   if (document.hidden || !wantsPreview(host)) return;
   const { setup } = lab;
   const frame = lab.frame();
-  showPreview(host, {
-    title: setup.title,
-    sentence: frame.sentence,
-    ...cellsOf(setup, frame, columnsAt(setup, frame, host.getAttribute('columns') ?? '')),
-  });
+  const cells = cellsOf(setup, frame, columnsAt(setup, frame, host.getAttribute('columns') ?? ''));
+  await showPreview(host, { title: setup.title, sentence: frame.sentence, ...cells }, signal);
   await new Promise((painted) => {
     const late = setTimeout(painted, PAINT_MAX_MS);
     const next = () => {

@@ -16,7 +16,6 @@ import { createMenus } from './menus.js';
 import { createShown, note, tabOf } from './parts.js';
 import { createReflection } from './reflect.js';
 import { showsTrace, isStill } from './scene.js';
-import { adoptStyle } from './style.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
 import { captureLink } from '../run/capture.js';
@@ -26,6 +25,8 @@ import { createPlayback } from '../run/playback.js';
 import { createQueue } from '../run/queue.js';
 import { createWalk } from '../run/walk.js';
 import { setText } from '../view/dom.js';
+
+export { loadStyle } from './style.js';
 
 /** @typedef {import('./parts.js').Parts} Parts */
 /** @typedef {import('../view/dom.js').Command} Command */
@@ -82,7 +83,6 @@ export function createStage(host, root, given, opened, signal) {
   for (const words of opened.notices) note(shown, words);
   shown.stops = opened.stops;
   configure(parts, { speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
-  adoptStyle(root);
   root.replaceChildren(layout.body);
   opened.chapter?.showCard(parts);
   lookForGuide(parts);

@@ -3,36 +3,16 @@
  */
 
 import { createTourCard } from './tour-card.js';
+import { inTime } from '../engine/engine-error.js';
 import { nearest } from '../run/nearest.js';
 import { CATALOGUE_SEED, loadEngine, wantedScript } from '../run/open.js';
 import { scriptOf } from '../run/tour.js';
+import { fetchCss, lazySheet } from '../view/css.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 
-const STYLE = `
-.guide {
-  display: grid; gap: .4em; margin: .5em 0; padding: .5em .8em .6em; background: var(--changed-bg);
-  border-radius: var(--radius);
-}
-.guide-head { color: var(--muted); font-size: .87em; }
-.guide-text { font: 1.1em/1.3 var(--text-face); text-wrap: pretty; min-height: 2.6em; }
-.guide-buttons, .guide-hops { display: flex; gap: .4em; align-items: center; }
-.guide-hops { margin-left: auto; }
-.guide button { border-color: var(--line-strong); min-width: 2em; }
-.guide .guide-go[aria-disabled="false"] { background: var(--accent); border-color: var(--accent); color: var(--bg); }
-.guide-go { font-weight: 600; padding: .3em .9em; }
-.guide [aria-disabled="true"] { color: var(--muted); border-color: var(--line); cursor: default; }
-/* In a small element the card alone tells what happens, and stays where it is from chapter to chapter. */
-.lab:not([data-controls="full"]) .guide-room { display: block; order: 1; margin-top: auto; }
-.lab:not([data-controls="full"]) :is(.story, .more-columns) { display: none; }
-.lab:not([data-controls="full"]) .bar { margin-top: 0; }
-@container lab (width < 480px) {
-  .guide-text { font-size: 1em; }
-  .guide button { min-height: 44px; min-width: 44px; }
-}
-@media print { .guide-buttons { display: none; } }
-`;
+const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/tour.css'));
 
 /** Where each element is in its tour. @type {WeakMap<HTMLElement, {id: string} & import('./tour-card.js').Bookmark>} */
 const places = new WeakMap();
@@ -60,6 +40,7 @@ export function tourNamed(tours, name) {
 export async function openChapter(host, options, signal) {
   const element = /** @type {ConsensusLab} */ (host);
   const engine = await loadEngine();
+  const sheet = await inTime(loadStyle(), 'The tour could not be loaded.');
   listed ??= (await engine.listTours?.()) ?? [];
   signal.throwIfAborted();
   const tours = listed;
@@ -82,8 +63,6 @@ export async function openChapter(host, options, signal) {
     options: { ...options, frames: '', wanted: { ...wanted, text } },
     /** @param {Pick<import('./parts.js').Parts, 'root' | 'layout'>} parts */
     showCard({ root, layout }) {
-      const sheet = new CSSStyleSheet();
-      sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
       layout.guide.append(createTourCard(element, tour, place, { tours, turn }));
     },

@@ -3,18 +3,10 @@
  * the talk has taken goes out. The audience sees none of it.
  */
 
+import { fetchCss } from '../view/css.js';
 import { h, setText } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
-
-const STYLE = `
-:root { color-scheme: light dark; font: 22px/1.4 system-ui, sans-serif; }
-body { margin: 1.2em; display: grid; gap: .8em; }
-p, ul { margin: 0; }
-ul { padding-left: 1.1em; }
-.clock { font-size: 1.6em; font-variant-numeric: tabular-nums; }
-.next { opacity: .8; }
-`;
 
 /** @param {number} ms */
 const minutesOf = (ms) => `${Math.floor(ms / 60_000)}:${`${Math.floor(ms / 1000) % 60}`.padStart(2, '0')}`;
@@ -45,7 +37,7 @@ export function openNotes(element, signal) {
   paper.documentElement.lang = 'en';
   // No Content-Security-Policy refuses a sheet.
   const sheet = /** @type {CSSStyleSheet} */ (new /** @type {any} */ (own).CSSStyleSheet());
-  sheet.replaceSync(STYLE);
+  void fetchCss(import.meta.url, 'notes.css').then((css) => sheet.replaceSync(css));
   paper.adoptedStyleSheets = [sheet];
   paper.body.replaceChildren(spent, now, why, next);
 

@@ -12,6 +12,7 @@ import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
 import { cellsOf, toCsv, toHtml, toMarkdown } from '../text/tables.js';
 import { clock } from '../text/words.js';
+import { fetchCss } from '../view/css.js';
 import { h } from '../view/dom.js';
 import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawings.js';
 import { openEmbed } from './embed.js';
@@ -227,7 +228,8 @@ async function slides(element, frames) {
     picture: pictureAlone({ frame, messages, atMs: frame.timeMs }),
     notes: frame.reasons.map(({ text }) => text),
   }));
-  return toSlides({ title: lab.setup.title, link: await element.toURL(), slides: made });
+  const [link, css] = await Promise.all([element.toURL(), fetchCss(import.meta.url, 'slides.css')]);
+  return toSlides({ title: lab.setup.title, link, slides: made }, css);
 }
 
 /** @param {string} name @param {Blob} blob */

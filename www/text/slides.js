@@ -40,32 +40,6 @@ export function worthMost(marks, max, lesser = new Set()) {
   return ranked.slice(0, max).toSorted((one, other) => one.frame - other.frame);
 }
 
-const STYLE = `
-:root { font-family: system-ui, sans-serif; color: #000; background: #fff; }
-body { margin: 0; }
-section {
-  box-sizing: border-box; min-height: 100vh; padding: 3vh 4vw;
-  display: grid; grid-template-rows: auto auto 1fr auto; gap: 2vh;
-}
-.walks section:not(.shown) { display: none; }
-h1 { margin: 0; font-size: max(30px, 3vw); line-height: 1.25; }
-p { margin: 0; color: #444; font-size: max(16px, 1.4vw); }
-.moment { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: 3vw; align-items: center; }
-svg { width: 100%; max-height: 60vh; }
-table { border-collapse: collapse; width: 100%; font-size: clamp(11px, calc(52vw / var(--columns) / 6), 24px); }
-th, td { text-align: left; padding: .35em .6em; border-bottom: 1px solid #bbb; overflow-wrap: anywhere; }
-aside { font-size: max(16px, 1.3vw); border-top: 1px solid #bbb; padding-top: 1vh; }
-:root:not(.notes) aside { display: none; }
-.end { align-content: center; grid-template-rows: none; overflow-wrap: anywhere; }
-@page { size: 13.333in 7.5in; margin: .4in; }
-@media print {
-  .walks section, .walks section:not(.shown) {
-    display: grid; min-height: 0; height: 6.6in; padding: 0; break-after: page;
-  }
-  section:last-child { break-after: auto; }
-}
-`;
-
 const SCRIPT = `
 const slides = [...document.querySelectorAll('section')];
 const root = document.documentElement;
@@ -93,8 +67,9 @@ show();
  * @param {string} run.title
  * @param {string} run.link - that opens it in the lab
  * @param {Slide[]} run.slides
+ * @param {string} css - inlined as it is
  */
-export function toSlides({ title, link, slides }) {
+export function toSlides({ title, link, slides }, css) {
   const total = slides.length + 1;
   const pages = slides.map(({ time, sentence, cells, picture, notes }, place) =>
     [
@@ -114,7 +89,7 @@ export function toSlides({ title, link, slides }) {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <title>${escaped(title)}</title>
-<style>${STYLE}</style>
+<style>${css}</style>
 <main>
 ${pages.join('\n')}
 <section class="end">

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT, Stop } from '../shell.mjs';
 import { GLUE, PKG, WWW, filesUnder } from './files.mjs';
+import { inlineCss } from './inline-css.mjs';
 
 /** Where pkg/ is, as the modules of www/ and its files for browsers say it. */
 export const TO_PKG = /(?:\.\.\/)+pkg\//g;
@@ -29,7 +30,6 @@ export async function bundle(options) {
       target: 'es2022',
       minify: true,
       legalComments: 'none',
-      loader: { '.css': 'text' },
       logLevel: 'warning',
       ...options,
       metafile: true,
@@ -64,7 +64,7 @@ export function moduleBesideIt({ glue, pkg }) {
     name: 'module-beside-it',
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]www[\\/].*\.js$/ }, ({ path: file }) => ({
-        contents: readFileSync(file, 'utf8').replace(TO_PKG, pkg),
+        contents: inlineCss(readFileSync(file, 'utf8'), file).replace(TO_PKG, pkg),
         loader: 'js',
       }));
       plugin.onResolve({ filter: /^\.\.?\/(?:wasm|checker|editor)\/\w+\.js$/ }, ({ path: specifier }) =>

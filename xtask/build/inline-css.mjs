@@ -1,0 +1,23 @@
+// Inlines the style sheets that modules of www/ load with `fetchCss`, so that a bundle needs no request for them.
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import path from 'node:path';
+
+const CALL = /\bfetchCss\(\s*import\.meta\.url,([^()]*)\)/g;
+
+/**
+ * @param {string} source - of a module
+ * @param {string} file - its path
+ * @returns {string} the source, with each call replaced by a promise of the minified CSS
+ */
+export function inlineCss(source, file) {
+  return source.replace(CALL, (_, /** @type {string} */ args) => {
+    // Loaded here, because the build scripts are imported before node_modules is installed.
+    const { transformSync } = /** @type {typeof import('esbuild')} */ (createRequire(import.meta.url)('esbuild'));
+    const names = [...args.matchAll(/'([^']+)'/g)].map(([, name = '']) => name);
+    const css = names.map((name) => readFileSync(path.join(path.dirname(file), name), 'utf8')).join('');
+    const { code } = transformSync(css, { loader: 'css', minifyWhitespace: true });
+    return `Promise.resolve(${JSON.stringify(code)})`;
+  });
+}
