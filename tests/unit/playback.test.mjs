@@ -1,11 +1,14 @@
 // Playing a lab: what is shown at which time, where it stops by itself, and how much it asks of the lab.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { FOLLOW, createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
 import { openRaft } from '../fixture/core.mjs';
 import { createTicker, every, playTape } from '../fixture/tape.js';
+
+// The engine yields after a few real milliseconds, which on a busy machine would cost the hand-driven clock a tick.
+mock.method(performance, 'now', () => 0);
 
 /** @param {string} script @param {{unit?: 'key' | 'all'}} [options] */
 async function stage(script, { unit = 'all' } = {}) {
