@@ -30,10 +30,9 @@ export function branchName(what, when) {
 }
 
 /**
- * @param {Pick<import('./parts.js').Parts, 'lab' | 'alone' | 'playback' | 'shown' | 'forks' | 'emit'>} parts
+ * @param {import('./needs.js').Needs<'lab' | 'alone' | 'playback' | 'shown' | 'forks' | 'emit'>} needs
  */
-export function createActions(parts) {
-  const { lab, alone, playback, shown, forks, emit } = parts;
+export function createActions({ lab, alone, playback, shown, forks, emit }) {
   /**
    * One line of a script, done at the shown frame.
    * @param {string} line
@@ -112,7 +111,7 @@ export function createActions(parts) {
       },
       0,
     );
-    await alone(() => tellDifference(parts));
+    await alone(() => tellDifference({ lab, shown }));
     for (const line of lines) emitRules(line);
   }
 
@@ -149,7 +148,7 @@ export function createActions(parts) {
 
 /**
  * Adds to the word on a new branch when it first goes another way.
- * @param {Pick<import('./parts.js').Parts, 'lab' | 'shown'>} parts
+ * @param {import('./needs.js').Needs<'lab' | 'shown'>} needs
  */
 async function tellDifference({ lab, shown }) {
   const { branch } = lab.status();

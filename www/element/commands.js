@@ -1,243 +1,223 @@
 /**
- * What each command does. One comes in from a view, a key or a page; it moves the run, changes it, or changes what is
- * shown of it.
+ * The handlers of the commands that views, keys and the page send, grouped by what they act on.
  */
 
 import { addColumn, removeColumn } from './columns.js';
 import { drawHelp } from './draw.js';
-import { aim, aimAtPauses, dropAim } from './goal.js';
-import { note } from './parts.js';
 import { nameOf } from './scene.js';
+import { note } from './shown.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
-import { nextStop, stopsOf, withinStops } from '../run/stops.js';
+import { stopsOf, withinStops } from '../run/stops.js';
 import { toursByRule } from '../run/tour.js';
-import { isScriptsRun } from '../run/marks.js';
-import { verdictOf } from '../run/verdict.js';
 import { withPlainTitle } from '../text/about.js';
 import { nextSpeed } from '../text/words.js';
 import { show } from '../view/dom.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 /** @typedef {import('../view/dom.js').PageCommand} PageCommand */
-
-/** @type {{[Name in PageCommand['do']]: (parts: Parts, command: Extract<PageCommand, {do: Name}>) => unknown}} */
-export const COMMANDS = {
-  // Where one stands in the run.
-  seek: ({ walk }, { frame, branch }) => walk.seek(frame, branch),
-  'seek-time': ({ walk, drawing }, { timeMs, isFinal }) => {
-    drawing.sliderMoved(!isFinal);
-    return walk.seekTime(timeMs, isFinal);
-  },
-  'seek-time-of': ({ walk, lab }, { branch }) => walk.seekTime(lab.status().timeMs, true, branch),
-  'seek-share': ({ walk }, { share }) => walk.seekShare(share),
-  'seek-by': ({ walk, lab }, { share }) => {
-    const { timeMs, endMs } = lab.status();
-    return walk.seekTime(Math.max(0, timeMs + endMs * share), true);
-  },
-  step: ({ walk, shown }, { by, unit }) => walk.step(by, unit ?? shown.unit),
-  mark: ({ walk }, { by }) => walk.toMark(by),
-  failure: ({ walk }) => walk.toFailure(),
-
-  // How it plays.
-  play: playOn,
-  pause: ({ playback }) => playback.pause(),
-  toggle: (parts) => (parts.playback.isPlaying() ? parts.playback.pause() : playOn(parts)),
-  finish: async (parts) => {
-    await parts.walk.finish();
-    tellEnd(parts);
-  },
-  'play-until': async (parts, { until }) => {
-    await aim(parts, until);
-    play(parts);
-  },
-  'pause-on': async (parts, { pause, isOn }) => {
-    if (isOn) parts.shown.pauses.add(pause);
-    else parts.shown.pauses.delete(pause);
-    if (!parts.playback.isPlaying()) return;
-    await aimAtPauses(parts);
-    // It may have paused while the run was searched.
-    if (!parts.playback.isPlaying()) dropAim(parts);
-  },
-  speed: (parts, { speed }) => chooseSpeed(parts, speed),
-  faster: (parts, { by }) => chooseSpeed(parts, nextSpeed(parts.playback.speed(), by)),
-  'switch-follow': (parts) => chooseSpeed(parts, parts.playback.speed() === FOLLOW ? 1 : FOLLOW),
-
-  // What changes it, in a branch of its own.
-  replay: async (parts, { line }) => {
-    await parts.walk.seek(0);
-    await parts.actions.atStart(line);
-    play(parts);
-  },
-  'replay-with': ({ actions }, { lines, name }) => actions.replayWith(lines, name),
-  open: ({ host, lab }, { scenario, script: found, tour = null }) => {
-    const script = withPlainTitle(found, lab.setup);
-    const options = { detail: { scenario, script, tour }, bubbles: true, composed: true, cancelable: true };
-    // A page that has room for more runs than one says so.
-    if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;
-    if (tour !== null) Object.assign(host, { tour });
-    else Object.assign(host, { tour: null, frames: null }, scenario === null ? { script } : { scenario });
-  },
-  strike: ({ actions }, { frame, line }) => actions.strike(frame, line),
-  rename: ({ lab, alone }, { branch, name }) => alone(() => lab.rename(branch, name)),
-  compare: async (parts, { a, b }) => (await extras()).compareBranches(parts, a, b),
-  'compare-at': async (parts, { at }) => (await extras()).compareAt(parts, at),
-
-  // What is shown of it.
-  unit: ({ shown }, { unit }) => set(shown, { unit }),
-  'switch-unit': ({ shown }) => set(shown, { unit: shown.unit === 'key' ? 'all' : 'key' }),
-  tab: ({ shown, layout }, { tab }) => {
-    layout.viewMenu.hidePopover();
-    shown.tab = tab;
-  },
-  relation: ({ shown }, { relation }) => set(shown, { relation }),
-  sheet: ({ shown }, { sheet }) => set(shown, { sheet }),
-  'sheet-node': ({ shown }, { node }) => set(shown, { sheetNode: node }),
-  moments: ({ shown }, { from }) => set(shown, { momentsFrom: from }),
-  'moments-show': ({ shown }, { part, isOn }) => set(shown, { momentParts: { ...shown.momentParts, [part]: isOn } }),
-  stretch: ({ shown }, { from }) => shown.unfolded.delete(from) || shown.unfolded.add(from),
-  'log-from': ({ shown }, { from }) => set(shown, { logFrom: from }),
-  'log-node': ({ shown }, { node }) => set(shown, { logNode: node }),
-  column: ({ shown }, { column, isOn }) => shown.columnChoice.set(column, isOn),
-  'add-column': (parts, { condition }) => addColumn(parts, condition),
-  'remove-column': (parts, { condition }) => removeColumn(parts, condition),
-  columns: ({ shown, lab }, { isAll }) => {
-    shown.columnChoice.clear();
-    const own = lab.setup.columns.length - shown.computed.length;
-    if (isAll) for (let index = 0; index < own; index += 1) shown.columnChoice.set(index, true);
-  },
-  dismiss: ({ shown }, { notice }) => {
-    if (shown.notice?.id === notice) shown.notice = null;
-  },
-  'remove-branch': removeBranch,
-
-  // What is looked for in it.
-  clients: async ({ lab, alone, shown }) => {
-    const { branch, frames } = lab.status();
-    shown.calls = { branch, frames, calls: await alone(() => lab.clients()) };
-  },
-  find: async (parts) => (await extras()).toggleFind(parts),
-  hit: async (parts, { by }) => (await extras()).toHit(parts, by),
-  shake: async (parts) => (await extras()).fillShake(parts),
-  harms: async ({ lab, shown }) => {
-    shown.harms = {};
-    const { listHarms, listTours } = await loadEngine();
-    // Without them the cards say what they always say.
-    const [harms, tours] = await Promise.all([listHarms?.().catch(() => null), listTours?.().catch(() => null)]);
-    shown.tours = toursByRule(tours ?? [], lab.setup);
-    shown.harms = harms?.[lab.setup.protocol.key] ?? {};
-  },
-
-  // What opens above it.
-  'column-menu': ({ menus }) => menus.openColumnMenu(),
-  'pause-menu': ({ menus }) => menus.openPauseMenu(),
-  'more-views': ({ menus }) => menus.openViewMenu(),
-  panel: ({ layout }, { panel }) => {
-    layout.panels[panel].details.open = true;
-  },
-  'node-menu': ({ menus }, { node }) => menus.openMenu(node),
-  ask: ({ menus }, { name }) => menus.ask(name),
-  'compare-close': ({ layout }) => show(layout.compare, false),
-  help: ({ layout, send }) => {
-    drawHelp({ layout, send });
-    layout.help.togglePopover();
-  },
-  escape: ({ layout, menus }) => {
-    menus.hideMenu();
-    layout.help.hidePopover();
-    layout.columnMenu.hidePopover();
-    layout.viewMenu.hidePopover();
-    layout.pauseMenu.hidePopover();
-    layout.find.hidePopover();
-    show(layout.compare, false);
-  },
-  fullscreen: ({ host }) => {
-    if (document.fullscreenElement) void document.exitFullscreen();
-    else host.requestFullscreen().catch(() => {});
-  },
-};
-
-/** The search, the comparison and what shakes a run are loaded when somebody first wants them. */
-const extras = () => import('./extras.js');
+/** @typedef {{[Name in PageCommand['do']]: (command: Extract<PageCommand, {do: Name}>) => unknown}} Handlers */
 
 /**
- * A branch that is deleted is shown no more, and can be taken back while that is said.
- * @param {Parts} parts
- * @param {{branch: number, isGone: boolean}} which
+ * @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'player' | 'walk' |
+ *   'actions' | 'menus' | 'drawing' | 'send'>} needs
+ * @returns {(command: import('../view/dom.js').Command) => Promise<void>} runs a command, or a script line at the shown
+ *   frame
  */
-function removeBranch({ lab, shown }, { branch, isGone }) {
-  if (!isGone) {
-    shown.removed.delete(branch);
-    shown.notice = null;
-    return;
-  }
-  shown.removed.add(branch);
-  const undo = /** @type {const} */ ({ do: 'remove-branch', branch, isGone: false });
-  note(shown, `“${nameOf(lab.status(), branch)}” is deleted.`, 'note', { words: 'Undo', command: undo });
+export function createCommands(needs) {
+  const { host, root, signal, lab, alone, shown, layout, playback, player, walk, actions, menus, drawing, send } =
+    needs;
+  /** @type {Handlers} */
+  const handlers = {
+    ...seeking({ lab, shown, walk, drawing }),
+    ...playing({ shown, playback, player }),
+    ...branching({ host, lab, alone, shown, player, walk, actions }),
+    ...viewing({ lab, alone, shown, layout }),
+    ...popups({ host, layout, menus, send }),
+    ...tools({ root, signal, lab, alone, shown, layout, playback, walk, actions, drawing, send }),
+  };
+  return async (command) => {
+    shown.isOpening = false;
+    if (typeof command === 'string') {
+      menus.hideMenu();
+      return actions.act(command);
+    }
+    const status = lab.status();
+    const frame = withinStops(command, stopsOf(shown, status), status.frame);
+    if (frame === null) await handlers[command.do](/** @type {never} */ (command));
+    else await walk.seek(frame);
+  };
 }
 
-/**
- * Carries out a command, or a line of a script at the shown frame.
- * @param {Parts} parts
- * @param {import('../view/dom.js').Command} command
- */
-export async function carryOut(parts, command) {
-  parts.shown.isOpening = false;
-  if (typeof command === 'string') {
-    parts.menus.hideMenu();
-    await parts.actions.act(command);
-  } else {
-    const status = parts.lab.status();
-    const frame = withinStops(command, stopsOf(parts.shown, status), status.frame);
-    if (frame === null) await COMMANDS[command.do](parts, /** @type {never} */ (command));
-    else await parts.walk.seek(frame);
-  }
+/** @param {Needs<'lab' | 'shown' | 'walk' | 'drawing'>} needs */
+function seeking({ lab, shown, walk, drawing }) {
+  return /** @satisfies {Partial<Handlers>} */ ({
+    seek: ({ frame, branch }) => walk.seek(frame, branch),
+    'seek-time': ({ timeMs, isFinal }) => {
+      drawing.sliderMoved(!isFinal);
+      return walk.seekTime(timeMs, isFinal);
+    },
+    'seek-time-of': ({ branch }) => walk.seekTime(lab.status().timeMs, true, branch),
+    'seek-share': ({ share }) => walk.seekShare(share),
+    'seek-by': ({ share }) => {
+      const { timeMs, endMs } = lab.status();
+      return walk.seekTime(Math.max(0, timeMs + endMs * share), true);
+    },
+    step: ({ by, unit }) => walk.step(by, unit ?? shown.unit),
+    mark: ({ by }) => walk.toMark(by),
+    failure: () => walk.toFailure(),
+  });
 }
 
-/** @param {Parts} parts @param {number} speed */
-function chooseSpeed({ playback, shown }, speed) {
-  playback.setSpeed(speed);
-  shown.isSpeedChosen = true;
+/** @param {Needs<'shown' | 'playback' | 'player'>} needs */
+function playing({ shown, playback, player }) {
+  const chooseSpeed = (/** @type {number} */ speed) => {
+    playback.setSpeed(speed);
+    shown.isSpeedChosen = true;
+  };
+  return /** @satisfies {Partial<Handlers>} */ ({
+    play: player.playOn,
+    pause: () => playback.pause(),
+    toggle: () => (playback.isPlaying() ? playback.pause() : player.playOn()),
+    finish: player.finish,
+    'play-until': ({ until }) => player.playUntil(until),
+    'pause-on': ({ pause, isOn }) => player.pauseOn(pause, isOn),
+    speed: ({ speed }) => chooseSpeed(speed),
+    faster: ({ by }) => chooseSpeed(nextSpeed(playback.speed(), by)),
+    'switch-follow': () => chooseSpeed(playback.speed() === FOLLOW ? 1 : FOLLOW),
+  });
 }
 
-/** Plays on, up to where somebody wants it to pause. @param {Parts} parts */
-async function playOn(parts) {
-  const status = parts.lab.status();
-  const stops = stopsOf(parts.shown, status);
-  if (parts.shown.pauseOn || parts.shown.pauses.size > 0) {
-    await aimAtPauses(parts);
-  } else if (stops.length > 0) {
-    // Behind the last of them it begins again.
-    if (nextStop(stops, status.frame, 1) <= status.frame) return parts.walk.seek(stops[0]?.frame ?? 0);
-    parts.playback.aim({ hits: stops, untilMs: Infinity });
-  }
-  play(parts);
+/** @param {Needs<'host' | 'lab' | 'alone' | 'shown' | 'player' | 'walk' | 'actions'>} needs */
+function branching({ host, lab, alone, shown, player, walk, actions }) {
+  return /** @satisfies {Partial<Handlers>} */ ({
+    replay: async ({ line }) => {
+      await walk.seek(0);
+      await actions.atStart(line);
+      player.play();
+    },
+    'replay-with': ({ lines, name }) => actions.replayWith(lines, name),
+    open: ({ scenario, script: found, tour = null }) => {
+      const script = withPlainTitle(found, lab.setup);
+      const options = { detail: { scenario, script, tour }, bubbles: true, composed: true, cancelable: true };
+      // A page that keeps several runs cancels the event and opens the run itself.
+      if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;
+      if (tour !== null) Object.assign(host, { tour });
+      else Object.assign(host, { tour: null, frames: null }, scenario === null ? { script } : { scenario });
+    },
+    strike: ({ frame, line }) => actions.strike(frame, line),
+    rename: ({ branch, name }) => alone(() => lab.rename(branch, name)),
+    // The lab keeps a deleted branch, so the notice can offer to undo.
+    'remove-branch': ({ branch, isGone }) => {
+      if (!isGone) {
+        shown.removed.delete(branch);
+        shown.notice = null;
+        return;
+      }
+      shown.removed.add(branch);
+      const undo = /** @type {const} */ ({ do: 'remove-branch', branch, isGone: false });
+      note(shown, `“${nameOf(lab.status(), branch)}” is deleted.`, 'note', { words: 'Undo', command: undo });
+    },
+  });
 }
 
-/** @param {Parts} parts */
-export function play(parts) {
-  const { playback, shown, emit } = parts;
-  if (playback.isPlaying()) return;
-  set(shown, { hasPlayed: true, isFollowing: true, momentsFrom: null, logFrom: null, notice: null });
-  playback.play();
-  emit('lab-play', { speed: playback.speed() });
+/** @param {Needs<'lab' | 'alone' | 'shown' | 'layout'>} needs */
+function viewing({ lab, alone, shown, layout }) {
+  const set = (/** @type {Partial<typeof shown>} */ changed) => Object.assign(shown, changed);
+  return /** @satisfies {Partial<Handlers>} */ ({
+    unit: ({ unit }) => set({ unit }),
+    'switch-unit': () => set({ unit: shown.unit === 'key' ? 'all' : 'key' }),
+    tab: ({ tab }) => {
+      layout.viewMenu.hidePopover();
+      shown.tab = tab;
+    },
+    relation: ({ relation }) => set({ relation }),
+    sheet: ({ sheet }) => set({ sheet }),
+    'sheet-node': ({ node }) => set({ sheetNode: node }),
+    moments: ({ from }) => set({ momentsFrom: from }),
+    'moments-show': ({ part, isOn }) => set({ momentParts: { ...shown.momentParts, [part]: isOn } }),
+    stretch: ({ from }) => shown.unfolded.delete(from) || shown.unfolded.add(from),
+    'log-from': ({ from }) => set({ logFrom: from }),
+    'log-node': ({ node }) => set({ logNode: node }),
+    column: ({ column, isOn }) => shown.columnChoice.set(column, isOn),
+    'add-column': ({ condition }) => addColumn({ lab, shown }, condition),
+    'remove-column': ({ condition }) => removeColumn({ lab, shown }, condition),
+    columns: ({ isAll }) => {
+      shown.columnChoice.clear();
+      const own = lab.setup.columns.length - shown.computed.length;
+      if (isAll) for (let index = 0; index < own; index += 1) shown.columnChoice.set(index, true);
+    },
+    dismiss: ({ notice }) => {
+      if (shown.notice?.id === notice) shown.notice = null;
+    },
+    clients: async () => {
+      const { branch, frames } = lab.status();
+      shown.calls = { branch, frames, calls: await alone(() => lab.clients()) };
+    },
+    harms: async () => {
+      shown.harms = {};
+      const { listHarms, listTours } = await loadEngine();
+      // If these lists fail to load, the rules show their static descriptions.
+      const [harms, tours] = await Promise.all([listHarms?.().catch(() => null), listTours?.().catch(() => null)]);
+      shown.tours = toursByRule(tours ?? [], lab.setup);
+      shown.harms = harms?.[lab.setup.protocol.key] ?? {};
+    },
+  });
 }
 
-/** Tells what came of a scenario that has come to its end. @param {Parts} parts */
-export function tellEnd({ lab, shown, emit, reflection }) {
-  const { outcome, branch } = lab.status();
-  const { properties } = lab.frame();
-  emit('lab-ended', { outcome });
-  const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
-  const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
-  reflection.add(`End of the scenario: ${verdictOf(seen).words}.`);
-  shown.isFollowing = true;
+/** @param {Needs<'host' | 'layout' | 'menus' | 'send'>} needs */
+function popups({ host, layout, menus, send }) {
+  return /** @satisfies {Partial<Handlers>} */ ({
+    'column-menu': menus.openColumnMenu,
+    'pause-menu': menus.openPauseMenu,
+    'more-views': menus.openViewMenu,
+    panel: ({ panel }) => {
+      layout.panels[panel].details.open = true;
+    },
+    'node-menu': ({ node }) => menus.openMenu(node),
+    ask: ({ name }) => menus.ask(name),
+    'compare-close': () => show(layout.compare, false),
+    help: () => {
+      drawHelp({ layout, send });
+      layout.help.togglePopover();
+    },
+    escape: () => {
+      menus.hideMenu();
+      for (const menu of [layout.help, layout.columnMenu, layout.viewMenu, layout.pauseMenu, layout.find])
+        menu.hidePopover();
+      show(layout.compare, false);
+    },
+    fullscreen: () => {
+      if (document.fullscreenElement) void document.exitFullscreen();
+      else host.requestFullscreen().catch(() => {});
+    },
+  });
 }
 
 /**
- * @param {import('./scene.js').Shown} shown
- * @param {Partial<import('./scene.js').Shown>} changed
+ * Search, comparison and random faults. Their code is loaded on first use.
+ * @param {Needs<'root' | 'signal' | 'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'walk' | 'actions' |
+ *   'drawing' | 'send'>} needs
  */
-function set(shown, changed) {
-  Object.assign(shown, changed);
+function tools({ root, signal, lab, alone, shown, layout, playback, walk, actions, drawing, send }) {
+  const run = { lab, alone, shown, layout, playback, walk };
+  const search = lazily(({ createSearch }) => createSearch({ ...run, drawing, signal }));
+  const comparison = lazily(({ createComparison }) => createComparison({ ...run, root, send }));
+  return /** @satisfies {Partial<Handlers>} */ ({
+    find: async () => (await search()).toggle(),
+    hit: async ({ by }) => (await search()).toHit(by),
+    compare: async ({ a, b }) => (await comparison()).compare(a, b),
+    'compare-at': async ({ at }) => (await comparison()).goTo(at),
+    shake: lazily(({ fillShake }) => fillShake({ ...run, actions, drawing, send, signal })),
+  });
+}
+
+/** @template T @param {(extras: typeof import('./extras.js')) => T} create @returns {() => Promise<T>} */
+function lazily(create) {
+  /** @type {T | undefined} */
+  let created;
+  return async () => {
+    const extras = await import('./extras.js');
+    return (created ??= create(extras));
+  };
 }

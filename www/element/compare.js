@@ -10,7 +10,7 @@ import { clock } from '../text/words.js';
 import { renderCompare } from '../view/compare.js';
 import { show } from '../view/dom.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 
 /**
  * @typedef {object} Compared
@@ -19,34 +19,36 @@ import { show } from '../view/dom.js';
  * @property {import('../run/comparison.js').Contrast[]} moments
  */
 
-/** What each element compares. @type {WeakMap<Parts, Compared>} */
-const comparisons = new WeakMap();
-
-/** Shows where two branches part. @param {Parts} parts @param {number} a @param {number} b */
-export async function compareBranches(parts, a, b) {
-  const { lab, alone, playback, layout } = parts;
-  playback.pause();
-  await alone(async () => {
-    const found = await lab.compare(a, b);
-    const compared = { branches: [a, b], found, moments: contrastsOf(lab, [a, b], found.conduct) };
-    comparisons.set(parts, compared);
-    draw(parts, compared, 0);
-    show(layout.compare, true);
-  });
-  layout.compare.scrollIntoView({ block: 'nearest' });
+/** @param {Needs<'root' | 'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'walk' | 'send'>} needs */
+export function createComparison({ root, lab, alone, shown, layout, playback, walk, send }) {
+  const view = { root, lab, shown, layout, send };
+  /** @type {Compared | undefined} */
+  let current;
+  return {
+    /** Shows where two branches diverge. @param {number} a @param {number} b */
+    async compare(a, b) {
+      playback.pause();
+      await alone(async () => {
+        const found = await lab.compare(a, b);
+        current = { branches: [a, b], found, moments: contrastsOf(lab, [a, b], found.conduct) };
+        draw(view, current, 0);
+        show(layout.compare, true);
+      });
+      layout.compare.scrollIntoView({ block: 'nearest' });
+    },
+    /** Moves both sides, and the shown run, to another of the compared moments. @param {number} at */
+    async goTo(at) {
+      const compared = current;
+      const moment = compared?.moments[at];
+      if (!compared || !moment) return;
+      const frame = moment.frames[compared.branches.indexOf(lab.status().branch)];
+      if (frame !== undefined) await walk.seek(frame);
+      await alone(() => draw(view, compared, at));
+    },
+  };
 }
 
-/** Takes both to another of their moments; the shown run goes along. @param {Parts} parts @param {number} at */
-export async function compareAt(parts, at) {
-  const compared = comparisons.get(parts);
-  const moment = compared?.moments[at];
-  if (!compared || !moment) return;
-  const frame = moment.frames[compared.branches.indexOf(parts.lab.status().branch)];
-  if (frame !== undefined) await parts.walk.seek(frame);
-  await parts.alone(() => draw(parts, compared, at));
-}
-
-/** @param {Parts} parts @param {Compared} compared @param {number} at */
+/** @param {Needs<'root' | 'lab' | 'shown' | 'layout' | 'send'>} needs @param {Compared} compared @param {number} at */
 function draw({ root, lab, shown, layout, send }, { branches, found, moments }, at) {
   const sides = inEach(lab, branches, (side, status) => ({
     name: nameOf(status, status.branch),

@@ -3,6 +3,7 @@
  * what all readers load would fall into more pieces.
  */
 
-export { compareAt, compareBranches } from './compare.js';
-export { fillShake, toHit, toggleFind } from './find.js';
+export { createComparison } from './compare.js';
+export { createSearch } from './find.js';
+export { fillShake } from './shake.js';
 export { openChapter } from './tour.js';

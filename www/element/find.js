@@ -3,14 +3,16 @@
  * walked, to be run on to, and to pause at.
  */
 
-import { note } from './parts.js';
+import { note } from './shown.js';
 import { findNext } from '../run/moment.js';
 import { clock, count } from '../text/words.js';
 import { h, icon, setText, show } from '../view/dom.js';
 
-export { fillShake } from './shake.js';
-
-/** @typedef {import('./parts.js').Parts} Parts */
+/**
+ * @typedef {import('./needs.js').Needs<'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'walk' | 'drawing' |
+ *   'signal'>} SearchNeeds
+ */
+/** @typedef {SearchNeeds & {form: ReturnType<typeof formOf>}} Search */
 
 /** For how much virtual time something may be waited for that is not recorded yet. */
 const PATIENCES_MS = { '60 s': 60_000, '10 min': 600_000, '1 h': 3_600_000 };
@@ -24,30 +26,47 @@ const EXAMPLES = [
   ['a crash', 'crashes'],
 ];
 
-/** @type {WeakMap<HTMLElement, ReturnType<typeof build>>} */
-const made = new WeakMap();
-
-/** Opens the search, or closes it. @param {Parts} parts */
-export function toggleFind(parts) {
-  const { find } = parts.layout;
-  const made = partsOf(parts);
-  parts.layout.pauseMenu.hidePopover();
-  find.togglePopover();
-  if (find.matches(':popover-open')) made.field.select();
-  else parts.layout.body.focus({ preventScroll: true });
+/** Fills the search popover. @param {SearchNeeds} needs */
+export function createSearch(needs) {
+  const search = { ...needs, form: formOf(needs.layout.find) };
+  const { layout, playback, form } = search;
+  const { field } = form;
+  const toggle = () => {
+    layout.pauseMenu.hidePopover();
+    layout.find.togglePopover();
+    if (layout.find.matches(':popover-open')) field.select();
+    else layout.body.focus({ preventScroll: true });
+  };
+  // Closing the popover hides the Stop button, so it also stops the run.
+  layout.find.addEventListener('toggle', () => layout.find.matches(':popover-open') || form.way?.abort());
+  form.back.addEventListener('click', () => void toHit(search, -1));
+  form.forward.addEventListener('click', () => void toHit(search, 1));
+  form.shut.addEventListener('click', toggle);
+  form.run.addEventListener('click', () => void runTo(search));
+  form.pause.addEventListener('change', () => void look(search));
+  for (const example of form.examples) {
+    example.addEventListener('click', () => {
+      field.value = example.title;
+      void look(search);
+    });
+  }
+  let timer = 0;
+  field.addEventListener('input', () => {
+    // Whoever presses Play right away means these words. What plays already would pause at half of them.
+    if (!playback.isPlaying()) choosePause(search);
+    clearTimeout(timer);
+    timer = window.setTimeout(() => void look(search), 200);
+  });
+  field.addEventListener('keydown', (event) => {
+    if (event.key !== 'Enter') return;
+    event.preventDefault();
+    void toHit(search, event.shiftKey ? -1 : 1);
+  });
+  return { toggle, toHit: (/** @type {-1 | 1} */ by) => toHit(search, by) };
 }
 
-/** @param {Parts} parts */
-function partsOf(parts) {
-  const { find } = parts.layout;
-  const found = made.get(find) ?? build(parts);
-  made.set(find, found);
-  return found;
-}
-
-/** @param {Parts} parts */
-function build(parts) {
-  const { layout } = parts;
+/** @param {HTMLElement} popover */
+function formOf(popover) {
   const field = h('input', {
     type: 'search',
     'aria-label': 'Search this run',
@@ -55,38 +74,21 @@ function build(parts) {
     autocomplete: 'off',
     spellcheck: 'false',
   });
-  const press = (/** @type {() => unknown} */ go, /** @type {import('../view/dom.js').Attributes} */ attributes) => {
-    const button = h('button', { type: 'button', class: 'quiet', ...attributes });
-    button.addEventListener('click', () => void go());
-    return button;
-  };
-  const back = press(() => toHit(parts, -1), { 'aria-label': 'previous match' });
-  const forward = press(() => toHit(parts, 1), { 'aria-label': 'next match' });
-  const shut = press(() => toggleFind(parts), { 'aria-label': 'close the search' });
-  // Its Stop goes out of sight with it.
-  layout.find.addEventListener('toggle', () => layout.find.matches(':popover-open') || partsOf(parts).way?.abort());
-  back.append(icon('back'));
-  forward.append(icon('forward'));
-  shut.append(icon('cross'));
+  const iconButton = (/** @type {import('../view/dom.js').IconName} */ name, /** @type {string} */ label) =>
+    h('button', { type: 'button', class: 'quiet', 'aria-label': label }, icon(name));
+  const back = iconButton('back', 'previous match');
+  const forward = iconButton('forward', 'next match');
+  const shut = iconButton('cross', 'close the search');
   const words = h('p', { class: 'find-words', role: 'status' });
-  const run = press(() => runTo(parts), { text: RUN });
+  const run = h('button', { type: 'button', class: 'quiet', text: RUN });
   const patience = h(
     'select',
     {},
     ...Object.entries(PATIENCES_MS).map(([text, value]) => h('option', { text, value })),
   );
   const pause = h('input', { type: 'checkbox' });
-  pause.addEventListener('change', () => void look(parts));
-  const examples = EXAMPLES.map(([title = '', query = '']) =>
-    press(
-      () => {
-        field.value = query;
-        return look(parts);
-      },
-      { class: 'link', text: title, title: query },
-    ),
-  );
-  layout.find.replaceChildren(
+  const examples = EXAMPLES.map(([text, title]) => h('button', { type: 'button', class: 'link', text, title }));
+  popover.replaceChildren(
     h('div', { class: 'find-row' }, field, back, forward, shut),
     words,
     h(
@@ -98,37 +100,26 @@ function build(parts) {
     ),
     h('p', { class: 'help find-examples' }, 'Try: ', ...examples.flatMap((one) => [one, ' '])),
   );
-  let timer = 0;
-  field.addEventListener('input', () => {
-    // Whoever presses Play right away means these words. What plays already would pause at half of them.
-    if (!parts.playback.isPlaying()) choosePause(parts);
-    clearTimeout(timer);
-    timer = window.setTimeout(() => void look(parts), 200);
-  });
-  field.addEventListener('keydown', (event) => {
-    if (event.key !== 'Enter') return;
-    event.preventDefault();
-    void toHit(parts, event.shiftKey ? -1 : 1);
-  });
-  return { field, words, run, patience, pause, back, forward, way: /** @type {AbortController | null} */ (null) };
+  const way = /** @type {AbortController | null} */ (null);
+  return { field, words, run, patience, pause, back, forward, shut, examples, way };
 }
 
-/** What playing pauses at from now on. @param {Parts} parts */
-function choosePause(parts) {
-  const { field, pause } = partsOf(parts);
-  parts.shown.pauseOn = pause.checked ? field.value.trim() : '';
+/** What playing pauses at from now on. @param {Search} search */
+function choosePause(search) {
+  const { field, pause } = search.form;
+  search.shown.pauseOn = pause.checked ? field.value.trim() : '';
 }
 
 /**
  * Looks through the shown branch, as far as it is recorded.
- * @param {Parts} parts
+ * @param {Search} search
  */
-async function look(parts) {
-  const { lab, alone, shown, drawing } = parts;
-  const { field, words } = partsOf(parts);
+async function look(search) {
+  const { lab, alone, shown, drawing } = search;
+  const { field, words } = search.form;
   const wanted = field.value.trim();
   const { branch, frames } = lab.status();
-  choosePause(parts);
+  choosePause(search);
   if (wanted === '') {
     shown.found = null;
     setText(words, '');
@@ -138,18 +129,18 @@ async function look(parts) {
     const hits = await alone(() => lab.search(wanted));
     if (field.value.trim() !== wanted) return;
     shown.found = { words: wanted, branch, frames, hits };
-    tell(parts);
+    tell(search);
   } catch (error) {
     setText(words, error instanceof Error ? error.message : String(error));
   }
   drawing.request();
 }
 
-/** Says which of the matches is shown. @param {Parts} parts */
-function tell(parts) {
-  const { words, run, back, forward } = partsOf(parts);
-  const { found } = parts.shown;
-  const { frame } = parts.lab.status();
+/** Says which of the matches is shown. @param {Search} search */
+function tell(search) {
+  const { words, run, back, forward } = search.form;
+  const { found } = search.shown;
+  const { frame } = search.lab.status();
   const hits = found?.hits ?? [];
   const at = hits.findIndex((hit) => hit.frame === frame);
   const all = count(hits.length, 'match', 'matches');
@@ -160,16 +151,16 @@ function tell(parts) {
 
 /**
  * Goes to the next or the last match; first looks anew where the run has gone on.
- * @param {Parts} parts
+ * @param {Search} search
  * @param {-1 | 1} by
  */
-export async function toHit(parts, by) {
-  const { lab, walk, shown, drawing } = parts;
-  const { field } = partsOf(parts);
+async function toHit(search, by) {
+  const { lab, walk, shown, drawing } = search;
+  const { field } = search.form;
   const { branch, frames, frame } = lab.status();
   const { found } = shown;
   const isStale = found?.branch !== branch || found.frames !== frames || found.words !== field.value.trim();
-  if (isStale) await look(parts);
+  if (isStale) await look(search);
   const hits = shown.found?.hits ?? [];
   const next =
     by > 0
@@ -177,14 +168,13 @@ export async function toHit(parts, by) {
       : (hits.findLast((hit) => hit.frame < frame) ?? hits.at(-1));
   if (!next) return;
   await walk.seek(next.frame);
-  tell(parts);
+  tell(search);
   drawing.request();
 }
 
-/** Runs on to the next match, be it recorded or not; or stops on the way. @param {Parts} parts */
-async function runTo(parts) {
-  const { lab, alone, playback, walk, shown, signal, drawing } = parts;
-  const form = partsOf(parts);
+/** Runs on to the next match, be it recorded or not; or stops on the way. @param {Search} search */
+async function runTo(search) {
+  const { lab, alone, playback, walk, shown, signal, drawing, form } = search;
   if (form.way) return form.way.abort();
   const wanted = form.field.value.trim();
   if (wanted === '') return;
@@ -203,7 +193,7 @@ async function runTo(parts) {
   if (found !== undefined) {
     await walk.seek(lab.status().frame);
     note(shown, found !== null ? `Found at ${clock(found)}.` : stop.aborted ? 'Stopped.' : missed);
-    await look(parts);
+    await look(search);
   }
   drawing.request();
 }

@@ -5,11 +5,11 @@
 import { readTime } from '../run/moment.js';
 import { hasNewLeader } from '../view/cluster.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 
 /**
  * Aims the playing at a moment; it begins when it is asked to.
- * @param {Pick<Parts, 'lab' | 'alone' | 'playback' | 'shown'>} parts
+ * @param {Needs<'lab' | 'alone' | 'playback' | 'shown'>} needs
  * @param {string} until - `end`, a time, or what a search looks for
  * @param {import('../run/playback.js').Goal['isMeant']} [isMeant]
  */
@@ -27,16 +27,16 @@ export async function aim({ lab, alone, playback, shown }, until, isMeant) {
 
 /**
  * Aims the playing at all that the reader wants it to pause on, which may be nothing.
- * @param {Pick<Parts, 'lab' | 'alone' | 'playback' | 'shown'>} parts
+ * @param {Needs<'lab' | 'alone' | 'playback' | 'shown'>} needs
  */
-export async function aimAtPauses(parts) {
-  const { lab, shown } = parts;
+export async function aimAtPauses(needs) {
+  const { lab, shown } = needs;
   const { pauseOn: words, pauses } = shown;
-  if (pauses.size === 0) return words === '' ? dropAim(parts) : aim(parts, words);
+  if (pauses.size === 0) return words === '' ? dropAim(needs) : aim(needs, words);
   // A second leader is marked as the failure that it is.
   const marks = new Set(pauses.has('leader') ? [...pauses, 'failure'] : pauses);
   const wanted = [...[...marks].map((mark) => `mark ${mark}`), words].filter(Boolean).join(' or ');
-  return aim(parts, wanted, async () => {
+  return aim(needs, wanted, async () => {
     const there = lab.frame();
     const { frame, mark } = there;
     if (pauses.has('leader') && hasNewLeader(there)) return true;
@@ -45,7 +45,7 @@ export async function aimAtPauses(parts) {
   });
 }
 
-/** Nothing stops the playing any more. @param {Pick<Parts, 'lab' | 'playback' | 'shown'>} parts */
+/** Nothing stops the playing any more. @param {Needs<'lab' | 'playback' | 'shown'>} needs */
 export function dropAim({ lab, playback, shown }) {
   if (shown.isWatching) lab.watch(null);
   shown.isWatching = false;

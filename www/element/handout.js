@@ -9,7 +9,7 @@ import { clock } from '../text/words.js';
 import { h } from '../view/dom.js';
 import { renderState } from '../view/state.js';
 
-/** @param {import('./parts.js').Parts} parts */
+/** @param {import('./needs.js').Needs<'lab' | 'shown' | 'layout' | 'send'>} needs */
 export function drawHandout({ lab, shown, layout, send }) {
   layout.body.querySelector('.handout')?.remove();
   const stops = stopsOf(shown, lab.status());

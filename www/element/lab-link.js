@@ -5,11 +5,11 @@
 
 import { setAttribute, show } from '../view/dom.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 
 /**
  * Without the address of a page there is no link: one like `javascript:` would run what an attribute says.
- * @param {Pick<Parts['layout'], 'labLink'>} layout
+ * @param {Pick<import('./layout.js').Layout, 'labLink'>} layout
  * @param {string} address - of the lab's page
  */
 export function pointAtLab({ labLink }, address) {
@@ -21,7 +21,7 @@ export function pointAtLab({ labLink }, address) {
 
 /**
  * The fragment is written when somebody reaches for the link: to pack the script with each frame would cost too much.
- * @param {Parts} parts
+ * @param {Needs<'layout' | 'playback' | 'showError' | 'signal'>} needs
  * @param {() => Promise<string>} fragment - of the shown moment
  */
 export function followMoment({ layout: { labLink }, playback, showError, signal }, fragment) {

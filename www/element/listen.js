@@ -6,10 +6,10 @@ import { keepClear } from './focus.js';
 import { drawHandout } from './handout.js';
 import { commandFor, controlOf, keepKeys } from './keys.js';
 import { watchEdges } from './edges.js';
-import { note } from './parts.js';
+import { note } from './shown.js';
 import { isOffered } from './scene.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 
 /**
  * What an event `lab-command` carries: a command of the page around the element, and when it is done.
@@ -28,10 +28,10 @@ const TALL_EM = 55;
 /** What a clicker sends, where frames are shown like slides. @type {Record<string, string>} */
 const CLICKER = { PageUp: 'ArrowLeft', PageDown: 'ArrowRight' };
 
-/** Until the parts' signal. @param {Parts} parts */
-export function listen(parts) {
-  const { root, layout, playback, drawing, signal } = parts;
-  root.addEventListener('keydown', (event) => onKey(parts, /** @type {KeyboardEvent} */ (event)), { signal });
+/** @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'shown' | 'layout' | 'playback' | 'drawing' | 'send'>} needs */
+export function listen({ host, root, signal, lab, shown, layout, playback, drawing, send }) {
+  const onOwnKey = (/** @type {Event} */ event) => onKey({ root, shown, send }, /** @type {KeyboardEvent} */ (event));
+  root.addEventListener('keydown', onOwnKey, { signal });
   keepKeys(root, signal);
   for (const { details } of Object.values(layout.panels)) {
     details.addEventListener('toggle', () => drawing.request(), { signal });
@@ -39,34 +39,34 @@ export function listen(parts) {
   const onHidden = () => {
     if (!document.hidden || !playback.isPlaying()) return;
     playback.pause('hidden');
-    note(parts.shown, 'Paused while you were away.', 'note', { words: 'Continue', command: { do: 'play' } });
+    note(shown, 'Paused while you were away.', 'note', { words: 'Continue', command: { do: 'play' } });
   };
   document.addEventListener('visibilitychange', onHidden, { signal });
   const onPrint = () => {
-    if (parts.shown.isSkimmed) {
+    if (shown.isSkimmed) {
       playback.pause();
       drawing.sliderMoved(false);
       drawing.draw();
     }
-    drawHandout(parts);
+    drawHandout({ lab, shown, layout, send });
   };
   window.addEventListener('beforeprint', onPrint, { signal });
   const sizes = new ResizeObserver(() => {
-    if (measure(parts)) drawing.request();
+    if (measure({ host, lab, layout, shown })) drawing.request();
   });
   const rail = layout.timeline.querySelector('.rail');
   for (const part of [layout.body, layout.tabs, layout.tabs.firstElementChild, rail]) if (part) sizes.observe(part);
   const onGuide = () => {
-    lookForGuide(parts);
+    lookForGuide({ layout, shown });
     drawing.request();
   };
   layout.guide.addEventListener('slotchange', onGuide, { signal });
   // The page around may want what no method of the element does: a guide that plays up to a moment, say.
   const onCommand = (/** @type {Event} */ event) => {
     const { detail } = /** @type {CustomEvent<Asked>} */ (event);
-    detail.done = parts.carryOut(detail.command);
+    detail.done = send(detail.command).then(() => {});
   };
-  parts.host.addEventListener('lab-command', onCommand, { signal });
+  host.addEventListener('lab-command', onCommand, { signal });
   signal.addEventListener('abort', () => sizes.disconnect());
   watchEdges(Object.values(layout.panes), signal);
   keepClear(root, layout.bar, signal);
@@ -74,18 +74,18 @@ export function listen(parts) {
 
 /**
  * Takes the keys of the page too, while nothing in it has the focus.
- * @param {Parts} parts
+ * @param {Needs<'host' | 'root' | 'signal' | 'shown' | 'send'>} needs
  */
-export function listenToPage(parts) {
+export function listenToPage({ host, root, signal, shown, send }) {
   const onPageKey = (/** @type {KeyboardEvent} */ event) => {
-    if (event.target === document.body && !parts.host.hidden) onKey(parts, event);
+    if (event.target === document.body && !host.hidden) onKey({ root, shown, send }, event);
   };
-  document.addEventListener('keydown', onPageKey, { signal: parts.signal });
+  document.addEventListener('keydown', onPageKey, { signal });
 }
 
 /**
  * Notes how much room there is.
- * @param {Parts} parts
+ * @param {Needs<'host' | 'lab' | 'layout' | 'shown'>} needs
  * @returns {boolean} whether it is another than before
  */
 export function measure({ host, lab, layout, shown }) {
@@ -106,7 +106,7 @@ export function measure({ host, lab, layout, shown }) {
   return isNew;
 }
 
-/** Whether a guide stands beside the run. @param {Pick<Parts, 'layout' | 'shown'>} parts */
+/** Whether a guide stands beside the run. @param {Needs<'layout' | 'shown'>} needs */
 export function lookForGuide({ layout, shown }) {
   const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
   const isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
@@ -115,7 +115,7 @@ export function lookForGuide({ layout, shown }) {
   layout.body.toggleAttribute('data-guided', shown.isGuided);
 }
 
-/** @param {Parts} parts @param {KeyboardEvent} event */
+/** @param {Needs<'root' | 'shown' | 'send'>} needs @param {KeyboardEvent} event */
 function onKey({ root, shown, send }, event) {
   if (event.defaultPrevented || event.isComposing) return;
   const command = commandFor({

@@ -4,7 +4,7 @@
  */
 
 /**
- * @param {Pick<import('./parts.js').Parts, 'root' | 'layout' | 'shown' | 'drawing' | 'signal'>} parts
+ * @param {import('./needs.js').Needs<'root' | 'layout' | 'shown' | 'drawing' | 'signal'>} needs
  */
 export function createMenus({ root, layout, shown, drawing, signal }) {
   /** @param {string} node @returns {HTMLElement | null} */

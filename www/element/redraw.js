@@ -5,7 +5,7 @@
 
 import { drawScene } from './draw.js';
 import { keepFocus } from './focus.js';
-import { note } from './parts.js';
+import { note } from './shown.js';
 import { isPictured, isStill } from './scene.js';
 import { createMarks } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
@@ -15,7 +15,7 @@ import { createViewModel } from '../run/view-model.js';
 import { createStoryLog } from '../run/story-log.js';
 import { NODES_MAX, moveMessages } from '../view/cluster.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 
 /**
  * @typedef {object} Drawing
@@ -28,24 +28,25 @@ import { NODES_MAX, moveMessages } from '../view/cluster.js';
  */
 
 /**
- * @param {Parts} parts
+ * @param {Needs<'root' | 'signal' | 'lab' | 'alone' | 'shown' | 'layout' | 'send' | 'forks' | 'playback' |
+ *   'reflection' | 'showError'>} needs
  * @returns {Drawing}
  */
-export function createDrawing(parts) {
-  const { root, signal, lab, alone, shown, layout, send, forks } = parts;
+export function createDrawing(needs) {
+  const { root, signal, lab, alone, shown, layout, send, forks, playback, reflection, showError } = needs;
   const takeModel = createViewModel();
   const storyLog = createStoryLog(lab);
   const marksOf = createMarks(lab, !shown.isFree);
   const throttle = createThrottle(() => performance.now());
-  const skim = createSkim(() => parts.drawing.request());
+  const skim = createSkim(request);
   let requested = 0;
   /** How many of the lab's own notices have been passed on. */
   let noticesSeen = 0;
 
   function draw() {
     if (signal.aborted) return;
-    if (!shown.isSpeedChosen) parts.playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
-    const model = takeModel(lab, eyeOf(parts), marksOf);
+    if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
+    const model = takeModel(lab, eyeOf({ shown, playback }), marksOf);
     const isCrowd = model.frame.rows.length > NODES_MAX;
     shown.isCrowd ||= isCrowd;
     const { status } = model;
@@ -54,28 +55,29 @@ export function createDrawing(parts) {
     const isRushing = isCrowd && model.isPlaying && model.speed === Infinity;
     shown.isSkimmed = skim.arrive(status.frame) || isRushing;
     keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
-    parts.reflection.reflect(model);
+    reflection.reflect(model);
     throttle.drew(momentOf(status));
+  }
+
+  function request() {
+    if (requested !== 0) return;
+    requested = requestAnimationFrame(() => {
+      requested = 0;
+      alone(draw).catch(showError);
+    });
   }
 
   return {
     draw,
-    request: () => {
-      if (requested !== 0) return;
-      requested = requestAnimationFrame(() => {
-        requested = 0;
-        alone(draw).catch(parts.showError);
-      });
-    },
+    request,
     inTime: () => {
       if (signal.aborted) return;
       const status = lab.status();
       // At top speed through the recorded past each tick has a key frame of its own.
-      const isAtTop = parts.playback.speed() === Infinity;
+      const isAtTop = playback.speed() === Infinity;
       const isNew = isAtTop && status.frame < status.frames;
       if (throttle.isDue({ moment: momentOf(status), isNew })) draw();
-      else if (!isAtTop && isPictured(shown) && !isStill())
-        moveMessages(layout.panes.picture, parts.playback.position());
+      else if (!isAtTop && isPictured(shown) && !isStill()) moveMessages(layout.panes.picture, playback.position());
     },
     sliderMoved: skim.moved,
     dispose: () => {
@@ -85,7 +87,7 @@ export function createDrawing(parts) {
   };
 }
 
-/** What a picture depends on beside the lab. @param {Parts} parts @returns {import('../run/view-model.js').Eye} */
+/** @param {Needs<'shown' | 'playback'>} needs @returns {import('../run/view-model.js').Eye} */
 function eyeOf({ shown, playback }) {
   return {
     unit: shown.unit,

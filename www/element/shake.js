@@ -19,7 +19,10 @@ import {
 import { clock, count, list } from '../text/words.js';
 import { h, setText, show } from '../view/dom.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/**
+ * @typedef {import('./needs.js').Needs<'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'walk' | 'actions' |
+ *   'drawing' | 'send' | 'signal'>} ShakeNeeds
+ */
 /** @typedef {import('../run/shake.js').Amount} Amount */
 /** @typedef {import('../run/shake.js').Shaken} Shaken */
 /** @typedef {import('../run/shake.js').Start} Start */
@@ -41,9 +44,9 @@ const SEED_MAX = 1_000_000_000;
  * @property {string | null} short - the script of a run with few faults
  */
 
-/** Fills the panel, unless it is filled. @param {Parts} parts */
-export function fillShake(parts) {
-  const { body } = parts.layout.panels.shake;
+/** Fills the panel, unless it is filled. @param {ShakeNeeds} needs */
+export function fillShake(needs) {
+  const { body } = needs.layout.panels.shake;
   if (body.firstChild) return;
   const [words, progress] = [h('p', { role: 'status' }), h('p', { class: 'help' })];
   /** @type {Panel} */
@@ -67,7 +70,7 @@ export function fillShake(parts) {
   const find = press('Find a seed that breaks it', () => work(seek));
   const shorten = press('Shrink it', () => work(shrinkIt));
   const open = press('Open the short run', () => {
-    if (panel.short) parts.send({ do: 'open', scenario: null, script: panel.short });
+    if (panel.short) needs.send({ do: 'open', scenario: null, script: panel.short });
   });
   const buttons = [...form.querySelectorAll('button'), next, find, shorten, open];
 
@@ -82,7 +85,7 @@ export function fillShake(parts) {
     if (pressed) stop.focus();
     panel.say('');
     try {
-      await task(parts, panel, AbortSignal.any([way.signal, parts.signal]));
+      await task(needs, panel, AbortSignal.any([way.signal, needs.signal]));
     } catch (error) {
       const words = error instanceof Error ? error.message : String(error);
       panel.say(way.signal.aborted ? 'Stopped.' : words);
@@ -94,7 +97,7 @@ export function fillShake(parts) {
     show(open, panel.short !== null);
     if (stop.matches(':focus')) (pressed?.hidden ? open : pressed)?.focus();
     show(stop, false);
-    parts.drawing.request();
+    needs.drawing.request();
   }
 
   form.addEventListener('submit', (event) => {
@@ -137,7 +140,7 @@ function formOf() {
 /**
  * Where the next storm begins. Whoever has not moved since the last one means the moment before it: the two are to be
  * compared.
- * @param {Parts} parts
+ * @param {ShakeNeeds} needs
  * @param {Panel} panel
  * @returns {Start}
  * @throws {Error} with a sentence, where something is broken already
@@ -158,17 +161,17 @@ function startOf({ lab, playback }, panel) {
 
 /**
  * A storm comes over the shown frame.
- * @param {Parts} parts
+ * @param {ShakeNeeds} needs
  * @param {Panel} panel
  * @param {AbortSignal} signal
  */
-async function shake(parts, panel, signal) {
+async function shake(needs, panel, signal) {
   lineOfStorm(panel.storm());
-  await shakeAt(parts, panel, startOf(parts, panel), signal);
+  await shakeAt(needs, panel, startOf(needs, panel), signal);
 }
 
 /**
- * @param {Parts} parts
+ * @param {ShakeNeeds} needs
  * @param {Panel} panel
  * @param {Start} start
  * @param {AbortSignal} signal
@@ -188,38 +191,38 @@ async function shakeAt({ lab, alone, actions, walk }, panel, start, signal) {
 
 /**
  * Another seed, of the same storm.
- * @param {Parts} parts
+ * @param {ShakeNeeds} needs
  * @param {Panel} panel
  * @param {AbortSignal} signal
  */
-async function shakeNext(parts, panel, signal) {
+async function shakeNext(needs, panel, signal) {
   panel.seed.value = String(panel.storm().seed + 1);
-  await shake(parts, panel, signal);
+  await shake(needs, panel, signal);
 }
 
 /**
  * Looks for a storm that breaks something, and lets that one come.
- * @param {Parts} parts
+ * @param {ShakeNeeds} needs
  * @param {Panel} panel
  * @param {AbortSignal} signal
  */
-async function seek(parts, panel, signal) {
+async function seek(needs, panel, signal) {
   const storm = panel.storm();
   lineOfStorm(storm);
-  const start = startOf(parts, panel);
-  const record = { ...parts.lab.lastSeen(), isFree: parts.shown.isFree, address: '' };
+  const start = startOf(needs, panel);
+  const record = { ...needs.lab.lastSeen(), isFree: needs.shown.isFree, address: '' };
   const tell = (/** @type {number} */ tried) => panel.tell(`Seed ${tried} …`);
   const { seed, isAnyway } = await findSeed(await opener(), { record, start }, storm, signal, tell);
   if (seed !== null) {
     panel.seed.value = String(seed);
-    await shakeAt(parts, panel, start, signal);
+    await shakeAt(needs, panel, start, signal);
   } else if (isAnyway) panel.say('This run breaks without a storm, too.');
   else panel.say(signal.aborted ? 'Stopped.' : `${count(SEEDS, 'seed')} from ${storm.seed} on: nothing broke.`);
 }
 
 /**
  * Makes a run with as few of the faults as still break what broke.
- * @param {Parts} parts
+ * @param {ShakeNeeds} needs
  * @param {Panel} panel
  * @param {AbortSignal} signal
  */

@@ -1,21 +1,21 @@
 /**
- * Everything of the element that is not its shell: takes the lab that was opened, puts the parts together, and carries
- * out what views and keys ask for. Ends with its signal.
+ * Builds the element around an open lab: creates the parts, gives each what it needs, and disposes of them when the
+ * signal is aborted.
  */
 
-import { carryOut, play, tellEnd } from './commands.js';
+import { createCommands } from './commands.js';
 import { namedColumns } from './columns.js';
 import { createActions } from './actions.js';
 import { createDrawing } from './redraw.js';
-import { dropAim } from './goal.js';
 import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
 import { readLook, readPart } from './look.js';
 import { createMenus } from './menus.js';
-import { createShown, note, tabOf } from './parts.js';
+import { createPlayer } from './player.js';
 import { createReflection } from './reflect.js';
-import { showsTrace, isStill } from './scene.js';
+import { isStill } from './scene.js';
+import { createShown, note, tabOf } from './shown.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
 import { captureLink } from '../run/capture.js';
@@ -28,10 +28,8 @@ import { setText } from '../view/dom.js';
 
 export { loadStyle } from './style.js';
 
-/** @typedef {import('./parts.js').Parts} Parts */
+/** @import { Needs } from './needs.js' */
 /** @typedef {import('../view/dom.js').Command} Command */
-
-const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
 
 /**
  * @typedef {object} StageOptions
@@ -78,30 +76,37 @@ const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
 export function createStage(host, root, given, opened, signal) {
   const options = { ...given, ...readLook(host), wanted: opened.wanted };
   const { lab, isFree } = opened;
-  const parts = assemble({ host, root, options, opened, signal });
-  const { shown, layout, playback, drawing } = parts;
+  const { shown, layout, playback, player, drawing, send, showError, link } = assemble(
+    host,
+    root,
+    options,
+    opened,
+    signal,
+  );
+  const apply = (/** @type {Partial<Look>} */ look) => configure({ host, lab, shown, layout, playback }, look);
   for (const words of opened.notices) note(shown, words);
   shown.stops = opened.stops;
-  configure(parts, { speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
+  apply({ speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
   root.replaceChildren(layout.body);
-  opened.chapter?.showCard(parts);
-  lookForGuide(parts);
-  measure(parts);
+  opened.chapter?.showCard({ root, layout });
+  lookForGuide({ layout, shown });
+  measure({ host, lab, layout, shown });
   drawing.draw();
-  // The rail's width is known when it is there.
-  if (measure(parts)) drawing.draw();
-  listen(parts);
-  followMoment(parts, () => linkOf(parts));
-  if (options.hasPageKeys) listenToPage(parts);
-  if (host.autoplay && !opened.isPlaced && !isStill()) play(parts);
+  // The width of the timeline is known only after the first draw.
+  if (measure({ host, lab, layout, shown })) drawing.draw();
+  listen({ host, root, signal, lab, shown, layout, playback, drawing, send });
+  followMoment({ layout, playback, showError, signal }, link);
+  if (options.hasPageKeys) listenToPage({ host, root, signal, shown, send });
+  if (host.autoplay && !opened.isPlaced && !isStill()) player.play();
   return {
     lab,
     isFree,
-    send: (command) => send(parts, command),
-    ...sleeper(parts),
-    link: () => linkOf(parts),
+    send,
+    rest: player.rest,
+    wake: player.wake,
+    link,
     configure: (attribute) => {
-      configure(parts, readPart(host, attribute));
+      apply(readPart(host, attribute));
       drawing.request();
     },
     shownView: () => ({ tab: shown.tab, unit: shown.unit, removed: [...shown.removed] }),
@@ -112,128 +117,105 @@ export function createStage(host, root, given, opened, signal) {
 }
 
 /**
- * Makes the parts. They know each other through the one object that holds them all, and use it when all are there.
- * @param {{host: HTMLElement, root: ShadowRoot, options: StageOptions & Look, opened: import('../run/open.js').Opened,
- *   signal: AbortSignal}} given
- * @returns {Parts}
+ * Creates the parts in dependency order. A part reaches a later one only through a callback, which it must not call
+ * while it is being created.
+ * @param {HTMLElement} host
+ * @param {ShadowRoot} root
+ * @param {StageOptions & Look} options
+ * @param {import('../run/open.js').Opened} opened
+ * @param {AbortSignal} signal
  */
-function assemble({ host, root, options, opened, signal }) {
+function assemble(host, root, options, opened, signal) {
   const { lab, isFree } = opened;
   const shown = createShown(opened, options);
-  const parts = /** @type {Parts} */ ({ host, root, signal, lab, shown, alone: createQueue() });
-  parts.onBroken = options.onBroken;
-  parts.showError = (error) => showError(parts, error);
-  parts.forks = opened.traces?.forks ?? new Map();
-  parts.emit = (name, detail = {}) =>
+  const alone = createQueue();
+  const forks = opened.traces?.forks ?? new Map();
+  const link = () => alone(() => captureLink(lab, shown));
+  const unit = () => shown.unit;
+  const emit = (/** @type {string} */ name, detail = {}) =>
     host.dispatchEvent(new CustomEvent(name, { detail, bubbles: true, composed: true }));
-  parts.send = (command) => void send(parts, command);
-  parts.carryOut = async (command) => void (await send(parts, command));
-  parts.layout = createLayout(parts.send);
-  parts.playback = createPlayback({
+
+  const layout = createLayout(send);
+  const playback = createPlayback({
     lab,
-    alone: parts.alone,
+    alone,
     isEndless: isFree,
-    unit: () => shown.unit,
-    onShow: () => parts.drawing.inTime(),
-    onPause: (cause) => paused(parts, cause),
-    onError: parts.showError,
+    unit,
+    onShow: () => drawing.inTime(),
+    onPause: (cause) => {
+      if (signal.aborted) return;
+      player.onPause(cause);
+      drawing.request();
+    },
+    onError: showError,
     ticker: browserTicker,
     pace: createPace(lab),
   });
-  parts.walk = createWalk({
+  const walk = createWalk({
     lab,
-    alone: parts.alone,
-    pause: parts.playback.pause,
-    unit: () => shown.unit,
+    alone,
+    pause: playback.pause,
+    unit,
     note: (words) => note(shown, words),
     isFree,
-    onArrival: (isOtherBranch, end) => arrived(parts, isOtherBranch, end),
+    onArrival: (isOtherBranch, end) => arrived({ lab, shown, playback }, isOtherBranch, end),
   });
-  parts.drawing = createDrawing(parts);
-  parts.menus = createMenus(parts);
-  parts.actions = createActions(parts);
-  parts.reflection = createReflection({
-    ...parts,
-    speak: (words) => setText(parts.layout.spoken, words),
-    link: options.ownsHash ? () => lab.fingerprints.prepare().then(() => linkOf(parts)) : null,
+  const reflection = createReflection({
+    host,
+    lab,
+    playback,
+    emit,
+    signal,
+    speak: (words) => setText(layout.spoken, words),
+    link: options.ownsHash ? () => lab.fingerprints.prepare().then(link) : null,
     isExpected: !isFree,
   });
+  const player = createPlayer({ lab, alone, shown, playback, walk, reflection, emit });
+  const view = { root, signal, shown, layout };
+  const drawing = createDrawing({ ...view, lab, alone, forks, playback, reflection, send, showError });
+  const menus = createMenus({ ...view, drawing });
+  const actions = createActions({ lab, alone, playback, shown, forks, emit });
+  const carryOut = createCommands({ ...view, host, lab, alone, playback, player, walk, actions, menus, drawing, send });
+
+  /** @param {Command} command @returns {Promise<unknown>} the error, if the command was refused */
+  async function send(command) {
+    let refused = null;
+    try {
+      await carryOut(command);
+    } catch (error) {
+      // The caller of the element's method gets the suggestion too.
+      if (error instanceof Error && diagnosticOf(error)?.nearest) error.message = sentenceOf(error);
+      refused = error;
+      showError(error);
+    }
+    if (!signal.aborted) await alone(drawing.draw).catch(showError);
+    return refused;
+  }
+
+  /** @param {unknown} error */
+  function showError(error) {
+    if (signal.aborted) return;
+    if (error instanceof BrokenCoreError) {
+      options.onBroken(error, { ...lab.lastSeen(), isFree, tab: shown.tab, unit: shown.unit, address: '' });
+      return;
+    }
+    const message = sentenceOf(error);
+    note(shown, message, 'error');
+    emit('lab-error', { message, detail: diagnosticOf(error) });
+    drawing.request();
+  }
+
   signal.addEventListener('abort', () => {
-    parts.drawing.dispose();
-    parts.playback.dispose();
+    drawing.dispose();
+    playback.dispose();
     lab.dispose();
   });
-  return parts;
+  return { shown, layout, playback, player, drawing, send, showError, link };
 }
 
 /**
- * Carries out what is asked for, and draws what came of it.
- * @param {Parts} parts
- * @param {Command} command
- * @returns {Promise<unknown>} the error, if there was one
- */
-async function send(parts, command) {
-  let refused = null;
-  try {
-    await carryOut(parts, command);
-  } catch (error) {
-    // Whoever has called the element is told the nearest word, too.
-    if (error instanceof Error && diagnosticOf(error)?.nearest) error.message = sentenceOf(error);
-    refused = error;
-    showError(parts, error);
-  }
-  if (!parts.signal.aborted) await parts.alone(parts.drawing.draw).catch(parts.showError);
-  return refused;
-}
-
-/**
- * A run that is far from where somebody looks.
- * @param {Parts} parts
- * @returns {Pick<Stage, 'rest' | 'wake'>}
- */
-function sleeper(parts) {
-  let isInterrupted = false;
-  return {
-    async rest() {
-      isInterrupted = parts.playback.isPlaying();
-      if (isInterrupted) parts.playback.pause('unseen');
-      await parts.alone(parts.lab.rest);
-    },
-    wake() {
-      if (isInterrupted) play(parts);
-      isInterrupted = false;
-    },
-  };
-}
-
-/** @param {Parts} parts @param {unknown} error */
-function showError({ signal, lab, shown, emit, drawing, onBroken }, error) {
-  if (signal.aborted) return;
-  if (error instanceof BrokenCoreError) {
-    const { isFree, tab, unit } = shown;
-    onBroken(error, { ...lab.lastSeen(), isFree, tab, unit, address: '' });
-    return;
-  }
-  const message = sentenceOf(error);
-  note(shown, message, 'error');
-  emit('lab-error', { message, detail: diagnosticOf(error) });
-  drawing.request();
-}
-
-/** @param {Parts} parts @param {import('../run/playback.js').PauseCause} cause */
-function paused(parts, cause) {
-  if (parts.signal.aborted) return;
-  parts.emit('lab-pause', { cause });
-  parts.reflection.settle();
-  dropAim(parts);
-  if (cause === 'ended') tellEnd(parts);
-  if (cause === 'quiet') note(parts.shown, showsTrace(parts.lab) ? 'The trace ends here.' : QUIET);
-  parts.drawing.request();
-}
-
-/**
- * Somebody has gone to another moment.
- * @param {Parts} parts
+ * Updates playback and the view state after a seek.
+ * @param {Needs<'lab' | 'shown' | 'playback'>} needs
  * @param {boolean} isOtherBranch
  * @param {'end' | 'finish'} [end]
  */
@@ -243,12 +225,7 @@ function arrived({ lab, shown, playback }, isOtherBranch, end) {
   if (isOtherBranch) shown.branched = null;
 }
 
-/** The fragment that leads to the shown moment. @param {Parts} parts */
-function linkOf({ lab, alone, shown }) {
-  return alone(() => captureLink(lab, shown));
-}
-
-/** @param {Parts} parts @param {Partial<Look>} changed */
+/** @param {Needs<'host' | 'lab' | 'shown' | 'layout' | 'playback'>} needs @param {Partial<Look>} changed */
 function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage, columns }) {
   if (tab) shown.tab = tabOf(lab, tab);
   if (controls) shown.controls = controls;

@@ -61,7 +61,7 @@ export async function openChapter(host, options, signal) {
   };
   return {
     options: { ...options, frames: '', wanted: { ...wanted, text } },
-    /** @param {Pick<import('./parts.js').Parts, 'root' | 'layout'>} parts */
+    /** @param {import('./needs.js').Needs<'root' | 'layout'>} needs */
     showCard({ root, layout }) {
       root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
       layout.guide.append(createTourCard(element, tour, place, { tours, turn }));

@@ -1,6 +1,5 @@
 /**
- * The parts of an element while a lab is open in it: a lab goes in, and what commands, listeners and drawing share
- * comes out.
+ * The element's view state: its initial value, and the notice line.
  */
 
 import { TABS } from './layout.js';
@@ -10,30 +9,6 @@ import { claimOf, descriptionOf } from '../text/about.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Shown} Shown */
-
-/**
- * @typedef {object} Parts
- * @property {HTMLElement} host - the element
- * @property {ShadowRoot} root
- * @property {AbortSignal} signal - ends all of it
- * @property {import('../run/journal.js').JournalledLab} lab
- * @property {<T>(task: () => T | Promise<T>) => Promise<T>} alone - runs a task of the lab when no other runs
- * @property {Shown} shown
- * @property {Map<number, number>} forks - branch → the time of its fork
- * @property {import('./layout.js').Layout} layout
- * @property {import('../run/playback.js').Playback} playback
- * @property {ReturnType<typeof import('../run/walk.js').createWalk>} walk
- * @property {ReturnType<typeof import('./actions.js').createActions>} actions
- * @property {ReturnType<typeof import('./menus.js').createMenus>} menus
- * @property {ReturnType<typeof import('./reflect.js').createReflection>} reflection
- * @property {import('./redraw.js').Drawing} drawing
- * @property {(name: string, detail?: object) => void} emit - an event of the element
- * @property {import('../view/dom.js').Send} send
- * @property {(command: import('../view/dom.js').Command) => Promise<void>} carryOut - the same, and tells when it is
- *   drawn
- * @property {(error: unknown) => void} showError - says what went wrong
- * @property {import('./stage.js').StageOptions['onBroken']} onBroken
- */
 
 /**
  * What is shown at first.

@@ -1,0 +1,94 @@
+/**
+ * Starts and stops playback for the user, and keeps the view state and the element's events in step with it.
+ */
+
+import { aim, aimAtPauses, dropAim } from './goal.js';
+import { showsTrace } from './scene.js';
+import { note } from './shown.js';
+import { isScriptsRun } from '../run/marks.js';
+import { nextStop, stopsOf } from '../run/stops.js';
+import { verdictOf } from '../run/verdict.js';
+
+/** @import { Needs } from './needs.js' */
+
+const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
+
+/** @param {Needs<'lab' | 'alone' | 'shown' | 'playback' | 'walk' | 'reflection' | 'emit'>} needs */
+export function createPlayer({ lab, alone, shown, playback, walk, reflection, emit }) {
+  const goal = { lab, alone, playback, shown };
+  let isInterrupted = false;
+
+  function play() {
+    if (playback.isPlaying()) return;
+    Object.assign(shown, { hasPlayed: true, isFollowing: true, momentsFrom: null, logFrom: null, notice: null });
+    playback.play();
+    emit('lab-play', { speed: playback.speed() });
+  }
+
+  const tellEnd = () => announceEnd({ lab, shown, emit, reflection });
+
+  return {
+    play,
+    /** Plays up to the next pause condition or slide. */
+    async playOn() {
+      const status = lab.status();
+      const stops = stopsOf(shown, status);
+      if (shown.pauseOn || shown.pauses.size > 0) {
+        await aimAtPauses(goal);
+      } else if (stops.length > 0) {
+        // After the last slide comes the first.
+        if (nextStop(stops, status.frame, 1) <= status.frame) return walk.seek(stops[0]?.frame ?? 0);
+        playback.aim({ hits: stops, untilMs: Infinity });
+      }
+      play();
+    },
+    /** @param {string} until - `end`, a time or a query */
+    async playUntil(until) {
+      await aim(goal, until);
+      play();
+    },
+    /** @param {import('../view/dom.js').Pause} pause @param {boolean} isOn */
+    async pauseOn(pause, isOn) {
+      if (isOn) shown.pauses.add(pause);
+      else shown.pauses.delete(pause);
+      if (!playback.isPlaying()) return;
+      await aimAtPauses(goal);
+      // Playback may have paused during the search.
+      if (!playback.isPlaying()) dropAim(goal);
+    },
+    async finish() {
+      await walk.finish();
+      tellEnd();
+    },
+    /** @param {import('../run/playback.js').PauseCause} cause */
+    onPause(cause) {
+      emit('lab-pause', { cause });
+      reflection.settle();
+      dropAim(goal);
+      if (cause === 'ended') tellEnd();
+      if (cause === 'quiet') note(shown, showsTrace(lab) ? 'The trace ends here.' : QUIET);
+    },
+    /** Pauses a run that is out of sight, and terminates its workers. */
+    async rest() {
+      isInterrupted = playback.isPlaying();
+      if (isInterrupted) playback.pause('unseen');
+      await alone(lab.rest);
+    },
+    /** Resumes if `rest` interrupted playback. */
+    wake() {
+      if (isInterrupted) play();
+      isInterrupted = false;
+    },
+  };
+}
+
+/** Reports the outcome of a scenario that has ended. @param {Needs<'lab' | 'shown' | 'emit' | 'reflection'>} needs */
+function announceEnd({ lab, shown, emit, reflection }) {
+  const { outcome, branch } = lab.status();
+  const { properties } = lab.frame();
+  emit('lab-ended', { outcome });
+  const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
+  const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
+  reflection.add(`End of the scenario: ${verdictOf(seen).words}.`);
+  shown.isFollowing = true;
+}
