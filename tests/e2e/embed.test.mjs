@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, early, textOf, until } from './lab.mjs';
+import { ask, early, refuseWorkers, textOf, until } from './lab.mjs';
 
 const EMBED = '/tests/fixture/embed.html';
 
@@ -192,16 +192,7 @@ eachBrowser('bad lines and numbers are sentences and change nothing', async ({ o
 });
 
 eachBrowser('where workers are refused the nodes run in the page, and it is said', async ({ open }) => {
-  const page = await open(EMBED, {
-    height: 400,
-    before: early(() => {
-      Object.defineProperty(window, 'Worker', {
-        value: function Worker() {
-          throw new Error('refused');
-        },
-      });
-    }),
-  });
+  const page = await open(EMBED, { height: 400, before: early(refuseWorkers) });
   assert.equal(await ask(page, (element) => element.lab?.engine), 'in-page');
   assert.match(await textOf(page, '.notice'), /in the page/);
   await ask(page, (element) => element.step(1));

@@ -138,6 +138,15 @@ export function early(action) {
   };
 }
 
+/** For `early`: makes the page's `Worker` constructor throw. */
+export function refuseWorkers() {
+  Object.defineProperty(window, 'Worker', {
+    value: function Worker() {
+      throw new Error('refused');
+    },
+  });
+}
+
 /** The text of a part of the element. @param {Page} page @param {string} selector */
 export function textOf(page, selector) {
   return ask(

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readLink, writeLink } from '../../www/run/link.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, textOf, until } from './lab.mjs';
+import { ask, choose, early, refuseWorkers, textOf, until } from './lab.mjs';
 
 async function linkOfFigure8(page) {
   const url = await ask(page, async (element) => {
@@ -59,6 +59,22 @@ eachBrowser('a link whose run differs opens, and says from which frame on', asyn
   const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')));
   assert.equal(await textOf(page, '.notice span'), 'This run differs from the linked one from frame 12 on.');
   assert.equal(await ask(page, (element) => element.frame), 60);
+});
+
+eachBrowser('a notice about workers does not hide that a linked run differs', async ({ open }) => {
+  const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
+  const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')), { before: early(refuseWorkers) });
+  assert.match(await textOf(page, '.notice span'), /^This run differs .* 12 on\. The nodes run in the page/);
+});
+
+eachBrowser('theme and size can be set after the first run has failed to open', async ({ open }) => {
+  const page = await open(`${PAGE}#v9.abc`);
+  await page.waitForSelector('#edit:not([disabled])');
+  await page.click('#set-up');
+  assert.ok(await page.$eval('#theme', (menu) => menu.checkVisibility()), 'the Setup sheet is open');
+  await page.select('#theme', 'dark');
+  await page.select('#size', 'large');
+  assert.ok(await page.$('#lab[theme="dark"][large]'));
 });
 
 eachBrowser('a link pasted into an open page opens, and Back returns to the run before', async ({ open }) => {

@@ -5,7 +5,7 @@
 
 import { drawScene } from './draw.js';
 import { keepFocus } from './focus.js';
-import { note } from './shown.js';
+import { noteFromEngine } from './shown.js';
 import { isPictured, isStill } from './scene.js';
 import { createMarks } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
@@ -50,7 +50,7 @@ export function createDrawing(needs) {
     const isCrowd = model.frame.rows.length > NODES_MAX;
     shown.isCrowd ||= isCrowd;
     const { status } = model;
-    for (const words of status.notices.slice(noticesSeen)) note(shown, words);
+    for (const words of status.notices.slice(noticesSeen)) noteFromEngine(shown, words);
     noticesSeen = status.notices.length;
     const isRushing = isCrowd && model.isPlaying && model.speed === Infinity;
     shown.isSkimmed = skim.arrive(status.frame) || isRushing;

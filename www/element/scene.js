@@ -71,9 +71,9 @@ import { MARKS, clock, grouped } from '../text/words.js';
  */
 
 /**
- * `next`: what one may do about it.
- * @typedef {{id: number, kind: 'error' | 'note', words: string, next?: {words: string, command:
- *   import('../view/dom.js').Command}}} Notice
+ * `next`: an action to offer. `opening`: the part of `words` that was reported when the run opened.
+ * @typedef {{id: number, kind: 'error' | 'note', words: string, opening?: string, next?: {words: string,
+ *   command: import('../view/dom.js').Command}}} Notice
  */
 
 /**

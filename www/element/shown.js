@@ -16,8 +16,9 @@ import { claimOf, descriptionOf } from '../text/about.js';
  * @param {import('./look.js').Look & Pick<import('./stage.js').StageOptions, 'wanted'>} options
  * @returns {Shown}
  */
-export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces }, options) {
+export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices }, options) {
   const { relations, sheets, module } = lab.setup;
+  const opening = notices.join(' ');
   return {
     tab: tabOf(lab, TABS.find((one) => one.id === tab)?.id ?? options.tab),
     unit: unit ?? 'key',
@@ -57,7 +58,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     struck: traces?.struck ?? new Map(),
     branched: null,
     removed: traces?.removed ?? new Set(),
-    notice: null,
+    notice: opening === '' ? null : { id: 0, kind: 'note', words: opening, opening },
     found: null,
     calls: null,
     stops: [],
@@ -100,4 +101,16 @@ function aboutOf({ setup }, isFree) {
 export function note(shown, words, kind = 'note', next) {
   shown.noticesMade += 1;
   shown.notice = { id: shown.noticesMade, kind, words, ...(next ? { next } : {}) };
+}
+
+/**
+ * Shows a notice of the engine, such as a failed worker. The user did not cause it, so it is appended to the notice
+ * about opening the run instead of replacing it.
+ * @param {Shown} shown
+ * @param {string} words
+ */
+export function noteFromEngine(shown, words) {
+  const opening = shown.notice?.opening ?? '';
+  shown.noticesMade += 1;
+  shown.notice = { id: shown.noticesMade, kind: 'note', words: `${opening} ${words}`.trim(), opening };
 }

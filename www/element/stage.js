@@ -84,7 +84,6 @@ export function createStage(host, root, given, opened, signal) {
     signal,
   );
   const apply = (/** @type {Partial<Look>} */ look) => configure({ host, lab, shown, layout, playback }, look);
-  for (const words of opened.notices) note(shown, words);
   shown.stops = opened.stops;
   apply({ speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
   root.replaceChildren(layout.body);

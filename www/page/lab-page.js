@@ -468,7 +468,7 @@ document.addEventListener('lab-error', (event) => {
     scenarioMenu.show(OWN, '');
     editor.show('', runs.shown().draft, false);
   } else editor.showError(/** @type {CustomEvent} */ (event).detail);
-  for (const id of ['scenario', 'edit']) byId(id).removeAttribute('disabled');
+  for (const id of ['scenario', 'set-up', 'edit']) byId(id).removeAttribute('disabled');
   void fetchTours(shelves).then(listScenarios);
 });
 receiveFiles({
