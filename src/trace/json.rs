@@ -1,17 +1,22 @@
-//! JSON whose every part knows where it stands: a text comes in, values or a mistake with its line and column go out.
+//! JSON values with their positions, parsed by `serde_json`.
 //!
-//! A reader of its own, and not serde's, because a mistake in a trace is one of meaning as often as one of form, and
-//! because a long list of states is read one state at a time.
+//! `serde_json::Value` is not enough for traces: errors of meaning need a position too, integers may have any length,
+//! key order matters, and a long list of states must be read one state at a time. So containers are visited, and
+//! scalars are taken as raw slices of the text, whose addresses give their positions.
 
 use std::borrow::Cow;
+use std::fmt;
+
+use serde::de::{self, Deserialize, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde_json::value::RawValue;
 
 use super::TraceError;
 
-/// So deep may values lie in each other: a reader's stack in a page has room for more.
+/// The deepest nesting of values, well within the stack of a wasm module.
 pub const DEPTH_MAX: usize = 128;
-/// The most values that one state or event may have.
+/// The most values in one state or event.
 pub const VALUES_MAX: usize = 1_000_000;
-/// The most characters of a name.
+/// The most characters in a key.
 pub const NAME_CHARS_MAX: usize = 200;
 
 /// A value and where it begins.
@@ -54,230 +59,251 @@ impl<'t> Json<'t> {
     }
 }
 
-/// What is done with a field of a record, whose value comes next.
+/// Called with the reader at a value, and with the position and the text of its key.
 type EachField<'a, 't> = &'a mut dyn FnMut(&mut Reader<'t>, usize, Cow<'t, str>) -> Result<(), TraceError>;
-/// What is done with an item of a list, which comes next.
+/// Called with the reader at an item.
 type EachItem<'a, 't> = &'a mut dyn FnMut(&mut Reader<'t>) -> Result<(), TraceError>;
 
-/// Reads a text from its beginning on.
+/// Reads the values of a text one after the other.
 pub struct Reader<'t> {
     text: &'t str,
     at: usize,
-    /// How many more values the one that is being read may have.
-    left: usize,
+    values_left: usize,
+    /// Why the visitor stopped, since serde's error type cannot carry it.
+    error: Option<TraceError>,
 }
 
 impl<'t> Reader<'t> {
     pub fn new(text: &'t str) -> Self {
-        let at = if text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-        Self { text, at, left: 0 }
+        Self { text, at: text.len() - text.strip_prefix('\u{feff}').unwrap_or(text).len(), values_left: 0, error: None }
     }
 
-    /// What is wrong at a byte of the text.
+    /// An error at a byte of the text.
     pub fn mistake(&self, at: usize, message: impl Into<String>) -> TraceError {
         TraceError::at(self.text, at, message)
     }
 
-    /// The next sign that is no blank, and where it stands.
+    /// The position and the value of the next byte that is not whitespace.
     pub fn peek(&mut self) -> (usize, Option<u8>) {
+        self.skip(b" \t\n\r")
+    }
+
+    /// Reads a whole value.
+    pub fn value(&mut self) -> Result<Json<'t>, TraceError> {
+        self.parse(None)
+    }
+
+    /// Reads an object one field at a time.
+    pub fn fields(&mut self, each: EachField<'_, 't>) -> Result<(), TraceError> {
+        self.expect(Some(b'{'), "a record in braces")?;
+        self.parse(Some(each)).map(drop)
+    }
+
+    /// Reads an array one item at a time.
+    pub fn items(&mut self, each: EachItem<'_, 't>) -> Result<(), TraceError> {
+        self.expect(Some(b'['), "a list in brackets")?;
+        self.parse(Some(&mut |reader, _, _| each(reader))).map(drop)
+    }
+
+    /// Fails unless only whitespace follows.
+    pub fn end(&mut self) -> Result<(), TraceError> {
+        self.expect(None, "the end of the text")
+    }
+
+    fn skip(&mut self, skipped: &[u8]) -> (usize, Option<u8>) {
         let bytes = self.text.as_bytes();
-        while matches!(bytes.get(self.at), Some(b' ' | b'\t' | b'\n' | b'\r')) {
-            self.at += 1;
-        }
+        self.at += bytes[self.at..].iter().take_while(|byte| skipped.contains(byte)).count();
         (self.at, bytes.get(self.at).copied())
     }
 
-    /// A whole value.
-    pub fn value(&mut self) -> Result<Json<'t>, TraceError> {
-        self.left = VALUES_MAX;
-        self.inner(0)
-    }
-
-    /// A record, field by field.
-    pub fn fields(&mut self, each: EachField<'_, 't>) -> Result<(), TraceError> {
-        self.expect(b'{', "a record in braces")?;
-        if self.takes(b'}') {
-            return Ok(());
-        }
-        loop {
-            let (at, next) = self.peek();
-            if next != Some(b'"') {
-                return Err(self.unexpected("a name in quotes"));
-            }
-            let name = self.string()?;
-            if name.chars().nth(NAME_CHARS_MAX).is_some() {
-                return Err(self.mistake(at, format!("This name has more than {NAME_CHARS_MAX} characters.")));
-            }
-            self.expect(b':', "a colon")?;
-            each(self, at, name)?;
-            if !self.takes(b',') {
-                return self.expect(b'}', "a comma or a closing brace");
-            }
-        }
-    }
-
-    /// A list, item by item.
-    pub fn items(&mut self, each: EachItem<'_, 't>) -> Result<(), TraceError> {
-        self.expect(b'[', "a list in brackets")?;
-        if self.takes(b']') {
-            return Ok(());
-        }
-        loop {
-            each(self)?;
-            if !self.takes(b',') {
-                return self.expect(b']', "a comma or a closing bracket");
-            }
-        }
-    }
-
-    /// Nothing but blanks may follow.
-    pub fn end(&mut self) -> Result<(), TraceError> {
-        match self.peek() {
-            (_, None) => Ok(()),
-            _ => Err(self.unexpected("the end of the text")),
-        }
-    }
-
-    // ---- helpers ----
-
-    fn inner(&mut self, depth: usize) -> Result<Json<'t>, TraceError> {
+    fn expect(&mut self, expected: Option<u8>, what: &str) -> Result<(), TraceError> {
         let (at, next) = self.peek();
-        if depth >= DEPTH_MAX {
-            return Err(self.mistake(at, format!("Values lie in each other more than {DEPTH_MAX} deep here.")));
+        if next == expected { Ok(()) } else { Err(self.mistake(at, format!("Expected {what} here."))) }
+    }
+
+    fn parse(&mut self, each: Option<EachField<'_, 't>>) -> Result<Json<'t>, TraceError> {
+        let start = self.at;
+        let mut parser = serde_json::Deserializer::from_str(&self.text[start..]);
+        // `DEPTH_MAX` is checked instead, with a position.
+        parser.disable_recursion_limit();
+        self.values_left = VALUES_MAX;
+        let parsed = Builder { reader: self, depth: 0, each }.deserialize(&mut parser);
+        parsed.map_err(|error| self.error.take().unwrap_or_else(|| self.syntax_error(start, &error)))
+    }
+
+    /// Converts an error of a parser that began at byte `start` and counts columns in bytes.
+    fn syntax_error(&self, start: usize, error: &serde_json::Error) -> TraceError {
+        let message = error.to_string();
+        let message = message.split(" at line ").next().unwrap_or_default();
+        let lines = self.text[start..].split_inclusive('\n').take(error.line().saturating_sub(1));
+        let end = start + lines.map(str::len).sum::<usize>() + error.column();
+        // The column includes the offending byte, except in these two cases.
+        let at = end.saturating_sub(usize::from(!error.is_eof() && !message.starts_with("control character")));
+        let at = (0..=at).rfind(|at| self.text.is_char_boundary(*at)).unwrap_or(0);
+        let at = if message == "invalid escape" { self.text[..at].rfind('\\').unwrap_or(at) } else { at };
+        self.mistake(at, format!("Invalid JSON: {message}."))
+    }
+
+    /// Stops the parser with an error of ours.
+    fn stop<E: de::Error>(&mut self, error: TraceError) -> E {
+        self.error = Some(error);
+        E::custom("")
+    }
+
+    fn fail<T, E: de::Error>(&mut self, at: usize, message: String) -> Result<T, E> {
+        Err(self.stop(self.mistake(at, message)))
+    }
+
+    /// Moves past a slice of the text, and returns where it starts.
+    fn pass(&mut self, raw: &RawValue) -> usize {
+        let at = raw.get().as_ptr().addr() - self.text.as_ptr().addr();
+        self.at = at + raw.get().len();
+        at
+    }
+
+    /// Decodes a scalar whose syntax has been checked.
+    fn scalar(&mut self, raw: &'t RawValue) -> Json<'t> {
+        let value = match raw.get() {
+            "null" => Value::Null,
+            word @ ("true" | "false") => Value::Bool(word == "true"),
+            quoted if quoted.starts_with('"') => Value::Text(string(quoted)),
+            number => Value::Number(number),
+        };
+        Json { at: self.pass(raw), value }
+    }
+}
+
+/// Decodes a string whose syntax has been checked.
+fn string(quoted: &str) -> Cow<'_, str> {
+    let mut rest = &quoted[1..quoted.len() - 1];
+    if !rest.contains('\\') {
+        return rest.into();
+    }
+    unescape(quoted).unwrap_or_else(|| {
+        // serde_json refuses half of a surrogate pair. Decode escape by escape, and replace what it refuses.
+        let mut text = String::new();
+        while let Some(at) = rest.find('\\') {
+            let decode = |len| Some((len, unescape(&format!("\"{}\"", rest.get(at..at + len)?))?));
+            let (len, decoded) = [2, 6, 12].into_iter().find_map(decode).unwrap_or((6, "\u{fffd}".into()));
+            text.push_str(&rest[..at]);
+            text.push_str(&decoded);
+            rest = &rest[at + len..];
         }
-        let Some(left) = self.left.checked_sub(1) else {
-            return Err(self.mistake(at, format!("This state has more than {VALUES_MAX} values.")));
-        };
-        self.left = left;
-        let value = match next {
-            Some(b'{') => self.record(depth)?,
-            Some(b'[') => {
-                let mut items = Vec::new();
-                self.items(&mut |reader| reader.inner(depth + 1).map(|item| items.push(item)))?;
-                Value::List(items)
-            }
-            Some(b'"') => Value::Text(self.string()?),
-            Some(b'-' | b'0'..=b'9') => Value::Number(self.number()?),
-            _ => self.word()?,
-        };
+        (text + rest).into()
+    })
+}
+
+fn unescape(quoted: &str) -> Option<Cow<'static, str>> {
+    let builder = Builder { reader: &mut Reader::new(quoted), depth: 0, each: None };
+    match serde_json::Deserializer::from_str(quoted).deserialize_any(builder) {
+        Ok(Value::Text(text)) => Some(text.into_owned().into()),
+        _ => None,
+    }
+}
+
+/// Builds one value, and keeps the reader's position just behind what the parser has consumed.
+struct Builder<'r, 'e, 't> {
+    reader: &'r mut Reader<'t>,
+    depth: usize,
+    /// If set, the children of the value are passed to it instead of being collected.
+    each: Option<EachField<'e, 't>>,
+}
+
+impl<'t> Builder<'_, '_, 't> {
+    fn child(&mut self) -> Builder<'_, 't, 't> {
+        Builder { reader: self.reader, depth: self.depth + 1, each: None }
+    }
+
+    fn stream<E: de::Error>(&mut self, key_at: usize, key: Cow<'t, str>, value: &RawValue) -> Result<(), E> {
+        self.reader.at = self.reader.pass(value);
+        let result = self.each.as_mut().map_or(Ok(()), |each| each(self.reader, key_at, key));
+        self.reader.pass(value);
+        result.map_err(|error| self.reader.stop(error))
+    }
+}
+
+impl<'t> DeserializeSeed<'t> for Builder<'_, '_, 't> {
+    type Value = Json<'t>;
+
+    fn deserialize<D: Deserializer<'t>>(self, parser: D) -> Result<Json<'t>, D::Error> {
+        let Self { reader, depth, each } = self;
+        // Inside a container, the parser has checked and consumed the separator.
+        let (at, first) = if depth == 0 { reader.peek() } else { reader.skip(b" \t\n\r,:") };
+        if depth >= DEPTH_MAX {
+            return reader.fail(at, format!("Values are nested more than {DEPTH_MAX} deep here."));
+        }
+        if reader.values_left == 0 {
+            return reader.fail(at, format!("This state has more than {VALUES_MAX} values."));
+        }
+        reader.values_left -= 1;
+        if !matches!(first, Some(b'{' | b'[')) {
+            return <&RawValue>::deserialize(parser).map(|raw| reader.scalar(raw));
+        }
+        reader.at += 1;
+        let value = parser.deserialize_any(Builder { reader, depth, each })?;
+        // Move past the closing bracket.
+        reader.at = reader.peek().0 + 1;
         Ok(Json { at, value })
     }
+}
 
-    fn record(&mut self, depth: usize) -> Result<Value<'t>, TraceError> {
-        let mut fields: Vec<(Cow<'t, str>, Json<'t>)> = Vec::new();
-        let mut places = Vec::new();
-        self.fields(&mut |reader, at, name| {
-            places.push(at);
-            reader.inner(depth + 1).map(|value| fields.push((name, value)))
-        })?;
-        let mut order: Vec<usize> = (0..fields.len()).collect();
-        order.sort_unstable_by(|one, other| (&fields[*one].0, one).cmp(&(&fields[*other].0, other)));
-        match order.windows(2).find(|pair| fields[pair[0]].0 == fields[pair[1]].0) {
-            Some(pair) => {
-                Err(self.mistake(places[pair[1]], format!("The name “{}” is there twice.", fields[pair[1]].0)))
+macro_rules! refuse {
+    ($($method:ident($($scalar:ty)?)),*) => {
+        $(fn $method<E: de::Error>(self $(, _: $scalar)?) -> Result<Self::Value, E> {
+            Err(E::custom(""))
+        })*
+    };
+}
+
+impl<'t> Visitor<'t> for Builder<'_, '_, 't> {
+    type Value = Value<'t>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a value")
+    }
+
+    fn visit_seq<A: SeqAccess<'t>>(mut self, mut seq: A) -> Result<Value<'t>, A::Error> {
+        let mut items = Vec::new();
+        if self.each.is_some() {
+            while let Some(raw) = seq.next_element()? {
+                self.stream(0, "".into(), raw)?;
             }
-            None => Ok(Value::Record(fields)),
+        } else {
+            while let Some(item) = seq.next_element_seed(self.child())? {
+                items.push(item);
+            }
         }
+        Ok(Value::List(items))
     }
 
-    fn number(&mut self) -> Result<&'t str, TraceError> {
-        let rest = &self.text[self.at..];
-        let is_part = |sign: char| matches!(sign, '0'..='9' | '-' | '+' | '.' | 'e' | 'E');
-        let number = &rest[..rest.find(|sign| !is_part(sign)).unwrap_or(rest.len())];
-        let digits = number.strip_prefix('-').unwrap_or(number);
-        let is_whole = !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
-        if !is_whole && number.parse::<f64>().is_err() {
-            return Err(self.unexpected("a number"));
-        }
-        self.at += number.len();
-        Ok(number)
-    }
-
-    fn word(&mut self) -> Result<Value<'t>, TraceError> {
-        let words = [("true", Value::Bool(true)), ("false", Value::Bool(false)), ("null", Value::Null)];
-        let found = words.into_iter().find(|(word, _)| self.text[self.at..].starts_with(word));
-        let Some((word, value)) = found else { return Err(self.unexpected("a value")) };
-        self.at += word.len();
-        Ok(value)
-    }
-
-    /// A text in quotes, which begins here.
-    fn string(&mut self) -> Result<Cow<'t, str>, TraceError> {
-        let begin = self.at + 1;
-        let mut text = Cow::Borrowed("");
-        let mut from = begin;
-        loop {
-            let rest = &self.text.as_bytes()[from..];
-            let Some(length) = rest.iter().position(|byte| matches!(byte, b'"' | b'\\' | 0..=0x1f)) else {
-                return Err(self.mistake(self.at, "This text has no closing quote."));
-            };
-            let (end, piece) = (from + length, &self.text[from..from + length]);
-            if from == begin {
-                text = Cow::Borrowed(piece);
+    fn visit_map<A: MapAccess<'t>>(mut self, mut map: A) -> Result<Value<'t>, A::Error> {
+        let mut fields = Vec::new();
+        let mut keys = Vec::new();
+        while let Some(raw) = map.next_key::<&RawValue>()? {
+            let (at, key) = (self.reader.pass(raw), string(raw.get()));
+            if key.chars().nth(NAME_CHARS_MAX).is_some() {
+                return self.reader.fail(at, format!("This name has more than {NAME_CHARS_MAX} characters."));
+            }
+            if self.each.is_some() {
+                self.stream(at, key, map.next_value()?)?;
             } else {
-                text.to_mut().push_str(piece);
+                keys.push((key.clone(), at));
+                fields.push((key, map.next_value_seed(self.child())?));
             }
-            match rest[length] {
-                b'"' => {
-                    self.at = end + 1;
-                    return Ok(text);
-                }
-                b'\\' => from = self.escaped(end, text.to_mut())?,
-                _ => return Err(self.mistake(end, "A text may not be broken here: its closing quote is missing.")),
-            }
+        }
+        keys.sort_unstable();
+        match keys.windows(2).find(|pair| pair[0].0 == pair[1].0) {
+            Some([_, (key, at)]) => self.reader.fail(*at, format!("The name “{key}” is there twice.")),
+            _ => Ok(Value::Record(fields)),
         }
     }
 
-    /// Reads what a backslash stands before; gives where the text goes on.
-    fn escaped(&self, at: usize, text: &mut String) -> Result<usize, TraceError> {
-        let sign = match self.text.as_bytes().get(at + 1) {
-            Some(b'n') => '\n',
-            Some(b't') => '\t',
-            Some(b'r') => '\r',
-            Some(b'b') => '\u{8}',
-            Some(b'f') => '\u{c}',
-            Some(sign @ (b'"' | b'\\' | b'/')) => char::from(*sign),
-            Some(b'u') => return self.by_number(at, text),
-            _ => return Err(self.mistake(at, "A backslash stands before none of \" \\ / b f n r t u.")),
-        };
-        text.push(sign);
-        Ok(at + 2)
+    fn visit_str<E>(self, text: &str) -> Result<Value<'t>, E> {
+        Ok(Value::Text(text.to_owned().into()))
     }
 
-    /// `\u00e9`, or two of them for one character. Half a pair is written as the sign for what cannot be read.
-    fn by_number(&self, at: usize, text: &mut String) -> Result<usize, TraceError> {
-        let unit = |at: usize| {
-            let digits = self.text.get(at..at + 6)?.strip_prefix("\\u")?;
-            let is_number = digits.bytes().all(|digit| digit.is_ascii_hexdigit());
-            is_number.then(|| u16::from_str_radix(digits, 16).ok()).flatten()
-        };
-        let Some(first) = unit(at) else { return Err(self.mistake(at, "Four hex digits belong behind \\u.")) };
-        let second = unit(at + 6).filter(|_| (0xd800..0xdc00).contains(&first));
-        let pair = second.and_then(|second| char::decode_utf16([first, second]).next()?.ok());
-        let (sign, length) = match pair {
-            Some(sign) => (sign, 12),
-            None => (char::from_u32(first.into()).unwrap_or(char::REPLACEMENT_CHARACTER), 6),
-        };
-        text.push(sign);
-        Ok(at + length)
-    }
-
-    fn takes(&mut self, sign: u8) -> bool {
-        let is_next = self.peek().1 == Some(sign);
-        self.at += usize::from(is_next);
-        is_next
-    }
-
-    fn expect(&mut self, sign: u8, what: &str) -> Result<(), TraceError> {
-        if self.takes(sign) { Ok(()) } else { Err(self.unexpected(what)) }
-    }
-
-    fn unexpected(&mut self, what: &str) -> TraceError {
-        let (at, _) = self.peek();
-        let found =
-            self.text[at..].chars().next().map_or("the text ends".to_owned(), |sign| format!("“{sign}” stands"));
-        self.mistake(at, format!("Expected {what}, but {found} here."))
-    }
+    // These scalars are read as raw slices. The default methods would still link float formatting into the wasm module.
+    refuse!(visit_unit(), visit_bool(bool), visit_i64(i64), visit_u64(u64), visit_f64(f64));
 }
 
 #[cfg(test)]
@@ -295,21 +321,33 @@ mod tests {
         let text = |text: &str| read(text).map(|json| json.text().unwrap_or_default().to_owned());
         assert_eq!(text(r#" "a\n\"\\é\u00e9\ud83d\ude00b" "#), Ok("a\n\"\\éé😀b".to_owned()));
         assert_eq!(text(r#""\ud83d!""#), Ok("\u{fffd}!".to_owned()));
-        assert!(text(r#""\x""#).is_err_and(|words| words.starts_with("Line 1, column 2: A backslash")));
+        assert_eq!(text(r#""\\ud83d\ude00\ud83d\ude00\n""#), Ok("\\ud83d\u{fffd}😀\n".to_owned()));
+        assert!(
+            text(r#""\x""#).is_err_and(|words| words.starts_with("Line 1, column 2: Invalid JSON: invalid escape"))
+        );
         assert!(text("\"a\nb\"").is_err_and(|words| words.starts_with("Line 1, column 3: ")));
-        assert!(text("\"é\\u12é4\"").is_err_and(|words| words.contains("Four hex digits")));
+        assert!(text("\"é\\u12é4\"").is_err_and(|words| words.contains("invalid escape")));
+    }
+
+    #[test]
+    fn values_keep_their_positions_key_order_and_digits() {
+        let text = "\u{feff} {\"z\" : [ [ ] , {} ,1e999], \"a\":\n-123456789012345678901234567890 }";
+        let at = |part| text.find(part).expect("it is in the text");
+        let json = |part, value| Json { at: at(part), value };
+        let items = [("[ ]", Value::List(vec![])), ("{}", Value::Record(vec![])), ("1e", Value::Number("1e999"))];
+        let list = json("[", Value::List(items.map(|(part, value)| json(part, value)).into()));
+        let big = json("-", Value::Number("-123456789012345678901234567890"));
+        assert_eq!(read(text), Ok(json("{", Value::Record(vec![("z".into(), list), ("a".into(), big)]))));
     }
 
     #[test]
     fn a_mistake_has_its_line_and_column_in_characters() {
         let mistake = |text| read(text).map(|_| ()).unwrap_err();
-        assert_eq!(
-            mistake("{\n \"é\": 1 2}"),
-            "Line 2, column 9: Expected a comma or a closing brace, but “2” stands here."
-        );
-        assert_eq!(mistake("[1,"), "Line 1, column 4: Expected a value, but the text ends here.");
+        assert_eq!(mistake("{\n \"é\": 1 2}"), "Line 2, column 9: Invalid JSON: expected `,` or `}`.");
+        assert_eq!(mistake("[1,"), "Line 1, column 4: Invalid JSON: EOF while parsing a value.");
         assert_eq!(mistake("{\"a\": 1, \"b\": 2, \"a\": 3}"), "Line 1, column 18: The name “a” is there twice.");
-        assert_eq!(mistake("1.2.3"), "Line 1, column 1: Expected a number, but “1” stands here.");
+        assert_eq!(mistake("1.2.3"), "Line 1, column 4: Expected the end of the text here.");
+        assert_eq!(mistake("[\"é\", é]"), "Line 1, column 7: Invalid JSON: expected value.");
     }
 
     #[test]
