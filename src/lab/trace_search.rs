@@ -3,7 +3,7 @@
 
 use super::query_syntax::{self, Clause};
 use crate::scenario::Diagnostic;
-use crate::trace::{Shown, Trace};
+use crate::trace::{Shown, Trace, parse_number};
 
 /// A parsed query.
 pub struct TraceQuery {
@@ -75,7 +75,7 @@ impl Condition {
 impl Operator {
     fn fits(self, shown: &Shown, value: &str) -> bool {
         let is_same = |text: &str| text.eq_ignore_ascii_case(value);
-        let numbers = || Some((shown.text.parse::<f64>().ok()?, value.parse::<f64>().ok()?));
+        let numbers = || parse_number(&shown.text).zip(parse_number(value));
         match self {
             // Before some words stands their sign: ♛ leader.
             Operator::Is => is_same(&shown.text) || shown.text.split_once(' ').is_some_and(|(_, word)| is_same(word)),

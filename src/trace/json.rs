@@ -173,6 +173,20 @@ impl<'t> Reader<'t> {
     }
 }
 
+/// Parses a decimal number as a person may type it, such as `-1.5e3`, `+007` or `.5`.
+///
+/// `str::parse::<f64>` would add a second float parser to the wasm module, a tenth of its size.
+pub fn parse_number(text: &str) -> Option<f64> {
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let digits = unsigned.strip_suffix('.').unwrap_or(unsigned);
+    digits.strip_prefix('.').unwrap_or(digits).chars().next().filter(char::is_ascii_digit)?;
+    // JSON wants exactly one zero where the integer part has no other digit.
+    let digits = digits.trim_start_matches('0');
+    let zero = if digits.starts_with(|first: char| first.is_ascii_digit()) { "" } else { "0" };
+    let number: f64 = serde_json::from_str(&[zero, digits].concat()).ok()?;
+    Some(if text.starts_with('-') { -number } else { number })
+}
+
 /// Decodes a string whose syntax has been checked.
 fn string(quoted: &str) -> Cow<'_, str> {
     let mut rest = &quoted[1..quoted.len() - 1];
@@ -338,6 +352,14 @@ mod tests {
         let list = json("[", Value::List(items.map(|(part, value)| json(part, value)).into()));
         let big = json("-", Value::Number("-123456789012345678901234567890"));
         assert_eq!(read(text), Ok(json("{", Value::Record(vec![("z".into(), list), ("a".into(), big)]))));
+    }
+
+    #[test]
+    fn numbers_are_parsed_as_by_the_standard_library() {
+        let numbers = "0 -0.25 +007 .5 5. 0e3 -1.5e3 100000000000000000000";
+        for text in numbers.split(' ').chain(["", "-", ".", "--1", "e3", "1x", "1.2.3", "leader"]) {
+            assert_eq!(parse_number(text), text.parse().ok(), "{text}");
+        }
     }
 
     #[test]

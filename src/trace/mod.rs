@@ -3,7 +3,7 @@
 //!
 //! Nothing of a trace is ever run, and each of its sizes has a bound here.
 //!
-//! - `json`: JSON whose every part knows where it stands
+//! - `json`: JSON values with their positions
 //! - `itf`, `expression`, `layout`: the Informal Trace Format, its values, and which of them are rows and columns
 //! - `etcd`, `event`, `laws`: the log of etcd's raft, its lines, and what must be true of it
 //! - `table`: the states, of which only what changes is kept
@@ -19,6 +19,7 @@ mod table;
 
 use thiserror::Error;
 
+pub use json::parse_number;
 pub use table::{Breach, Law, Shown, Trace, TraceColumn, TraceEnvelope, TraceState};
 
 /// The longest text that is read, in bytes.
