@@ -9,6 +9,7 @@ import { placeDarts, placeNodes } from '../../www/view/cluster.js';
 import { cards } from '../../www/engine/cores.js';
 import { toOpening } from '../../www/run/open.js';
 import { openLab } from '../fixture/core.mjs';
+import { createTicker } from '../fixture/tape.js';
 
 const TICK_MS = 20;
 
@@ -26,21 +27,17 @@ for (const { key: protocol, live } of cards) {
     const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n${live.replace('{node}', 'Aïcha')}`;
     const lab = await openLab(script, { seed: '1' });
     await toOpening(lab, new AbortController().signal);
-    let [nowMs, seen, tick] = [0, 0, () => {}];
-    const request = (/** @type {() => void} */ next) => {
-      tick = next;
-      return 1;
-    };
-    const ticker = { now: () => nowMs, request, cancel: () => {}, isHidden: () => false };
+    const ticker = createTicker();
+    let seen = 0;
     const alone = createQueue();
     const hearers = { onShow: () => {}, onPause: () => {}, onError: assert.ifError };
     const playback = createPlayback({ lab, alone, ticker, unit: () => 'key', pace: createPace(lab), ...hearers });
     playback.setSpeed(FOLLOW);
     playback.play();
-    for (nowMs = TICK_MS; nowMs <= 10_000; nowMs += TICK_MS) {
-      tick();
+    while (ticker.now() < 10_000) {
+      await ticker.pass(TICK_MS);
       await alone(() => new Promise(setImmediate));
-      if (nowMs % 500 !== 0) continue;
+      if (ticker.now() % 500 !== 0) continue;
       const moment = { messages: lab.messages(80), atMs: playback.position(), frame: lab.frame() };
       if (placeDarts(moment, placeNodes(moment.frame.rows.length, false).places).length > 0) seen += 1;
     }

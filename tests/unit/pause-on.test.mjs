@@ -9,16 +9,14 @@ import { createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
 import { worthMost } from '../../www/text/slides.js';
 import { openLab } from '../fixture/core.mjs';
+import { createTicker } from '../fixture/tape.js';
 
 /** The sentences at which a scenario pauses: the same while it first runs, and when it is played again. */
 async function pausesOf(scenario, pauses, pauseOn = '') {
   const script = readFileSync(new URL(`../scenarios/${scenario}.txt`, import.meta.url), 'utf8');
   const lab = await openLab(script, { seed: '1' });
-  let [nowMs, cause, tick] = [0, '', () => {}];
-  const request = (next) => {
-    tick = next;
-  };
-  const ticker = { now: () => nowMs, request, cancel: () => {}, isHidden: () => false };
+  const ticker = createTicker();
+  let cause = '';
   const parts = { lab, alone: createQueue(), shown: { pauses: new Set(pauses), pauseOn } };
   const onPause = (why) => {
     cause = why;
@@ -33,8 +31,9 @@ async function pausesOf(scenario, pauses, pauseOn = '') {
     parts.playback.jumped();
     for (;;) {
       await aimAtPauses(parts);
-      for (parts.playback.play(); parts.playback.isPlaying(); nowMs += 400) {
-        tick();
+      parts.playback.play();
+      while (parts.playback.isPlaying()) {
+        await ticker.pass(400);
         await parts.alone(() => new Promise(setImmediate));
       }
       if (cause !== 'found') return said;

@@ -6,7 +6,8 @@
 import { FOLLOW } from '../run/playback.js';
 import { isSo, readTime, toMoment } from '../run/moment.js';
 import { comesTrue, turnOf } from '../run/tour.js';
-import { h, handOver, setText, show } from '../view/dom.js';
+import { h, setText, show } from '../view/dom.js';
+import { guideCard, handOver } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
@@ -38,23 +39,14 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  */
 
 function partsOf() {
-  const count = h('span');
-  const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
+  const { buttons, ...card } = guideCard('Tour');
   const go = h('button', { type: 'button', class: 'guide-go' });
   const more = h('button', { type: 'button', text: 'All tours' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
-  const end = h('button', { type: 'button', class: 'plain', text: 'Explore freely' });
   const back = h('button', { type: 'button', 'aria-label': 'previous chapter', title: 'previous chapter', text: '‹' });
   const skip = h('button', { type: 'button', 'aria-label': 'next chapter', title: 'next chapter', text: '›' });
-  const buttons = h('p', { class: 'guide-buttons' }, go, own, more, h('span', { class: 'guide-hops' }, back, skip));
-  const room = h(
-    'section',
-    { class: 'guide', slot: 'guide', 'aria-label': 'Tour' },
-    h('p', { class: 'guide-head' }, count, end),
-    text,
-    buttons,
-  );
-  return { room, count, text, go, own, more, end, back, skip };
+  buttons.append(go, own, more, h('span', { class: 'guide-hops' }, back, skip));
+  return { ...card, go, own, more, back, skip };
 }
 
 /**

@@ -17,7 +17,7 @@ export class LabError extends Error {
 }
 
 /** @param {unknown} thrown @returns {LabError | EngineError} */
-export function asLabError(thrown) {
+function asLabError(thrown) {
   if (thrown instanceof LabError || thrown instanceof EngineError) return thrown;
   const detail = /** @type {Partial<Diagnostic> | null} */ (typeof thrown === 'object' ? thrown : null);
   const message = detail?.message ?? String(thrown);

@@ -6,7 +6,8 @@
 
 import { unscripted } from '../run/marks.js';
 import { CHANGE, END, OWN, STEPS } from '../text/first-steps.js';
-import { h, handOver, setText, show } from '../view/dom.js';
+import { h, setText, show } from '../view/dom.js';
+import { guideCard, handOver } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -23,21 +24,13 @@ const EVENTS_MAX = 10_000;
  */
 
 function partsOf() {
-  const count = h('span');
-  const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
+  const { buttons, ...card } = guideCard('First steps');
   const go = h('button', { type: 'button', class: 'guide-go' });
   const on = h('button', { type: 'button', text: 'Next tour: Build Raft' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const more = h('button', { type: 'button', text: 'All tours' });
-  const end = h('button', { type: 'button', class: 'plain', text: 'Explore freely' });
-  const room = h(
-    'section',
-    { class: 'guide', slot: 'guide', 'aria-label': 'First steps' },
-    h('p', { class: 'guide-head' }, count, end),
-    text,
-    h('p', { class: 'guide-buttons' }, go, on, own, more),
-  );
-  return { room, count, text, go, on, own, more, end };
+  buttons.append(go, on, own, more);
+  return { ...card, go, on, own, more };
 }
 
 /**

@@ -6,6 +6,7 @@
 import { followMission, missionOf, missionScript, panelFor, starsFor } from '../run/mission.js';
 import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../text/missions.js';
 import { h, setText, show } from '../view/dom.js';
+import { guideCard } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Mission} Mission */
@@ -26,23 +27,16 @@ import { h, setText, show } from '../view/dom.js';
 const CHANGES = ['lab-framechange', 'lab-branch', 'lab-pause', 'lab-ended'];
 
 function partsOf() {
-  const score = h('span');
-  const end = h('button', { type: 'button', class: 'plain', text: 'Give up' });
-  const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
+  const { room, count: score, end, text, buttons } = guideCard('Mission', 'Give up');
   const hint = h('p', { class: 'guide-hint', 'aria-live': 'polite' });
   const ask = h('button', { type: 'button' });
   const look = h('button', { type: 'button', text: 'Show me' });
   const again = h('button', { type: 'button' });
   const next = h('button', { type: 'button', class: 'guide-go', text: 'Next mission' });
   const more = h('button', { type: 'button', text: 'All missions' });
-  const room = h(
-    'section',
-    { class: 'guide mission', slot: 'guide', 'aria-label': 'Mission' },
-    h('p', { class: 'guide-head' }, score, end),
-    text,
-    hint,
-    h('p', { class: 'guide-buttons' }, next, ask, look, again, more),
-  );
+  room.classList.add('mission');
+  text.after(hint);
+  buttons.append(next, ask, look, again, more);
   return { room, score, end, text, hint, ask, look, again, next, more };
 }
 

@@ -3,7 +3,7 @@
  * a field in which somebody writes one more.
  */
 
-import { button, h, icon, keep, setText, show } from './dom.js';
+import { button, h, icon, keep, menuHead, setText, show } from './dom.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /**
@@ -21,12 +21,7 @@ import { button, h, icon, keep, setText, show } from './dom.js';
 export function renderColumns(host, { columns, isAsUsual, computed, error, example }, send) {
   if (!host.firstChild) {
     host.append(
-      h(
-        'div',
-        { class: 'menu-head' },
-        h('h3', { text: 'Columns and symbols' }),
-        button(send, { do: 'escape' }, { class: 'quiet', 'aria-label': 'close' }, icon('cross')),
-      ),
+      menuHead(send, 'Columns and symbols'),
       legend(),
       ownColumns(example, send),
       h(

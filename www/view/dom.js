@@ -397,11 +397,11 @@ export function statusIcon(status) {
 }
 
 /**
- * A guide has ended: its card goes, and the run takes the keys.
- * @param {HTMLElement} element
- * @param {HTMLElement} card
+ * The title row of a popover, with its close button.
+ * @param {Send} send
+ * @param {string} [title]
  */
-export function handOver(element, card) {
-  card.remove();
-  /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
+export function menuHead(send, title = '') {
+  const close = button(send, { do: 'escape' }, { class: 'quiet', 'aria-label': 'close' }, icon('cross'));
+  return h('div', { class: 'menu-head' }, h('h3', { text: title }), close);
 }

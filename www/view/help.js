@@ -2,7 +2,7 @@
  * The list of keys and marks: what each does comes in, the content of the help panel goes out.
  */
 
-import { button, h, icon } from './dom.js';
+import { h, icon, menuHead } from './dom.js';
 
 /**
  * @param {HTMLElement} host
@@ -11,12 +11,7 @@ import { button, h, icon } from './dom.js';
  */
 export function renderHelp(host, { keys, marks }, send) {
   host.replaceChildren(
-    h(
-      'div',
-      { class: 'menu-head' },
-      h('h3', { text: 'Keys' }),
-      button(send, { do: 'escape' }, { class: 'quiet', 'aria-label': 'close' }, icon('cross')),
-    ),
+    menuHead(send, 'Keys'),
     h('p', { class: 'help', text: 'They work while the focus is inside the lab.' }),
     h(
       'dl',

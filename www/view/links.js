@@ -19,7 +19,7 @@ import { button, h, onPress, setAttribute, setText, show } from './dom.js';
 /** As a script writes them: "20ms", "5%". @typedef {{latency: string, loss: string}} LinkOptions */
 
 /** Beyond so many nodes a table of checkboxes helps nobody; the partition builder remains. */
-export const LINK_NODES_MAX = 12;
+const LINK_NODES_MAX = 12;
 
 /**
  * @param {HTMLElement} host

@@ -2,7 +2,7 @@
  * What can be done to one node, and all its timers: a row comes in, the content of a small panel goes out.
  */
 
-import { button, h, icon, keep, onPress, setText, show } from './dom.js';
+import { button, h, keep, menuHead, onPress, setText, show } from './dom.js';
 import { renderTimers } from './parts/timers.js';
 
 /** @typedef {import('../engine/messages.js').Row} Row */
@@ -51,12 +51,7 @@ export function renderNodeMenu(host, data, send) {
   const { row, aheadMs } = data;
   if (!host.firstChild) {
     host.append(
-      h(
-        'div',
-        { class: 'menu-head' },
-        h('h3'),
-        button(send, { do: 'escape' }, { class: 'quiet', 'aria-label': 'close' }, icon('cross')),
-      ),
+      menuHead(send),
       h('div', { class: 'offers' }),
       h('h4', { text: 'Timers' }),
       h('ul', { class: 'timers' }),

@@ -28,12 +28,12 @@ const LIB = path.join(PKG, 'lib');
 /**
  * What the page's modules import on the way, and what becomes one file of it. Otherwise each would be a file of its
  * own, and what any two of them share another.
- * esbuild makes a file of what is wanted by the same others. The last of each list is there for that alone: so it is
- * wanted by all, and stands in a file that is there anyway.
+ * esbuild makes a file of what is wanted by the same others. The last entries of each list are there only so that
+ * every group imports them, which puts them into a chunk that exists anyway.
  * @type {Record<string, string[]>}  `run`: wanted by every run; `extras`: when somebody asks for one of them
  */
 const GATHERED = {
-  run: ['engine/lab.js', 'element/open-run.js', 'element/stage.js', 'text/missions.js'],
+  run: ['engine/lab.js', 'element/open-run.js', 'element/stage.js', 'view/guide.js', 'text/missions.js'],
   extras: [
     'element/extras.js',
     'element/tour-card.js',
