@@ -201,6 +201,8 @@ eachBrowser('whatever a script may expect can be looked for, run to, and paused 
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pauses.is-set'));
   await ask(page, (element) => element.play());
   await until(page, (element) => element.paused);
+  // `paused` turns true before the last frame is drawn.
+  await settle(page);
   assert.match(await textOf(page, '.story .sentence'), /becomes leader of term 2/);
 });
 
