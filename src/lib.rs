@@ -37,28 +37,30 @@
 
 #![cfg_attr(not(target_arch = "wasm32"), deny(missing_docs))]
 
-#[cfg(feature = "search")]
-pub mod check;
-pub mod collections;
-pub mod history;
 pub mod lab;
-pub mod network;
-pub mod node;
 pub mod protocol;
 pub mod scenario;
-pub mod schedule;
-pub mod timeline;
-#[cfg(feature = "trace")]
-pub mod trace;
-pub mod view;
-#[cfg(all(target_arch = "wasm32", target_os = "unknown", not(any(feature = "check", feature = "editor"))))]
-pub mod wasm;
-#[cfg(all(target_arch = "wasm32", target_os = "unknown", feature = "check"))]
-pub mod wasm_checker;
-#[cfg(all(target_arch = "wasm32", target_os = "unknown", feature = "editor"))]
-pub mod wasm_editor;
-#[cfg(all(target_arch = "wasm32", target_os = "unknown", not(any(feature = "check", feature = "editor"))))]
-pub mod wasm_node;
+
+pub use consensus_lab_api::registry::{Registration, Registry};
+pub use consensus_lab_api::{collections, erased, info, model, node, rule_book, view};
+pub use consensus_lab_check as check;
+#[cfg(feature = "program")]
+pub use consensus_lab_cli as cli;
+pub use consensus_lab_history as history;
+pub use consensus_lab_sim::{network, schedule, timeline, world};
+pub use consensus_lab_trace as trace;
 #[cfg(all(target_arch = "wasm32", target_os = "unknown"))]
-mod wasm_object;
-pub mod world;
+pub use consensus_lab_wasm::export_wasm;
+
+/// Exports a registry's protocols from a wasm module. It expands to nothing on this target.
+#[cfg(not(all(target_arch = "wasm32", target_os = "unknown")))]
+#[macro_export]
+macro_rules! export_wasm {
+    ($registry:path) => {};
+}
+
+#[cfg(all(target_arch = "wasm32", target_os = "unknown"))]
+mod exports;
+#[cfg(all(target_arch = "wasm32", target_os = "unknown"))]
+#[allow(unused_imports, reason = "a build without a protocol exports nothing")]
+pub use exports::*;

@@ -61,7 +61,7 @@ fn played_remotely(script: &str) -> Core {
 
 #[wasm_bindgen_test]
 fn a_fingerprint_is_the_same_number_as_natively() {
-    // The same line stands in src/node/fingerprint.rs.
+    // The same line stands in src/api/node/fingerprint.rs.
     let value = (Some(3_u16), vec!["b", "c"], [1_u64, 2]);
     assert_eq!(fingerprint_of(&value), 0x1cb9_d543_ebde_0089);
 }

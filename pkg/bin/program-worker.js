@@ -12,7 +12,7 @@ const module = new WebAssembly.Module(readFileSync(file));
 const host = new WasiHost([file, ...args], process.env);
 const instance = new WebAssembly.Instance(module, {
   wasi_snapshot_preview1: host.importsFor(module),
-  // Declared in src/bin/consensus-lab/system.rs.
+  // Declared in src/cli/system.rs.
   consensus_lab: {
     catch_interrupt() {
       parentPort?.postMessage('catch-interrupt');

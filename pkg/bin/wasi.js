@@ -9,7 +9,7 @@ import fs from 'node:fs';
 
 /** The one preopened directory, `/`. The C library resolves every path against it. */
 const ROOT_FD = 3;
-/** The virtual directory in `/` that stands for the working directory; see src/bin/consensus-lab/system.rs. */
+/** The virtual directory in `/` that stands for the working directory; see src/cli/system.rs. */
 const CWD = '<cwd>';
 
 /** @type {Record<string, number> & Record<'EIO' | 'ENOSYS', number>} */

@@ -12,11 +12,11 @@ use super::scope::Scope;
 use super::state::State;
 use super::visited::Visited;
 use super::{CheckError, SearchEnd, SearchProgress};
-use crate::node::Protocol;
+use crate::model::Model;
 use crate::timeline::Cursor;
 
 /// A search that goes on slice by slice.
-pub struct EventSearch<P: Protocol> {
+pub struct EventSearch<P: Model> {
     pub(super) space: Space<P>,
     /// The part of the question's scope that is searched now.
     scope: Scope,
@@ -37,7 +37,7 @@ pub struct EventSearch<P: Protocol> {
     find: Option<Find<P>>,
 }
 
-impl<P: Protocol> EventSearch<P> {
+impl<P: Model> EventSearch<P> {
     /// Begins at a frame. What chance does on its network must be switched off before.
     ///
     /// # Errors

@@ -10,7 +10,7 @@ use super::question::Question;
 use super::replay::Find;
 use super::scope::Scope;
 use super::{CheckError, SearchEnd, SearchProgress};
-use crate::node::Protocol;
+use crate::model::Model;
 use crate::timeline::Cursor;
 
 /// The most states that are looked at with fewer steps than the scope has.
@@ -49,7 +49,7 @@ enum Stage {
 }
 
 /// A search with more and more steps, slice by slice.
-pub struct Growing<P: Protocol> {
+pub struct Growing<P: Model> {
     question: Question<P>,
     search: EventSearch<P>,
     stage: Stage,
@@ -65,7 +65,7 @@ pub struct Growing<P: Protocol> {
     is_over: bool,
 }
 
-impl<P: Protocol> Growing<P> {
+impl<P: Model> Growing<P> {
     /// Begins at a frame, with deliveries alone.
     ///
     /// # Errors

@@ -12,7 +12,8 @@ use std::sync::Arc;
 use super::Met;
 use super::question::{Goal, Question};
 use super::scope::Budget;
-use crate::node::{Answer, Event, NodeId, Protocol, fingerprint_of};
+use crate::model::Model;
+use crate::node::{Answer, Event, NodeId, fingerprint_of};
 use crate::timeline::observe;
 use crate::world::{Action, CrashCause, InFlight, Machine, Status, World};
 
@@ -27,7 +28,7 @@ const INTERNED_BYTES: usize = 160;
 pub(super) type Id = u32;
 
 /// A machine with its node.
-pub(super) struct Unit<P: Protocol> {
+pub(super) struct Unit<P: Model> {
     pub node: NodeId,
     pub machine: Arc<Machine<P>>,
     pub print: u64,
@@ -37,7 +38,7 @@ pub(super) struct Unit<P: Protocol> {
 }
 
 /// A message in flight.
-pub(super) struct Interned<P: Protocol> {
+pub(super) struct Interned<P: Model> {
     pub envelope: InFlight<P>,
     pub print: u64,
     /// One direction of one connection, whose messages keep their order; 0 for datagrams.
@@ -86,7 +87,7 @@ pub(super) struct Cause {
 }
 
 /// What became of the parts that a move has touched.
-pub(super) struct Effect<P: Protocol> {
+pub(super) struct Effect<P: Model> {
     pub cause: Cause,
     pub links: Id,
     pub machine: Id,
@@ -102,7 +103,7 @@ pub(super) struct Effect<P: Protocol> {
     replies: Vec<(P::Request, Answer)>,
 }
 
-impl<P: Protocol> Effect<P> {
+impl<P: Model> Effect<P> {
     /// Whether it leaves all as it was.
     pub fn is_idle(&self) -> bool {
         self.machine == self.cause.machine
@@ -113,7 +114,7 @@ impl<P: Protocol> Effect<P> {
 }
 
 /// All parts that a search has met.
-pub(super) struct Parts<P: Protocol> {
+pub(super) struct Parts<P: Model> {
     pub units: Vec<Unit<P>>,
     pub interned: Vec<Interned<P>>,
     /// Hollow worlds that differ in their links.
@@ -128,6 +129,8 @@ pub(super) struct Parts<P: Protocol> {
     requests: Vec<P::Request>,
     is_asked: Vec<&'static str>,
     goal: Option<Rc<dyn Goal<P>>>,
+    /// Whether the observer or the goal can remember anything.
+    has_memory: bool,
     channels: usize,
     /// Each part's number by its fingerprint, whatever kind of part it is.
     ids: Memo<u64, Id>,
@@ -135,9 +138,9 @@ pub(super) struct Parts<P: Protocol> {
     seen_ids: Memo<(Id, Id), Id>,
 }
 
-impl<P: Protocol> Parts<P> {
+impl<P: Model> Parts<P> {
     /// No parts yet. The observer forgets what none of the question's properties needs.
-    pub fn new(question: &Question<P>) -> Self {
+    pub fn new(question: &Question<P>, rules: &P::Rules) -> Self {
         Self {
             units: Vec::new(),
             interned: Vec::new(),
@@ -151,6 +154,7 @@ impl<P: Protocol> Parts<P> {
             requests: question.requests.clone(),
             is_asked: question.properties.clone(),
             goal: question.goal.clone(),
+            has_memory: P::has_observer(rules) || question.goal.is_some(),
             channels: 0,
             ids: Memo::default(),
             effect_ids: Memo::default(),
@@ -254,7 +258,7 @@ impl<P: Protocol> Parts<P> {
 
     /// What the observer remembers after an effect.
     pub fn see(&mut self, before: Id, effect: Id) -> Id {
-        if (size_of::<P::Observer>() == 0 && self.goal.is_none()) || !self.effects[effect as usize].is_seen {
+        if !self.has_memory || !self.effects[effect as usize].is_seen {
             return before;
         }
         if let Some(id) = self.seen_ids.get(&(before, effect)) {
@@ -289,7 +293,7 @@ impl<P: Protocol> Parts<P> {
         Some(match what {
             Move::Deliver(interned) => Action::Deliver { envelope: envelope(interned)? },
             Move::Duplicate(interned) => Action::Duplicate { envelope: envelope(interned)? },
-            Move::Fire(place) => Action::Fire { node, timer: *unit.timers.get(place as usize)? },
+            Move::Fire(place) => Action::Fire { node, timer: unit.timers.get(place as usize)?.clone() },
             Move::Flush => Action::Flush { node },
             Move::Crash => Action::Crash { node, cause: CrashCause::Ordered },
             Move::Restart => Action::Restart { node },

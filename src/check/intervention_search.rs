@@ -9,13 +9,15 @@
 use super::CheckError;
 use super::draws::Draws;
 use super::visited::Visited;
-use crate::node::{Demand, Finding, NodeId, Property, Protocol, fingerprint_of};
+use crate::info::PropertyKind;
+use crate::model::Model;
+use crate::node::{Demand, Finding, NodeId, Protocol, fingerprint_of};
 use crate::timeline::Cursor;
 use crate::world::{Action, CrashCause, Status, World};
 
 /// What is put into a run, and for how long it is looked at.
 #[derive(Clone, Debug)]
-pub struct Plan<P: Protocol> {
+pub struct Plan<P: Model> {
     /// The ids of the properties of which none may break.
     pub properties: Vec<&'static str>,
     /// What clients ask, one after the other.
@@ -36,9 +38,16 @@ pub struct Plan<P: Protocol> {
 
 impl<P: Protocol> Default for Plan<P> {
     fn default() -> Self {
-        let can_fail = |property: &&Property<P>| !matches!(property.demand, Demand::Serves(_));
+        let can_fail = P::properties().iter().filter(|property| !matches!(property.demand, Demand::Serves(_)));
+        Self::new(can_fail.map(|property| property.id).collect())
+    }
+}
+
+impl<P: Model> Plan<P> {
+    /// The default plan for the properties with these ids.
+    pub fn new(properties: Vec<&'static str>) -> Self {
         Self {
-            properties: P::properties().iter().filter(can_fail).map(|property| property.id).collect(),
+            properties,
             requests: Vec::new(),
             window_ms: 2_000,
             rest_ms: 1_000,
@@ -52,7 +61,7 @@ impl<P: Protocol> Default for Plan<P> {
 
 /// Something that does not happen by itself, and when.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Intervention<P: Protocol> {
+pub struct Intervention<P: Model> {
     /// When, in milliseconds of the run's time.
     pub at_ms: u64,
     /// What is done then.
@@ -61,7 +70,7 @@ pub struct Intervention<P: Protocol> {
 
 /// A run in which a property breaks.
 #[derive(Clone, Debug)]
-pub struct Failure<P: Protocol> {
+pub struct Failure<P: Model> {
     /// The id of the property that breaks.
     pub property: &'static str,
     /// What was done, in the order of time.
@@ -82,7 +91,7 @@ pub struct Tried {
 }
 
 /// A search that goes on slice by slice. It never ends by itself once it samples.
-pub struct Interventions<P: Protocol> {
+pub struct Interventions<P: Model> {
     start: Cursor<P>,
     plan: Plan<P>,
     /// How long the most patient property waits.
@@ -99,20 +108,20 @@ pub struct Interventions<P: Protocol> {
 }
 
 #[derive(Clone)]
-struct Run<P: Protocol> {
+struct Run<P: Model> {
     cursor: Cursor<P>,
     interventions: Vec<Intervention<P>>,
     end_ms: u64,
 }
 
 /// A run with all that can be put in where it stands.
-struct Branch<P: Protocol> {
+struct Branch<P: Model> {
     run: Run<P>,
     at_ms: u64,
     options: Vec<Action<P>>,
 }
 
-impl<P: Protocol> Interventions<P> {
+impl<P: Model> Interventions<P> {
     /// Begins at a frame.
     ///
     /// # Errors
@@ -120,13 +129,14 @@ impl<P: Protocol> Interventions<P> {
     pub fn new(start: &Cursor<P>, plan: Plan<P>) -> Result<Self, CheckError> {
         let mut patience_ms = 0;
         for id in &plan.properties {
-            let found = P::properties().iter().zip(start.standings()).find(|(property, _)| property.id == *id);
-            let (property, standing) = found.ok_or_else(|| CheckError::NoSuchProperty((*id).to_owned()))?;
+            let found = start.properties().enumerate().find(|(_, (property, _))| property.id == *id);
+            let (index, (property, standing)) = found.ok_or_else(|| CheckError::NoSuchProperty((*id).to_owned()))?;
             if standing.is_broken {
                 return Err(CheckError::BrokenAlready(property.id));
             }
-            if let Demand::Settles(within) = property.demand {
-                patience_ms = start.world().all_params().map(|params| within(&params)).fold(patience_ms, u64::max);
+            if property.kind == PropertyKind::Liveness {
+                patience_ms =
+                    start.world().all_params().map(|params| P::timeout_ms(&params, index)).fold(patience_ms, u64::max);
             }
         }
         let mut search = Self {
@@ -196,9 +206,9 @@ impl<P: Protocol> Interventions<P> {
     }
 
     fn broken(&self, cursor: &Cursor<P>) -> Option<&'static str> {
-        let mut standings = cursor.standings().iter().zip(P::properties());
-        let (_, property) =
-            standings.find(|(standing, property)| standing.is_broken && self.plan.properties.contains(&property.id))?;
+        let (property, _) = cursor
+            .properties()
+            .find(|(property, standing)| standing.is_broken && self.plan.properties.contains(&property.id))?;
         Some(property.id)
     }
 
@@ -269,7 +279,7 @@ impl<P: Protocol> Interventions<P> {
         let mut interventions = run.interventions.clone();
         interventions.push(Intervention { at_ms, action });
         // Since when a property fails is no part of the fingerprint.
-        let fails = cursor.standings().iter().zip(P::properties()).any(|(standing, property)| {
+        let fails = cursor.properties().any(|(property, standing)| {
             matches!(standing.finding, Finding::Broken { .. }) && self.plan.properties.contains(&property.id)
         });
         let is_new = fails || self.met.insert(fingerprint_of(&(interventions.len(), moment_print(&cursor))));
@@ -351,7 +361,7 @@ impl<P: Protocol> Interventions<P> {
 }
 
 /// Cuts the links of a node with others both ways, or heals them if one is cut.
-fn links<P: Protocol>(world: &World<P>, one: NodeId, others: &[NodeId]) -> Action<P> {
+fn links<P: Model>(world: &World<P>, one: NodeId, others: &[NodeId]) -> Action<P> {
     let pairs = others.iter().filter(|other| **other != one).flat_map(|other| [(one, *other), (*other, one)]);
     let links: Vec<(NodeId, NodeId)> = pairs.collect();
     let is_whole = links.iter().all(|(from, to)| world.network().is_up(*from, *to));
@@ -359,7 +369,7 @@ fn links<P: Protocol>(world: &World<P>, one: NodeId, others: &[NodeId]) -> Actio
 }
 
 /// What decides over all that a run will do.
-fn moment_print<P: Protocol>(cursor: &Cursor<P>) -> u64 {
+fn moment_print<P: Model>(cursor: &Cursor<P>) -> u64 {
     let world = cursor.world();
     let alarms: Vec<_> = world.alarms().map(|(due_ms, _, node, timer)| (due_ms, node, timer)).collect();
     let envelopes: Vec<_> =

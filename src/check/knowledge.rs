@@ -13,7 +13,8 @@ use super::question::Question;
 use super::state::cluster_print;
 use super::visited::Visited;
 use super::{CheckError, SearchProgress};
-use crate::node::{NodeId, Protocol};
+use crate::model::Model;
+use crate::node::NodeId;
 use crate::timeline::Cursor;
 use crate::world::World;
 
@@ -22,7 +23,7 @@ pub type Fact<P> = Box<dyn Fn(&World<P>) -> bool>;
 
 /// A state in which a node stands as it does now, and a fact is not so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct Doubt {
     /// The frame of the run from which one comes there.
     pub frame: usize,
@@ -31,7 +32,7 @@ pub struct Doubt {
 }
 
 /// A search for doubts, slice by slice.
-pub struct Knowledge<P: Protocol> {
+pub struct Knowledge<P: Model> {
     search: EventSearch<P>,
     facts: Vec<Fact<P>>,
     /// The machines as they stand now.
@@ -41,7 +42,7 @@ pub struct Knowledge<P: Protocol> {
     judged: Visited,
 }
 
-impl<P: Protocol> Knowledge<P> {
+impl<P: Model> Knowledge<P> {
     /// Asks about the frame `now`. Of the question the scope, the requests and the bounds count.
     ///
     /// # Errors

@@ -10,7 +10,9 @@ use super::question::Question;
 use super::scope::{Budget, Scope};
 use super::state::{Change, State, cluster_print, print_after, take_apart, write_after};
 use super::visited::Visited;
-use crate::node::{ClusterView, Demand, Finding, NodeId, Property, Protocol};
+use crate::info::PropertyKind;
+use crate::model::Model;
+use crate::node::{ClusterView, Finding, NodeId};
 use crate::timeline::Cursor;
 use crate::world::{Action, Status, World};
 
@@ -18,7 +20,7 @@ use crate::world::{Action, Status, World};
 ///
 /// # Errors
 /// A frame or a question that cannot be searched.
-pub fn first_lines<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Result<Vec<Action<P>>, CheckError> {
+pub fn first_lines<P: Model>(start: &Cursor<P>, question: Question<P>) -> Result<Vec<Action<P>>, CheckError> {
     let mut space = Space::new(start, Question { first: None, ..question })?;
     let (row, mut offers) = (space.row_of(start), Vec::new());
     let state = space.state(&row);
@@ -27,12 +29,13 @@ pub fn first_lines<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Res
 }
 
 /// The states that a question allows behind a frame.
-pub(super) struct Space<P: Protocol> {
+pub(super) struct Space<P: Model> {
     pub start: Cursor<P>,
     pub question: Question<P>,
     pub parts: Parts<P>,
     pub nodes: usize,
-    laws: Vec<&'static Property<P>>,
+    /// The ids of the invariants, by their indices; `None` for a property that is not asked for.
+    invariants: Vec<Option<&'static str>>,
     /// The clusters in which nothing was found. Most states differ from others in their messages alone.
     judged: Visited,
 }
@@ -61,17 +64,19 @@ impl Offer {
     }
 }
 
-impl<P: Protocol> Space<P> {
+impl<P: Model> Space<P> {
     pub fn new(start: &Cursor<P>, question: Question<P>) -> Result<Self, CheckError> {
-        let laws = question.properties.iter().map(|id| law(id)).collect::<Result<Vec<_>, _>>()?;
-        check_start(start, if question.goal.is_some() { &[] } else { &laws })?;
-        let (parts, nodes) = (Parts::new(&question), start.world().roster().len());
-        Ok(Self { start: start.clone(), question, parts, nodes, laws, judged: Visited::default() })
+        question.properties.iter().try_for_each(|id| check_invariant(start, id))?;
+        check_start(start, if question.goal.is_some() { &[] } else { &question.properties })?;
+        let ids = start.properties().map(|(property, _)| property.id);
+        let invariants = ids.map(|id| question.properties.contains(&id).then_some(id)).collect();
+        let (parts, nodes) = (Parts::new(&question, start.world().rules()), start.world().roster().len());
+        Ok(Self { start: start.clone(), question, parts, nodes, invariants, judged: Visited::default() })
     }
 
     /// Forgets all parts. No row of before means anything then.
     pub fn clear(&mut self) {
-        (self.parts, self.judged) = (Parts::new(&self.question), Visited::default());
+        (self.parts, self.judged) = (Parts::new(&self.question, self.start.world().rules()), Visited::default());
     }
 
     /// About how much memory it takes.
@@ -231,7 +236,7 @@ impl<P: Protocol> Space<P> {
         let goes = |node: NodeId| unit(node).status == Status::Running;
         let reaches = |from: NodeId, to: NodeId| goes(from) && goes(to) && world.network().is_up(from, to);
         let units = state.machines().iter().map(|id| &self.parts.units[*id as usize]);
-        let cluster = ClusterView {
+        let cluster = ClusterView::<P> {
             running: units.filter_map(|unit| Some((unit.node, unit.machine.state()?))).collect(),
             reaches: &reaches,
             seen: &self.parts.seen[state.seen() as usize],
@@ -241,19 +246,20 @@ impl<P: Protocol> Space<P> {
             since: None,
             groups: OnceCell::new(),
         };
-        self.laws.iter().any(|law| is_meant(law.id) && matches!((law.check)(&cluster), Finding::Broken { .. }))
+        let (findings, _) = P::check(cluster, None, &|index| self.invariants[index].is_some_and(is_meant));
+        findings.iter().any(|finding| matches!(finding, Finding::Broken { .. }))
     }
 }
 
-/// The property with this id, if it must always hold.
-fn law<P: Protocol>(id: &str) -> Result<&'static Property<P>, CheckError> {
-    let found = P::properties().iter().find(|property| property.id == id);
-    let property = found.ok_or_else(|| CheckError::NoSuchProperty(id.to_owned()))?;
-    if matches!(property.demand, Demand::Always) { Ok(property) } else { Err(CheckError::NotAlways(property.id)) }
+/// Fails unless the property with this id exists and is an invariant.
+fn check_invariant<P: Model>(start: &Cursor<P>, id: &str) -> Result<(), CheckError> {
+    let found = start.properties().find(|(property, _)| property.id == id);
+    let (property, _) = found.ok_or_else(|| CheckError::NoSuchProperty(id.to_owned()))?;
+    if property.kind == PropertyKind::Safety { Ok(()) } else { Err(CheckError::NotAlways(property.id)) }
 }
 
 /// Whether a search can begin at a frame.
-fn check_start<P: Protocol>(start: &Cursor<P>, laws: &[&'static Property<P>]) -> Result<(), CheckError> {
+fn check_start<P: Model>(start: &Cursor<P>, invariants: &[&str]) -> Result<(), CheckError> {
     let world = start.world();
     let options = &world.network().options;
     if options.loss + options.duplication > 0
@@ -262,8 +268,8 @@ fn check_start<P: Protocol>(start: &Cursor<P>, laws: &[&'static Property<P>]) ->
     {
         return Err(CheckError::Chance);
     }
-    let broken = start.standings().iter().zip(P::properties()).find(|(standing, property)| {
-        matches!(standing.finding, Finding::Broken { .. }) && laws.iter().any(|law| law.id == property.id)
+    let broken = start.properties().find(|(property, standing)| {
+        matches!(standing.finding, Finding::Broken { .. }) && invariants.contains(&property.id)
     });
-    broken.map_or(Ok(()), |(_, property)| Err(CheckError::BrokenAlready(property.id)))
+    broken.map_or(Ok(()), |(property, _)| Err(CheckError::BrokenAlready(property.id)))
 }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use super::scope::Scope;
+use crate::model::Model;
 use crate::node::{Demand, Protocol};
 use crate::world::{Step, World};
 
@@ -14,7 +15,7 @@ pub const BYTES_MAX: usize = 512 << 20;
 ///
 /// What no state shows, like how many messages were sent, it keeps in counters. They are a part of each state, so they
 /// should stop where more makes no difference.
-pub trait Goal<P: Protocol>: fmt::Debug {
+pub trait Goal<P: Model>: fmt::Debug {
     /// The counters where the search begins.
     fn counters(&self) -> Vec<u64>;
 
@@ -30,7 +31,7 @@ pub trait Goal<P: Protocol>: fmt::Debug {
 
 /// What is searched for, and how far.
 #[derive(Clone, Debug)]
-pub struct Question<P: Protocol> {
+pub struct Question<P: Model> {
     /// What may happen.
     pub scope: Scope,
     /// The ids of the properties of which none may break, or those that the goal asks about.
@@ -53,9 +54,16 @@ impl<P: Protocol> Default for Question<P> {
     /// Every property that must always hold, in a scope of deliveries alone.
     fn default() -> Self {
         let always = P::properties().iter().filter(|property| matches!(property.demand, Demand::Always));
+        Self::new(always.map(|property| property.id).collect())
+    }
+}
+
+impl<P: Model> Question<P> {
+    /// A question about the invariants with these ids, with deliveries as the only steps.
+    pub fn new(properties: Vec<&'static str>) -> Self {
         Self {
             scope: Scope::default(),
-            properties: always.map(|property| property.id).collect(),
+            properties,
             goal: None,
             first: None,
             requests: Vec::new(),

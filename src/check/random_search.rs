@@ -12,7 +12,7 @@ use super::question::Question;
 use super::replay::{Find, replay};
 use super::scope::Budget;
 use super::shrink::fewest;
-use crate::node::Protocol;
+use crate::model::Model;
 use crate::timeline::Cursor;
 
 /// The most episodes of a walk.
@@ -31,7 +31,7 @@ const TRIES_MAX: usize = 1_000;
 const KNOWN_BYTES_MAX: usize = 32 << 20;
 
 /// A search that goes on slice by slice, and never ends by itself.
-pub struct RandomSearch<P: Protocol> {
+pub struct RandomSearch<P: Model> {
     space: Space<P>,
     root: Vec<Id>,
     draws: Draws,
@@ -50,7 +50,7 @@ struct Walk {
     is_found: bool,
 }
 
-impl<P: Protocol> RandomSearch<P> {
+impl<P: Model> RandomSearch<P> {
     /// Begins at a frame. The same seed gives the same schedules everywhere.
     ///
     /// # Errors

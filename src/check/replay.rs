@@ -5,13 +5,14 @@ use super::intern::Cause;
 use super::moves::Space;
 use super::scope::Scope;
 use super::state::take_apart;
-use crate::node::{Finding, Protocol};
+use crate::model::Model;
+use crate::node::Finding;
 use crate::timeline::Cursor;
 use crate::world::Action;
 
 /// A schedule that breaks a property, or comes to what was searched for.
 #[derive(Clone, Debug)]
-pub struct Find<P: Protocol> {
+pub struct Find<P: Model> {
     /// The property that breaks with the last line; `None` where no failure was searched for.
     pub property: Option<&'static str>,
     /// Where it begins.
@@ -28,7 +29,7 @@ pub struct Find<P: Protocol> {
 ///
 /// # Errors
 /// The first line, counted from 1, after which the run stands elsewhere than the search had it.
-pub(super) fn replay<P: Protocol>(space: &mut Space<P>, causes: &[Cause]) -> Result<Find<P>, usize> {
+pub(super) fn replay<P: Model>(space: &mut Space<P>, causes: &[Cause]) -> Result<Find<P>, usize> {
     let (mut run, mut row) = (space.start.clone(), space.root());
     let goal = space.question.goal.clone();
     let mut counters = goal.as_ref().map(|goal| goal.counters()).unwrap_or_default();
@@ -58,7 +59,6 @@ pub(super) fn replay<P: Protocol>(space: &mut Space<P>, causes: &[Cause]) -> Res
 }
 
 /// Whether the property with this id is untrue at a frame, however much time it has to settle.
-pub fn fails<P: Protocol>(run: &Cursor<P>, id: &str) -> bool {
-    let mut standings = run.standings().iter().zip(P::properties());
-    standings.any(|(standing, property)| property.id == id && matches!(standing.finding, Finding::Broken { .. }))
+pub fn fails<P: Model>(run: &Cursor<P>, id: &str) -> bool {
+    run.properties().any(|(property, standing)| property.id == id && matches!(standing.finding, Finding::Broken { .. }))
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::CheckError;
-use crate::node::Protocol;
+use crate::model::Model;
 use crate::world::Action;
 
 /// The most steps of one kind that a scope allows.
@@ -46,7 +46,7 @@ impl Budget {
     }
 
     /// What an action of a schedule takes of the scope.
-    pub fn of<P: Protocol>(action: &Action<P>) -> Option<Self> {
+    pub fn of<P: Model>(action: &Action<P>) -> Option<Self> {
         match action {
             Action::Fire { .. } => Some(Budget::Timers),
             Action::Crash { .. } => Some(Budget::Crashes),
@@ -67,6 +67,7 @@ impl Budget {
 /// How many steps of each kind a schedule may have, or has.
 ///
 /// ```
+/// # mod consensus_lab { pub use consensus_lab_check as check; }
 /// use consensus_lab::check::{Budget, Scope};
 ///
 /// let scope = Scope::default().with(Budget::Timers, 3)?.with(Budget::Crashes, 1)?;
@@ -94,7 +95,7 @@ impl Scope {
     }
 
     /// What these actions take.
-    pub fn used_by<P: Protocol>(actions: &[Action<P>]) -> Self {
+    pub fn used_by<P: Model>(actions: &[Action<P>]) -> Self {
         let spend = |used, budget| Self::EVERYTHING.spend(used, budget).unwrap_or(used);
         actions.iter().filter_map(Budget::of).fold(Self::default(), spend)
     }

@@ -2,7 +2,7 @@
 
 use super::intern::{Effect, Id, Parts, mix};
 use super::scope::Scope;
-use crate::node::Protocol;
+use crate::model::Model;
 use crate::timeline::Cursor;
 
 // Where things stand in a row. Behind them come the machines, and then the messages: datagrams by their numbers, those
@@ -56,7 +56,7 @@ impl<'r> State<'r> {
 
 /// What differs in the state after an effect.
 #[derive(Clone, Copy)]
-pub(super) struct Change<'e, P: Protocol> {
+pub(super) struct Change<'e, P: Model> {
     pub effect: &'e Effect<P>,
     pub slot: usize,
     /// The message that the move was about, by its place in the row.
@@ -66,12 +66,7 @@ pub(super) struct Change<'e, P: Protocol> {
 }
 
 /// The fingerprint of a state from its parts alone: a sum, so that what changes can be exchanged in it.
-fn print_of<P: Protocol>(
-    parts: &Parts<P>,
-    (links, seen, used): (Id, Id, Scope),
-    machines: &[Id],
-    messages: &[Id],
-) -> u64 {
+fn print_of<P: Model>(parts: &Parts<P>, (links, seen, used): (Id, Id, Scope), machines: &[Id], messages: &[Id]) -> u64 {
     let of_machines = machines.iter().map(|id| parts.units[*id as usize].print);
     let mut print = of_machines.fold(print_of_rest(parts, links, seen, used), u64::wrapping_add);
     for (at, id) in messages.iter().enumerate() {
@@ -83,17 +78,17 @@ fn print_of<P: Protocol>(
 }
 
 /// The fingerprint of all that a property or a goal can look at in a state: neither messages nor the scope.
-pub(super) fn cluster_print<P: Protocol>(parts: &Parts<P>, state: State<'_>) -> u64 {
+pub(super) fn cluster_print<P: Model>(parts: &Parts<P>, state: State<'_>) -> u64 {
     print_of(parts, (state.links(), state.seen(), Scope::default()), state.machines(), &[])
 }
 
-fn print_of_rest<P: Protocol>(parts: &Parts<P>, links: Id, seen: Id, used: Scope) -> u64 {
+fn print_of_rest<P: Model>(parts: &Parts<P>, links: Id, seen: Id, used: Scope) -> u64 {
     let used = mix(u64::from(used.bits()) ^ 0x5eed_0000_0000_0000);
     parts.links_print(links).wrapping_add(parts.seen_print(seen)).wrapping_add(used)
 }
 
 /// What a message adds to the fingerprint. Of those that keep their order the place in it counts.
-fn message_print<P: Protocol>(parts: &Parts<P>, id: Id, before: usize) -> u64 {
+fn message_print<P: Model>(parts: &Parts<P>, id: Id, before: usize) -> u64 {
     let interned = &parts.interned[id as usize];
     if interned.channel == 0 || before == 0 {
         return interned.print;
@@ -102,7 +97,7 @@ fn message_print<P: Protocol>(parts: &Parts<P>, id: Id, before: usize) -> u64 {
 }
 
 /// The fingerprint of the state after a change.
-pub(super) fn print_after<P: Protocol>(parts: &Parts<P>, state: State<'_>, change: Change<'_, P>) -> u64 {
+pub(super) fn print_after<P: Model>(parts: &Parts<P>, state: State<'_>, change: Change<'_, P>) -> u64 {
     let Change { effect, slot, taken, seen, used } = change;
     let was = print_of_rest(parts, state.links(), state.seen(), state.used());
     let is = print_of_rest(parts, effect.links, seen, used);
@@ -118,7 +113,7 @@ pub(super) fn print_after<P: Protocol>(parts: &Parts<P>, state: State<'_>, chang
 }
 
 /// What messages that go and come change in the fingerprint, where some keep their order.
-fn change_of_channels<P: Protocol>(parts: &Parts<P>, state: State<'_>, taken: Option<usize>, posted: &[Id]) -> u64 {
+fn change_of_channels<P: Model>(parts: &Parts<P>, state: State<'_>, taken: Option<usize>, posted: &[Id]) -> u64 {
     let messages = state.messages();
     let channel_of = |id: Id| parts.interned[id as usize].channel;
     let mut change = 0_u64;
@@ -143,7 +138,7 @@ fn change_of_channels<P: Protocol>(parts: &Parts<P>, state: State<'_>, taken: Op
 }
 
 /// The row of the state in which a run stands, once so much of the scope is used.
-pub(super) fn take_apart<P: Protocol>(parts: &mut Parts<P>, run: &Cursor<P>, used: Scope, counters: &[u64]) -> Vec<Id> {
+pub(super) fn take_apart<P: Model>(parts: &mut Parts<P>, run: &Cursor<P>, used: Scope, counters: &[u64]) -> Vec<Id> {
     let world = run.world();
     let machines: Vec<Id> = world.roster().ids().map(|node| parts.unit(world, node)).collect();
     let messages: Vec<Id> =
@@ -154,7 +149,7 @@ pub(super) fn take_apart<P: Protocol>(parts: &mut Parts<P>, run: &Cursor<P>, use
 }
 
 /// The row of a state, from its parts alone.
-fn write<P: Protocol>(
+fn write<P: Model>(
     parts: &Parts<P>,
     (links, seen, used): (Id, Id, Scope),
     machines: &[Id],
@@ -168,7 +163,7 @@ fn write<P: Protocol>(
 }
 
 /// Writes the row of the state after a change.
-pub(super) fn write_after<P: Protocol>(
+pub(super) fn write_after<P: Model>(
     parts: &Parts<P>,
     state: State<'_>,
     change: Change<'_, P>,
@@ -197,7 +192,7 @@ pub(super) fn write_after<P: Protocol>(
 }
 
 /// By what messages are ordered in a row.
-fn order_of<P: Protocol>(parts: &Parts<P>, id: Id) -> (Id, Id) {
+fn order_of<P: Model>(parts: &Parts<P>, id: Id) -> (Id, Id) {
     let channel = parts.interned[id as usize].channel;
     (channel, if channel == 0 { id } else { 0 })
 }

@@ -51,6 +51,7 @@ pub struct Linearization {
 /// with time.
 ///
 /// ```
+/// # mod consensus_lab { pub use consensus_lab_history as history; }
 /// use consensus_lab::history::{Response, Invocation, CasRegister, Operation, Judgement, judge};
 ///
 /// let returned = Some((Response::Done, 2));

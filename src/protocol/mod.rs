@@ -1,161 +1,97 @@
-//! The protocols, one folder each, and the list of them: one line a protocol.
+//! The built-in protocols, and the registry of those that this build's features include.
+
+use std::sync::LazyLock;
+
+pub use consensus_lab_api::module::{Module, ProtocolCard, Transport};
+#[cfg(any(feature = "itchain", feature = "itchain-sockets"))]
+pub use consensus_lab_itchain as itchain;
+#[cfg(any(feature = "raft", feature = "raft-sockets"))]
+pub use consensus_lab_raft as raft;
+#[cfg(feature = "sockets")]
+pub use consensus_lab_sockets as pocket;
+#[cfg(any(feature = "watercraft", feature = "watercraft-sockets"))]
+pub use consensus_lab_watercraft as watercraft;
 
 use crate::view::Exhibit;
+use crate::{Registration, Registry};
 
-/// Something to be done with a protocol that is known only by its key.
+/// Code that needs the type of a built-in protocol which is known only by its key. See [`visit`].
 pub trait Visitor {
-    /// What the visit comes to.
+    /// The result.
     type Out;
-    /// Does it with the protocol that the key has named.
+    /// Runs with the protocol that the key names.
     fn visit<P: Exhibit>(self) -> Self::Out;
 }
 
-/// What carries a protocol's messages.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Transport {
-    /// The lab's network itself: a message is a message.
-    #[default]
-    Direct,
-    /// Pocket-style sockets on the connections of the lab's network: a message is bytes of a stream.
-    Sockets,
-}
+/// The keys of all built-in protocols, whether or not this build includes them.
+pub const KEYS: &[&str] = &["watercraft", "raft", "itchain", "pocket"];
 
-impl Transport {
-    /// All transports.
-    pub const ALL: [Transport; 2] = [Transport::Direct, Transport::Sockets];
+/// Each line is a module: its key, which is also its feature; its protocol and transport; its type; and, if the
+/// protocol's crate has compiled the type-erased adapter already, the function that returns it.
+macro_rules! modules {
+    ($($key:literal: $protocol:literal $transport:ident $type:ty $(, $compiled:path)?;)*) => {
+        /// All built-in modules, whether or not this build includes them.
+        pub const MODULES: &[Module] =
+            &[$(Module { key: $key, protocol: $protocol, transport: Transport::$transport },)*];
 
-    /// The word for it in a script.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Transport::Direct => "direct",
-            Transport::Sockets => "sockets",
-        }
-    }
-
-    /// The transport with this word.
-    pub fn find(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|transport| transport.word() == word)
-    }
-}
-
-/// A protocol over a transport: what the page loads as a module of its own, and a feature of this crate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Module {
-    /// The name of the module and of the feature: `"raft"`, `"raft-sockets"`.
-    pub key: &'static str,
-    /// The word for the protocol in a script.
-    pub protocol: &'static str,
-    /// What carries its messages.
-    pub transport: Transport,
-}
-
-impl Module {
-    /// What it is, in a script's words: `"raft"`, `"raft over sockets"`.
-    pub fn words(&self) -> String {
-        match self.transport {
-            Transport::Direct => self.protocol.to_owned(),
-            over => format!("{} over {}", self.protocol, over.word()),
-        }
-    }
-}
-
-/// What one should know to choose a protocol.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ProtocolCard {
-    /// The module that runs it directly on the lab's network.
-    pub module: &'static Module,
-    /// Its name.
-    pub title: &'static str,
-    /// What it does, in a sentence.
-    pub summary: &'static str,
-    /// The script that a page opens with, without the lines that say which protocol it is for.
-    pub welcome: &'static str,
-}
-
-impl ProtocolCard {
-    /// The script that a page opens with.
-    pub fn script(&self) -> String {
-        let Module { protocol, transport, .. } = self.module;
-        let over = match transport {
-            Transport::Direct => String::new(),
-            over => format!("transport  {}\n", over.word()),
-        };
-        format!("protocol   {protocol}\n{over}{}", self.welcome)
-    }
-}
-
-/// A line a protocol: the keys of its modules, direct and over sockets, and its type. The last is the transport itself,
-/// whose code the feature `sockets` brings along.
-macro_rules! protocols {
-    (
-        $($key:literal, $sockets:literal => $module:ident :: $name:ident,)*
-        transport $under:literal => $pocket:ident :: $alone:ident,
-    ) => {
-        $(
-            #[cfg(any(feature = $key, feature = $sockets))]
-            pub mod $module;
-        )*
-        #[cfg(feature = "sockets")]
-        pub mod $pocket;
-
-        /// The keys of all protocols that there are. This build holds those that its features name.
-        pub const KEYS: &[&str] = &[$($key,)* $under];
-
-        /// All modules that there are: the protocols as such, and then those over sockets.
-        pub const MODULES: &[Module] = &[
-            $(Module { key: $key, protocol: $key, transport: Transport::Direct },)*
-            Module { key: $under, protocol: $under, transport: Transport::Direct },
-            $(Module { key: $sockets, protocol: $key, transport: Transport::Sockets },)*
-        ];
-
-        /// The modules of this build; the first is the one that a page opens with.
-        pub fn cards() -> Vec<ProtocolCard> {
-            MODULES.iter().filter_map(|module| visit(module.key, CardOf { module })).collect()
-        }
-
-        /// Does something with the protocol of the module with this key; `None` if this build has none.
+        /// Calls a visitor with the type of a built-in module; `None` if this build does not include the module.
         pub fn visit<V: Visitor>(module: &str, visitor: V) -> Option<V::Out> {
             match module {
-                $(
-                    #[cfg(feature = $key)]
-                    $key => Some(visitor.visit::<$module::$name>()),
-                    #[cfg(feature = $sockets)]
-                    $sockets => Some(visitor.visit::<$pocket::Socketed<$module::$name>>()),
-                )*
-                #[cfg(feature = $under)]
-                $under => Some(visitor.visit::<$pocket::$alone>()),
+                $(#[cfg(feature = $key)] $key => Some(visitor.visit::<$type>()),)*
                 _ => {
-                    // A build without protocols, which reads traces, does nothing else with it.
                     drop(visitor);
                     None
                 }
             }
         }
+
+        fn registration(module: &'static Module) -> Registration {
+            // The editor's and the checker's wasm modules hold several protocols, so they link only what they use.
+            match module.key {
+                $(
+                    #[cfg(feature = $key)]
+                    $key if const { cfg!(all(target_os = "unknown", feature = "check")) } => Registration::local::<$type>(module),
+                    #[cfg(feature = $key)]
+                    $key if const { cfg!(all(target_os = "unknown", feature = "editor")) } =>
+                        Registration::vocabulary::<$type>(module),
+                    #[cfg(feature = $key)]
+                    $key => modules!(@whole module, $type $(, $compiled)?),
+                )*
+                _ => Registration::absent(module),
+            }
+        }
     };
+    (@whole $module:ident, $type:ty, $compiled:path) => { $compiled() };
+    (@whole $module:ident, $type:ty) => { Registration::new::<$type>($module) };
 }
 
-protocols! {
-    "watercraft", "watercraft-sockets" => watercraft::WaterCraft,
-    "raft", "raft-sockets" => raft::Raft,
-    "itchain", "itchain-sockets" => itchain::ItChain,
-    transport "pocket" => pocket::Pocket,
+modules! {
+    "watercraft": "watercraft" Direct watercraft::WaterCraft, watercraft::registration;
+    "raft": "raft" Direct raft::Raft, raft::registration;
+    "itchain": "itchain" Direct itchain::ItChain, itchain::registration;
+    "pocket": "pocket" Direct pocket::Pocket, pocket::registration;
+    "watercraft-sockets": "watercraft" Sockets pocket::Socketed<watercraft::WaterCraft>;
+    "raft-sockets": "raft" Sockets pocket::Socketed<raft::Raft>;
+    "itchain-sockets": "itchain" Sockets pocket::Socketed<itchain::ItChain>;
 }
 
-struct CardOf {
-    module: &'static Module,
+/// The built-in protocols. Clone it and call [`Registry::with`] to add your own.
+pub fn registry() -> &'static Registry {
+    static BUILT_IN: LazyLock<Registry> =
+        LazyLock::new(|| MODULES.iter().map(registration).fold(Registry::new(), Registry::with_registration));
+    &BUILT_IN
 }
 
-impl Visitor for CardOf {
-    type Out = ProtocolCard;
-    fn visit<P: Exhibit>(self) -> ProtocolCard {
-        ProtocolCard { module: self.module, title: P::TITLE, summary: P::SUMMARY, welcome: P::WELCOME }
-    }
+/// The modules that this build includes; a page opens with the first.
+pub fn cards() -> Vec<ProtocolCard> {
+    registry().cards()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::node::{RULES_MAX, RuleBook};
+    use crate::scenario::{measure, read};
 
     struct Key;
 
@@ -208,6 +144,15 @@ mod tests {
         let features = manifest.lines().find_map(|line| line.strip_prefix("protocols = "));
         let keys: Vec<_> = MODULES.iter().map(|module| module.key).collect();
         assert_eq!(features, Some(&*format!("{keys:?}")), "the line `protocols` of [features] in Cargo.toml");
+    }
+
+    #[test]
+    fn the_welcome_of_every_protocol_ends_as_declared() {
+        for card in registry().cards() {
+            let scenario = read(&card.script()).expect("it reads");
+            let measured = measure(&scenario, scenario.seed.unwrap_or_default()).expect("it plays");
+            assert!(measured.is_as_declared, "{measured:#?}");
+        }
     }
 
     #[test]

@@ -35,7 +35,7 @@ test('without default features the library has none of the program’s dependenc
 async function browserModule(features) {
   const target = await targetFolder();
   const build = ['cargo', 'build', '--locked', '--lib', '--target', WASM_TARGET, '--target-dir', target, ...features];
-  await succeed([...build, '--config', 'profile.dev.package.consensus-lab.opt-level=0'], { cwd: ROOT });
+  await succeed([...build, '--config', 'profile.dev.opt-level=0'], { cwd: ROOT });
   const cwd = createFolder('module', { 'package.json': '{"type": "module"}' });
   const compiled = path.join(target, WASM_TARGET, 'debug', 'consensus_lab.wasm');
   await succeed([await toolProgram('xtask'), 'bindgen', compiled, cwd], { cwd });

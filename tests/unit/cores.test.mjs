@@ -21,13 +21,10 @@ function thrownBy(call) {
 
 test('the list of modules is that of the registry, in its order', async () => {
   const registry = await read('src/protocol/mod.rs');
-  const lines = [...registry.matchAll(/^ {4}(?:transport )?"(\w+)"(?:, "([\w-]+)")? => \w+::\w+,$/gm)];
+  const lines = [...registry.matchAll(/^ {4}"([\w-]+)": "(\w+)" (?:Direct|Sockets) /gm)];
   assert.ok(lines.length > 1);
-  assert.deepEqual(
-    keys,
-    lines.map(([, key]) => key),
-  );
-  const modules = [1, 2].flatMap((part) => lines.map((line) => line[part])).filter((key) => key !== undefined);
+  assert.deepEqual(keys, [...new Set(lines.map(([, , protocol]) => protocol))]);
+  const modules = lines.map(([, key]) => key);
   assert.deepEqual(
     protocols.map(({ key }) => key),
     modules,

@@ -1,5 +1,5 @@
-// Written from the Rust types by a test of src/lab/shapes.rs:
-//   CONSENSUS_LAB_UPDATE=1 cargo test --features cli --lib shapes && npm run format
+// Written from the Rust types by a test of src/engine/lab/shapes.rs:
+//   CONSENSUS_LAB_UPDATE=1 cargo test -p consensus-lab-engine --features typescript shapes && npm run format
 
 /**
  * What is fixed when a lab opens.

@@ -1,6 +1,6 @@
 /**
  * One node, in a worker of its own. What comes in: the compiled module and its key, then batches of calls, which the
- * core hears and answers itself (`NodeHost` in `src/wasm_node.rs`).
+ * core hears and answers itself (`NodeHost` in `src/wasm/node.rs`).
  */
 
 // The glue is the same for the cores of all protocols.

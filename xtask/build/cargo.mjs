@@ -1,8 +1,7 @@
 // What cargo knows about the workspace, and the native programs that the build and the tests run.
 
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ROOT, announced, must } from '../shell.mjs';
+import { announced, must } from '../shell.mjs';
 
 /**
  * @typedef {object} Workspace
@@ -65,9 +64,4 @@ export function buildTools(tools) {
 export async function toolProgram(tool) {
   await (builtTools.get(tool) ?? buildTools([tool]));
   return path.join(await targetFolder(), 'debug', process.platform === 'win32' ? `${tool}.exe` : tool);
-}
-
-/** TEMPORARY until the workspace has the profiles. @param {string} profile */
-export function cargoProfile(profile) {
-  return readFileSync(path.join(ROOT, 'Cargo.toml'), 'utf8').includes(`[profile.${profile}]`) ? profile : 'release';
 }

@@ -4,7 +4,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { WASI_TARGET, ensureRust, ensureTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, heading, must, say } from '../shell.mjs';
-import { cargoProfile, targetFolder } from './cargo.mjs';
+import { targetFolder } from './cargo.mjs';
 import { SINGLE, buildElement } from './element.mjs';
 import { compress } from './extras.mjs';
 import { PKG, filesUnder, sizeOf } from './files.mjs';
@@ -54,7 +54,7 @@ async function buildProgram() {
     'rustc',
     '--quiet',
     '--profile',
-    cargoProfile('dist'),
+    'dist',
     '--target',
     WASI_TARGET,
     '--bin',
@@ -64,7 +64,7 @@ async function buildProgram() {
   ];
   const what = 'Compiling the command line to WebAssembly';
   await announced(what, () => must(what, 'cargo', args));
-  copyFileSync(path.join(await targetFolder(), WASI_TARGET, cargoProfile('dist'), 'consensus-lab.wasm'), PROGRAM);
+  copyFileSync(path.join(await targetFolder(), WASI_TARGET, 'dist', 'consensus-lab.wasm'), PROGRAM);
 }
 
 /** @param {import('../main.mjs').Arguments} args */

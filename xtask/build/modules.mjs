@@ -8,7 +8,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync,
 import path from 'node:path';
 import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, announced, must } from '../shell.mjs';
-import { cargoProfile, toolProgram, workspace } from './cargo.mjs';
+import { toolProgram, workspace } from './cargo.mjs';
 import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHarms } from './harms.mjs';
@@ -147,24 +147,14 @@ function removeStrays({ modules }) {
  */
 async function compile(key, workspace, { profile, isBackground }) {
   const beganMs = Date.now();
-  const args = [
-    'rustc',
-    '--quiet',
-    '--profile',
-    cargoProfile(profile),
-    '--target',
-    WASM_TARGET,
-    '--lib',
-    '--crate-type',
-    'cdylib',
-  ];
+  const args = ['rustc', '--quiet', '--profile', profile, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
   args.push('--no-default-features', '--features', featuresOf(key, workspace).join());
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
     must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),
   );
   process.stdout.write(output);
-  const compiled = path.join(workspace.target, WASM_TARGET, cargoProfile(profile), 'consensus_lab');
+  const compiled = path.join(workspace.target, WASM_TARGET, profile, 'consensus_lab');
   const kept = keptAt(key, workspace);
   mkdirSync(path.dirname(kept), { recursive: true });
   copyFileSync(`${compiled}.wasm`, `${kept}.wasm`);

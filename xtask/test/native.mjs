@@ -12,6 +12,9 @@ const PREFIX = 'consensus-lab-';
 /** Where a protocol's crate and its folder of scenarios have different names. @type {Record<string, string>} */
 const SCENARIO_FOLDERS = { sockets: 'pocket' };
 
+/** Each crate is compiled once more for its unit tests, which are short: optimising takes longer than they do. */
+const UNOPTIMISED = ['--config', 'profile.dev.opt-level=0'];
+
 let hasRun = false;
 
 /** @param {string[]} args @returns {Promise<Count>} */
@@ -24,11 +27,11 @@ async function cargoTest(args) {
 export async function nativeTests() {
   hasRun = true;
   const cli = ['--features', 'cli'];
+  const all = [...cli, ...['consensus-lab', ...(await packagesOf([]))].flatMap((name) => ['--package', name])];
   return sum([
-    // The library is compiled once more for its own tests, which are short: optimising takes longer than they do.
-    await cargoTest([...cli, '--lib', '--config', 'profile.dev.package.consensus-lab.opt-level=0']),
-    await cargoTest([...cli, '--bins', '--examples', '--test', '*']),
-    await cargoTest([...cli, '--doc']),
+    await cargoTest([...all, '--lib', ...UNOPTIMISED]),
+    await cargoTest([...cli, '--examples', '--test', '*']),
+    await cargoTest([...all, '--doc', ...UNOPTIMISED]),
   ]);
 }
 
@@ -52,7 +55,8 @@ async function packagesOf(names) {
 
 /** @param {string[]} names @returns {Promise<Count>} */
 export async function crateTests(names) {
-  return cargoTest(['--quiet', '--tests', ...(await packagesOf(names)).flatMap((name) => ['--package', name])]);
+  const packages = (await packagesOf(names)).flatMap((name) => ['--package', name]);
+  return cargoTest(['--quiet', '--lib', ...UNOPTIMISED, ...packages]);
 }
 
 /**

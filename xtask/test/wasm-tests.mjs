@@ -64,7 +64,7 @@ async function compile() {
     'test',
     // These few run for a second, so that compiling them is what takes time.
     '--config',
-    'profile.dev.package.consensus-lab.opt-level=0',
+    'profile.dev.opt-level=0',
     // They try the wall, which is the same for all protocols, with this one.
     '--no-default-features',
     '--features',

@@ -1,8 +1,5 @@
 //! The `consensus-lab` program.
 
-#[path = "lib.rs"]
-mod cli;
-
 fn main() -> std::process::ExitCode {
-    cli::run()
+    consensus_lab::cli::run(consensus_lab::protocol::registry())
 }

@@ -100,7 +100,7 @@ fn word_of<T: Copy + PartialEq>(value: &T, words: &[(&'static str, T)]) -> &'sta
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::roster_of;
+    use consensus_lab_testing::bench::roster_of;
 
     #[test]
     fn a_request_reads_as_it_is_written() {

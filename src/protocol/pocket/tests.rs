@@ -11,9 +11,9 @@ use super::wire::Wire;
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload};
 use super::wire::handshake::{self, hello};
 use super::*;
-use crate::node::tests::bench::{answer, roster, rules_without, timers};
-use crate::node::{Answer, Buggify, Connection, Context, Effect, Event, Protocol, start, step};
-use crate::protocol::pocket::wire::domain_message::TEXT_CHARS_MAX;
+use crate::node::{Answer, Connection, Context, Effect, Event, Protocol, start, step};
+use crate::wire::domain_message::TEXT_CHARS_MAX;
+use consensus_lab_testing::bench::{answer, roster, rules_without, timers};
 
 const PEER: NodeId = NodeId(1);
 const OVER: Connection = Connection { dialler: NodeId(0), attempt: 0 };
@@ -26,16 +26,13 @@ struct Bench {
 
 impl Bench {
     fn new(off: &[&str]) -> Self {
-        let ctx = Context {
-            me: NodeId(0),
-            roster: Arc::new(roster(2)),
-            cluster: Arc::from([]),
-            contact: None,
-            rules: rules_without(off),
-            params: ParamsOf::default(),
-            is_disk_slow: false,
-            buggify: Buggify::default(),
-        };
+        let ctx = Context::from_settings(
+            NodeId(0),
+            Arc::from([]),
+            Arc::new(roster(2)),
+            rules_without(off),
+            ParamsOf::default(),
+        );
         let state = start(&ctx, &<Pocket as Protocol>::Durable::default()).0;
         Self { ctx, state }
     }

@@ -358,8 +358,8 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::{roster, rules_without};
-    use crate::protocol::raft::message::AppendEntriesResponse;
+    use crate::message::AppendEntriesResponse;
+    use consensus_lab_testing::bench::{roster, rules_without};
 
     const OTHER: NodeId = NodeId(1);
 

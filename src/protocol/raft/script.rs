@@ -114,7 +114,7 @@ pub fn word_of(command: &Command) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::roster_of;
+    use consensus_lab_testing::bench::roster_of;
 
     #[test]
     fn a_request_reads_as_it_is_written() {

@@ -455,8 +455,8 @@ fn waits(node: &Node<'_>) -> Content {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::raft::params::Params;
-    use crate::protocol::raft::tests::fixture::Bench;
+    use crate::params::Params;
+    use crate::tests::fixture::Bench;
     use crate::view::Exhibit;
 
     #[test]

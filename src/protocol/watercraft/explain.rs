@@ -241,7 +241,7 @@ fn wrong_table(node: &str, missing: &[NodeId], extra: &[NodeId], roster: &Roster
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::roster_of;
+    use consensus_lab_testing::bench::roster_of;
 
     fn roster() -> Roster {
         roster_of(&["b", "c", "d", "e", "f", "g"])

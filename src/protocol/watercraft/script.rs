@@ -60,7 +60,7 @@ fn unquoted(words: &[&str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::roster_of;
+    use consensus_lab_testing::bench::roster_of;
 
     fn roster() -> Roster {
         roster_of(&["b", "c"])

@@ -1,18 +1,18 @@
 //! WaterCraft as a whole: in a world, and against events that no world would bring.
 
-use crate::protocol::watercraft::message::{KEYS_MAX, List, Register, TEXT_CHARS_MAX};
-use crate::protocol::watercraft::state::{INBOX_MAX, PEERS_MAX, Received};
+use crate::message::{KEYS_MAX, List, Register, TEXT_CHARS_MAX};
+use crate::state::{INBOX_MAX, PEERS_MAX, Received};
 use std::cell::OnceCell;
 use std::sync::Arc;
 
 use proptest::prelude::*;
 
 use super::*;
-use crate::network::Dice;
-use crate::node::tests::bench::{roster_of, rules_without};
-use crate::node::{Buggify, ClusterView, Connection, Finding, RuleBook, step};
-use crate::schedule::earliest;
-use crate::world::{Action, Beginning, CrashCause, Machine, Status, World};
+use crate::node::{ClusterView, Connection, Finding, RuleBook, step};
+use consensus_lab_sim::network::Dice;
+use consensus_lab_sim::schedule::earliest;
+use consensus_lab_sim::world::{Action, Beginning, CrashCause, Machine, Status, World};
+use consensus_lab_testing::bench::{roster_of, rules_without};
 
 const STEP_MS: u64 = 1_000;
 
@@ -397,16 +397,14 @@ fn event() -> impl Strategy<Value = Event<WaterCraft>> {
 
 fn context(rules: u32, policy: usize, contact: Option<NodeId>) -> Context<WaterCraft> {
     let roster = roster_of(&["m", "b", "z", "a", "q"]);
-    let mut ctx = Context::<WaterCraft> {
-        me: NodeId(0),
-        roster: Arc::new(roster),
-        cluster: Arc::default(),
-        contact,
-        rules: Rules::default(),
-        params: Params::default(),
-        is_disk_slow: false,
-        buggify: Buggify::default(),
-    };
+    let mut ctx = Context::<WaterCraft>::from_settings(
+        NodeId(0),
+        Arc::default(),
+        Arc::new(roster),
+        Rules::default(),
+        Params::default(),
+    );
+    ctx.contact = contact;
     for place in 0..Rules::cards().len() {
         ctx.rules.switch(place, rules & (1 << place) == 0);
     }

@@ -3,20 +3,20 @@
 
 use std::sync::Arc;
 
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
 use crate::collections::SortedMap;
+use crate::ledger::block::Block;
+use crate::ledger::disk::{Promise, Write};
+use crate::ledger::seal::Seal;
+use crate::message::{Message, Propose, Stage, StateId, TERM_MAX, Timer};
 use crate::node::{Context, Delay, NodeId};
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::ledger::block::Block;
-use crate::protocol::itchain::ledger::disk::{Promise, Write};
-use crate::protocol::itchain::ledger::seal::Seal;
-use crate::protocol::itchain::message::{Message, Propose, Stage, StateId, TERM_MAX, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::peers::gateway::exists;
-use crate::protocol::itchain::peers::known::others;
-use crate::protocol::itchain::rules::Rules;
-use crate::protocol::itchain::state::{EARLY_MAX, Early, Round, State};
-use crate::protocol::itchain::{ItChain, byzantine};
+use crate::note::Note;
+use crate::peers::gateway::exists;
+use crate::peers::known::others;
+use crate::rules::Rules;
+use crate::state::{EARLY_MAX, Early, Round, State};
+use crate::{ItChain, byzantine};
 
 use super::standing;
 use super::view_change;

@@ -2,14 +2,14 @@
 //! comes in: who may have missed something, votes and answers. What goes out: questions, less and less often, until all
 //! have answered.
 
+use crate::ItChain;
+use crate::bus::Bus;
+use crate::ledger::block::Height;
+use crate::message::{Leader, Message, StateId, Timer};
 use crate::node::{Context, Delay, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::ledger::block::Height;
-use crate::protocol::itchain::message::{Leader, Message, StateId, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::peers::known::others;
-use crate::protocol::itchain::state::State;
+use crate::note::Note;
+use crate::peers::known::others;
+use crate::state::State;
 
 /// The time between two questions doubles with each that was in vain, at most so often.
 const DOUBLINGS_MAX: u8 = 2;
@@ -117,11 +117,11 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
+    use crate::ledger::block::{Block, Cover};
+    use crate::ledger::transaction::{Call, Transaction, TransactionId};
+    use crate::message::Stage;
     use crate::node::{Effect, Event};
-    use crate::protocol::itchain::ledger::block::{Block, Cover};
-    use crate::protocol::itchain::ledger::transaction::{Call, Transaction, TransactionId};
-    use crate::protocol::itchain::message::Stage;
-    use crate::protocol::itchain::tests::fixture::{Bench, notes, sent};
+    use crate::tests::fixture::{Bench, notes, sent};
 
     fn answer(term: u64, node: u16, height: Height) -> Message {
         Message::Standing { leader: Some(Leader { term, node: NodeId(node) }), height, is_asking: false }
@@ -145,7 +145,7 @@ mod tests {
     }
 
     /// A leader of four whose block finds its quorum: those vote with a PreCommit before it.
-    fn agrees(voters: &[u16]) -> (Bench, StateId, crate::protocol::itchain::ledger::seal::Seal) {
+    fn agrees(voters: &[u16]) -> (Bench, StateId, crate::ledger::seal::Seal) {
         let mut bench = Bench::leader(4, &[]);
         for peer in [1, 2, 3] {
             bench.receive(peer, answer(1, 0, 0));

@@ -4,19 +4,19 @@
 
 use std::sync::Arc;
 
+use crate::ItChain;
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
 use crate::collections::SortedMap;
+use crate::ledger::disk::{Ballot, Promise};
+use crate::ledger::transaction::Transaction;
+use crate::message::{GivenUp, LIST_MAX, Leader, Lock, Message, StateId, TERM_MAX, Term, Timer};
 use crate::node::{Context, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::ledger::disk::{Ballot, Promise};
-use crate::protocol::itchain::ledger::transaction::Transaction;
-use crate::protocol::itchain::message::{GivenUp, LIST_MAX, Leader, Lock, Message, StateId, TERM_MAX, Term, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::peers::election;
-use crate::protocol::itchain::peers::gateway::exists;
-use crate::protocol::itchain::peers::known::others;
-use crate::protocol::itchain::state::State;
+use crate::note::Note;
+use crate::peers::election;
+use crate::peers::gateway::exists;
+use crate::peers::known::others;
+use crate::state::State;
 
 use super::consensus::{self, REPRESENTATIVES_MIN};
 

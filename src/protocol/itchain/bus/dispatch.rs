@@ -1,13 +1,13 @@
 //! Who consumes what: topics come off the queue, and each component that listens is called.
 
+use crate::ItChain;
+use crate::agreement::{consensus, standing, view_change};
+use crate::ledger::{blockchain, ivm, txpool};
+use crate::message::Message;
 use crate::node::Context;
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::agreement::{consensus, standing, view_change};
-use crate::protocol::itchain::ledger::{blockchain, ivm, txpool};
-use crate::protocol::itchain::message::Message;
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::peers::{election, gateway, peer};
-use crate::protocol::itchain::state::State;
+use crate::note::Note;
+use crate::peers::{election, gateway, peer};
+use crate::state::State;
 
 use super::Bus;
 use super::topic::{Component, Topic};

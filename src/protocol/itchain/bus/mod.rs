@@ -78,7 +78,7 @@ impl<'a> Bus<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::itchain::tests::fixture::{Bench, notes};
+    use crate::tests::fixture::{Bench, notes};
 
     #[test]
     fn the_bus_is_full_once_a_topic_finds_no_room() {

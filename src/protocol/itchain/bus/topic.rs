@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::ledger::block::{Block, Height};
+use crate::ledger::disk::Ballot;
+use crate::ledger::transaction::{Call, Transaction};
+use crate::message::{Leader, Message, Request};
 use crate::node::{Connection, NodeId};
-use crate::protocol::itchain::ledger::block::{Block, Height};
-use crate::protocol::itchain::ledger::disk::Ballot;
-use crate::protocol::itchain::ledger::transaction::{Call, Transaction};
-use crate::protocol::itchain::message::{Leader, Message, Request};
 
 /// An independent part of a node.
 #[doc(hidden)]

@@ -1,9 +1,9 @@
 //! The words that clients get: what came of a request, or why it is refused.
 
 use super::block_error_words;
+use crate::ledger::block::{Block, BlockError, Height};
+use crate::ledger::transaction::{ARGUMENTS_MAX, TRANSACTION_BYTES_MAX, TransactionError};
 use crate::node::{NodeId, Roster};
-use crate::protocol::itchain::ledger::block::{Block, BlockError, Height};
-use crate::protocol::itchain::ledger::transaction::{ARGUMENTS_MAX, TRANSACTION_BYTES_MAX, TransactionError};
 
 pub const POOL_IS_FULL: &str = "The pool is full: wait until a block has taken some of its transactions.";
 pub const CLOSED: &str = "the connection is closed";

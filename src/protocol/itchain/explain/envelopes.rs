@@ -1,8 +1,8 @@
 //! The words for messages: a message comes in, its kind and what it says go out.
 
 use super::transaction_word;
+use crate::message::{GivenUp, Leader, Listed, Message, Stage, StateId};
 use crate::node::Roster;
-use crate::protocol::itchain::message::{GivenUp, Leader, Listed, Message, Stage, StateId};
 
 /// The kinds of all messages.
 pub const KINDS: &[&str] = &[

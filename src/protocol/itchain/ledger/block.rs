@@ -227,7 +227,7 @@ pub fn climb(leaf: Seal, siblings: &[Sibling]) -> Seal {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::itchain::ledger::transaction::Call;
+    use crate::ledger::transaction::Call;
 
     fn transactions(count: u64) -> Arc<[Transaction]> {
         let id = |serial| TransactionId { publisher: NodeId(0), serial };

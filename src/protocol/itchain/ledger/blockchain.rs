@@ -3,16 +3,16 @@
 
 use std::sync::Arc;
 
+use crate::ItChain;
+use crate::agreement::standing;
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
 use crate::collections::SortedMap;
+use crate::message::{Message, Timer};
 use crate::node::{Context, Delay, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::agreement::standing;
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::message::{Message, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::params::Engine;
-use crate::protocol::itchain::state::{Source, State, Sync};
+use crate::note::Note;
+use crate::params::Engine;
+use crate::state::{Source, State, Sync};
 
 use super::block::{Block, Height};
 use super::chain::BLOCKS_MAX;

@@ -205,8 +205,8 @@ fn note_stored(stored: &mut Stored, id: TransactionId) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::itchain::ledger::block::Cover;
-    use crate::protocol::itchain::ledger::transaction::{Call, Transaction};
+    use crate::ledger::block::Cover;
+    use crate::ledger::transaction::{Call, Transaction};
 
     fn chain(heights: u64) -> Chain {
         let mut chain = Chain::default();

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedMap, SortedSet};
+use crate::message::{Lock, StateId, Term};
 use crate::node::{Disk, NodeId};
-use crate::protocol::itchain::message::{Lock, StateId, Term};
 
 use super::block::{Block, Height};
 use super::chain::Chain;

@@ -1,8 +1,8 @@
 //! The virtual machine: a stored block comes in, and its transactions are executed on the contracts.
 
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::state::State;
+use crate::bus::Bus;
+use crate::note::Note;
+use crate::state::State;
 
 use super::block::Block;
 

@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
+use crate::message::{LIST_MAX, Message, Request, Timer};
 use crate::node::{Context, Delay, NodeId};
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::message::{LIST_MAX, Message, Request, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::params::Engine;
-use crate::protocol::itchain::state::{POOL_MAX, Pooled, State};
-use crate::protocol::itchain::{ItChain, explain};
+use crate::note::Note;
+use crate::params::Engine;
+use crate::state::{POOL_MAX, Pooled, State};
+use crate::{ItChain, explain};
 
 use super::block::{BLOCK_TRANSACTIONS_MAX, Block};
 use super::disk::Write;
@@ -135,12 +135,7 @@ fn propose(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     bus.publish(Topic::BlockPropose(transactions));
 }
 
-fn send(
-    ctx: &Context<ItChain>,
-    state: &mut State,
-    leader: crate::protocol::itchain::message::Leader,
-    bus: &mut Bus<'_>,
-) {
+fn send(ctx: &Context<ItChain>, state: &mut State, leader: crate::message::Leader, bus: &mut Bus<'_>) {
     let mut due = Vec::new();
     for pooled in state.txpool.pool.values_mut() {
         pooled.waits = pooled.waits.saturating_add(1);
@@ -188,9 +183,9 @@ fn count(state: &State) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::bus::topic::{Component, TopicName};
     use crate::node::Event;
-    use crate::protocol::itchain::bus::topic::{Component, TopicName};
-    use crate::protocol::itchain::tests::fixture::{Bench, notes, sent};
+    use crate::tests::fixture::{Bench, notes, sent};
 
     fn transaction(publisher: u16, serial: u64) -> Transaction {
         let id = TransactionId { publisher: NodeId(publisher), serial };
@@ -222,12 +217,7 @@ mod tests {
         bench.receive(1, Message::Transactions(Arc::from([transaction(1, 1), transaction(2, 1)])));
         let stored = [Transaction { call: Call::new("initA", &[]), ..transaction(1, 1) }, transaction(2, 1)];
         let last = bench.state.blockchain.chain.last().expect("there is a genesis");
-        let block = Arc::new(Block::behind(
-            last,
-            Arc::from(stored),
-            NodeId(1),
-            crate::protocol::itchain::ledger::block::Cover::All,
-        ));
+        let block = Arc::new(Block::behind(last, Arc::from(stored), NodeId(1), crate::ledger::block::Cover::All));
         bench.receive(1, Message::Height(1));
         bench.receive(1, Message::Height(1));
         let left = notes(&bench.receive(1, Message::Block { height: 1, block: Some(block) }));
@@ -253,8 +243,7 @@ mod tests {
     #[test]
     fn the_nine_steps_leave_their_topics() {
         let mut bench = Bench::follower(4, &[]);
-        let request =
-            crate::protocol::itchain::script::read(&["tx", "initA"], &bench.ctx.roster).expect("it is a request");
+        let request = crate::script::read(&["tx", "initA"], &bench.ctx.roster).expect("it is a request");
         let effects = bench.event(Event::Request(request));
         let id = TransactionId { publisher: NodeId(0), serial: 1 };
         assert_eq!(notes(&effects), [Note::Creates(id), Note::Pools(id)]);
@@ -264,7 +253,7 @@ mod tests {
             by: by.clone(),
             times: 1,
         });
-        assert_eq!(crate::node::tests::bench::notes(&effects)[2..], consumed);
+        assert_eq!(consensus_lab_testing::bench::notes(&effects)[2..], consumed);
         assert!(bench.disk.pool.contains_key(&id));
     }
 

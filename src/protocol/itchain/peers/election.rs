@@ -1,14 +1,14 @@
 //! The election of a leader: RequestVote, VoteLeader, UpdateLeader. What comes in: the loss of the leader, votes,
 //! timers. What goes out: whom the node follows.
 
+use crate::ItChain;
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
+use crate::ledger::disk::{Ballot, Write};
+use crate::message::{Leader, Message, TERM_MAX, Term, Timer};
 use crate::node::{Context, Delay, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::ledger::disk::{Ballot, Write};
-use crate::protocol::itchain::message::{Leader, Message, TERM_MAX, Term, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::state::{Phase, State};
+use crate::note::Note;
+use crate::state::{Phase, State};
 
 use super::known::{others, table_of};
 
@@ -252,9 +252,9 @@ fn win_if_enough(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::message::PlTable;
     use crate::node::Event;
-    use crate::protocol::itchain::message::PlTable;
-    use crate::protocol::itchain::tests::fixture::{Bench, notes, sent};
+    use crate::tests::fixture::{Bench, notes, sent};
 
     /// One of so many nodes, whose leader, the last of them, has just gone.
     fn bereft(nodes: u16, off: &[&str]) -> Bench {
@@ -317,7 +317,7 @@ mod tests {
     fn who_has_lost_its_leader_does_not_believe_in_it_until_they_meet_again() {
         let mut bench = candidate(6, &[]);
         let leader = Some(Leader { term: 2, node: NodeId(5) });
-        let peers = [1, 5].map(|node| crate::protocol::itchain::message::Listed::of(NodeId(node)));
+        let peers = [1, 5].map(|node| crate::message::Listed::of(NodeId(node)));
         let table = Message::Table(PlTable { leader, peers: peers.into() });
         let effects = bench.receive(1, table.clone());
         assert!(notes(&effects).contains(&Note::Dials(NodeId(5))), "it is dialled");

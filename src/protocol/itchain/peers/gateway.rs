@@ -1,16 +1,16 @@
 //! The gateway: connections open and close, messages come in and go out over them. It alone knows what they travel
 //! over.
 
+use crate::ItChain;
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
+use crate::ledger::disk::Write;
+use crate::message::{Message, Timer};
 use crate::node::{Connection, Context, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::ledger::disk::Write;
-use crate::protocol::itchain::message::{Message, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::params::Params;
-use crate::protocol::itchain::rules::{REDIAL_DOUBLINGS_MAX, REDIALS_OFTEN};
-use crate::protocol::itchain::state::{Gateway, Link, State};
+use crate::note::Note;
+use crate::params::Params;
+use crate::rules::{REDIAL_DOUBLINGS_MAX, REDIALS_OFTEN};
+use crate::state::{Gateway, Link, State};
 
 /// The longest time between two dials of a node.
 pub fn longest_redial_ms(params: &Params) -> u64 {
@@ -187,9 +187,9 @@ fn want(gateway: &mut Gateway, peer: NodeId, bus: &mut Bus<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::rules_without;
     use crate::node::{Effect, Event, start};
-    use crate::protocol::itchain::tests::fixture::{Bench, from, notes, sent};
+    use crate::tests::fixture::{Bench, from, notes, sent};
+    use consensus_lab_testing::bench::rules_without;
 
     #[test]
     fn a_connection_that_no_node_makes_is_ignored() {
@@ -291,8 +291,8 @@ mod tests {
         let mut bench = Bench::leader(4, &[]);
         bench.disconnect(2);
         assert!(!bench.disk.peers.contains(&NodeId(2)));
-        let dialled = |rules: crate::protocol::itchain::Rules| {
-            let ctx = Context { rules, ..bench.ctx.clone() };
+        let dialled = |rules: crate::Rules| {
+            let ctx = bench.ctx.clone().with_rules(rules);
             let effects: Vec<Effect<ItChain>> = start(&ctx, &bench.disk).1.into_iter().collect();
             let to = |effect: &Effect<ItChain>| if let Effect::Connect { to } = effect { Some(to.0) } else { None };
             effects.iter().filter_map(to).collect::<Vec<u16>>()

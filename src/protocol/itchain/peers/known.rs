@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use crate::ItChain;
+use crate::message::{Listed, PlTable};
 use crate::node::{Context, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::message::{Listed, PlTable};
-use crate::protocol::itchain::state::State;
+use crate::state::State;
 
 /// The table as it is delivered. It lists the leader, too, if the node has heard of it and does not know it yet.
 pub fn table_of(state: &State) -> PlTable {

@@ -1,15 +1,15 @@
 //! The peer component: who is there, who leads, and how newcomers get to know everybody. What comes in: connections and
 //! tables. What goes out: the table to whoever is new, and dials to those that the table of another lists.
 
+use crate::ItChain;
+use crate::bus::Bus;
+use crate::bus::topic::Topic;
 use crate::collections::SortedSet;
+use crate::ledger::disk::Write;
+use crate::message::{LIST_MAX, Leader, Listed, Message, PlTable, TERM_MAX, TableError, Timer};
 use crate::node::{Connection, Context, Delay, NodeId};
-use crate::protocol::itchain::ItChain;
-use crate::protocol::itchain::bus::Bus;
-use crate::protocol::itchain::bus::topic::Topic;
-use crate::protocol::itchain::ledger::disk::Write;
-use crate::protocol::itchain::message::{LIST_MAX, Leader, Listed, Message, PlTable, TERM_MAX, TableError, Timer};
-use crate::protocol::itchain::note::Note;
-use crate::protocol::itchain::state::{Phase, State};
+use crate::note::Note;
+use crate::state::{Phase, State};
 
 use super::election;
 use super::gateway::exists;
@@ -219,8 +219,8 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::protocol::itchain::bus::topic::TopicName;
-    use crate::protocol::itchain::tests::fixture::{Bench, notes, sent, topics};
+    use crate::bus::topic::TopicName;
+    use crate::tests::fixture::{Bench, notes, sent, topics};
 
     #[test]
     fn who_follows_a_stranger_lists_it_so_that_others_can_believe_it() {

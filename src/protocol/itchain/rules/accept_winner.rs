@@ -1,7 +1,7 @@
 //! The winner of the latest term is accepted, whoever voted for it.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::message::Leader;
+use crate::message::Leader;
 
 use super::Rules;
 
@@ -27,7 +27,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::itchain::tests::samples::leader;
+    use crate::tests::samples::leader;
 
     #[test]
     fn a_later_winner_is_accepted_without_a_vote_for_it() {

@@ -24,7 +24,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn who_is_dialled_by_somebody_new_tells_the_others() {

@@ -1,7 +1,7 @@
 //! The leader asks those from whom it has heard nothing.
 
 use crate::node::{NodeId, RuleCard};
-use crate::protocol::itchain::message::Term;
+use crate::message::Term;
 
 use super::Rules;
 

@@ -1,7 +1,7 @@
 //! Who sees that it is behind fetches what it lacks.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::block::Height;
+use crate::ledger::block::Height;
 
 use super::Rules;
 
@@ -28,7 +28,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn who_is_behind_fetches_and_hears_that_it_is() {

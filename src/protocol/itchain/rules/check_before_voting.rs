@@ -1,8 +1,8 @@
 //! A block is checked before a node votes for it.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::block::{Block, BlockError};
-use crate::protocol::itchain::ledger::chain::Chain;
+use crate::ledger::block::{Block, BlockError};
+use crate::ledger::chain::Chain;
 
 use super::Rules;
 
@@ -24,7 +24,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::itchain::tests::samples::{chain, next_block};
+    use crate::tests::samples::{chain, next_block};
 
     #[test]
     fn an_error_forbids_voting() {

@@ -1,8 +1,8 @@
 //! Votes of what is over make room for newer ones.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::block::Height;
-use crate::protocol::itchain::message::StateId;
+use crate::ledger::block::Height;
+use crate::message::StateId;
 
 use super::Rules;
 
@@ -30,7 +30,7 @@ impl Rules {
 mod tests {
     use super::*;
     use crate::node::NodeId;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     fn id(height: Height) -> StateId {
         StateId { height, term: 1, proposer: NodeId(0) }

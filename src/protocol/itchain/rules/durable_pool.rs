@@ -1,8 +1,8 @@
 //! The pool is kept on disk.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::disk::Durable;
-use crate::protocol::itchain::ledger::transaction::Transaction;
+use crate::ledger::disk::Durable;
+use crate::ledger::transaction::Transaction;
 
 use super::Rules;
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::disk::{Ballot, Durable, Promise};
+use crate::ledger::disk::{Ballot, Durable, Promise};
 
 use super::Rules;
 

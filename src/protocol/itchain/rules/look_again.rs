@@ -1,7 +1,7 @@
 //! What comes early is looked at when its time comes.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::message::Term;
+use crate::message::Term;
 
 use super::Rules;
 
@@ -28,7 +28,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn what_is_early_is_looked_at_later() {

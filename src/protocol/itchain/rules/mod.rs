@@ -4,7 +4,7 @@
 mod ladder;
 
 use crate::node::RuleGroup;
-use crate::rule_book;
+use consensus_lab_api::rule_book;
 
 const fn group(title: &'static str, from: &'static str) -> RuleGroup {
     RuleGroup { title, from }

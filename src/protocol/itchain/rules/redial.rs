@@ -2,8 +2,8 @@
 
 use crate::collections::SortedSet;
 use crate::node::{Delay, NodeId, RuleCard};
-use crate::protocol::itchain::ledger::disk::Durable;
-use crate::protocol::itchain::params::Params;
+use crate::ledger::disk::Durable;
+use crate::params::Params;
 
 use super::Rules;
 

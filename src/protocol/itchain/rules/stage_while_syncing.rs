@@ -1,9 +1,9 @@
 //! Blocks agreed on meanwhile wait for those before them.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::block::Height;
-use crate::protocol::itchain::message::Propose;
-use crate::protocol::itchain::state::{Round, STAGED_MAX};
+use crate::ledger::block::Height;
+use crate::message::Propose;
+use crate::state::{Round, STAGED_MAX};
 
 use super::Rules;
 

@@ -1,10 +1,10 @@
 //! Who waits in vain votes for the next in line.
 
 use crate::node::{Delay, RuleCard};
-use crate::protocol::itchain::ledger::block::Block;
-use crate::protocol::itchain::message::{Lock, StateId, Term};
-use crate::protocol::itchain::params::Params;
-use crate::protocol::itchain::state::Round;
+use crate::ledger::block::Block;
+use crate::message::{Lock, StateId, Term};
+use crate::params::Params;
+use crate::state::Round;
 
 use super::Rules;
 
@@ -56,7 +56,7 @@ mod tests {
     use std::sync::Arc;
 
     use crate::node::NodeId;
-    use crate::protocol::itchain::tests::samples::{next_block, other_block};
+    use crate::tests::samples::{next_block, other_block};
 
     #[test]
     fn who_saw_a_quorum_votes_for_nothing_else_unless_a_later_one_was_seen() {

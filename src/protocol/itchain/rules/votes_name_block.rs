@@ -1,7 +1,7 @@
 //! A vote counts for the block that it names.
 
 use crate::node::RuleCard;
-use crate::protocol::itchain::ledger::seal::Seal;
+use crate::ledger::seal::Seal;
 
 use super::Rules;
 

@@ -1,13 +1,13 @@
 //! The sheet of it-chain's blocks: a node's stored chain comes in, a row a block goes out, the newest first.
 
-use crate::protocol::itchain::ledger::block::{Block, Height};
-use crate::protocol::itchain::ledger::chain::{BLOCK_ERRORS_MAX, Chain};
-use crate::protocol::itchain::ledger::seal::Seal;
-use crate::protocol::itchain::ledger::transaction::Transaction;
+use crate::ledger::block::{Block, Height};
+use crate::ledger::chain::{BLOCK_ERRORS_MAX, Chain};
+use crate::ledger::seal::Seal;
+use crate::ledger::transaction::Transaction;
 use crate::view::{Content, Sheet, SheetColumn, SheetRow, SheetRows, Showing};
 
 use super::ItChain;
-use crate::protocol::itchain::explain::{block_error_word, call_words, transaction_word};
+use crate::explain::{block_error_word, call_words, transaction_word};
 
 /// The most transactions of a block that a cell lists.
 const LISTED_MAX: usize = 6;
@@ -85,8 +85,8 @@ mod tests {
 
     use super::*;
     use crate::node::Event;
-    use crate::protocol::itchain::tests::fixture::Bench;
-    use crate::protocol::itchain::{Engine, Timer};
+    use crate::tests::fixture::Bench;
+    use crate::{Engine, Timer};
 
     fn check_rows(bench: &Bench, max: usize, wanted: Expect) {
         let (ctx, mut rows) = (&bench.ctx, SheetRows::new(max));

@@ -2,15 +2,15 @@
 
 use std::ops::Range;
 
+use crate::ledger::block::{Block, levels};
+use crate::ledger::transaction::TransactionId;
 use crate::node::NodeId;
-use crate::protocol::itchain::ledger::block::{Block, levels};
-use crate::protocol::itchain::ledger::transaction::TransactionId;
 use crate::view::{Content, Showing};
 
 use super::ItChain;
-use crate::protocol::itchain::explain::transaction_word;
-use crate::protocol::itchain::message::Stage;
-use crate::protocol::itchain::state::Round;
+use crate::explain::transaction_word;
+use crate::message::Stage;
+use crate::state::Round;
 
 type Node<'a> = Showing<'a, ItChain>;
 

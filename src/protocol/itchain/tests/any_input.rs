@@ -1,29 +1,29 @@
 //! Whatever reaches a node in whatever order, under whatever rules: it does not panic, it stays bounded, and the same
 //! step gives the same outcome; and the observer follows. Numbers are small, or the largest that there are.
 
-use crate::protocol::itchain::ledger::block::Cover;
-use crate::protocol::itchain::ledger::chain::BLOCK_ERRORS_MAX;
-use crate::protocol::itchain::ledger::contracts::ACCOUNTS_MAX;
-use crate::protocol::itchain::ledger::contracts::FAILURES_MAX;
-use crate::protocol::itchain::ledger::transaction::TransactionId;
-use crate::protocol::itchain::message::Forgery;
-use crate::protocol::itchain::message::GivenUp;
-use crate::protocol::itchain::message::Listed;
-use crate::protocol::itchain::message::Lock;
-use crate::protocol::itchain::message::PlTable;
-use crate::protocol::itchain::message::Propose;
-use crate::protocol::itchain::message::Stage;
-use crate::protocol::itchain::message::StateId;
-use crate::protocol::itchain::message::Tampering;
-use crate::protocol::itchain::state::EARLY_MAX;
-use crate::protocol::itchain::state::POOL_MAX;
-use crate::protocol::itchain::state::STAGED_MAX;
+use crate::ledger::block::Cover;
+use crate::ledger::chain::BLOCK_ERRORS_MAX;
+use crate::ledger::contracts::ACCOUNTS_MAX;
+use crate::ledger::contracts::FAILURES_MAX;
+use crate::ledger::transaction::TransactionId;
+use crate::message::Forgery;
+use crate::message::GivenUp;
+use crate::message::Listed;
+use crate::message::Lock;
+use crate::message::PlTable;
+use crate::message::Propose;
+use crate::message::Stage;
+use crate::message::StateId;
+use crate::message::Tampering;
+use crate::state::EARLY_MAX;
+use crate::state::POOL_MAX;
+use crate::state::STAGED_MAX;
 use proptest::prelude::*;
 
 use super::fixture::{Bench, from};
+use crate::ledger::transaction::ARGUMENTS_MAX;
 use crate::node::{Disk, Effect, rules_of_bits, start, step};
-use crate::protocol::itchain::ledger::transaction::ARGUMENTS_MAX;
-use crate::protocol::itchain::*;
+use crate::*;
 
 /// Nodes of the network; the first is looked at.
 const NODES: u16 = 5;

@@ -1,11 +1,11 @@
 //! One node and its steps, for tests: a node of a network as it would be, and what its steps leave.
 
-use crate::node::tests::bench::{self, answer, roster, rules_without, save};
-use crate::node::{Answer, Buggify, Connection, Effect, start, step};
-use crate::protocol::itchain::bus::topic::TopicName;
-use crate::protocol::itchain::*;
+use crate::bus::topic::TopicName;
+use crate::node::{Answer, Connection, Effect, start, step};
+use crate::*;
+use consensus_lab_testing::bench::{self, answer, roster, rules_without, save};
 
-pub use crate::node::tests::bench::sent;
+pub use consensus_lab_testing::bench::sent;
 
 /// One node of a network, without the others.
 #[derive(Clone)]
@@ -18,16 +18,13 @@ pub struct Bench {
 impl Bench {
     /// The first of so many nodes, with the default rules but for some, just booted.
     pub fn new(nodes: u16, off: &[&str]) -> Self {
-        let ctx = Context {
-            me: NodeId(0),
-            roster: Arc::new(roster(nodes)),
-            cluster: Arc::from([]),
-            contact: None,
-            rules: rules_without(off),
-            params: Params::default(),
-            is_disk_slow: false,
-            buggify: Buggify::default(),
-        };
+        let ctx = Context::from_settings(
+            NodeId(0),
+            Arc::from([]),
+            Arc::new(roster(nodes)),
+            rules_without(off),
+            Params::default(),
+        );
         let (state, out) = start(&ctx, &Durable::default());
         let mut bench = Self { ctx, state, disk: Durable::default() };
         save(&out.into_iter().collect::<Vec<_>>(), &mut bench.disk);

@@ -1,16 +1,16 @@
 //! Single steps of agreeing on blocks, fetching them, and giving up on a leader.
 
 use super::fixture::{Bench, notes, sent};
-use crate::node::tests::bench::timers;
-use crate::protocol::itchain::ledger::block::Cover;
-use crate::protocol::itchain::ledger::disk::Ballot;
-use crate::protocol::itchain::ledger::transaction::TransactionId;
-use crate::protocol::itchain::message::GivenUp;
-use crate::protocol::itchain::message::Lock;
-use crate::protocol::itchain::message::Propose;
-use crate::protocol::itchain::message::Stage;
-use crate::protocol::itchain::message::StateId;
-use crate::protocol::itchain::*;
+use crate::ledger::block::Cover;
+use crate::ledger::disk::Ballot;
+use crate::ledger::transaction::TransactionId;
+use crate::message::GivenUp;
+use crate::message::Lock;
+use crate::message::Propose;
+use crate::message::Stage;
+use crate::message::StateId;
+use crate::*;
+use consensus_lab_testing::bench::timers;
 
 /// A block of the leader, node 1 in term 2, behind the last one of this node or so many higher.
 fn proposal(bench: &Bench, call: &str, higher: u64) -> Propose {

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use crate::ledger::block::{Block, Cover};
+use crate::ledger::chain::Chain;
+use crate::ledger::transaction::{Call, Transaction, TransactionId};
+use crate::message::{Leader, Term};
 use crate::node::NodeId;
-use crate::protocol::itchain::ledger::block::{Block, Cover};
-use crate::protocol::itchain::ledger::chain::Chain;
-use crate::protocol::itchain::ledger::transaction::{Call, Transaction, TransactionId};
-use crate::protocol::itchain::message::{Leader, Term};
 
 /// A leader.
 pub fn leader(term: Term, node: u16) -> Option<Leader> {

@@ -1,12 +1,12 @@
 //! Single steps: what a node does with what reaches it.
 
 use super::fixture::{Bench, notes, sent, topics};
-use crate::protocol::itchain::bus::topic::TopicName;
-use crate::protocol::itchain::ledger::block::BlockError;
-use crate::protocol::itchain::ledger::disk::Promise;
-use crate::protocol::itchain::message::Forgery;
-use crate::protocol::itchain::message::TableError;
-use crate::protocol::itchain::*;
+use crate::bus::topic::TopicName;
+use crate::ledger::block::BlockError;
+use crate::ledger::disk::Promise;
+use crate::message::Forgery;
+use crate::message::TableError;
+use crate::*;
 
 #[test]
 fn the_explanation_names_the_topic_and_who_consumed_it() {
@@ -30,7 +30,8 @@ fn the_explanation_names_the_topic_and_who_consumed_it() {
 fn forged(bench: &Bench, what: Forgery) -> Message {
     let mut from = bench.state.clone();
     from.consensus.promise = Arc::new(Promise::default());
-    let ctx = Context { me: NodeId(3), ..bench.ctx.clone() };
+    let mut ctx = bench.ctx.clone();
+    ctx.me = NodeId(3);
     byzantine::message(&ctx, &from, what, bench.ctx.me).expect("there is something to forge from")
 }
 

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Protocol};
-use crate::protocol::pocket::wire::domain_message::TEXT_CHARS_MAX;
-use crate::protocol::pocket::wire::domain_message::Text;
+use crate::wire::domain_message::TEXT_CHARS_MAX;
+use crate::wire::domain_message::Text;
 
 /// The most texts that are kept; all are counted.
 pub const TEXTS_MAX: usize = 64;

@@ -11,22 +11,22 @@ use std::marker::PhantomData;
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedSet, sort_by_key};
+use crate::error::SocketError;
+use crate::explain;
+use crate::net::note::{BroadcastNote, NetNote};
+use crate::net::{Act, Acts, Net, NetEvent, NetTimer};
 use crate::node::{
     Connection, Context, Disk, Effect, Effects, Event, KeyFields, NodeId, Observation, ParamBook, ParamCard,
     ParamError, Property, Protocol, RuleBook, RuleCard, RuleGroup, RulePreset, fingerprint_of,
 };
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::explain;
-use crate::protocol::pocket::net::note::{BroadcastNote, NetNote};
-use crate::protocol::pocket::net::{Act, Acts, Net, NetEvent, NetTimer};
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::properties::Observed;
-use crate::protocol::pocket::request::Order;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::Env;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::Wire;
-use crate::protocol::pocket::wire::domain_message::Text;
+use crate::params::Params;
+use crate::properties::Observed;
+use crate::request::Order;
+use crate::rules::Rules;
+use crate::socket::Env;
+use crate::socket::note::SocketNote;
+use crate::wire::Wire;
+use crate::wire::domain_message::Text;
 
 use super::static_cache::cached;
 
@@ -375,7 +375,7 @@ impl<P: Protocol> Protocol for Socketed<P> {
     }
 
     fn observe(seen: &mut Observer<P>, observation: Observation<'_, Self>) {
-        crate::protocol::pocket::properties::observe(seen, observation);
+        crate::properties::observe(seen, observation);
     }
 
     fn forget(seen: &mut Observer<P>, is_asked: &dyn Fn(&str) -> bool) {
@@ -383,7 +383,7 @@ impl<P: Protocol> Protocol for Socketed<P> {
     }
 
     fn properties() -> &'static [Property<Self>] {
-        crate::protocol::pocket::properties::properties::<P>()
+        crate::properties::properties::<P>()
     }
 }
 
@@ -427,14 +427,5 @@ fn env_of<P: Protocol>(ctx: &Context<Socketed<P>>) -> Env<'_> {
 }
 
 fn inner_of<P: Protocol>(ctx: &Context<Socketed<P>>) -> Context<P> {
-    Context {
-        me: ctx.me,
-        roster: ctx.roster.clone(),
-        cluster: ctx.cluster.clone(),
-        contact: ctx.contact,
-        rules: ctx.rules.inner.clone(),
-        params: ctx.params.inner.clone(),
-        is_disk_slow: ctx.is_disk_slow,
-        buggify: ctx.buggify,
-    }
+    ctx.for_protocol(ctx.rules.inner.clone(), ctx.params.inner.clone())
 }

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use crate::node::NodeId;
-use crate::protocol::pocket::wire::domain_message::BroadcastId;
-use crate::protocol::pocket::youngest::keep;
+use crate::wire::domain_message::BroadcastId;
+use crate::youngest::keep;
 
 /// The most broadcasts of which a node keeps the text; the oldest is dropped.
 pub const BROADCASTS_MAX: usize = 32;

@@ -4,8 +4,8 @@ use super::super::error::{Routine, SocketError, StreamError};
 use super::super::net::Reply;
 use super::super::socket::{Kind, ReadRoutine, SocketState, WriteRoutine};
 use super::super::wire::HEADER_BYTES;
-use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
-use crate::protocol::pocket::wire::handshake::HelloError;
+use crate::wire::chunk_reader::StreamPosition;
+use crate::wire::handshake::HelloError;
 
 /// The word for a kind of socket.
 pub fn kind_word(kind: Kind) -> &'static str {

@@ -4,10 +4,10 @@ use super::super::error::SocketError;
 use super::super::socket::{CloseCause, Fault};
 use super::broadcast;
 use super::cells::{kind_word, routine_word};
+use crate::net::note::{BroadcastNote, NetNote};
 use crate::node::{NodeId, Roster};
-use crate::protocol::pocket::net::note::{BroadcastNote, NetNote};
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::domain_message::BroadcastId;
+use crate::socket::note::SocketNote;
+use crate::wire::domain_message::BroadcastId;
 
 /// How many nodes a sentence names before it counts the others.
 const NAMED_MAX: usize = 5;

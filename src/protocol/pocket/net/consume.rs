@@ -9,8 +9,8 @@ use super::{
     SINK_BYTES_MAX, SINK_MAX, WriteReason,
 };
 use crate::node::{Delay, NodeId};
-use crate::protocol::pocket::wire::domain_message::{DomainMessage, Payload};
-use crate::protocol::pocket::youngest::keep;
+use crate::wire::domain_message::{DomainMessage, Payload};
+use crate::youngest::keep;
 
 /// What a node asks of another to see that it is alive, and what that answers.
 pub(super) const PING: &[u8] = b"PING";

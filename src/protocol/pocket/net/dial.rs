@@ -10,7 +10,7 @@ use super::note::NetNote;
 use super::types::Silence;
 use super::{Act, Acts, Net, NetStatus, NetTimer, Owner, Pooled, Reply, SOCKETS_MAX};
 use crate::node::{Connection, Delay, NodeId};
-use crate::protocol::pocket::wire::domain_message::{DomainMessage, Payload};
+use crate::wire::domain_message::{DomainMessage, Payload};
 
 impl Net {
     /// At the start a node dials those configured nodes that come after it, so that each pair has one socket.

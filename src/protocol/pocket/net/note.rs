@@ -3,12 +3,12 @@
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
+use crate::error::SocketError;
+use crate::limits::ConfigField;
 use crate::node::NodeId;
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::limits::ConfigField;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::socket::{Fault, Kind, SocketId};
-use crate::protocol::pocket::wire::domain_message::BroadcastId;
+use crate::socket::note::SocketNote;
+use crate::socket::{Fault, Kind, SocketId};
+use crate::wire::domain_message::BroadcastId;
 
 /// What a step of a network module leaves as its reason.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]

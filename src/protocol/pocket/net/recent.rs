@@ -9,7 +9,7 @@ use super::super::request::Order;
 use super::super::socket::SocketState;
 use super::Reply;
 use crate::node::NodeId;
-use crate::protocol::pocket::youngest::keep;
+use crate::youngest::keep;
 
 /// The most states of sockets that are kept.
 pub const STATES_MAX: usize = 32;

@@ -12,7 +12,7 @@ use super::super::socket::{Fault, Outgoing, Packet, Purpose, Socket, SocketId, S
 use super::super::wire::{Encoding, Wire};
 use super::note::{BroadcastNote, NetNote};
 use crate::node::{Connection, Delay, NodeId};
-use crate::protocol::pocket::wire::domain_message::{BroadcastId, DomainMessage};
+use crate::wire::domain_message::{BroadcastId, DomainMessage};
 
 /// The most payloads that wait for one socket to open, and their most bytes.
 pub const WAITING_MAX: usize = 1_024;

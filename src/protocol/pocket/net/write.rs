@@ -5,7 +5,7 @@ use super::super::socket::{Env, Purpose, SocketId, WRITERS_MAX};
 use super::note::NetNote;
 use super::{Act, Acts, Net, QueuedWrite, Reply, WRITES_MAX, WriteReason};
 use crate::node::{Connection, NodeId};
-use crate::protocol::pocket::wire::domain_message::{DomainMessage, Payload};
+use crate::wire::domain_message::{DomainMessage, Payload};
 
 impl Net {
     /// A payload of the consensus: over a connection of its own, or as a datagram to whoever it is for.
@@ -25,13 +25,7 @@ impl Net {
     }
 
     /// Writes to a node: over a socket that is there, or over one that is dialled for it.
-    pub(in crate::protocol::pocket) fn submit(
-        &mut self,
-        env: &Env<'_>,
-        to: NodeId,
-        write: QueuedWrite,
-        acts: &mut Acts,
-    ) -> Option<Reply> {
+    pub(crate) fn submit(&mut self, env: &Env<'_>, to: NodeId, write: QueuedWrite, acts: &mut Acts) -> Option<Reply> {
         match self.reach(env, to, acts) {
             Ok(id) => self.submit_to(env, (to, id), write, acts),
             Err(why) => {
@@ -42,14 +36,7 @@ impl Net {
     }
 
     /// Answers a request over the socket that it came from.
-    pub(in crate::protocol::pocket) fn respond(
-        &mut self,
-        env: &Env<'_>,
-        id: SocketId,
-        nonce: u32,
-        write: &QueuedWrite,
-        acts: &mut Acts,
-    ) {
+    pub(crate) fn respond(&mut self, env: &Env<'_>, id: SocketId, nonce: u32, write: &QueuedWrite, acts: &mut Acts) {
         let what = write.outgoing(Purpose::Response { nonce });
         self.touch(id);
         let Some(to) = self.sockets.get(&id).map(|pooled| pooled.socket.peer()) else { return };

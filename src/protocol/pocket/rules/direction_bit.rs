@@ -1,7 +1,7 @@
 //! A chunk says whether it is an answer.
 
 use crate::node::RuleCard;
-use crate::protocol::pocket::wire::chunk_reader::Packet;
+use crate::wire::chunk_reader::Packet;
 
 use super::Rules;
 

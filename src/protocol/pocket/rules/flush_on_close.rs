@@ -1,7 +1,7 @@
 //! What is queued is sent before a socket closes.
 
 use crate::node::RuleCard;
-use crate::protocol::pocket::socket::CloseCause;
+use crate::socket::CloseCause;
 
 use super::Rules;
 

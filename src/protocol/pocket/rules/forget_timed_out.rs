@@ -1,7 +1,7 @@
 //! A request that timed out is forgotten.
 
 use crate::node::RuleCard;
-use crate::protocol::pocket::error::StreamError;
+use crate::error::StreamError;
 
 use super::Rules;
 

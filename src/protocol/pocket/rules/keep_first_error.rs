@@ -1,7 +1,7 @@
 //! The first error of a socket is the one that is kept.
 
 use crate::node::RuleCard;
-use crate::protocol::pocket::error::SocketError;
+use crate::error::SocketError;
 
 use super::Rules;
 
@@ -23,7 +23,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::pocket::error::StreamError;
+    use crate::error::StreamError;
 
     #[test]
     fn a_write_error_is_not_hidden_by_the_flush_error_after_it() {

@@ -2,7 +2,7 @@
 //! it decides; only these files can read a switch.
 
 use crate::node::RuleGroup;
-use crate::rule_book;
+use consensus_lab_api::rule_book;
 
 const fn group(title: &'static str, from: &'static str) -> RuleGroup {
     RuleGroup { title, from }

@@ -1,7 +1,7 @@
 //! A broadcast goes down a tree.
 
 use crate::node::{NodeId, RuleCard};
-use crate::protocol::pocket::broadcast::raintree::{levels, places};
+use crate::broadcast::raintree::{levels, places};
 
 use super::Rules;
 

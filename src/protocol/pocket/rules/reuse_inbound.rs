@@ -1,7 +1,7 @@
 //! A socket that the other end dialled is as good as one's own.
 
 use crate::node::RuleCard;
-use crate::protocol::pocket::socket::Kind;
+use crate::socket::Kind;
 
 use super::Rules;
 

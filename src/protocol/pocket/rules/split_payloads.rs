@@ -1,8 +1,8 @@
 //! A big payload crosses in several chunks.
 
 use crate::node::RuleCard;
-use crate::protocol::pocket::wire::Header;
-use crate::protocol::pocket::wire::chunk_reader::PAYLOAD_BYTES_MAX;
+use crate::wire::Header;
+use crate::wire::chunk_reader::PAYLOAD_BYTES_MAX;
 
 use super::Rules;
 

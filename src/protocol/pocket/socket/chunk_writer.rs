@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::node::Buggify;
-use crate::protocol::pocket::wire::handshake::HELLO_WIRE_BYTES;
-use crate::protocol::pocket::wire::{HEADER_BYTES, Header, Wire};
+use crate::wire::handshake::HELLO_WIRE_BYTES;
+use crate::wire::{HEADER_BYTES, Header, Wire};
 
 use super::{Env, WriteRoutine};
 

@@ -1,9 +1,9 @@
 //! What tables, properties and the network module look at.
 
+use crate::error::{SocketError, StreamError};
 use crate::node::{Connection, NodeId};
-use crate::protocol::pocket::error::{SocketError, StreamError};
-use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
-use crate::protocol::pocket::wire::handshake::{HelloError, PeerId};
+use crate::wire::chunk_reader::StreamPosition;
+use crate::wire::handshake::{HelloError, PeerId};
 
 use super::{
     CloseCause, Counters, Kind, Pending, REQUESTS_MAX, ReadRoutine, Socket, SocketId, SocketState, WRITERS_MAX,

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 use super::{CloseCause, Routine, SocketState};
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::wire::handshake::PeerId;
+use crate::error::SocketError;
+use crate::wire::handshake::PeerId;
 
 /// What a step of a socket leaves as its reason. The network module says which socket it was.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::pocket::wire::Wire;
-use crate::protocol::pocket::wire::chunk_reader::Packet;
+use crate::wire::Wire;
+use crate::wire::chunk_reader::Packet;
 
 use super::note::SocketNote;
 use super::types::SocketTimer;

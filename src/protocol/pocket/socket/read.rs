@@ -1,11 +1,11 @@
 //! The read routine: pieces of the peer's stream come in, packets go out, one a call.
 
+use crate::error::{SocketError, StreamError};
 use crate::node::Connection;
-use crate::protocol::pocket::error::{SocketError, StreamError};
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::chunk_reader::{ChunkError, Packet};
-use crate::protocol::pocket::wire::handshake::{HELLO_WIRE_BYTES, check_length, hello, id_of, verify};
-use crate::protocol::pocket::wire::{Chunk, Header, Wire};
+use crate::socket::note::SocketNote;
+use crate::wire::chunk_reader::{ChunkError, Packet};
+use crate::wire::handshake::{HELLO_WIRE_BYTES, check_length, hello, id_of, verify};
+use crate::wire::{Chunk, Header, Wire};
 
 use super::lifecycle::Input;
 use super::reading::{Gate, Reading};

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::pocket::wire::Chunk;
-use crate::protocol::pocket::wire::chunk_reader::{ChunkError, ChunkReader, PAYLOAD_BYTES_MAX, Parts, StreamPosition};
+use crate::wire::Chunk;
+use crate::wire::chunk_reader::{ChunkError, ChunkReader, PAYLOAD_BYTES_MAX, Parts, StreamPosition};
 
 use super::types::ReadRoutine;
 

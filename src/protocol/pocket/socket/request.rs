@@ -1,8 +1,8 @@
 //! Requests: a nonce goes out; its answer, its deadline or the end of the socket comes in.
 
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::chunk_reader::Packet;
+use crate::error::SocketError;
+use crate::socket::note::SocketNote;
+use crate::wire::chunk_reader::Packet;
 
 use super::{Env, Output, Socket, SocketState, SocketTimer};
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
-use crate::protocol::pocket::error::SocketError;
+use crate::error::SocketError;
 
 use super::output::Output;
 use super::types::{Pending, SocketTimer};

@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::node::{Buggify, NodeId, Roster};
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::wire::Encoding;
-use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::wire::Encoding;
+use crate::wire::chunk_reader::StreamPosition;
 
 /// A node's socket, counted by that node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -1,10 +1,10 @@
 //! The write routine: payloads come in, pieces of this end's stream go out, as far as the peer has granted room.
 
+use crate::error::{SocketError, StreamError};
 use crate::node::Buggify;
-use crate::protocol::pocket::error::{SocketError, StreamError};
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::chunk_reader::PAYLOAD_BYTES_MAX;
-use crate::protocol::pocket::wire::{Header, Wire};
+use crate::socket::note::SocketNote;
+use crate::wire::chunk_reader::PAYLOAD_BYTES_MAX;
+use crate::wire::{Header, Wire};
 
 use super::chunk_writer::Writer;
 use super::{CloseCause, Env, Fault, Outgoing, Output, Purpose, Routine, Socket, SocketState, SocketTimer};

@@ -5,8 +5,8 @@ use super::super::explain::{broadcast, error_name, read_name, reply_name, write_
 use super::super::net::{NetStatus, ReceivedPacket};
 use super::super::socket::{Counters, Kind, ReadRoutine, Socket, WriteRoutine};
 use super::{Node, bad_unless_zero};
+use crate::adapter::socketed::Socketed;
 use crate::collections::sort_by_key;
-use crate::protocol::pocket::adapter::socketed::Socketed;
 use crate::view::{Column, Content, Exhibit};
 
 /// What one seldom looks at where the sockets are what one looks at.

@@ -4,7 +4,7 @@ use super::super::explain::{broadcast, error_word, kind_word, read_words, tone, 
 use super::super::net::{NetStatus, Owner, SINK_MAX};
 use super::super::socket::{Kind, ReadRoutine, Socket, WriteRoutine};
 use super::{Node, bad_unless_zero};
-use crate::protocol::pocket::adapter::socketed::Socketed;
+use crate::adapter::socketed::Socketed;
 use crate::view::{Content, Exhibit, Sheet, SheetColumn, SheetRow, SheetRows};
 
 /// The sheets, in their order.

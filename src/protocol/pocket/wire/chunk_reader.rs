@@ -7,7 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Chunk, Encoding, HEADER_BYTES, Header, HeaderError};
-use crate::protocol::pocket::error::SocketError;
+use crate::error::SocketError;
 
 #[doc(hidden)]
 pub use self::{ChunkError as Rejected, StreamPosition as Place};
@@ -52,6 +52,7 @@ enum Step {
 /// Finds the chunks in a stream of bytes.
 ///
 /// ```
+/// # mod consensus_lab { pub use consensus_lab_api::*; pub mod protocol { pub use consensus_lab_sockets as pocket; } }
 /// use consensus_lab::protocol::pocket::wire::chunk_reader::ChunkReader;
 /// use consensus_lab::protocol::pocket::wire::{Chunk, Header};
 ///

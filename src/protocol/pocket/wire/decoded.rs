@@ -3,7 +3,7 @@
 use super::domain_message::{DomainMessage, Payload};
 use super::handshake::HELLO_WIRE_BYTES;
 use super::{HEADER_BYTES, Header, Wire};
-use crate::protocol::pocket::params::BUFFER_BYTES_MAX;
+use crate::params::BUFFER_BYTES_MAX;
 
 /// What one message holds.
 #[derive(Clone, Debug, PartialEq, Eq)]

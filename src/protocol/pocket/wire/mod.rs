@@ -117,6 +117,7 @@ impl Header {
     /// The header as bytes.
     ///
     /// ```
+    /// # mod consensus_lab { pub use consensus_lab_api::*; pub mod protocol { pub use consensus_lab_sockets as pocket; } }
     /// use consensus_lab::protocol::pocket::wire::Header;
     /// let header = Header { nonce: 7, length: 258, ..Header::default() };
     /// assert_eq!(header.encode(), [0b1000, 0, 0, 0, 7, 0, 0, 1, 2]);

@@ -1,10 +1,10 @@
 //! Answers: what came of a request goes out to whoever waits for it, here or through the node that was asked.
 
+use crate::Raft;
+use crate::message::Message;
 use crate::node::{Answer, Effects};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::message::Message;
-use crate::protocol::raft::state::{Origin, State};
-use crate::protocol::raft::storage::store::{CLIENTS_MAX, Outcome};
+use crate::state::{Origin, State};
+use crate::storage::store::{CLIENTS_MAX, Outcome};
 
 type Out = Effects<Raft>;
 

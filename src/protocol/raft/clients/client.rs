@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
+use crate::Raft;
+use crate::elections::transfer;
+use crate::members::changes;
+use crate::message::{Change, Message, Request, Timer};
 use crate::node::{Answer, Context, Delay, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::elections::transfer;
-use crate::protocol::raft::members::changes;
-use crate::protocol::raft::message::{Change, Message, Request, Timer};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::replication::commit::propose;
-use crate::protocol::raft::replication::send::broadcast;
-use crate::protocol::raft::replication::snapshot;
-use crate::protocol::raft::state::{Origin, PENDING_MAX, Role, State};
-use crate::protocol::raft::storage::disk::Write;
-use crate::protocol::raft::storage::entry::{ClientSession, Command, Entry, is_short};
-use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
+use crate::note::Note;
+use crate::replication::commit::propose;
+use crate::replication::send::broadcast;
+use crate::replication::snapshot;
+use crate::state::{Origin, PENDING_MAX, Role, State};
+use crate::storage::disk::Write;
+use crate::storage::entry::{ClientSession, Command, Entry, is_short};
+use crate::storage::log::LOG_ENTRIES_MAX;
 
 use super::answers::{refuse, reply};
 use super::reads;
@@ -168,12 +168,12 @@ pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answ
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Rules;
+    use crate::elections::election::become_leader;
+    use crate::elections::roles::become_follower;
     use crate::node::{Event, RuleBook};
-    use crate::protocol::raft::Rules;
-    use crate::protocol::raft::elections::election::become_leader;
-    use crate::protocol::raft::elections::roles::become_follower;
-    use crate::protocol::raft::storage::store::CLIENTS_MAX;
-    use crate::protocol::raft::tests::fixture::{Bench, answer, heartbeat, sent};
+    use crate::storage::store::CLIENTS_MAX;
+    use crate::tests::fixture::{Bench, answer, heartbeat, sent};
 
     #[test]
     fn an_answer_from_before_a_crash_is_none_to_a_later_request() {
@@ -228,7 +228,7 @@ mod tests {
         let last = leader.state.log.last_index();
         leader.acknowledge(1, last);
         follower.ctx.rules.switch(Rules::find("client_sessions").expect("the rule exists"), false);
-        let message = crate::protocol::raft::AppendEntries {
+        let message = crate::AppendEntries {
             term: 1,
             prev_log_index: 0,
             prev_log_term: 0,

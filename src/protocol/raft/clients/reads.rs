@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
+use crate::Raft;
 use crate::node::{Answer, Context, Effects};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::state::{Origin, PENDING_MAX, Read, Role, State};
+use crate::note::Note;
+use crate::state::{Origin, PENDING_MAX, Read, Role, State};
 
 use super::answers::reply;
 
@@ -96,11 +96,11 @@ fn value(state: &State, key: &str) -> Answer {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::message::{Request, Timer};
     use crate::node::{Disk, Event, RuleBook, start};
-    use crate::protocol::raft::message::{Request, Timer};
-    use crate::protocol::raft::rules::Rules;
-    use crate::protocol::raft::storage::disk::{Persistent, Write};
-    use crate::protocol::raft::tests::fixture::Bench;
+    use crate::rules::Rules;
+    use crate::storage::disk::{Persistent, Write};
+    use crate::tests::fixture::Bench;
 
     /// A leader of three with a lease: its first round is answered.
     fn with_lease() -> Bench {
@@ -119,7 +119,7 @@ mod tests {
         let mut bench = Bench::leader(3, 3, &[]);
         assert_eq!(bench.ask("read x"), None);
         let effects = bench.acknowledge(2, 1);
-        assert_eq!(crate::protocol::raft::tests::fixture::answer(&effects), nothing());
+        assert_eq!(crate::tests::fixture::answer(&effects), nothing());
     }
 
     #[test]
@@ -136,7 +136,7 @@ mod tests {
         let mut bench = Bench::new(3, 3, &["pre_vote"]);
         let lease_read = Rules::find("lease_read").expect("the rule exists");
         bench.ctx.rules.switch(lease_read, true);
-        bench.receive(1, crate::protocol::raft::tests::fixture::heartbeat(1));
+        bench.receive(1, crate::tests::fixture::heartbeat(1));
         bench.event(Event::Timer(Timer::ElectionTimeout));
         assert_eq!((bench.state.role, bench.state.current_term), (Role::Follower, 1));
         bench.event(Event::Timer(Timer::Sticky));
@@ -173,8 +173,8 @@ mod tests {
         let mut bench = Bench::new(3, 3, &[]);
         bench.state.leader = Some(crate::node::NodeId(2));
         let effects = bench.event(Event::Request(Request::Read { key: "x".into(), session: None }));
-        let sent = crate::protocol::raft::tests::fixture::sent(&effects);
-        assert!(matches!(sent.as_slice(), [(2, crate::protocol::raft::message::Message::ClientRequest { .. })]));
+        let sent = crate::tests::fixture::sent(&effects);
+        assert!(matches!(sent.as_slice(), [(2, crate::message::Message::ClientRequest { .. })]));
     }
 
     #[test]

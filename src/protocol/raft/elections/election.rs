@@ -1,15 +1,15 @@
 //! Elections: an ended timer, or a leader's wish that this node stands, comes in; a candidate's requests for votes go
 //! out, and a leader's first messages.
 
+use crate::Raft;
+use crate::message::{Message, RequestVote, Timer};
 use crate::node::{Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::message::{Message, RequestVote, Timer};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::Term;
-use crate::protocol::raft::replication::commit::advance_commit_index;
-use crate::protocol::raft::replication::send::broadcast;
-use crate::protocol::raft::state::{Progress, Role, State};
-use crate::protocol::raft::storage::entry::{Command, Entry};
+use crate::note::Note;
+use crate::numbers::Term;
+use crate::replication::commit::advance_commit_index;
+use crate::replication::send::broadcast;
+use crate::state::{Progress, Role, State};
+use crate::storage::entry::{Command, Entry};
 
 use super::roles::{
     TermSource, become_follower, forget_leader, leave_role, save_vote, update_term, waiting_time, watch_leader,
@@ -181,7 +181,7 @@ pub fn timeout_now(ctx: &Ctx, state: &mut State, from: NodeId, term: Term, out: 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::raft::tests::fixture::{Bench, notes};
+    use crate::tests::fixture::{Bench, notes};
 
     #[test]
     fn who_has_not_heard_its_leader_yet_stands_for_it_all_the_same() {

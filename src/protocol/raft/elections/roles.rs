@@ -1,16 +1,16 @@
 //! Roles and terms: a higher term or a leader that is heard comes in; who follows, and what a node leaves behind with
 //! its role, goes out.
 
+use crate::Raft;
+use crate::clients::answers::give_up_change;
+use crate::clients::reads;
 use crate::collections::SortedMap;
+use crate::message::Timer;
 use crate::node::{Context, Delay, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::clients::answers::give_up_change;
-use crate::protocol::raft::clients::reads;
-use crate::protocol::raft::message::Timer;
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::Term;
-use crate::protocol::raft::state::{Role, State};
-use crate::protocol::raft::storage::disk::Write;
+use crate::note::Note;
+use crate::numbers::Term;
+use crate::state::{Role, State};
+use crate::storage::disk::Write;
 
 use super::transfer;
 

@@ -1,11 +1,11 @@
 //! Leadership transfer: a leader hands its place to a member that has its whole log (thesis §3.10). How that member
 //! stands is in `election`.
 
+use crate::Raft;
+use crate::message::{Message, Timer};
 use crate::node::{Context, Delay, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::message::{Message, Timer};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::state::State;
+use crate::note::Note;
+use crate::state::State;
 
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;

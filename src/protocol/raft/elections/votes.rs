@@ -1,10 +1,10 @@
 //! Votes: a candidate asks, a node votes or refuses, the candidate counts (§5.2, §5.4.1).
 
+use crate::Raft;
+use crate::message::{Message, RequestVote, RequestVoteResponse};
 use crate::node::{Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::message::{Message, RequestVote, RequestVoteResponse};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::state::{Role, State};
+use crate::note::Note;
+use crate::state::{Role, State};
 
 use super::election::count_votes;
 use super::roles::{TermSource, become_follower, save_vote, update_term, watch_leader};
@@ -119,9 +119,9 @@ pub fn handle_request_vote_response(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::message::Timer;
     use crate::node::Event;
-    use crate::protocol::raft::message::Timer;
-    use crate::protocol::raft::tests::fixture::{Bench, sent};
+    use crate::tests::fixture::{Bench, sent};
 
     #[test]
     fn who_only_asked_whether_it_would_be_elected_has_its_vote_still() {

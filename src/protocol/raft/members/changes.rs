@@ -1,16 +1,16 @@
 //! Changes of the members: who is to come or to go comes in; entries with new members go out, step by step (§6, thesis
 //! §4).
 
+use crate::Raft;
+use crate::clients::answers::{give_up_change, refuse};
 use crate::collections::SortedSet;
+use crate::elections::roles::become_follower;
+use crate::message::Change;
 use crate::node::{Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::clients::answers::{give_up_change, refuse};
-use crate::protocol::raft::elections::roles::become_follower;
-use crate::protocol::raft::message::Change;
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::state::{Changing, Origin, Progress, Role, State};
-use crate::protocol::raft::storage::entry::{Command, Entry};
-use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
+use crate::note::Note;
+use crate::state::{Changing, Origin, Progress, Role, State};
+use crate::storage::entry::{Command, Entry};
+use crate::storage::log::LOG_ENTRIES_MAX;
 
 use super::change_error::ChangeError;
 use super::membership::Membership;
@@ -199,10 +199,10 @@ fn follow_members(ctx: &Ctx, state: &mut State, members: &Membership) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::elections::election::become_leader;
+    use crate::message::{Message, Request, RequestVoteResponse, Timer};
     use crate::node::{Answer, Event};
-    use crate::protocol::raft::elections::election::become_leader;
-    use crate::protocol::raft::message::{Message, Request, RequestVoteResponse, Timer};
-    use crate::protocol::raft::tests::fixture::{Bench, answer, notes};
+    use crate::tests::fixture::{Bench, answer, notes};
 
     fn refused(change_error: ChangeError) -> Option<Answer> {
         Some(Answer::Refused(change_error.words().to_owned()))
@@ -427,7 +427,7 @@ mod tests {
         assert_eq!((picture(&bench), bench.state.membership_index()), ("0 1 2 3".to_owned(), 2), "it is still there");
         bench.state.truncate(&bench.ctx, 1, &mut out);
         assert_eq!((picture(&bench), bench.state.membership_index()), ("0 1 2".to_owned(), 0));
-        crate::protocol::raft::elections::election::become_leader(&bench.ctx, &mut bench.state, &mut out);
+        crate::elections::election::become_leader(&bench.ctx, &mut bench.state, &mut out);
         assert_eq!(bench.state.progress.keys().map(|node| node.0).collect::<Vec<_>>(), [1, 2]);
     }
 

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedSet;
 use crate::node::NodeId;
-use crate::protocol::raft::numbers::Index;
+use crate::numbers::Index;
 
 /// The members of a cluster, as one entry of the log has them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -8,12 +8,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::clients::reads::NOTHING;
 use crate::collections::SortedMap;
 use crate::history::{Checker, Limits, Pending, Transition};
+use crate::message::Request;
 use crate::node::{Answer, NodeId};
-use crate::protocol::raft::clients::reads::NOTHING;
-use crate::protocol::raft::message::Request;
-use crate::protocol::raft::storage::entry::{ClientSession, Command};
+use crate::storage::entry::{ClientSession, Command};
 
 const LIMITS: Limits = Limits::ONLINE;
 /// The most keys that are checked, and the most clients whose requests are told apart.

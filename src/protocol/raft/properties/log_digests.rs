@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::raft::numbers::{Index, Term};
-use crate::protocol::raft::storage::log::Log;
+use crate::numbers::{Index, Term};
+use crate::storage::log::Log;
 
 /// Entries that are kept together.
 const CHUNK: u64 = 64;
@@ -120,7 +120,7 @@ impl LogDigests {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::raft::storage::entry::{Command, Entry};
+    use crate::storage::entry::{Command, Entry};
 
     fn entry(term: Term) -> Entry {
         Entry::new(term, Command::Noop, None)
@@ -176,7 +176,7 @@ mod tests {
         short.follow(&log_of(19));
         short.follow(&replaced);
         assert_eq!((short.at(19), short.at(21).is_some()), (None, true), "nothing tells whether it still stands there");
-        log.restart(crate::protocol::raft::storage::log::Base { index: 500, term: 9, digest: 7 });
+        log.restart(crate::storage::log::Base { index: 500, term: 9, digest: 7 });
         assert_eq!(digests.follow(&log), (501, false));
         assert_eq!((digests.at(499), digests.at(500)), (None, Some(Mark { term: 9, digest: 7 })));
     }

@@ -384,28 +384,25 @@ mod tests {
     use super::*;
     use std::sync::Arc;
 
-    use crate::node::{Buggify, Context, Protocol, Roster};
-    use crate::protocol::raft::message::Request;
-    use crate::protocol::raft::rules::Rules;
-    use crate::protocol::raft::storage::disk::Persistent;
-    use crate::protocol::raft::storage::entry::{Command, Entry};
-    use crate::protocol::raft::table;
+    use crate::message::Request;
+    use crate::node::{Context, Protocol, Roster};
+    use crate::rules::Rules;
+    use crate::storage::disk::Persistent;
+    use crate::storage::entry::{Command, Entry};
+    use crate::table;
 
     const A: NodeId = NodeId(0);
     const B: NodeId = NodeId(1);
 
     /// A node in a term, with a log of (term, value), of which so many are applied.
     fn node(role: Role, term: Term, log: &[(Term, u32)], applied: usize) -> State {
-        let ctx = Context::<Raft> {
-            me: A,
-            roster: Arc::new(Roster::default()),
-            cluster: Arc::from([A, B]),
-            contact: None,
-            rules: Rules::default(),
-            params: Default::default(),
-            is_disk_slow: false,
-            buggify: Buggify::default(),
-        };
+        let ctx = Context::<Raft>::from_settings(
+            A,
+            Arc::from([A, B]),
+            Arc::new(Roster::default()),
+            Rules::default(),
+            Default::default(),
+        );
         let mut state = State::new(&ctx, &Persistent::default());
         (state.role, state.current_term) = (role, term);
         for (place, (term, value)) in log.iter().enumerate() {

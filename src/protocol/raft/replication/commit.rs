@@ -3,17 +3,17 @@
 
 use std::sync::Arc;
 
+use crate::Raft;
+use crate::clients::answers::{applied, refuse, reply};
+use crate::clients::reads;
+use crate::members::changes;
+use crate::message::Timer;
 use crate::node::{Answer, Context, Delay, Effects};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::clients::answers::{applied, refuse, reply};
-use crate::protocol::raft::clients::reads;
-use crate::protocol::raft::members::changes;
-use crate::protocol::raft::message::Timer;
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::Index;
-use crate::protocol::raft::state::{Origin, Pending, Role, State};
-use crate::protocol::raft::storage::disk::Applied;
-use crate::protocol::raft::storage::entry::Entry;
+use crate::note::Note;
+use crate::numbers::Index;
+use crate::state::{Origin, Pending, Role, State};
+use crate::storage::disk::Applied;
+use crate::storage::entry::Entry;
 
 use super::send::push;
 use super::snapshot;

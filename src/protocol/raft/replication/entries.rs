@@ -1,15 +1,15 @@
 //! Entries at the node that gets them: a leader's log comes in, the own log follows, an answer goes back (§5.3).
 
+use crate::Raft;
+use crate::elections::roles::{hear_leader, watch_leader};
+use crate::message::{AppendEntries, AppendEntriesResponse, Message};
 use crate::node::{Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::elections::roles::{hear_leader, watch_leader};
-use crate::protocol::raft::message::{AppendEntries, AppendEntriesResponse, Message};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::{Index, Term};
-use crate::protocol::raft::rules::Truncation;
-use crate::protocol::raft::state::{Role, State};
-use crate::protocol::raft::storage::entry::Entry;
-use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
+use crate::note::Note;
+use crate::numbers::{Index, Term};
+use crate::rules::Truncation;
+use crate::state::{Role, State};
+use crate::storage::entry::Entry;
+use crate::storage::log::LOG_ENTRIES_MAX;
 
 use super::commit::apply;
 

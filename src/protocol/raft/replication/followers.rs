@@ -1,15 +1,15 @@
 //! Followers, as their leader knows them: an answer to entries or to a snapshot comes in; what is committed, what the
 //! follower lacks and what reads waited for goes out (§5.3, §7).
 
+use crate::Raft;
+use crate::clients::reads;
+use crate::elections::roles::{TermSource, update_term};
+use crate::elections::transfer;
+use crate::message::{AppendEntriesResponse, InstallSnapshotResponse};
 use crate::node::{Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::clients::reads;
-use crate::protocol::raft::elections::roles::{TermSource, update_term};
-use crate::protocol::raft::elections::transfer;
-use crate::protocol::raft::message::{AppendEntriesResponse, InstallSnapshotResponse};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::{Index, Term};
-use crate::protocol::raft::state::{Progress, Role, State};
+use crate::note::Note;
+use crate::numbers::{Index, Term};
+use crate::state::{Progress, Role, State};
 
 use super::commit::{advance_change, advance_commit_index};
 use super::send::{broadcast, for_follower, push_to};

@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
+use crate::Raft;
+use crate::clients::answers::jumped;
+use crate::elections::roles::{hear_leader, watch_leader};
+use crate::message::{InstallSnapshot, InstallSnapshotResponse, Message};
 use crate::node::{Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::clients::answers::jumped;
-use crate::protocol::raft::elections::roles::{hear_leader, watch_leader};
-use crate::protocol::raft::message::{InstallSnapshot, InstallSnapshotResponse, Message};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::INDEX_MAX;
-use crate::protocol::raft::state::{Incoming, State};
-use crate::protocol::raft::storage::disk::Snapshot;
-use crate::protocol::raft::storage::log::Base;
-use crate::protocol::raft::storage::store::{PARTS_MAX, Part, Store};
+use crate::note::Note;
+use crate::numbers::INDEX_MAX;
+use crate::state::{Incoming, State};
+use crate::storage::disk::Snapshot;
+use crate::storage::log::Base;
+use crate::storage::store::{PARTS_MAX, Part, Store};
 
 use super::commit::apply;
 use super::entries::acknowledge;

@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
+use crate::Raft;
+use crate::message::{AppendEntries, Message, Timer};
 use crate::node::{Context, Delay, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::message::{AppendEntries, Message, Timer};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::Index;
-use crate::protocol::raft::state::{Progress, Role, State};
-use crate::protocol::raft::storage::entry::Entry;
-use crate::protocol::raft::storage::log::Log;
+use crate::note::Note;
+use crate::numbers::Index;
+use crate::state::{Progress, Role, State};
+use crate::storage::entry::Entry;
+use crate::storage::log::Log;
 
 use super::snapshot;
 

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
+use crate::Raft;
+use crate::clients::answers::{refuse, reply};
+use crate::message::{InstallSnapshot, Message};
 use crate::node::{Answer, Context, Effects, NodeId};
-use crate::protocol::raft::Raft;
-use crate::protocol::raft::clients::answers::{refuse, reply};
-use crate::protocol::raft::message::{InstallSnapshot, Message};
-use crate::protocol::raft::note::Note;
-use crate::protocol::raft::numbers::Index;
-use crate::protocol::raft::state::{Origin, Progress, State};
-use crate::protocol::raft::storage::disk::Snapshot;
-use crate::protocol::raft::storage::log::Base;
-use crate::protocol::raft::storage::store::Part;
+use crate::note::Note;
+use crate::numbers::Index;
+use crate::state::{Origin, Progress, State};
+use crate::storage::disk::Snapshot;
+use crate::storage::log::Base;
+use crate::storage::store::Part;
 
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;

@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::storage::entry::ClientSession;
+use crate::storage::entry::ClientSession;
 
 pub const CARD: RuleCard = RuleCard {
     id: "client_sessions",

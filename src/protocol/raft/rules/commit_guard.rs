@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::numbers::Index;
+use crate::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
     id: "commit_guard",

@@ -3,8 +3,8 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::numbers::Term;
-use crate::protocol::raft::storage::entry::Entry;
+use crate::numbers::Term;
+use crate::storage::entry::Entry;
 
 pub const CARD: RuleCard = RuleCard {
     id: "consistency_check",

@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::numbers::Term;
+use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "entry_term",
@@ -23,7 +23,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn an_entry_carries_the_term_of_its_leader() {

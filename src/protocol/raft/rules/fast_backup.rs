@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::numbers::{Index, Term};
+use crate::numbers::{Index, Term};
 
 pub const CARD: RuleCard = RuleCard {
     id: "fast_backup",

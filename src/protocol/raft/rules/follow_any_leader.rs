@@ -22,7 +22,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn a_candidate_gives_up_for_an_old_leader_as_the_talk_has_it_alone() {

@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::numbers::Term;
+use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "ignore_stale",

@@ -4,9 +4,9 @@ use crate::collections::SortedSet;
 use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
-use crate::protocol::raft::members::membership::Membership;
-use crate::protocol::raft::message::Change;
-use crate::protocol::raft::numbers::Index;
+use crate::members::membership::Membership;
+use crate::message::Change;
+use crate::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
     id: "learners",

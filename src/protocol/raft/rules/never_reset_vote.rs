@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::state::Role;
+use crate::state::Role;
 
 pub const CARD: RuleCard = RuleCard {
     id: "never_reset_vote",

@@ -22,7 +22,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn a_term_begins_with_an_empty_entry_where_entries_are_committed_and_carry_terms() {

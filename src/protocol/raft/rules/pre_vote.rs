@@ -22,7 +22,7 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::tests::bench::on_and_off;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn who_would_stand_asks_first_where_there_are_terms() {

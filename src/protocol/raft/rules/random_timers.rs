@@ -3,7 +3,7 @@
 use crate::node::{Delay, RuleCard};
 
 use super::Rules;
-use crate::protocol::raft::params::Params;
+use crate::params::Params;
 
 pub const CARD: RuleCard = RuleCard {
     id: "random_timers",

@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::Rules;
-use crate::protocol::raft::numbers::{TERM_MAX, Term};
+use crate::numbers::{TERM_MAX, Term};
 
 pub const CARD: RuleCard = RuleCard {
     id: "term",

@@ -1,7 +1,7 @@
 //! A follower that hears no leader acts.
 
 use crate::node::{Delay, RuleCard};
-use crate::protocol::raft::params::Params;
+use crate::params::Params;
 
 use super::Rules;
 

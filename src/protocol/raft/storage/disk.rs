@@ -6,9 +6,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::entry::Entry;
+use crate::members::membership::Membership;
 use crate::node::{Disk, NodeId};
-use crate::protocol::raft::members::membership::Membership;
-use crate::protocol::raft::numbers::{Index, Term};
+use crate::numbers::{Index, Term};
 
 use super::log::{Base, Log, Sealed};
 use super::store::Store;
@@ -132,9 +132,9 @@ pub fn follow_snapshot(log: &mut Log, last: Base, base: Index) {
 mod tests {
     use super::*;
     use crate::node::start;
-    use crate::protocol::raft::note::Note;
-    use crate::protocol::raft::storage::entry::Command;
-    use crate::protocol::raft::tests::fixture::{Bench, notes};
+    use crate::note::Note;
+    use crate::storage::entry::Command;
+    use crate::tests::fixture::{Bench, notes};
 
     fn entry(term: Term) -> Entry {
         Entry::new(term, Command::Noop, None)

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::members::membership::Membership;
 use crate::node::fingerprint_of;
-use crate::protocol::raft::members::membership::Membership;
-use crate::protocol::raft::numbers::{TERM_MAX, Term};
+use crate::numbers::{TERM_MAX, Term};
 
 /// The most characters of a key, of a value and of a client's name.
 pub const WORD_CHARS_MAX: usize = 40;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::entry::Entry;
 use crate::node::fingerprint_of;
-use crate::protocol::raft::numbers::{Index, Term};
+use crate::numbers::{Index, Term};
 
 /// Entries that are kept together. A clone that is then written to copies at most this many.
 const CHUNK: usize = 64;
@@ -219,7 +219,7 @@ impl Log {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::raft::storage::entry::Command;
+    use crate::storage::entry::Command;
 
     fn entry(term: Term, value: u64) -> Entry {
         Entry::new(term, Command::write(None, &value.to_string()), None)

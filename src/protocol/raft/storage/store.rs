@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::entry::{ClientSession, Command, Entry, is_short};
 use crate::collections::SortedMap;
-use crate::protocol::raft::numbers::Index;
+use crate::numbers::Index;
 
 /// The most keys that the store holds.
 pub const KEYS_MAX: usize = 64;
@@ -205,7 +205,7 @@ impl Store {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::raft::storage::entry::ClientSession;
+    use crate::storage::entry::ClientSession;
 
     fn entry(command: Command, serial: Option<u64>) -> Entry {
         let session = serial.map(|serial| ClientSession { client: "alice".into(), serial });

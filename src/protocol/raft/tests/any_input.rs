@@ -1,15 +1,15 @@
 //! Whatever reaches a node in whatever order, under whatever rules: it does not panic, it stays bounded, and the same
 //! step gives the same outcome; and the observer follows. Numbers are small, or the largest that there are.
 
-use crate::protocol::raft::numbers::INDEX_MAX;
-use crate::protocol::raft::state::PENDING_MAX;
-use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
-use crate::protocol::raft::storage::store::{CLIENTS_MAX, KEYS_MAX};
+use crate::numbers::INDEX_MAX;
+use crate::state::PENDING_MAX;
+use crate::storage::log::LOG_ENTRIES_MAX;
+use crate::storage::store::{CLIENTS_MAX, KEYS_MAX};
 use proptest::prelude::*;
 
 use crate::node::{Answer, Disk, Effect, rules_of_bits, start, step};
-use crate::protocol::raft::tests::fixture::Bench;
-use crate::protocol::raft::*;
+use crate::tests::fixture::Bench;
+use crate::*;
 
 /// Nodes of the cluster; one more runs and is no member.
 const MEMBERS: u16 = 3;

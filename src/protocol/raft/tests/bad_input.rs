@@ -1,12 +1,12 @@
 //! What no node of this cluster sends: a note says what was ignored and why, nothing changes, and nobody panics. What
 //! snapshots and changes of members may bring stands beside them.
 
-use crate::protocol::raft::storage::entry::WORD_CHARS_MAX;
-use crate::protocol::raft::storage::log::LOG_ENTRIES_MAX;
+use crate::storage::entry::WORD_CHARS_MAX;
+use crate::storage::log::LOG_ENTRIES_MAX;
 use std::sync::Arc;
 
 use super::fixture::{Bench, notes, sent};
-use crate::protocol::raft::*;
+use crate::*;
 
 fn vote(term: Term) -> RequestVote {
     RequestVote { term, last_log_index: 9, last_log_term: 1, is_pre_vote: false, is_transfer: false }

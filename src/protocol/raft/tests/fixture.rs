@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::node::tests::bench::{roster, rules_without, save};
 use crate::node::{Answer, Effect, RuleBook, start, step};
-use crate::protocol::raft::*;
+use crate::*;
+use consensus_lab_testing::bench::{roster, rules_without, save};
 
-pub use crate::node::tests::bench::{answer, notes, sent, timers};
+pub use consensus_lab_testing::bench::{answer, notes, sent, timers};
 
 /// One node of a cluster, without the others.
 pub struct Bench {

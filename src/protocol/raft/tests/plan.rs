@@ -1,10 +1,10 @@
 //! The eighteen steps of the talk's numbered plan, each as its safety net had it: one node at a time, with the rules
 //! that stand after the step. Nodes are counted from 0 here, and from 1 in the talk.
 
+use crate::elections::roles::place;
 use crate::node::{Answer, Effect};
-use crate::protocol::raft::elections::roles::place;
-use crate::protocol::raft::tests::fixture::{Bench, answer, sent, timers};
-use crate::protocol::raft::*;
+use crate::tests::fixture::{Bench, answer, sent, timers};
+use crate::*;
 
 const MICHEL: u16 = 0;
 const JEAN_PIERRE: u16 = 1;

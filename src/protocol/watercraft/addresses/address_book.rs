@@ -3,10 +3,10 @@
 use crate::node::{Effects, NODES_MAX, NodeId};
 
 use super::address::{Address, REFUSALS_MAX};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::message::Write;
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::state::State;
+use crate::WaterCraft;
+use crate::message::Write;
+use crate::note::Note;
+use crate::state::State;
 
 /// How many addresses a node remembers: as many as there can be nodes.
 pub const ADDRESSES_MAX: usize = NODES_MAX;

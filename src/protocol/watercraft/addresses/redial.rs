@@ -3,10 +3,10 @@
 use crate::collections::sort_by_key;
 use crate::node::{Context, Effects, NodeId};
 
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::peers::connect::dial_all;
-use crate::protocol::watercraft::state::{Phase, Role, State};
+use crate::WaterCraft;
+use crate::note::Note;
+use crate::peers::connect::dial_all;
+use crate::state::{Phase, Role, State};
 
 /// How many ticks lie between two rounds of redialling.
 pub const REDIAL_TICKS: u8 = 5;

@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 
 use crate::node::{Context, NodeId, Roster};
 
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::state::State;
+use crate::WaterCraft;
+use crate::state::State;
 
 impl State {
     /// Whether one node is better placed to be host than another: whoever was replaced less often, then by the policy.

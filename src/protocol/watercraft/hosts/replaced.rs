@@ -19,11 +19,11 @@ pub type Counts = SortedMap<NodeId, u8>;
 /// What a node knows of hosts that others could not reach.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replaced {
-    pub(in crate::protocol::watercraft) counts: Arc<Counts>,
+    pub(crate) counts: Arc<Counts>,
     /// Who does not reach this node's host, each with the ticks for which that is remembered.
-    pub(in crate::protocol::watercraft) missed_by: SortedMap<NodeId, u8>,
+    pub(crate) missed_by: SortedMap<NodeId, u8>,
     /// For how many ticks they have been too many.
-    pub(in crate::protocol::watercraft) ticks: u16,
+    pub(crate) ticks: u16,
 }
 
 // Where nobody ever missed a host, a state has the fingerprint that it had before there was this to know.

@@ -10,12 +10,12 @@ use std::sync::Arc;
 use crate::node::{Context, Effects, NodeId};
 
 use super::replaced::{Counts, MISSES_TICKS, REPLACED_MAX};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::message::{List, Message};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::params::HostPolicy;
-use crate::protocol::watercraft::peers::members::{Acquaintance, broadcast, exists, set_host};
-use crate::protocol::watercraft::state::{Role, State};
+use crate::WaterCraft;
+use crate::message::{List, Message};
+use crate::note::Note;
+use crate::params::HostPolicy;
+use crate::peers::members::{Acquaintance, broadcast, exists, set_host};
+use crate::state::{Role, State};
 
 /// A member hears a list. One without its host, from a node that has another, says that the node does not reach it.
 pub fn hear_accusation(

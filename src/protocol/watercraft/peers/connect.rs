@@ -3,12 +3,12 @@
 use crate::node::{Connection, Context, Effects, NodeId};
 
 use super::members::{broadcast, count, dial, exists, part_with, send, show_list};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::addresses::address_book::{answers, count_refusal};
-use crate::protocol::watercraft::message::{Message, Timer};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::rules::{Choice, Ends};
-use crate::protocol::watercraft::state::{Meeting, Role, State};
+use crate::WaterCraft;
+use crate::addresses::address_book::{answers, count_refusal};
+use crate::message::{Message, Timer};
+use crate::note::Note;
+use crate::rules::{Choice, Ends};
+use crate::state::{Meeting, Role, State};
 
 /// A connection is open.
 pub fn opened(

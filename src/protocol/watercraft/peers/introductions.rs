@@ -7,12 +7,12 @@ use crate::node::{Connection, Context, Effects, NodeId};
 use super::connect::dial_all;
 use super::lists::{drop_unlisted, unknown_of};
 use super::members::{count, send_over, settle, show_list};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::message::{List, Message, Register};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::params::HostPolicy;
-use crate::protocol::watercraft::state::{Meeting, Phase, State};
-use crate::protocol::watercraft::users::register;
+use crate::WaterCraft;
+use crate::message::{List, Message, Register};
+use crate::note::Note;
+use crate::params::HostPolicy;
+use crate::state::{Meeting, Phase, State};
+use crate::users::register;
 
 /// A newcomer asks to be introduced.
 pub fn introduce(state: &mut State, from: NodeId, over: Connection, out: &mut Effects<WaterCraft>) {

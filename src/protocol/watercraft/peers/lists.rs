@@ -5,14 +5,14 @@ use crate::node::{Context, Effects, NodeId};
 
 use super::connect::dial_all;
 use super::members::{Acquaintance, broadcast, count, exists, part_with, refresh, send, set_host};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::addresses::address_book::forget;
-use crate::protocol::watercraft::hosts::unreached_host;
-use crate::protocol::watercraft::message::{List, Message};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::params::HostPolicy;
-use crate::protocol::watercraft::state::{Meeting, Phase, Role, State};
-use crate::protocol::watercraft::users::register;
+use crate::WaterCraft;
+use crate::addresses::address_book::forget;
+use crate::hosts::unreached_host;
+use crate::message::{List, Message};
+use crate::note::Note;
+use crate::params::HostPolicy;
+use crate::state::{Meeting, Phase, Role, State};
+use crate::users::register;
 
 /// A peer has sent the list of those it knows.
 pub fn hear_list(

@@ -3,12 +3,12 @@
 
 use crate::node::{Connection, Context, Effects, NodeId};
 
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::addresses::address_book::remember;
-use crate::protocol::watercraft::message::{Message, Timer};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::params::HostPolicy;
-use crate::protocol::watercraft::state::{Meeting, PEERS_MAX, Peer, Phase, Previously, Role, State};
+use crate::WaterCraft;
+use crate::addresses::address_book::remember;
+use crate::message::{Message, Timer};
+use crate::note::Note;
+use crate::params::HostPolicy;
+use crate::state::{Meeting, PEERS_MAX, Peer, Phase, Previously, Role, State};
 
 /// Whether a host that comes into office was just met, or was known from before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,12 +3,12 @@
 use crate::node::{Connection, Context, Effects, NodeId};
 
 use super::members::{Acquaintance, dial, ping, refresh, send, send_over, set_host};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::message::Message;
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::rules::{HostAnswer, MemberAnswer};
-use crate::protocol::watercraft::state::{Role, State};
-use crate::protocol::watercraft::users::register;
+use crate::WaterCraft;
+use crate::message::Message;
+use crate::note::Note;
+use crate::rules::{HostAnswer, MemberAnswer};
+use crate::state::{Role, State};
+use crate::users::register;
 
 /// A peer has sent a ping.
 pub fn hear_ping(

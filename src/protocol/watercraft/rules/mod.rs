@@ -4,7 +4,7 @@
 mod decisions;
 
 use crate::node::RuleGroup;
-use crate::rule_book;
+use consensus_lab_api::rule_book;
 
 pub use decisions::{Choice, Ends, HostAnswer, MemberAnswer};
 

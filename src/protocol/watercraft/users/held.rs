@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::node::fingerprint_of;
 
-use crate::protocol::watercraft::message::Register;
+use crate::message::Register;
 
 /// The register as a node has it, with its digest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

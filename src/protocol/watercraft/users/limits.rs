@@ -1,7 +1,7 @@
 //! How long what users say may be: requests come in, what is too long or empty goes out.
 
-use crate::protocol::watercraft::explain::RequestError;
-use crate::protocol::watercraft::message::{KEY_CHARS_MAX, Request, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
+use crate::explain::RequestError;
+use crate::message::{KEY_CHARS_MAX, Request, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
 
 /// A request that no node could carry out.
 ///

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use crate::node::{Context, Effects, NodeId};
 
 use super::limits::{check, fits};
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::explain::{RequestError, Success};
-use crate::protocol::watercraft::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::peers::members::{broadcast, send};
-use crate::protocol::watercraft::state::{Role, State};
+use crate::WaterCraft;
+use crate::explain::{RequestError, Success};
+use crate::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
+use crate::note::Note;
+use crate::peers::members::{broadcast, send};
+use crate::state::{Role, State};
 
 /// A member asks to set a key.
 pub fn hear_set(

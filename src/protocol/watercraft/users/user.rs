@@ -4,12 +4,12 @@ use crate::node::{Context, Effects, NodeId};
 
 use super::limits::{check, fits};
 use super::register::ask_to_set;
-use crate::protocol::watercraft::WaterCraft;
-use crate::protocol::watercraft::explain::{RequestError, Success, refusal, success};
-use crate::protocol::watercraft::message::{Message, Request, TEXT_CHARS_MAX, User};
-use crate::protocol::watercraft::note::Note;
-use crate::protocol::watercraft::peers::members::{broadcast, dial, send};
-use crate::protocol::watercraft::state::{Role, State};
+use crate::WaterCraft;
+use crate::explain::{RequestError, Success, refusal, success};
+use crate::message::{Message, Request, TEXT_CHARS_MAX, User};
+use crate::note::Note;
+use crate::peers::members::{broadcast, dial, send};
+use crate::state::{Role, State};
 
 /// A person asks this node for something.
 pub fn request(ctx: &Context<WaterCraft>, state: &mut State, request: Request, out: &mut Effects<WaterCraft>) {

@@ -5,12 +5,12 @@ use proptest::prelude::*;
 
 use super::super::{CloseCause, Fault, Kind, Outgoing, Output, Purpose, SocketState, SocketTimer, WRITERS_MAX};
 use super::fixture::{ACCEPTOR, DIALLER, OVER, Pair, switched};
+use crate::error::SocketError;
 use crate::node::RuleBook;
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::{Encoding, Wire};
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
+use crate::wire::{Encoding, Wire};
 
 /// Something that happens to one end.
 #[derive(Clone, Debug)]

@@ -2,10 +2,10 @@
 
 use super::super::{CloseCause, Output, Pending, Purpose, REQUESTS_MAX, ReadRoutine, SocketState, SocketTimer};
 use super::fixture::{ACCEPTOR, DIALLER, Pair};
-use crate::protocol::pocket::error::{SocketError, StreamError};
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
+use crate::error::{SocketError, StreamError};
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
 
 fn pair() -> Pair {
     Pair::open(Rules::default(), Params::default())

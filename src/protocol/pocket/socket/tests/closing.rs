@@ -2,11 +2,11 @@
 
 use super::super::{CloseCause, Output, ReadRoutine, Routine, SocketState, SocketTimer, WriteRoutine};
 use super::fixture::{ACCEPTOR, DIALLER, Pair, switched};
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::Wire;
+use crate::error::SocketError;
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
+use crate::wire::Wire;
 
 const CAUSES: [CloseCause; 8] = [
     CloseCause::ByUser,

@@ -2,16 +2,16 @@
 
 use std::collections::VecDeque;
 
+use crate::error::SocketError;
 use crate::node::{Connection, NodeId, Roster};
-use crate::protocol::pocket::error::SocketError;
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::socket::{
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
+use crate::socket::{
     CloseCause, Env, Fault, Kind, Outgoing, Output, Purpose, Socket, SocketId, SocketState, SocketTimer,
 };
-use crate::protocol::pocket::wire::Wire;
-use crate::protocol::pocket::wire::chunk_reader::Packet;
+use crate::wire::Wire;
+use crate::wire::chunk_reader::Packet;
 
 pub const OVER: Connection = Connection { dialler: NodeId(0), attempt: 0 };
 

@@ -7,14 +7,14 @@ use super::super::{
     WriteRoutine,
 };
 use super::fixture::{ACCEPTOR, DIALLER, OVER, Pair, switched};
+use crate::error::{Class, SocketError, StreamError};
 use crate::node::{NodeId, Roster};
-use crate::protocol::pocket::error::{Class, SocketError, StreamError};
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::Wire;
-use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
-use crate::protocol::pocket::wire::handshake::{HELLO_WIRE_BYTES, HelloError};
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
+use crate::wire::Wire;
+use crate::wire::chunk_reader::StreamPosition;
+use crate::wire::handshake::{HELLO_WIRE_BYTES, HelloError};
 
 /// Two ends that have said hello; the dialler's hello, and the acceptor's, are under way.
 fn authenticating() -> Pair {

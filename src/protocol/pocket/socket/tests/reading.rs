@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use super::super::{Fault, ReadRoutine, SocketState, WriteRoutine};
 use super::fixture::{ACCEPTOR, DIALLER, Pair, switched};
-use crate::protocol::pocket::error::{SocketError, StreamError};
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::chunk_reader::StreamPosition;
-use crate::protocol::pocket::wire::handshake::HELLO_WIRE_BYTES;
-use crate::protocol::pocket::wire::{Encoding, Wire};
+use crate::error::{SocketError, StreamError};
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
+use crate::wire::chunk_reader::StreamPosition;
+use crate::wire::handshake::HELLO_WIRE_BYTES;
+use crate::wire::{Encoding, Wire};
 
 const START: u64 = HELLO_WIRE_BYTES as u64;
 

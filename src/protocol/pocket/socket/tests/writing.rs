@@ -2,12 +2,12 @@
 
 use super::super::{CloseCause, Fault, Outgoing, Output, Purpose, SocketState, SocketTimer, WRITERS_MAX, WriteRoutine};
 use super::fixture::{ACCEPTOR, DIALLER, Pair, switched};
-use crate::protocol::pocket::error::{Class, SocketError, StreamError};
-use crate::protocol::pocket::params::Params;
-use crate::protocol::pocket::rules::Rules;
-use crate::protocol::pocket::socket::note::SocketNote;
-use crate::protocol::pocket::wire::Wire;
-use crate::protocol::pocket::wire::chunk_reader::PAYLOAD_BYTES_MAX;
+use crate::error::{Class, SocketError, StreamError};
+use crate::params::Params;
+use crate::rules::Rules;
+use crate::socket::note::SocketNote;
+use crate::wire::Wire;
+use crate::wire::chunk_reader::PAYLOAD_BYTES_MAX;
 
 fn small() -> Params {
     Params { buffer_bytes: 32, write_buffer_bytes: 48, window_bytes: 128, ..Params::default() }

@@ -43,7 +43,7 @@ fn node_of(name: &str) -> NodeId {
 
 fn request_of(line: &str) -> Request {
     let words: Vec<&str> = line.split(' ').collect();
-    crate::protocol::raft::script::read(&words, &crate::node::Roster::default()).expect("a request as in a script")
+    crate::script::read(&words, &crate::node::Roster::default()).expect("a request as in a script")
 }
 
 fn is_explained(lines: &[&str]) -> bool {

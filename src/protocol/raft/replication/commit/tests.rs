@@ -1,8 +1,8 @@
 //! Leaders whose own disk decides what is committed.
 
+use crate::message::Timer;
 use crate::node::{Answer, Event};
-use crate::protocol::raft::message::Timer;
-use crate::protocol::raft::tests::fixture::{Bench, answer, timers};
+use crate::tests::fixture::{Bench, answer, timers};
 
 #[test]
 fn a_leader_for_whom_nobody_vouches_waits_for_its_own_disk() {

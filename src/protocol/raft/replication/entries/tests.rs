@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::node::Answer;
-use crate::protocol::raft::storage::entry::Command;
-use crate::protocol::raft::tests::fixture::{Bench, notes, sent};
+use crate::storage::entry::Command;
+use crate::tests::fixture::{Bench, notes, sent};
 
 #[test]
 fn a_follower_takes_nothing_for_committed_that_it_did_not_compare() {

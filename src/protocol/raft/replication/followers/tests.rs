@@ -1,9 +1,9 @@
 //! What a leader believes of its followers' logs.
 
 use super::*;
+use crate::message::{AppendEntries, Message, Timer};
 use crate::node::Event;
-use crate::protocol::raft::message::{AppendEntries, Message, Timer};
-use crate::protocol::raft::tests::fixture::{Bench, notes, sent};
+use crate::tests::fixture::{Bench, notes, sent};
 
 /// A leader of three whose log ends at 3; the first follower has all of it.
 fn leader() -> Bench {

@@ -1,11 +1,11 @@
 //! Snapshots: pieces in any order, pieces that cannot be, and logs that stay short.
 
 use super::*;
+use crate::members::membership::Membership;
+use crate::message::{AppendEntries, Request};
 use crate::node::{Answer, Effect, Event};
-use crate::protocol::raft::members::membership::Membership;
-use crate::protocol::raft::message::{AppendEntries, Request};
-use crate::protocol::raft::storage::entry::{Command, Entry};
-use crate::protocol::raft::tests::fixture::{Bench, answer as answer_of, notes, sent};
+use crate::storage::entry::{Command, Entry};
+use crate::tests::fixture::{Bench, answer as answer_of, notes, sent};
 
 /// A piece of a snapshot up to 9 of node 1, which leads in term 2: parts of the keys k0 to k3.
 fn piece(offset: u32, count: usize, done: bool) -> InstallSnapshot {

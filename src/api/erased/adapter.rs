@@ -1,0 +1,140 @@
+//! The one implementation of `DynProtocol`: it recovers the types of its arguments and calls a typed protocol.
+
+use std::cmp::Ordering;
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use super::convert::{context, erase_effects, erase_finding, event, finding, rules, showing};
+use super::{DynProtocol, Erased, Memory, Rules, Timer, Value};
+use crate::info::ProtocolInfo;
+use crate::model::{Model, Presentation, Since, value_functions};
+use crate::node::{
+    ClusterView, Context, Disk, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamBook, ParamCard,
+    ParamError, Roster, RuleBook,
+};
+use crate::view::{Content, Exhibit, Pace, Pair, SheetRows, Showing};
+
+pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
+
+macro_rules! forward {
+    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+        fn $name(&self, $value: &Value $(, $arg: $type)*) -> $out {
+            P::$name($value.get::<P, _>() $(, $arg)*)
+        }
+    )*};
+}
+
+impl<P: Exhibit> DynProtocol for Adapter<P> {
+    fn defaults(&self, info: Arc<ProtocolInfo>) -> (Rules, Value) {
+        (Rules { switches: Value::new::<P, _>(P::Rules::default()), info }, Value::new::<P, _>(P::Params::default()))
+    }
+    fn start(&self, ctx: &Context<Erased>, disk: &Memory, out: &mut Effects<Erased>) -> Memory {
+        let mut effects = Effects::new();
+        let state = P::start(&context(ctx), disk.get::<P, _>(), &mut effects);
+        erase_effects(effects, out);
+        Memory::new::<P, _>(state)
+    }
+    fn on_event(&self, ctx: &Context<Erased>, state: &mut Memory, erased: Event<Erased>, out: &mut Effects<Erased>) {
+        let mut effects = Effects::new();
+        P::on_event(&context(ctx), state.get_mut::<P, _>(), event(erased), &mut effects);
+        erase_effects(effects, out);
+    }
+    fn key_fields(&self, state: &Memory) -> KeyFields {
+        P::key_fields(state.get::<P, _>())
+    }
+    fn compare_timers(&self, one: &Timer, other: &Timer) -> Ordering {
+        one.get::<P, P::Timer>().cmp(other.get::<P, _>())
+    }
+    fn rests(&self, switches: &Rules, timer: &Timer) -> bool {
+        P::rests(rules::<P>(switches), timer.get::<P, _>())
+    }
+    fn is_measured(&self, switches: &Rules, timer: &Timer) -> bool {
+        P::is_measured(rules::<P>(switches), timer.get::<P, _>())
+    }
+    fn waits_for_disk(&self, timer: &Timer) -> bool {
+        P::waits_for_disk(timer.get::<P, _>())
+    }
+    fn new_disk(&self) -> Memory {
+        Memory::new::<P, _>(P::Durable::default())
+    }
+    fn write(&self, disk: &mut Memory, write: Value) {
+        disk.get_mut::<P, P::Durable>().apply(write.take::<P, _>());
+    }
+    fn is_on(&self, switches: &Rules, index: usize) -> bool {
+        rules::<P>(switches).is_on(index)
+    }
+    fn switch(&self, rules: &mut Rules, index: usize, is_on: bool) {
+        rules.switches.get_mut::<P, P::Rules>().switch(index, is_on);
+    }
+    fn param_cards(&self, params: &Value) -> Vec<ParamCard> {
+        params.get::<P, P::Params>().cards()
+    }
+    fn set_param(&self, params: &mut Value, id: &str, value: &str) -> Result<(), ParamError> {
+        params.get_mut::<P, P::Params>().set(id, value)
+    }
+    fn new_observer(&self) -> Memory {
+        Memory::new::<P, _>(P::Observer::default())
+    }
+    fn has_observer(&self) -> bool {
+        size_of::<P::Observer>() > 0
+    }
+    fn observe(&self, seen: &mut Memory, observation: Observation<'_, Erased>) {
+        let observation = match observation {
+            Observation::Asked { node, request } => Observation::Asked { node, request: request.get::<P, _>() },
+            Observation::State { node, state } => Observation::State { node, state: state.get::<P, _>() },
+            Observation::Answered { node, request, answer } => {
+                Observation::Answered { node, request: request.get::<P, _>(), answer }
+            }
+            Observation::Ended { node } => Observation::Ended { node },
+        };
+        P::observe(seen.get_mut::<P, _>(), observation);
+    }
+    fn forget(&self, seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool) {
+        P::forget(seen.get_mut::<P, _>(), is_asked);
+    }
+    fn timeout_ms(&self, params: &Value, property: usize) -> u64 {
+        <P as Model>::timeout_ms(params.get::<P, _>(), property)
+    }
+    fn check(
+        &self,
+        cluster: ClusterView<'_, Erased>,
+        since: Since<'_, Erased>,
+        is_asked: &dyn Fn(usize) -> bool,
+    ) -> (Vec<Finding<Erased>>, Option<Groups>) {
+        let before: Vec<Finding<P>> = since.map_or_else(Vec::new, |(_, before)| before.iter().map(finding).collect());
+        let cluster = ClusterView::<P> {
+            running: cluster.running.into_iter().map(|(node, state)| (node, state.get::<P, _>())).collect(),
+            reaches: cluster.reaches,
+            seen: cluster.seen.get::<P, _>(),
+            roster: cluster.roster,
+            rules: rules::<P>(cluster.rules),
+            params: cluster.params.get::<P, _>(),
+            since: None,
+            groups: cluster.groups,
+        };
+        let (findings, groups) = <P as Model>::check(cluster, since.map(|(node, _)| (node, &before[..])), is_asked);
+        (findings.into_iter().map(erase_finding).collect(), groups)
+    }
+    fn cell(&self, node: &Showing<'_, Erased>, column: usize) -> Content {
+        <P as Presentation>::cell(&showing(node), column)
+    }
+    fn pair(&self, node: &Showing<'_, Erased>, relation: usize, other: NodeId) -> Pair {
+        <P as Presentation>::pair(&showing(node), relation, other)
+    }
+    fn rows(&self, node: &Showing<'_, Erased>, sheet: usize, rows: &mut SheetRows) {
+        <P as Presentation>::rows(&showing(node), sheet, rows);
+    }
+    fn hindrances(&self, switches: &Rules, params: &Value, pace: Pace) -> Vec<String> {
+        P::hindrances(rules::<P>(switches), params.get::<P, _>(), pace)
+    }
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String> {
+        P::read_request(words, roster).map(Value::new::<P, _>)
+    }
+    fn outranks(&self, later: &Value, first: &Value) -> bool {
+        P::outranks(later.get::<P, _>(), first.get::<P, _>())
+    }
+    fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str> {
+        P::client_of(request.get::<P, _>())
+    }
+    value_functions!(forward);
+}

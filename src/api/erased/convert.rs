@@ -1,0 +1,79 @@
+//! Converts contexts, events, effects and findings between their typed and erased forms.
+
+use super::{Erased, Rules, Timer, Value};
+use crate::node::{Context, Effect, Effects, Event, Finding};
+use crate::remote::{self, RemoteCall};
+use crate::view::{Exhibit, Showing};
+
+pub(super) fn rules<P: Exhibit>(rules: &Rules) -> &P::Rules {
+    rules.switches.get::<P, _>()
+}
+
+pub(super) fn context<P: Exhibit>(ctx: &Context<Erased>) -> Context<P> {
+    ctx.for_protocol(rules::<P>(&ctx.rules).clone(), ctx.params.get::<P, P::Params>().clone())
+}
+
+pub(super) fn event<P: Exhibit>(event: Event<Erased>) -> Event<P> {
+    match event {
+        Event::Message { from, over, message } => Event::Message { from, over, message: message.take::<P, _>() },
+        Event::Connected { peer, over } => Event::Connected { peer, over },
+        Event::Disconnected { peer, over } => Event::Disconnected { peer, over },
+        Event::Timer(timer) => Event::Timer(*timer.get::<P, _>()),
+        Event::Request(request) => Event::Request(request.take::<P, _>()),
+    }
+}
+
+pub(super) fn showing<'a, P: Exhibit>(node: &Showing<'a, Erased>) -> Showing<'a, P> {
+    Showing {
+        me: node.me,
+        state: node.state.get::<P, _>(),
+        disk: node.disk.get::<P, _>(),
+        roster: node.roster,
+        rules: rules::<P>(node.rules),
+        params: node.params.get::<P, _>(),
+    }
+}
+
+pub(super) fn finding<P: Exhibit>(finding: &Finding<Erased>) -> Finding<P> {
+    let note = |why: &Value| why.get::<P, P::Note>().clone();
+    match finding {
+        Finding::Holds => Finding::Holds,
+        Finding::Unchecked { why } => Finding::Unchecked { why: note(why) },
+        Finding::Broken { why, cells } => Finding::Broken { why: note(why), cells: cells.clone() },
+    }
+}
+
+pub(super) fn erase_finding<P: Exhibit>(finding: Finding<P>) -> Finding<Erased> {
+    match finding {
+        Finding::Holds => Finding::Holds,
+        Finding::Unchecked { why } => Finding::Unchecked { why: Value::new::<P, _>(why) },
+        Finding::Broken { why, cells } => Finding::Broken { why: Value::new::<P, _>(why), cells },
+    }
+}
+
+pub(super) fn erase_effects<P: Exhibit>(effects: Effects<P>, out: &mut Effects<Erased>) {
+    let timer = |timer: P::Timer| Timer(Value::new::<P, _>(timer));
+    for effect in effects {
+        out.push(match effect {
+            Effect::Send { to, over, message } => Effect::Send { to, over, message: Value::new::<P, _>(message) },
+            Effect::Connect { to } => Effect::Connect { to },
+            Effect::Disconnect { peer, over } => Effect::Disconnect { peer, over },
+            Effect::SetTimer { timer: typed, after } => Effect::SetTimer { timer: timer(typed), after },
+            Effect::CancelTimer(typed) => Effect::CancelTimer(timer(typed)),
+            Effect::Save(write) => Effect::Save(Value::new::<P, _>(write)),
+            Effect::Reply { request, answer } => Effect::Reply { request: Value::new::<P, _>(request), answer },
+            Effect::Apply(decided) => Effect::Apply(Value::new::<P, _>(decided)),
+            Effect::Note(note) => Effect::Note(Value::new::<P, _>(note)),
+        });
+    }
+}
+
+/// Encodes a call for a worker, whose host is typed.
+pub(crate) fn write_call<P: Exhibit>(call: &RemoteCall<Erased>) -> Vec<u8> {
+    remote::write_call(&match call {
+        RemoteCall::Context(ctx) => RemoteCall::<P>::Context(context(ctx)),
+        RemoteCall::Start(disk) => RemoteCall::Start(disk.get::<P, P::Durable>().clone()),
+        RemoteCall::Load(state) => RemoteCall::Load(state.get::<P, P::State>().clone()),
+        RemoteCall::Event(erased) => RemoteCall::Event(event(erased.clone())),
+    })
+}

@@ -1,0 +1,199 @@
+//! Type erasure: one [`Model`] that stands for every registered protocol.
+//!
+//! The engine is generic, but it is instantiated only for [`Erased`]. Each call reaches the real protocol through the
+//! object-safe `DynProtocol`, which one generic adapter implements and which is compiled with the protocol. Adding or
+//! editing a protocol therefore never recompiles the engine.
+
+mod adapter;
+mod convert;
+mod value;
+
+use std::cmp::Ordering;
+use std::marker::PhantomData;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
+
+use crate::info::{PropertyInfo, ProtocolInfo};
+use crate::model::{Model, Presentation, Since, sealed, value_functions};
+use crate::node::{
+    ClusterView, Context, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamCard, ParamError,
+    Roster,
+};
+use crate::registry::Registry;
+use crate::view::{Content, Exhibit, Pace, Pair, SheetRows, Showing};
+
+pub(crate) use convert::write_call;
+pub use value::{Memory, Rules, Timer, Value};
+
+/// The protocol that a script names, whichever it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Erased;
+
+macro_rules! declare {
+    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+        fn $name(&self, $value: &Value $(, $arg: $type)*) -> $out;
+    )*};
+}
+
+/// [`Model`] and [`Presentation`] as a trait object.
+pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
+    fn defaults(&self, info: Arc<ProtocolInfo>) -> (Rules, Value);
+    fn start(&self, ctx: &Context<Erased>, disk: &Memory, out: &mut Effects<Erased>) -> Memory;
+    fn on_event(&self, ctx: &Context<Erased>, state: &mut Memory, event: Event<Erased>, out: &mut Effects<Erased>);
+    fn key_fields(&self, state: &Memory) -> KeyFields;
+    fn compare_timers(&self, one: &Timer, other: &Timer) -> Ordering;
+    fn rests(&self, rules: &Rules, timer: &Timer) -> bool;
+    fn is_measured(&self, rules: &Rules, timer: &Timer) -> bool;
+    fn waits_for_disk(&self, timer: &Timer) -> bool;
+    fn new_disk(&self) -> Memory;
+    fn write(&self, disk: &mut Memory, write: Value);
+    fn is_on(&self, rules: &Rules, index: usize) -> bool;
+    fn switch(&self, rules: &mut Rules, index: usize, is_on: bool);
+    fn param_cards(&self, params: &Value) -> Vec<ParamCard>;
+    fn set_param(&self, params: &mut Value, id: &str, value: &str) -> Result<(), ParamError>;
+    fn new_observer(&self) -> Memory;
+    fn has_observer(&self) -> bool;
+    fn observe(&self, seen: &mut Memory, observation: Observation<'_, Erased>);
+    fn forget(&self, seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool);
+    fn timeout_ms(&self, params: &Value, property: usize) -> u64;
+    fn check(
+        &self,
+        cluster: ClusterView<'_, Erased>,
+        since: Since<'_, Erased>,
+        is_asked: &dyn Fn(usize) -> bool,
+    ) -> (Vec<Finding<Erased>>, Option<Groups>);
+    fn cell(&self, node: &Showing<'_, Erased>, column: usize) -> Content;
+    fn pair(&self, node: &Showing<'_, Erased>, relation: usize, other: NodeId) -> Pair;
+    fn rows(&self, node: &Showing<'_, Erased>, sheet: usize, rows: &mut SheetRows);
+    fn hindrances(&self, rules: &Rules, params: &Value, pace: Pace) -> Vec<String>;
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String>;
+    fn outranks(&self, later: &Value, first: &Value) -> bool;
+    fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
+    value_functions!(declare);
+}
+
+/// The trait object for `P`. The adapter has no data, so nothing is allocated.
+pub(crate) fn erase<P: Exhibit>() -> &'static dyn DynProtocol {
+    &adapter::Adapter::<P>(PhantomData)
+}
+
+impl sealed::Sealed for Erased {}
+
+impl Model for Erased {
+    type State = Memory;
+    type Durable = Memory;
+    type Write = Value;
+    type Message = Value;
+    type Timer = Timer;
+    type Request = Value;
+    type Applied = Value;
+    type Rules = Rules;
+    type Params = Value;
+    type Note = Value;
+    type Observer = Memory;
+
+    fn start(ctx: &Context<Self>, disk: &Memory, out: &mut Effects<Self>) -> Memory {
+        disk.protocol().start(ctx, disk, out)
+    }
+    fn on_event(ctx: &Context<Self>, state: &mut Memory, event: Event<Self>, out: &mut Effects<Self>) {
+        state.protocol().on_event(ctx, state, event, out);
+    }
+    fn key_fields(state: &Memory) -> KeyFields {
+        state.protocol().key_fields(state)
+    }
+    fn rests(rules: &Rules, timer: &Timer) -> bool {
+        timer.protocol().rests(rules, timer)
+    }
+    fn is_measured(rules: &Rules, timer: &Timer) -> bool {
+        timer.protocol().is_measured(rules, timer)
+    }
+    fn waits_for_disk(timer: &Timer) -> bool {
+        timer.protocol().waits_for_disk(timer)
+    }
+    fn new_disk(rules: &Rules) -> Memory {
+        rules.switches.protocol().new_disk()
+    }
+    fn write(disk: &mut Memory, write: Value) {
+        disk.protocol().write(disk, write);
+    }
+    fn rule_count(rules: &Rules) -> usize {
+        rules.info.rules.len()
+    }
+    fn is_on(rules: &Rules, index: usize) -> bool {
+        rules.switches.protocol().is_on(rules, index)
+    }
+    fn switch(rules: &mut Rules, index: usize, is_on: bool) {
+        rules.switches.protocol().switch(rules, index, is_on);
+    }
+    fn param_cards(params: &Value) -> Vec<ParamCard> {
+        params.protocol().param_cards(params)
+    }
+    fn set_param(params: &mut Value, id: &str, value: &str) -> Result<(), ParamError> {
+        params.protocol().set_param(params, id, value)
+    }
+    fn new_observer(rules: &Rules) -> Memory {
+        rules.switches.protocol().new_observer()
+    }
+    fn has_observer(rules: &Rules) -> bool {
+        rules.switches.protocol().has_observer()
+    }
+    fn observe(seen: &mut Memory, observation: Observation<'_, Self>) {
+        seen.protocol().observe(seen, observation);
+    }
+    fn forget(seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool) {
+        seen.protocol().forget(seen, is_asked);
+    }
+    fn properties(rules: &Rules) -> impl Iterator<Item = PropertyInfo> {
+        rules.info.properties.iter().copied()
+    }
+    fn timeout_ms(params: &Value, property: usize) -> u64 {
+        params.protocol().timeout_ms(params, property)
+    }
+    fn check<'a>(
+        cluster: ClusterView<'a, Self>,
+        since: Since<'a, Self>,
+        is_asked: &dyn Fn(usize) -> bool,
+    ) -> (Vec<Finding<Self>>, Option<Groups>) {
+        cluster.seen.protocol().check(cluster, since, is_asked)
+    }
+}
+
+macro_rules! forward {
+    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+        fn $name($value: &Self::$kind $(, $arg: $type)*) -> $out {
+            $value.protocol().$name($value $(, $arg)*)
+        }
+    )*};
+}
+
+impl Presentation for Erased {
+    fn defaults(registry: &Registry, module: &str) -> Option<(Rules, Value)> {
+        let registration = registry.find(module)?;
+        Some(registration.protocol?.defaults(registration.info.clone()?))
+    }
+    fn info(rules: &Rules) -> Arc<ProtocolInfo> {
+        Arc::clone(&rules.info)
+    }
+    fn cell(node: &Showing<'_, Self>, column: usize) -> Content {
+        node.state.protocol().cell(node, column)
+    }
+    fn pair(node: &Showing<'_, Self>, relation: usize, other: NodeId) -> Pair {
+        node.state.protocol().pair(node, relation, other)
+    }
+    fn rows(node: &Showing<'_, Self>, sheet: usize, rows: &mut SheetRows) {
+        node.state.protocol().rows(node, sheet, rows);
+    }
+    fn hindrances(rules: &Rules, params: &Value, pace: Pace) -> Vec<String> {
+        params.protocol().hindrances(rules, params, pace)
+    }
+    fn read_request(rules: &Rules, words: &[&str], roster: &Roster) -> Result<Value, String> {
+        rules.switches.protocol().read_request(words, roster)
+    }
+    fn outranks(later: &Value, first: &Value) -> bool {
+        later.protocol().outranks(later, first)
+    }
+    fn client_of(request: &Value) -> Option<&str> {
+        request.protocol().client_of(request)
+    }
+    value_functions!(forward);
+}

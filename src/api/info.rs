@@ -1,0 +1,143 @@
+//! The description of a protocol without its types: names, columns, rules, properties.
+
+use crate::node::{
+    Demand, ParamBook, ParamCard, ParamError, Property, Protocol, Roster, RuleBook, RuleCard, RulePreset,
+};
+use crate::view::{
+    Card3, Column, ColumnCard, Exhibit, FactForm, Opening, Proof, RequestForm, Sheet, SheetCard, SheetColumn, Workload,
+};
+
+/// When a property must hold: a [`Demand`] without its timeout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PropertyKind {
+    /// An invariant, which holds at every frame.
+    Safety,
+    /// It holds again within a timeout after the last fault.
+    Liveness,
+    /// Faults alone can take it away, so its absence is reported but is no failure.
+    Availability,
+}
+
+/// A [`Property`] without its check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PropertyInfo {
+    /// Its name in a script.
+    pub id: &'static str,
+    /// Its name on a page.
+    pub title: &'static str,
+    /// What it says, in a sentence.
+    pub help: &'static str,
+    /// When it must hold.
+    pub kind: PropertyKind,
+}
+
+impl<P: Protocol> From<&Property<P>> for PropertyInfo {
+    fn from(property: &Property<P>) -> Self {
+        let kind = match property.demand {
+            Demand::Always => PropertyKind::Safety,
+            Demand::Settles(_) => PropertyKind::Liveness,
+            Demand::Serves(_) => PropertyKind::Availability,
+        };
+        Self { id: property.id, title: property.title, help: property.help, kind }
+    }
+}
+
+/// Everything that a protocol declares about itself. Each field is the [`Exhibit`] or [`RuleBook`] item of that name
+/// unless its comment says otherwise.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the traits document the items that the fields are copied from")]
+pub struct ProtocolInfo {
+    pub key: &'static str,
+    pub title: &'static str,
+    pub summary: &'static str,
+    pub welcome: &'static str,
+    pub proof: Proof,
+    /// The convergence timeout with the default parameters.
+    pub patience_ms: u64,
+    pub columns: Vec<ColumnCard>,
+    pub relations: Vec<Card3>,
+    pub sheets: Vec<SheetCard>,
+    pub properties: Vec<PropertyInfo>,
+    pub requests: &'static [RequestForm],
+    pub openings: &'static [Opening],
+    pub facts: &'static [FactForm],
+    pub workload: Workload,
+    pub kinds: &'static [&'static str],
+    pub note_kinds: &'static [&'static str],
+    pub rules: &'static [RuleCard],
+    pub own_len: usize,
+    pub presets: &'static [RulePreset],
+    pub group_of: fn(usize) -> &'static str,
+    /// The parameters with their default values.
+    pub params: Vec<ParamCard>,
+    /// Checks a parameter's id and value against the defaults.
+    pub try_param: fn(&str, &str) -> Result<(), ParamError>,
+    /// Checks the words of a request, and returns them in their canonical form.
+    pub try_request: fn(&[&str], &Roster) -> Result<String, String>,
+}
+
+impl ProtocolInfo {
+    /// The description of `P`.
+    pub fn of<P: Exhibit>() -> Self {
+        Self {
+            relations: P::relations()
+                .iter()
+                .map(|one| Card3 { id: one.id, title: one.title, help: one.help })
+                .collect(),
+            sheets: P::sheets().iter().map(sheet_card).collect(),
+            openings: P::openings(),
+            facts: P::facts(),
+            ..Self::vocabulary::<P>()
+        }
+    }
+
+    /// Only what scripts can name. The tables that it leaves out point to code, which then need not be linked.
+    pub(crate) fn vocabulary<P: Exhibit>() -> Self {
+        let params = P::Params::default();
+        Self {
+            key: P::KEY,
+            title: P::TITLE,
+            summary: P::SUMMARY,
+            welcome: P::WELCOME,
+            proof: P::PROOF,
+            patience_ms: P::patience_ms(&params),
+            columns: P::columns().iter().map(column_card).collect(),
+            relations: Vec::new(),
+            sheets: Vec::new(),
+            properties: P::properties().iter().map(PropertyInfo::from).collect(),
+            requests: P::requests(),
+            openings: &[],
+            facts: &[],
+            workload: P::workload(),
+            kinds: P::kinds(),
+            note_kinds: P::note_kinds(),
+            rules: P::Rules::cards(),
+            own_len: P::Rules::own_len(),
+            presets: P::Rules::presets(),
+            group_of: P::Rules::group_of,
+            params: params.cards(),
+            try_param: |id, value| P::Params::default().set(id, value),
+            try_request: |words, roster| {
+                P::read_request(words, roster).map(|request| P::write_request(&request, roster))
+            },
+        }
+    }
+
+    /// The index of the rule with this id.
+    pub fn find_rule(&self, id: &str) -> Option<usize> {
+        self.rules.iter().position(|rule| rule.id == id)
+    }
+}
+
+fn column_card<P: Exhibit>(column: &Column<P>) -> ColumnCard {
+    let Column { id, title, help, is_durable, .. } = *column;
+    ColumnCard { id, title, help, is_durable, is_detail: P::detail_columns().contains(&id) }
+}
+
+fn sheet_card<P: Protocol>(sheet: &Sheet<P>) -> SheetCard {
+    let Sheet { id, title, help, is_durable, columns, .. } = *sheet;
+    let column = |&SheetColumn { id, title, help }: &SheetColumn| Card3 { id, title, help };
+    SheetCard { id, title, help, is_durable, columns: columns.iter().map(column).collect() }
+}

@@ -1,0 +1,23 @@
+//! What a protocol implements, and the registry through which the Consensus Lab finds it.
+//!
+//! A protocol implements [`node::Protocol`] (its behaviour) and [`view::Exhibit`] (its presentation) and is added to a
+//! [`registry::Registry`]. The simulator, the checker and the scenario language are written against [`model`] and
+//! compiled once, for [`erased::Erased`], which forwards to whichever registered protocol a script names.
+//!
+//! Most users depend on the crate `consensus-lab`, which re-exports all of this.
+
+#![deny(missing_docs)]
+
+pub mod collections;
+pub mod erased;
+pub mod info;
+pub mod model;
+pub mod module;
+pub mod node;
+pub mod registry;
+pub mod remote;
+pub mod view;
+
+/// For [`rule_book!`], whose callers need not depend on serde.
+#[doc(hidden)]
+pub use serde;

@@ -1,0 +1,271 @@
+//! A protocol as the simulator and the engine see it.
+//!
+//! [`Protocol`] and [`Exhibit`] have functions without an argument, such as `columns()`, and types with a `Default`.
+//! Only a protocol that is known at compile time can provide those. In [`Model`] and [`Presentation`] every function
+//! takes one of the protocol's values instead, so that [`Erased`](crate::erased::Erased) can implement them by asking
+//! that value. Every `Protocol` is a `Model` and every `Exhibit` a `Presentation`; nothing else can implement them.
+
+use std::fmt::Debug;
+use std::hash::Hash;
+use std::sync::Arc;
+
+use crate::info::{PropertyInfo, ProtocolInfo};
+use crate::node::{
+    ClusterView, Context, Demand, Disk, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamBook,
+    ParamCard, ParamError, Protocol, Roster, RuleBook,
+};
+use crate::registry::Registry;
+use crate::view::{Content, Exhibit, Pace, Pair, SheetRows, Showing};
+
+pub(crate) mod sealed {
+    pub trait Sealed {}
+}
+
+/// The one node that changed since the properties were last checked, and what each of them found then.
+pub type Since<'a, P> = Option<(NodeId, &'a [Finding<P>])>;
+
+/// The behaviour of a protocol. Items without a comment are those of [`Protocol`].
+#[expect(missing_docs, reason = "`Protocol` documents them")]
+pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
+    type State: Clone + Debug + Hash;
+    type Durable: Clone + Debug + Hash;
+    /// One change of the disk.
+    type Write: Clone + Debug + Eq + Hash;
+    type Message: Clone + Debug + Eq + Hash;
+    type Timer: Clone + Debug + Ord + Hash;
+    type Request: Clone + Debug + Eq + Hash;
+    type Applied: Clone + Debug + Eq + Hash;
+    type Rules: Clone + Debug + Eq + Hash;
+    type Params: Clone + Debug + Eq + Hash;
+    type Note: Clone + Debug + Eq + Hash;
+    type Observer: Clone + Debug + Hash;
+
+    fn start(ctx: &Context<Self>, disk: &Self::Durable, out: &mut Effects<Self>) -> Self::State;
+    fn on_event(ctx: &Context<Self>, state: &mut Self::State, event: Event<Self>, out: &mut Effects<Self>);
+    fn key_fields(state: &Self::State) -> KeyFields;
+    fn rests(rules: &Self::Rules, timer: &Self::Timer) -> bool;
+    fn is_measured(rules: &Self::Rules, timer: &Self::Timer) -> bool;
+    fn waits_for_disk(timer: &Self::Timer) -> bool;
+
+    /// An empty disk.
+    fn new_disk(rules: &Self::Rules) -> Self::Durable;
+    /// Applies a write to a disk.
+    fn write(disk: &mut Self::Durable, write: Self::Write);
+
+    /// The number of rules.
+    fn rule_count(rules: &Self::Rules) -> usize;
+    /// See [`RuleBook::is_on`].
+    fn is_on(rules: &Self::Rules, index: usize) -> bool;
+    /// See [`RuleBook::switch`].
+    fn switch(rules: &mut Self::Rules, index: usize, is_on: bool);
+    /// See [`ParamBook::cards`].
+    fn param_cards(params: &Self::Params) -> Vec<ParamCard>;
+    /// See [`ParamBook::set`].
+    ///
+    /// # Errors
+    /// An unknown parameter or an invalid value.
+    fn set_param(params: &mut Self::Params, id: &str, value: &str) -> Result<(), ParamError>;
+
+    /// An observer that has seen nothing.
+    fn new_observer(rules: &Self::Rules) -> Self::Observer;
+    /// Whether the observer can remember anything.
+    fn has_observer(rules: &Self::Rules) -> bool;
+    fn observe(seen: &mut Self::Observer, observation: Observation<'_, Self>);
+    fn forget(seen: &mut Self::Observer, is_asked: &dyn Fn(&str) -> bool);
+
+    /// The properties, in the order of their indices.
+    fn properties(rules: &Self::Rules) -> impl Iterator<Item = PropertyInfo>;
+    /// How long the property with this index may fail, in milliseconds; 0 for an invariant.
+    fn timeout_ms(params: &Self::Params, property: usize) -> u64;
+    /// Checks the properties whose indices `is_asked` accepts. Returns a finding for every property, `Holds` for those
+    /// that were not asked, and the cluster's groups if they were computed. `cluster.since` is ignored.
+    fn check<'a>(
+        cluster: ClusterView<'a, Self>,
+        since: Since<'a, Self>,
+        is_asked: &dyn Fn(usize) -> bool,
+    ) -> (Vec<Finding<Self>>, Option<Groups>);
+}
+
+impl<P: Protocol> sealed::Sealed for P {}
+
+impl<P: Protocol> Model for P {
+    type State = P::State;
+    type Durable = P::Durable;
+    type Write = <P::Durable as Disk>::Write;
+    type Message = P::Message;
+    type Timer = P::Timer;
+    type Request = P::Request;
+    type Applied = P::Applied;
+    type Rules = P::Rules;
+    type Params = P::Params;
+    type Note = P::Note;
+    type Observer = P::Observer;
+
+    fn start(ctx: &Context<P>, disk: &P::Durable, out: &mut Effects<P>) -> P::State {
+        P::start(ctx, disk, out)
+    }
+    fn on_event(ctx: &Context<P>, state: &mut P::State, event: Event<P>, out: &mut Effects<P>) {
+        P::on_event(ctx, state, event, out);
+    }
+    fn key_fields(state: &P::State) -> KeyFields {
+        P::key_fields(state)
+    }
+    fn rests(rules: &P::Rules, timer: &P::Timer) -> bool {
+        P::rests(rules, timer)
+    }
+    fn is_measured(rules: &P::Rules, timer: &P::Timer) -> bool {
+        P::is_measured(rules, timer)
+    }
+    fn waits_for_disk(timer: &P::Timer) -> bool {
+        P::waits_for_disk(timer)
+    }
+    fn new_disk(_: &P::Rules) -> P::Durable {
+        P::Durable::default()
+    }
+    fn write(disk: &mut P::Durable, write: Self::Write) {
+        disk.apply(write);
+    }
+    fn rule_count(_: &P::Rules) -> usize {
+        P::Rules::cards().len()
+    }
+    fn is_on(rules: &P::Rules, index: usize) -> bool {
+        rules.is_on(index)
+    }
+    fn switch(rules: &mut P::Rules, index: usize, is_on: bool) {
+        rules.switch(index, is_on);
+    }
+    fn param_cards(params: &P::Params) -> Vec<ParamCard> {
+        params.cards()
+    }
+    fn set_param(params: &mut P::Params, id: &str, value: &str) -> Result<(), ParamError> {
+        params.set(id, value)
+    }
+    fn new_observer(_: &P::Rules) -> P::Observer {
+        P::Observer::default()
+    }
+    fn has_observer(_: &P::Rules) -> bool {
+        size_of::<P::Observer>() > 0
+    }
+    fn observe(seen: &mut P::Observer, observation: Observation<'_, P>) {
+        P::observe(seen, observation);
+    }
+    fn forget(seen: &mut P::Observer, is_asked: &dyn Fn(&str) -> bool) {
+        P::forget(seen, is_asked);
+    }
+    fn properties(_: &P::Rules) -> impl Iterator<Item = PropertyInfo> {
+        P::properties().iter().map(PropertyInfo::from)
+    }
+    fn timeout_ms(params: &P::Params, property: usize) -> u64 {
+        match P::properties()[property].demand {
+            Demand::Always => 0,
+            Demand::Settles(within) | Demand::Serves(within) => within(params),
+        }
+    }
+    fn check<'a>(
+        mut cluster: ClusterView<'a, P>,
+        since: Since<'a, P>,
+        is_asked: &dyn Fn(usize) -> bool,
+    ) -> (Vec<Finding<P>>, Option<Groups>) {
+        let mut findings = Vec::with_capacity(P::properties().len());
+        for (index, property) in P::properties().iter().enumerate() {
+            cluster.since = since.and_then(|(node, before)| Some((node, before.get(index)?)));
+            findings.push(if is_asked(index) { (property.check)(&cluster) } else { Finding::Holds });
+        }
+        (findings, cluster.groups.into_inner())
+    }
+}
+
+/// Passes to `$define` the functions of [`Exhibit`] that take one of the protocol's values and otherwise only plain
+/// data. They are forwarded in the same way on every layer between the engine and a protocol.
+macro_rules! value_functions {
+    ($define:ident) => {
+        $define! {
+            fn explain(note: &Note, me: NodeId, roster: &Roster) -> String;
+            fn note_kind(note: &Note) -> &'static str;
+            fn kind(message: &Message) -> &'static str;
+            fn label(message: &Message) -> String;
+            fn describe(message: &Message, roster: &Roster) -> String;
+            fn timer_word(timer: &Timer, roster: &Roster) -> String;
+            fn timer_title(timer: &Timer, roster: &Roster) -> String;
+            fn takes_effect_once(request: &Request) -> bool;
+            fn key_of(request: &Request) -> Option<Arc<str>>;
+            fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
+            fn write_request(request: &Request, roster: &Roster) -> String;
+        }
+    };
+}
+pub(crate) use value_functions;
+
+macro_rules! declare {
+    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+        #[doc = concat!("See [`Exhibit::", stringify!($name), "`].")]
+        fn $name($value: &Self::$kind $(, $arg: $type)*) -> $out;
+    )*};
+}
+
+macro_rules! forward {
+    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+        fn $name($value: &P::$kind $(, $arg: $type)*) -> $out {
+            P::$name($value $(, $arg)*)
+        }
+    )*};
+}
+
+/// How a protocol is shown and scripted. Columns, relations and sheets are addressed by their indices in
+/// [`ProtocolInfo`]; an index that is out of range panics.
+pub trait Presentation: Model {
+    /// The default rules and parameters of a module. A typed protocol ignores the arguments; the erased one returns
+    /// `None` if the registry cannot run the module.
+    fn defaults(registry: &Registry, module: &str) -> Option<(Self::Rules, Self::Params)>;
+    /// The description of the protocol. A typed protocol builds it on each call.
+    fn info(rules: &Self::Rules) -> Arc<ProtocolInfo>;
+    /// What a node shows in a column.
+    fn cell(node: &Showing<'_, Self>, column: usize) -> Content;
+    /// What a node shows about another in a relation.
+    fn pair(node: &Showing<'_, Self>, relation: usize, other: NodeId) -> Pair;
+    /// Adds a node's rows of a sheet.
+    fn rows(node: &Showing<'_, Self>, sheet: usize, rows: &mut SheetRows);
+    /// See [`Exhibit::hindrances`].
+    fn hindrances(rules: &Self::Rules, params: &Self::Params, pace: Pace) -> Vec<String>;
+    /// See [`Exhibit::read_request`].
+    ///
+    /// # Errors
+    /// A message that says what was expected.
+    fn read_request(rules: &Self::Rules, words: &[&str], roster: &Roster) -> Result<Self::Request, String>;
+    /// See [`Exhibit::outranks`].
+    fn outranks(later: &Self::Note, first: &Self::Note) -> bool;
+    /// See [`Exhibit::client_of`].
+    fn client_of(request: &Self::Request) -> Option<&str>;
+    value_functions!(declare);
+}
+
+impl<P: Exhibit> Presentation for P {
+    fn defaults(_: &Registry, _: &str) -> Option<(P::Rules, P::Params)> {
+        Some(Default::default())
+    }
+    fn info(_: &P::Rules) -> Arc<ProtocolInfo> {
+        Arc::new(ProtocolInfo::of::<P>())
+    }
+    fn cell(node: &Showing<'_, P>, column: usize) -> Content {
+        (P::columns()[column].cell)(node)
+    }
+    fn pair(node: &Showing<'_, P>, relation: usize, other: NodeId) -> Pair {
+        (P::relations()[relation].pair)(node, other)
+    }
+    fn rows(node: &Showing<'_, P>, sheet: usize, rows: &mut SheetRows) {
+        (P::sheets()[sheet].rows)(node, rows);
+    }
+    fn hindrances(rules: &P::Rules, params: &P::Params, pace: Pace) -> Vec<String> {
+        P::hindrances(rules, params, pace)
+    }
+    fn read_request(_: &P::Rules, words: &[&str], roster: &Roster) -> Result<P::Request, String> {
+        P::read_request(words, roster)
+    }
+    fn outranks(later: &P::Note, first: &P::Note) -> bool {
+        P::outranks(later, first)
+    }
+    fn client_of(request: &P::Request) -> Option<&str> {
+        P::client_of(request)
+    }
+    value_functions!(forward);
+}

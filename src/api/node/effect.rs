@@ -1,0 +1,195 @@
+//! What a step asks for: sends, connections, timers, writes, answers and notes, in order.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Connection, NodeId};
+use crate::model::Model;
+
+/// How long until a timer ends, in milliseconds: a range from which the world draws, both ends included.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Delay {
+    /// The least, in milliseconds.
+    pub min_ms: u32,
+    /// The most, in milliseconds.
+    pub max_ms: u32,
+}
+
+impl Delay {
+    /// Exactly this long.
+    pub fn exactly(after_ms: u32) -> Self {
+        Self { min_ms: after_ms, max_ms: after_ms }
+    }
+
+    /// Between these two, both included. The smaller may stand in either place.
+    pub fn between(one_ms: u32, other_ms: u32) -> Self {
+        Self { min_ms: one_ms.min(other_ms), max_ms: one_ms.max(other_ms) }
+    }
+}
+
+/// What a client gets for a request.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Answer {
+    /// The request was carried out; the text says with what result.
+    Done(String),
+    /// The request was not carried out; the text says why.
+    Refused(String),
+}
+
+/// One thing that a step asks for.
+///
+/// It is exhaustive on purpose: a driver has to carry out every effect, so a new one must stop its build.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(bound(
+    serialize = "P::Message: Serialize, P::Timer: Serialize, P::Write: Serialize, P::Request: Serialize, P::Applied: Serialize, P::Note: Serialize",
+    deserialize = "P::Message: Deserialize<'de>, P::Timer: Deserialize<'de>, P::Write: Deserialize<'de>, P::Request: Deserialize<'de>, P::Applied: Deserialize<'de>, P::Note: Deserialize<'de>"
+))]
+pub enum Effect<P: Model> {
+    /// Send a message: over a connection, or as a datagram where `over` is `None`.
+    Send {
+        /// The receiver.
+        to: NodeId,
+        /// The connection that is to carry it; where that is not open, the message is lost.
+        over: Option<Connection>,
+        /// What the receiver gets in [`Event::Message`](super::Event::Message).
+        message: P::Message,
+    },
+    /// Dial a node. `Connected` comes at both ends, or `Disconnected` here.
+    Connect {
+        /// The node that is dialled.
+        to: NodeId,
+    },
+    /// Close this node's end of a connection. The other end hears `Disconnected`, this end nothing.
+    Disconnect {
+        /// The node at the other end.
+        peer: NodeId,
+        /// The connection to close.
+        over: Connection,
+    },
+    /// Start a timer, or start it anew if it runs.
+    SetTimer {
+        /// What [`Event::Timer`](super::Event::Timer) brings when it fires.
+        timer: P::Timer,
+        /// How long until then, in milliseconds of the node's own clock.
+        after: Delay,
+    },
+    /// End a timer without an event. Nothing happens if it does not run.
+    CancelTimer(P::Timer),
+    /// Change the disk. Takes effect before the sends of the same step.
+    Save(P::Write),
+    /// Answer the request that this step handles, or an earlier one.
+    Reply {
+        /// The request as the node got it.
+        request: P::Request,
+        /// Its result, or why it is refused.
+        answer: Answer,
+    },
+    /// This is decided, and comes next: whoever has a state machine beside the node applies it there.
+    Apply(P::Applied),
+    /// Why the step did what it did.
+    Note(P::Note),
+}
+
+/// As many effects as most steps have: room for them is made once.
+const USUAL_COUNT: usize = 8;
+
+/// The effects of one step, in the order in which the step asked for them.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(bound(serialize = "Effect<P>: Serialize", deserialize = "Effect<P>: Deserialize<'de>"))]
+pub struct Effects<P: Model>(Vec<Effect<P>>);
+
+impl<P: Model> Default for Effects<P> {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl<P: Model> Effects<P> {
+    /// No effects.
+    pub fn new() -> Self {
+        Self(Vec::with_capacity(USUAL_COUNT))
+    }
+
+    /// Adds an effect.
+    pub fn push(&mut self, effect: Effect<P>) {
+        self.0.push(effect);
+    }
+
+    /// Sends a datagram.
+    pub fn send(&mut self, to: NodeId, message: P::Message) {
+        self.0.push(Effect::Send { to, over: None, message });
+    }
+
+    /// Sends a message over a connection. It is lost if the connection is not open.
+    pub fn send_over(&mut self, to: NodeId, over: Connection, message: P::Message) {
+        self.0.push(Effect::Send { to, over: Some(over), message });
+    }
+
+    /// Dials a node.
+    pub fn connect(&mut self, to: NodeId) {
+        self.0.push(Effect::Connect { to });
+    }
+
+    /// Closes this end of a connection.
+    pub fn disconnect(&mut self, peer: NodeId, over: Connection) {
+        self.0.push(Effect::Disconnect { peer, over });
+    }
+
+    /// Starts a timer, or starts it anew.
+    pub fn set_timer(&mut self, timer: P::Timer, after: Delay) {
+        self.0.push(Effect::SetTimer { timer, after });
+    }
+
+    /// Ends a timer without an event.
+    pub fn cancel_timer(&mut self, timer: P::Timer) {
+        self.0.push(Effect::CancelTimer(timer));
+    }
+
+    /// Changes the disk.
+    pub fn save(&mut self, write: P::Write) {
+        self.0.push(Effect::Save(write));
+    }
+
+    /// Answers a request with its result.
+    pub fn done(&mut self, request: P::Request, result: impl Into<String>) {
+        self.reply(request, Answer::Done(result.into()));
+    }
+
+    /// Refuses a request.
+    pub fn refuse(&mut self, request: P::Request, why: impl Into<String>) {
+        self.reply(request, Answer::Refused(why.into()));
+    }
+
+    /// Answers a request.
+    pub fn reply(&mut self, request: P::Request, answer: Answer) {
+        self.0.push(Effect::Reply { request, answer });
+    }
+
+    /// Says what is decided next.
+    pub fn apply(&mut self, decided: P::Applied) {
+        self.0.push(Effect::Apply(decided));
+    }
+
+    /// Leaves a note of why the step did what it did.
+    pub fn note(&mut self, note: P::Note) {
+        self.0.push(Effect::Note(note));
+    }
+
+    /// Takes the effects out, in order. The room for them stays, for the next step.
+    pub fn drain(&mut self) -> impl Iterator<Item = Effect<P>> {
+        self.0.drain(..)
+    }
+
+    /// The effects, in order.
+    pub fn iter(&self) -> impl Iterator<Item = &Effect<P>> {
+        self.0.iter()
+    }
+}
+
+impl<P: Model> IntoIterator for Effects<P> {
+    type Item = Effect<P>;
+    type IntoIter = std::vec::IntoIter<Effect<P>>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.0.into_iter()
+    }
+}

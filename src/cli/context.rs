@@ -1,0 +1,85 @@
+//! The protocols that this program knows. Every call that looks a protocol up by name goes through [`Context`].
+
+use consensus_lab_api::module::{Module, ProtocolCard, Transport};
+use consensus_lab_api::registry::Registry;
+use consensus_lab_api::view::Setup;
+use consensus_lab_engine::lab::checker::{Asked, Hunt};
+use consensus_lab_engine::lab::stored::{self, RestoredScript};
+use consensus_lab_engine::lab::{self, Lab, itf};
+use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario};
+
+use super::{CallError, SEED};
+
+/// What every command is given besides its arguments.
+pub struct Context {
+    pub registry: Registry,
+    cards: Vec<ProtocolCard>,
+}
+
+impl Context {
+    pub fn new(registry: &Registry) -> Self {
+        Self { registry: registry.clone(), cards: registry.cards() }
+    }
+
+    /// Every protocol over every transport.
+    pub fn modules(&self) -> impl Iterator<Item = &'static Module> {
+        self.cards.iter().map(|card| card.module)
+    }
+
+    /// The modules that match the options `--protocol` and `--transport`.
+    pub fn select(
+        &self,
+        protocol: Option<&str>,
+        transport: Option<Transport>,
+    ) -> Result<Vec<&'static Module>, CallError> {
+        if let Some(name) = protocol.filter(|name| self.modules().all(|module| module.protocol != *name)) {
+            let direct = self.modules().filter(|module| module.transport == Transport::Direct);
+            let names: Vec<&str> = direct.map(|module| module.protocol).collect();
+            return Err(CallError::Usage(format!("There is no protocol “{name}”: expected {}.", names.join(", "))));
+        }
+        let matches = |module: &&Module| {
+            protocol.is_none_or(|name| name == module.protocol) && transport.is_none_or(|it| it == module.transport)
+        };
+        Ok(self.modules().filter(matches).collect())
+    }
+
+    /// The summary and the rules of one of [`modules`](Self::modules).
+    pub fn setup(&self, module: &Module) -> Result<Setup, CallError> {
+        let card = self.cards.iter().find(|card| card.module == module).expect("the module comes from this context");
+        let lab = self.open(&card.script(), Some(&SEED.to_string()));
+        lab.map(|lab| lab.setup()).map_err(|error| CallError::Usage(error.to_string()))
+    }
+
+    /// Parses a script; `transport` overrides the script's own.
+    pub fn read(&self, script: &str, transport: Option<Transport>) -> Result<Scenario, Diagnostic> {
+        scenario::read_with(&self.registry, script, transport)
+    }
+
+    pub fn read_asked(&self, script: &str, budgets: &[&str]) -> Result<(Scenario, Option<CheckLines>), Diagnostic> {
+        scenario::read_asked_with(&self.registry, script, budgets)
+    }
+
+    pub fn diagnose(&self, script: &str, transport: Option<Transport>) -> Vec<Diagnostic> {
+        scenario::diagnose_with(&self.registry, script, transport)
+    }
+
+    pub fn sift(&self, script: &str) -> Result<Vec<Diagnostic>, Diagnostic> {
+        scenario::sift_with(&self.registry, script, SEED)
+    }
+
+    pub fn open(&self, script: &str, seed: Option<&str>) -> Result<Box<dyn Lab>, Diagnostic> {
+        lab::open_with(&self.registry, script, seed, false)
+    }
+
+    pub fn restore_script(&self, script: &str, settings: Option<&str>) -> Result<RestoredScript, Diagnostic> {
+        stored::restore_script_with(&self.registry, script, settings)
+    }
+
+    pub fn to_itf(&self, script: &str, seed: u64) -> Result<String, Diagnostic> {
+        itf::to_itf_with(&self.registry, script, seed, None)
+    }
+
+    pub fn hunt(&self, asked: &Asked) -> Result<Hunt, Diagnostic> {
+        Hunt::with(&self.registry, asked)
+    }
+}

@@ -1,0 +1,112 @@
+//! The command line: runs scenarios, searches for counterexamples and renders figures.
+//!
+//! Each subcommand is a module with a clap `Args` struct and an `execute` method. No command names a protocol: they
+//! reach protocols only through the [`Context`].
+
+mod args;
+mod context;
+mod files;
+mod find;
+mod harms;
+mod judge;
+mod merge;
+mod render;
+mod report;
+mod rules;
+mod run;
+mod saved_run;
+mod search_options;
+mod shard;
+mod sift;
+mod status;
+mod sweep;
+mod system;
+mod tables;
+mod trace;
+
+use std::io::{self, Write};
+use std::process::ExitCode;
+
+use clap::{CommandFactory, FromArgMatches, Parser};
+use consensus_lab_api::registry::Registry;
+use consensus_lab_engine::lab::VERSION;
+
+use context::Context;
+use status::{CallError, Done};
+
+const NAME: &str = "consensus-lab";
+/// The seed of scripts that name none, so that two calls print the same.
+const SEED: u64 = 1;
+
+/// Runs, checks and renders scenarios of the Consensus Lab.
+#[derive(Parser)]
+#[command(name = NAME, version = VERSION, propagate_version = true, args_override_self = true)]
+#[command(after_help = "Exit status: 0 all passed, 1 some failed, 2 wrong usage or an unreadable or invalid file.")]
+enum Command {
+    Run(run::Run),
+    Rules(rules::Rules),
+    Sift(sift::Sift),
+    Judge(judge::Judge),
+    Trace(trace::Trace),
+    Find(find::Find),
+    Check(find::Check),
+    Harms(harms::Harms),
+    Render(render::Render),
+    Mdbook(render::Book),
+    Sweep(sweep::Sweep),
+    Merge(merge::Merge),
+    /// Serve the lab page on 127.0.0.1 (only in the npm package: npx consensus-lab serve)
+    Serve {
+        /// The port; 0 takes any free port [default: 8080, or the next free port]
+        #[arg(long, value_name = "N")]
+        port: Option<u16>,
+    },
+}
+
+impl Command {
+    fn from_process_args() -> Result<Self, clap::Error> {
+        // `run --version` prints the same as `--version`.
+        let mut command = Self::command().mut_subcommands(|command| command.display_name(NAME));
+        if cfg!(target_os = "wasi") {
+            // There the first argument is the path of the wasm module.
+            command = command.bin_name(NAME);
+        }
+        Self::from_arg_matches(&command.try_get_matches()?)
+    }
+
+    fn execute(self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        match self {
+            Self::Run(command) => command.execute(cx, out),
+            Self::Rules(command) => command.execute(cx, out),
+            Self::Sift(command) => command.execute(cx, out),
+            Self::Judge(command) => command.execute(out),
+            Self::Trace(command) => command.execute(cx, out),
+            Self::Find(command) => command.execute(cx, out),
+            Self::Check(command) => command.execute(cx, out),
+            Self::Harms(command) => command.execute(cx, out),
+            Self::Render(command) => command.execute(cx, out),
+            Self::Mdbook(command) => command.execute(cx, out),
+            Self::Sweep(command) => command.execute(cx, out),
+            Self::Merge(command) => command.execute(cx, out),
+            // The npm package's launcher handles `serve` before this program starts.
+            Self::Serve { .. } => Err(CallError::Usage(
+                "This program does not contain the lab page. The npm package does: npx consensus-lab serve".to_owned(),
+            )),
+        }
+    }
+}
+
+/// Executes the command that the process's arguments name on the registry's protocols, and returns its exit status.
+pub fn run(registry: &Registry) -> ExitCode {
+    system::enter_working_directory();
+    let command = Command::from_process_args().unwrap_or_else(|error| error.exit());
+    match command.execute(&Context::new(registry), &mut io::stdout().lock()) {
+        Ok(done) => done.into(),
+        Err(CallError::Usage(message)) => {
+            // If stderr is closed too, the exit status is all that can be reported.
+            let _ = writeln!(io::stderr(), "{message}");
+            Done::Mistaken.into()
+        }
+        Err(CallError::Output) => ExitCode::FAILURE,
+    }
+}

@@ -1,0 +1,221 @@
+//! Replaces each fenced block of the language `consensus-lab` in a Markdown document by its figure. All other lines
+//! stay byte for byte.
+//!
+//! ```text
+//! ~~~consensus-lab at=first-failure view=picture
+//! protocol raft
+//! …
+//! ~~~
+//! ```
+//!
+//! What the prose since the last figure says of the run's verdict has to be so.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::mem;
+use std::path::Path;
+
+use consensus_lab_engine::scenario::Diagnostic;
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
+
+use super::super::system::cannot_read;
+use super::figure::FigureError;
+use super::{Context, FigureOptions, draw};
+
+const LANGUAGE: &str = "consensus-lab";
+
+/// A fenced code block of any language.
+struct Block {
+    /// How many lines it takes, with its fences.
+    lines: usize,
+    info: String,
+    content: String,
+}
+
+/// The fenced blocks that CommonMark finds in `text`, by the index of their first line, counted from `first_line`.
+fn parse_blocks(text: &str, first_line: usize) -> BTreeMap<usize, Block> {
+    let line_ends: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
+    let line_of = |offset: usize| line_ends.partition_point(|end| *end < offset);
+    let mut blocks = BTreeMap::new();
+    let mut events = Parser::new(text).into_offset_iter();
+    while let Some((event, range)) = events.next() {
+        let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else { continue };
+        let mut content = String::new();
+        while let Some((Event::Text(text), _)) = events.next() {
+            content.push_str(&text);
+        }
+        let (first, last) = (line_of(range.start), line_of(range.end - 1));
+        blocks.insert(first_line + first, Block { lines: last - first + 1, info: info.to_string(), content });
+    }
+    blocks
+}
+
+/// The block that the first line opens if its context is ignored. CommonMark sees no fence directly below an HTML tag
+/// or in an indented admonition, but site generators do, and a block that is missed would go unchecked.
+fn parse_block_alone(lines: &[&str]) -> Option<Block> {
+    let fence = lines[0].trim_start_matches(' ');
+    if !fence.starts_with("```") && !fence.starts_with("~~~") {
+        return None;
+    }
+    let indent = &lines[0][..lines[0].len() - fence.len()];
+    let dedented = lines.iter().map_while(|line| line.strip_prefix(indent).or(line.trim().is_empty().then_some("\n")));
+    parse_blocks(&dedented.collect::<String>(), 0).remove(&0)
+}
+
+/// The document with its figures. `asked` has the defaults for a block's options, and `src=` is relative to `folder`.
+///
+/// # Errors
+/// Every block that has no figure, with its line number.
+pub fn weave(
+    cx: &Context,
+    text: &str,
+    asked: &FigureOptions,
+    folder: &Path,
+) -> Result<String, Vec<(usize, FigureError)>> {
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    let mut blocks = parse_blocks(text, 0);
+    let (mut out, mut prose, mut refusals) = (String::new(), String::new(), Vec::new());
+    let mut next = 0;
+    while let Some(line) = lines.get(next) {
+        let first = next;
+        let block = if let Some(block) = blocks.remove(&first) {
+            block
+        } else if let Some(block) = parse_block_alone(&lines[first..]) {
+            // The first parse may have taken this block's closing fence for an opening one.
+            let end = first + block.lines;
+            blocks = parse_blocks(&lines[end..].concat(), end);
+            block
+        } else {
+            out.push_str(line);
+            prose.push_str(line);
+            next += 1;
+            continue;
+        };
+        next += block.lines;
+        let words = block.info.split(|sign: char| sign.is_whitespace() || "{}".contains(sign));
+        let mut words = words.filter(|word| !word.is_empty());
+        if words.next().is_none_or(|word| word.trim_start_matches('.') != LANGUAGE) {
+            out.extend(lines[first..next].iter().copied());
+            continue;
+        }
+        match figure_of(cx, words, &block.content, &mem::take(&mut prose), asked.clone(), folder) {
+            Ok(figure) => {
+                // The figure stays in the block's quotes and list items; only its first line has their bullets.
+                let mut prefix = line.split(['`', '~']).next().unwrap_or_default().to_owned();
+                for line in figure.lines() {
+                    out.extend([&prefix, line, "\n"]);
+                    prefix = prefix.replace(|sign| sign != '>' && sign != '\t', " ");
+                }
+            }
+            Err(refusal) => refusals.push((first + 1, refusal)),
+        }
+    }
+    if refusals.is_empty() { Ok(out) } else { Err(refusals) }
+}
+
+fn figure_of<'w>(
+    cx: &Context,
+    options: impl Iterator<Item = &'w str>,
+    script: &str,
+    prose: &str,
+    mut asked: FigureOptions,
+    folder: &Path,
+) -> Result<String, FigureError> {
+    let mistake = |words: String| FigureError::Mistake(Diagnostic::plain(words));
+    for option in options {
+        let Some((name, value)) = option.split_once('=') else {
+            return Err(mistake(format!("“{option}” is no option: write it like at=4s.")));
+        };
+        asked.set(name, value.trim_matches('"')).map_err(mistake)?;
+    }
+    let Some(source) = asked.source.take() else { return draw(cx, script, &asked, prose) };
+    let path = folder.join(source);
+    let unreadable = |error| mistake(cannot_read(&path, &error));
+    let script = fs::read_to_string(&path).map_err(unreadable)?;
+    // Its lines are not those of the text.
+    draw(cx, &script, &asked, prose).map_err(|refusal| match refusal {
+        FigureError::Mistake(diagnostic) => mistake(format!("{}: {diagnostic}", path.display())),
+        FigureError::Untrue(words) => FigureError::Untrue(format!("{}: {words}", path.display())),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use consensus_lab_api::registry::Registry;
+
+    use super::*;
+
+    const SCRIPT: &str = "protocol watercraft\n\nnodes    b c\nrun      3s\nexpect   host everyone is b\n";
+
+    fn woven(text: &str) -> Result<String, Vec<(usize, FigureError)>> {
+        let registry = Registry::new().with_registration(consensus_lab_watercraft::registration());
+        weave(&Context::new(&registry), text, &FigureOptions::default(), Path::new(""))
+    }
+
+    #[test]
+    fn a_block_becomes_a_figure_without_an_empty_line_and_all_else_stays() {
+        let text = format!("# Hosts\n\n```consensus-lab at=end\n{SCRIPT}```\n\n```text\n~~~consensus-lab\n```\nEnd");
+        let woven = woven(&text).expect("the run is as it says");
+        let (before, after) = woven.split_once("<div class=\"lab-embed\">").expect("there is a figure");
+        let (figure, after) = after.split_once("</div>\n\n").expect("the figure has an end");
+        assert_eq!((before, after), ("# Hosts\n\n", "```text\n~~~consensus-lab\n```\nEnd"));
+        assert!(!figure.contains("\n\n") && figure.contains("protocol watercraft&#10;&#10;nodes"), "{figure}");
+    }
+
+    /// Text before the block, the prefix of its first line and of its other lines, and text after it.
+    const PLACES: [[&str; 4]; 9] = [
+        ["> Quote\n", "> ", "> ", ">\n> More\n"],
+        ["", "- ", "  ", "- Next\n"],
+        ["9. Item\n\n", "   ", "   ", "\n   More\n"],
+        ["", "> 10. > ", ">     > ", "\nEnd"],
+        ["- Item\n", "  * ", "    ", ""],
+        ["Windows\r\n\r\n", "", "", "\r\nEnd \t\r\n"],
+        ["!!! note\n", "    ", "    ", "\nEnd\n"],
+        ["!!! note\n\n", "    ", "    ", "\nEnd\n"],
+        ["<details>\n", "", "", "</details>\n"],
+    ];
+
+    fn placed(text: &str, [before, first, rest, after]: [&str; 4]) -> String {
+        let prefixes = std::iter::once(first).chain(std::iter::repeat(rest));
+        let lines: String = prefixes.zip(text.lines()).map(|(prefix, line)| format!("{prefix}{line}\n")).collect();
+        format!("{before}{lines}{after}")
+    }
+
+    #[test]
+    fn a_nested_block_is_drawn_in_its_place_and_checked() {
+        let block = format!("```consensus-lab at=end\n{SCRIPT}```\n");
+        let figure = woven(&block).expect("the run is as it says");
+        for place in PLACES {
+            // The second block shows that the first one's end was found.
+            let document =
+                |first: &str, second: &str| format!("{}\n\n{}", placed(first, place), placed(second, PLACES[0]));
+            assert_eq!(woven(&document(&block, &block)).ok(), Some(document(&figure, &figure)), "{place:?}");
+            let refusals = woven(&placed(&block.replace("is b", "is c"), place)).expect_err("c is no host");
+            let line = place[0].lines().count() + 1;
+            assert!(matches!(refusals[..], [(at, FigureError::Untrue(_))] if at == line), "{place:?}");
+        }
+    }
+
+    #[test]
+    fn a_block_inside_another_block_is_left_alone() {
+        for place in PLACES {
+            let text = placed("````markdown\n```consensus-lab\nnonsense\n```\n````\n", place);
+            assert_eq!(woven(&text).ok(), Some(text));
+        }
+    }
+
+    #[test]
+    fn an_unclosed_block_ends_with_its_quote() {
+        let text = placed(&format!("```consensus-lab\n{SCRIPT}"), ["", "> ", "> ", "End\n"]);
+        assert!(woven(&text).expect("the run is as it says").ends_with("</div>\nEnd\n"));
+    }
+
+    #[test]
+    fn what_is_not_so_has_no_figure_but_a_line() {
+        let text = format!("One\n~~~consensus-lab\n{}~~~\n", SCRIPT.replace("is b", "is c"));
+        let refusals = woven(&text).expect_err("c is no host");
+        assert!(matches!(&refusals[..], [(2, FigureError::Untrue(words))] if words.contains("declared to hold")));
+        let refusals = woven("```consensus-lab when=4s\n```").expect_err("there is no such option");
+        assert!(matches!(&refusals[..], [(1, FigureError::Mistake(why))] if why.message.contains("no option “when”")));
+    }
+}

@@ -1,0 +1,89 @@
+//! Writes a figure as HTML, Markdown or SVG. Tables and drawings come from `lab::figure`; this adds the title, the
+//! sentences and the verdict around them. Each document ends with a newline.
+
+use std::fmt::Write as _;
+
+use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Style, Table, escape_html, escape_markdown};
+
+use super::figure::{Figure, Seen};
+use super::{FigureOptions, View};
+
+/// The element with the figure inside, which shows in print, without scripts, and until the element has loaded. It has
+/// no blank line, so it can stand in Markdown.
+pub fn html(figure: &Figure, options: &FigureOptions) -> String {
+    let (mut out, view) = (String::new(), options.view());
+    let first = figure.moments.first().map_or(0, |seen| seen.frame.frame);
+    let (seed, title) = (escape_html(&figure.setup.seed), escape_html(&figure.setup.title));
+    let mut attributes = format!("frame=\"{first}\" seed=\"{seed}\" label=\"{title}\"");
+    let frames: Vec<String> = figure.moments.iter().map(|seen| seen.frame.frame.to_string()).collect();
+    let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
+    let controls = options.controls.as_deref().unwrap_or_default();
+    for (name, value) in [("frames", frames.as_str()), ("view", view.word()), ("controls", controls)] {
+        if !value.is_empty() {
+            let _ = write!(attributes, " {name}=\"{}\"", escape_html(value));
+        }
+    }
+    // Some Markdown parsers only start an HTML block at an element that they know.
+    let _ = writeln!(out, "<div class=\"lab-embed\">\n<consensus-lab {attributes}>\n<figure class=\"lab-figure\">");
+    let _ = writeln!(out, "<p class=\"lab-title\">{title}</p>");
+    for seen in &figure.moments {
+        let content = match view {
+            View::Table => table(figure, seen).html(&figure.place(&seen.frame)),
+            _ => draw(figure, seen, view).svg(&label(figure, std::slice::from_ref(seen))),
+        };
+        let _ = writeln!(out, "<div class=\"lab-scroll\">{content}</div>");
+        let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escape_html(&seen.frame.sentence));
+        if !seen.frame.reasons.is_empty() {
+            let reasons = seen.frame.reasons.iter().map(|reason| format!("<li>{}</li>", escape_html(&reason.text)));
+            let _ = writeln!(out, "<ul class=\"lab-reasons\">{}</ul>", reasons.collect::<String>());
+        }
+    }
+    let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
+    // The element reads its script from here.
+    let script = escape_html(figure.setup.script.trim_end()).replace('\n', "&#10;");
+    let _ = writeln!(out, "<details><summary>Script</summary><pre class=\"lab-script\">{script}&#10;</pre></details>");
+    out + "</figure>\n</consensus-lab>\n</div>\n"
+}
+
+/// Tables only, for pages that do not allow HTML.
+pub fn markdown(figure: &Figure) -> String {
+    let mut out = format!("**{}**\n", escape_markdown(&figure.setup.title));
+    for seen in &figure.moments {
+        let _ = writeln!(out, "\n{}\n{}\n", table(figure, seen).markdown(), escape_markdown(&seen.frame.sentence));
+        for reason in &seen.frame.reasons {
+            let _ = writeln!(out, "- {}", escape_markdown(&reason.text));
+        }
+        let gap = if seen.frame.reasons.is_empty() { "" } else { "\n" };
+        let _ = writeln!(out, "{gap}*{}*", escape_markdown(&figure.place(&seen.frame)));
+    }
+    format!("{out}\n{}\n", escape_markdown(&figure.verdict))
+}
+
+/// One SVG file. Tables, and several moments of any view, are stacked with their sentences.
+pub fn svg(figure: &Figure, view: View) -> String {
+    let drawing = match (figure.moments.as_slice(), view) {
+        ([seen], View::Picture | View::SpaceTime) => draw(figure, seen, view),
+        (all, _) => Drawing::stack(
+            all.iter().map(|seen| (draw(figure, seen, view), seen.frame.sentence.as_str(), figure.place(&seen.frame))),
+        ),
+    };
+    drawing.svg(&label(figure, &figure.moments)) + "\n"
+}
+
+fn table(figure: &Figure, seen: &Seen) -> Table {
+    Table::of_frame(&seen.frame, &figure.setup.columns, &figure.columns(&seen.frame))
+}
+
+fn draw(figure: &Figure, seen: &Seen, view: View) -> Drawing {
+    let snapshot = Snapshot::new(&seen.frame, &seen.messages, &seen.story);
+    match view {
+        View::Table => table(figure, seen).draw(Style::Inline),
+        View::Picture => snapshot.picture(Style::Inline),
+        View::SpaceTime => snapshot.space_time(Style::Inline),
+    }
+}
+
+fn label(figure: &Figure, moments: &[Seen]) -> String {
+    let parts = moments.iter().map(|seen| format!(" {}. {}", figure.place(&seen.frame), seen.frame.sentence));
+    format!("{}:{}", figure.setup.title, parts.collect::<String>())
+}

@@ -1,0 +1,97 @@
+//! `run`: plays scenario files and reports whether each ends as it declares.
+
+use std::fs;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use consensus_lab_api::module::Transport;
+
+use super::files::{find_files, read_verbatim};
+use super::system::cannot_write;
+use super::{CallError, Context, Done, args, report, trace};
+
+/// Play scenarios and check that each ends as it declares
+///
+/// A run that was saved from the page is verified, and its shown branch is played.
+#[derive(clap::Args)]
+pub struct Run {
+    /// Scenario files, or folders of .txt files; - is the standard input
+    #[arg(required = true, value_name = "FILE")]
+    paths: Vec<PathBuf>,
+    /// Print the state table of every key frame, and the changed rows of the protocol's other tables
+    #[arg(long = "tables")]
+    pub has_tables: bool,
+    /// Print every node's notes and answers, each with its kind as `expect count note` names it
+    #[arg(long = "notes")]
+    pub has_notes: bool,
+    /// Print JSON lines: one per scenario, then the total
+    #[arg(long = "json", conflicts_with_all = ["has_tables", "has_notes"])]
+    is_json: bool,
+    /// Also write a JUnit XML report
+    #[arg(long, value_name = "FILE")]
+    junit: Option<PathBuf>,
+    /// Write the run of one scenario as ITF instead, one state per frame
+    #[arg(long, value_name = "FILE")]
+    #[arg(conflicts_with_all = ["has_tables", "has_notes", "is_json", "junit", "transport", "rules"])]
+    itf: Option<PathBuf>,
+    /// Override the script's transport
+    #[arg(long, value_parser = args::transport())]
+    pub transport: Option<Transport>,
+    /// Switch rules after the script's own, as in "none +a -b"; the verdict is ignored and all expectations must hold
+    #[arg(long, allow_hyphen_values = true)]
+    pub rules: Option<String>,
+    /// Override the script's seed; a script without one is played with seed 1
+    #[arg(long, value_name = "N", value_parser = args::seed, allow_negative_numbers = true)]
+    pub seed: Option<u64>,
+}
+
+impl Run {
+    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        match (&self.itf, &self.paths[..]) {
+            (None, _) => self.play_all(cx, out),
+            (Some(itf), [path]) => trace::write_itf(cx, itf, path, self.seed, out),
+            (Some(_), _) => Err(CallError::Usage("--itf takes exactly one scenario.".to_owned())),
+        }
+    }
+
+    fn play_all(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
+        let mut files = Vec::new();
+        for path in &self.paths {
+            let before = files.len();
+            find_files(path, &mut files)?;
+            if files.len() == before {
+                return Err(CallError::Usage(format!("There is no .txt file in {}.", path.display())));
+            }
+        }
+        // All files are read before the first is played: a wrong name at the end costs no run.
+        let texts = files.iter().map(|path| read_verbatim(path)).collect::<Result<Vec<String>, CallError>>()?;
+        let unwritable = |path: &Path, error: io::Error| CallError::Usage(cannot_write(path, &error));
+        let junit = self.junit.as_deref().map(|path| match fs::File::create(path) {
+            Ok(file) => Ok((path, file)),
+            Err(error) => Err(unwritable(path, error)),
+        });
+        let junit = junit.transpose()?;
+        let mut reports = Vec::with_capacity(files.len());
+        for (path, text) in files.iter().zip(&texts) {
+            let report = report::play_file(cx, self, path, text);
+            match (&report.tables, self.is_json) {
+                (_, true) => writeln!(out, "{}", report.json())?,
+                (Some(tables), false) => write!(out, "{tables}{}", report.line())?,
+                (None, false) => write!(out, "{}", report.line())?,
+            }
+            out.flush()?;
+            reports.push(report);
+        }
+        let passed = reports.iter().filter(|report| report.done == Done::Passed).count();
+        let failed = reports.len() - passed;
+        if self.is_json {
+            writeln!(out, "{}", report::total_json(passed, failed))?;
+        } else {
+            writeln!(out, "{passed} passed, {failed} failed")?;
+        }
+        if let Some((path, mut file)) = junit {
+            file.write_all(report::junit(&reports).as_bytes()).map_err(|error| unwritable(path, error))?;
+        }
+        Ok(reports.iter().map(|report| report.done).max().unwrap_or(Done::Passed))
+    }
+}

@@ -1,0 +1,284 @@
+//! Reads a run that the page has saved or downloaded (`docs/links.md`), replays all its branches, and turns the one
+//! that was shown into a script.
+
+use serde::{Deserialize, Serialize};
+
+use consensus_lab_api::node::write_duration_ms;
+use consensus_lab_engine::lab::stored::{DEEDS, view_fingerprints};
+use consensus_lab_engine::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION};
+use consensus_lab_trace::is_trace;
+
+use super::Context;
+
+/// The first words of a saved run. The format number, the length of the body and its CRC-32 follow.
+const MAGIC: &str = "consensus-lab run ";
+/// The most frames of all branches together, as in the page.
+const FRAMES_MAX: usize = 100_000;
+
+#[derive(Deserialize)]
+pub struct SavedRun {
+    version: String,
+    /// A script, or the text of a trace.
+    pub script: String,
+    seed: String,
+    /// Absent in format 1.
+    settings: Option<String>,
+    #[serde(default)]
+    actions: Vec<Action>,
+    /// What the first release called the actions.
+    deeds: Option<Vec<Action>>,
+    branches: Vec<SavedBranch>,
+    branch: usize,
+    frame: usize,
+    /// The columns that the fingerprints cover. Absent in format 1, whose fingerprint cannot be verified.
+    columns: Option<Vec<String>>,
+    fingerprint: String,
+    #[serde(default)]
+    removed: Vec<usize>,
+}
+
+#[derive(Deserialize)]
+#[serde(tag = "do", rename_all = "lowercase", rename_all_fields = "camelCase")]
+enum Action {
+    Act { branch: usize, frame: usize, frames: usize, line: String, time_ms: Option<u64> },
+    Strike { branch: usize, frame: usize, frames: usize },
+    Rename { branch: usize, name: String },
+}
+
+#[derive(Deserialize)]
+struct SavedBranch {
+    frames: usize,
+    trail: Option<Trail>,
+}
+
+/// The low byte of the fingerprint of every `step`-th frame and of the last one.
+#[derive(Deserialize)]
+struct Trail {
+    step: usize,
+    hex: String,
+}
+
+/// A saved run, replayed.
+pub struct Replayed {
+    /// Plays the shown branch.
+    pub script: String,
+    pub summary: Summary,
+    pub warnings: Vec<String>,
+}
+
+/// Where a saved run stood.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Summary {
+    /// Whether the replay differs from what was saved.
+    pub differs: bool,
+    branch: usize,
+    frame: usize,
+    time_ms: u64,
+    branches: Vec<BranchSummary>,
+}
+
+#[derive(Serialize)]
+struct BranchSummary {
+    id: usize,
+    name: String,
+    frames: usize,
+}
+
+impl Summary {
+    /// One line of text.
+    pub fn line(&self) -> String {
+        let describe = |branch: &BranchSummary| {
+            let shown = if branch.id == self.branch { ", played here" } else { "" };
+            format!("“{}” ({} frames{shown})", branch.name.replace(char::is_control, " "), branch.frames)
+        };
+        let branches: Vec<String> = self.branches.iter().map(describe).collect();
+        format!(
+            "saved at frame {}, {}; branches: {}\n",
+            self.frame,
+            write_duration_ms(self.time_ms),
+            branches.join(", ")
+        )
+    }
+}
+
+/// Parses a saved run; `None` if the text is something else.
+pub fn parse(text: &str) -> Option<Result<SavedRun, Diagnostic>> {
+    let rest = text.trim_start_matches('\u{feff}').strip_prefix(MAGIC)?;
+    Some(parse_rest(rest).map_err(|why| Diagnostic::plain(format!("This saved run cannot be opened: {why}."))))
+}
+
+fn parse_rest(rest: &str) -> Result<SavedRun, String> {
+    let (header, body) = rest.split_once('\n').unwrap_or((rest, ""));
+    let body = body.trim_end();
+    let header: Vec<&str> = header.split_whitespace().collect();
+    let (length, sum) = match header[..] {
+        ["1" | "2", length, sum] => (length.parse::<usize>().ok(), u32::from_str_radix(sum, 16).ok()),
+        [format, ..] if format.parse::<u32>().is_ok_and(|format| format > 2) => {
+            return Err(format!("it has format {format}, which needs a newer version of the lab"));
+        }
+        _ => (None, None),
+    };
+    let (length, sum) = length.zip(sum).ok_or("its first line is damaged")?;
+    // The page counts in UTF-16 code units.
+    let found = body.encode_utf16().count();
+    if found < length {
+        return Err(format!("it is incomplete: {found} of its {length} characters are there"));
+    }
+    if crc32fast::hash(body.as_bytes()) != sum {
+        return Err("it is damaged: its checksum does not match".to_owned());
+    }
+    let mut run: SavedRun = serde_json::from_str(body).map_err(|error| format!("it is malformed: {error}"))?;
+    if let Some(deeds) = run.deeds.take() {
+        (run.actions, run.settings) = (deeds, Some(DEEDS.to_owned()));
+    }
+    let frames = run.branches.iter().fold(0, |sum: usize, branch| sum.saturating_add(branch.frames));
+    if frames > FRAMES_MAX {
+        return Err(format!("it has {frames} frames, and the limit is {FRAMES_MAX}"));
+    }
+    Ok(run)
+}
+
+impl SavedRun {
+    /// Replays the run as far as this version can, and verifies it.
+    pub fn replay(&self, cx: &Context) -> Result<Replayed, Diagnostic> {
+        if is_trace(&self.script) {
+            return Err(Diagnostic::plain(
+                "This saved run holds an imported trace: open it with “consensus-lab trace”.",
+            ));
+        }
+        let restored = cx.restore_script(&self.script, self.settings.as_deref())?;
+        let mut warnings = restored.warnings;
+        let mut differs = false;
+        let mut lab = cx.open(&restored.script, Some(&self.seed))?;
+        let lab = lab.as_mut();
+        for (done, action) in self.actions.iter().enumerate() {
+            if let Err(error) = self.repeat(lab, action) {
+                let (left, all) = (self.actions.len() - done, self.actions.len());
+                warnings.push(format!("The last {left} of its {all} actions could not be repeated. {error}"));
+                differs = true;
+                break;
+            }
+        }
+        let count = lab.status().branches.len();
+        for (id, branch) in self.branches.iter().enumerate().take(count) {
+            run_to(lab, id, branch.frames)?;
+        }
+        for (id, branch) in self.branches.iter().enumerate().take(count).filter(|(id, _)| !self.removed.contains(id)) {
+            match self.first_difference(lab, id, branch) {
+                Ok(None) => {}
+                Ok(Some(range)) => {
+                    differs = true;
+                    warnings.push(self.describe_difference(id, range));
+                }
+                Err(error) => warnings.push(format!("Branch {id} cannot be compared with the saved one. {error}")),
+            }
+        }
+        lab.seek(self.frame, Some(if self.branch < count { self.branch } else { 0 }))?;
+        let status = lab.status();
+        let branches = status.branches.into_iter().filter(|branch| !self.removed.contains(&branch.id));
+        let summary = Summary {
+            differs,
+            branch: status.branch,
+            frame: status.frame,
+            time_ms: status.time_ms as u64,
+            branches: branches.map(|one| BranchSummary { id: one.id, name: one.name, frames: one.frames }).collect(),
+        };
+        Ok(Replayed { script: script_to_the_end(cx, lab)?, summary, warnings })
+    }
+
+    fn repeat(&self, lab: &mut dyn Lab, action: &Action) -> Result<(), Diagnostic> {
+        let (branch, frame, frames) = match action {
+            Action::Rename { branch, name } => return lab.rename(*branch, name),
+            Action::Act { branch, frame, frames, .. } | Action::Strike { branch, frame, frames } => {
+                (*branch, *frame, *frames)
+            }
+        };
+        // No action happened behind the saved end of its branch, so the replay stays within `FRAMES_MAX`.
+        run_to(lab, branch, frames.min(self.branches.get(branch).map_or(0, |saved| saved.frames)))?;
+        lab.seek(frame, Some(branch))?;
+        let status = lab.status();
+        if (status.frame, status.frames) != (frame, frames) {
+            return Err(Diagnostic::plain(format!("The run does not reach frame {frame} as it did.")));
+        }
+        if let Action::Act { line, time_ms, .. } = action {
+            lab.enqueue(line, *time_ms)?;
+            return run(lab, Limits { until_ms: 0, events_max: 0 });
+        }
+        lab.complete(Job::Strike { frame }).map(drop)
+    }
+
+    /// The first and the last frame at which the first difference in a branch can lie.
+    fn first_difference(
+        &self,
+        lab: &mut dyn Lab,
+        id: usize,
+        saved: &SavedBranch,
+    ) -> Result<Option<(usize, usize)>, Diagnostic> {
+        let reached = lab.status().branches[id].frames;
+        // Each check is a frame, a mask, and the bits that its fingerprint had under the mask.
+        let mut checks: Vec<(usize, u32, u32)> = Vec::new();
+        if let Some(Trail { step, hex }) = &saved.trail {
+            let bytes = hex.as_bytes().chunks(2).map(|pair| u32::from_str_radix(str::from_utf8(pair).ok()?, 16).ok());
+            for (index, byte) in bytes.enumerate().take(saved.frames) {
+                let byte = byte.ok_or_else(|| Diagnostic::plain("Its fingerprints are malformed."))?;
+                checks.push((step.saturating_mul(index + 1).min(saved.frames), 0xff, byte));
+            }
+        }
+        if let (true, Ok(bits)) = (id == self.branch, u32::from_str_radix(&self.fingerprint, 16)) {
+            checks.insert(checks.partition_point(|check| check.0 < self.frame), (self.frame, u32::MAX, bits));
+        }
+        checks.retain(|check| check.0 <= reached && self.columns.is_some());
+        let columns: Vec<&str> = self.columns.iter().flatten().map(String::as_str).collect();
+        let frames: Vec<usize> = checks.iter().map(|check| check.0).collect();
+        let mut first = 1;
+        for ((frame, mask, bits), found) in checks.into_iter().zip(view_fingerprints(lab, id, &columns, &frames)?) {
+            if found & mask != bits {
+                return Ok(Some((first.min(frame), frame)));
+            }
+            first = frame + 1;
+        }
+        Ok((reached < saved.frames).then_some((first, reached + 1)))
+    }
+
+    fn describe_difference(&self, branch: usize, (first, last): (usize, usize)) -> String {
+        let from = if first == last { format!("frame {first}") } else { format!("a frame between {first} and {last}") };
+        let version = self.version.replace(char::is_control, " ");
+        format!(
+            "Branch {branch} differs from the saved one from {from} on (saved by {version}, replayed by {VERSION})."
+        )
+    }
+}
+
+fn run(lab: &mut dyn Lab, limits: Limits) -> Result<(), Diagnostic> {
+    while lab.run(limits)? == Progress::Behind {}
+    Ok(())
+}
+
+/// Runs a branch until it has this many frames or nothing is left to happen.
+fn run_to(lab: &mut dyn Lab, branch: usize, frames: usize) -> Result<(), Diagnostic> {
+    lab.seek(0, Some(branch))?;
+    let events_max = frames.saturating_sub(lab.status().frames);
+    run(lab, Limits { until_ms: u64::MAX, events_max })
+}
+
+/// The shown branch as a script that runs to the scenario's end or to the branch's, whichever is later.
+///
+/// The branch is played that far first. This drops the script's later actions that the user's own have made impossible,
+/// as the page does.
+fn script_to_the_end(cx: &Context, lab: &mut dyn Lab) -> Result<String, Diagnostic> {
+    let scenario = cx.read(&lab.script(), None)?;
+    let until_ms = scenario.run_ms.unwrap_or(scenario.last_planned_ms()).max(lab.status().end_ms as u64);
+    run(lab, Limits { until_ms, events_max: usize::MAX })?;
+    let script = lab.script();
+    if scenario.run_ms == Some(until_ms) {
+        return Ok(script);
+    }
+    // The verdict and its marks were declared for the earlier end.
+    let line = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
+        ["run" | "verdict", ..] => String::new(),
+        ["expect", "broken", ref claim @ ..] => format!("expect {}\n", claim.join(" ")),
+        _ => format!("{line}\n"),
+    };
+    Ok(format!("{}run {}\n", script.lines().map(line).collect::<String>(), write_duration_ms(until_ms)))
+}

@@ -1,0 +1,117 @@
+//! The options that `find` and `harms` share.
+
+use consensus_lab_api::module::Transport;
+use consensus_lab_api::node::read_duration_ms;
+use consensus_lab_check::Budget;
+use consensus_lab_engine::lab::checker::Asked;
+
+use super::args;
+
+const SCOPE: &str = "Scope (deliveries are free; without any of these, the start state's own scope applies)";
+const LIMITS: &str = "Limits";
+
+#[derive(clap::Args)]
+pub struct SearchOptions {
+    /// The protocol; `rules` lists them
+    #[arg(long, value_name = "NAME")]
+    pub protocol: Option<String>,
+    /// The transport [default: direct]
+    #[arg(long, value_parser = args::transport())]
+    transport: Option<Transport>,
+    /// Switch these rules off (separated by commas)
+    #[arg(long, value_name = "RULES")]
+    off: Vec<String>,
+    /// Switch these rules on
+    #[arg(long, value_name = "RULES")]
+    on: Vec<String>,
+    /// Look only for violations of these properties [default: all invariants]
+    #[arg(long, value_name = "IDS")]
+    property: Vec<String>,
+    /// Start at this start state of the protocol, or at the `first`, or at `any`
+    #[arg(long, value_name = "START")]
+    from: Option<String>,
+    /// Search for a run that meets this expectation, written as after `expect`, instead of a violation
+    #[arg(long, value_name = "CONDITION")]
+    reach: Vec<String>,
+    /// A request that clients may send, without its target node
+    #[arg(long, value_name = "REQUEST")]
+    ask: Vec<String>,
+
+    /// How many timers may fire early
+    #[arg(long, value_name = "N", help_heading = SCOPE)]
+    timers: Option<u8>,
+    /// How many crashes may happen
+    #[arg(long, value_name = "N", help_heading = SCOPE)]
+    crashes: Option<u8>,
+    /// How many restarts may happen
+    #[arg(long, value_name = "N", help_heading = SCOPE)]
+    restarts: Option<u8>,
+    /// How many requests clients may send
+    #[arg(long, value_name = "N", help_heading = SCOPE)]
+    requests: Option<u8>,
+    /// How many messages may arrive twice
+    #[arg(long, value_name = "N", help_heading = SCOPE)]
+    duplicates: Option<u8>,
+    /// How many times a link may be cut or healed
+    #[arg(long, value_name = "N", help_heading = SCOPE)]
+    links: Option<u8>,
+
+    /// The most steps in a schedule
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    lines: Option<u32>,
+    /// The most states to explore
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    states: Option<u64>,
+    /// The most memory for states, in MiB
+    #[arg(long, value_name = "MIB", help_heading = LIMITS)]
+    memory: Option<u32>,
+    /// The most moves of the random walk, per start state
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    moves: Option<u64>,
+    /// The most events of timed runs with injected faults, per start state; 0 turns that search off
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    events: Option<u64>,
+    /// For how long faults are injected into a timed run
+    #[arg(long, value_name = "TIME", value_parser = duration_ms, help_heading = LIMITS)]
+    window: Option<u64>,
+}
+
+impl SearchOptions {
+    pub fn asked(&self) -> Asked {
+        let budgets = [
+            (Budget::Timers, self.timers),
+            (Budget::Crashes, self.crashes),
+            (Budget::Restarts, self.restarts),
+            (Budget::Requests, self.requests),
+            (Budget::Duplicates, self.duplicates),
+            (Budget::Links, self.links),
+        ];
+        Asked {
+            protocol: self.protocol.clone().unwrap_or_default(),
+            transport: self.transport.map_or("", Transport::word).to_owned(),
+            opening: self.from.clone().unwrap_or_default(),
+            off: split(&self.off),
+            on: split(&self.on),
+            properties: split(&self.property),
+            reach: self.reach.clone(),
+            requests: self.ask.clone(),
+            steps: budgets.iter().filter_map(|(budget, steps)| Some((budget.word().to_owned(), (*steps)?))).collect(),
+            lines: self.lines,
+            megabytes: self.memory,
+            states: self.states,
+            moves: self.moves,
+            events: self.events,
+            window_ms: self.window,
+            ..Asked::default()
+        }
+    }
+}
+
+/// The items of lists that are separated by commas or spaces.
+fn split(lists: &[String]) -> Vec<String> {
+    lists.iter().flat_map(|list| list.split([',', ' '])).filter(|item| !item.is_empty()).map(str::to_owned).collect()
+}
+
+fn duration_ms(word: &str) -> Result<u64, &'static str> {
+    read_duration_ms(word).ok_or("expected a duration like 2s")
+}

@@ -1,0 +1,71 @@
+//! What a run is to come to: expectations come in, the goal of a search goes out.
+
+use crate::check::{Goal, fails};
+use crate::model::Presentation;
+use crate::scenario::{Claim, Condition, Diagnostic};
+use crate::timeline::Timeline;
+use crate::world::{Step, World};
+
+/// Expectations that must be met at once.
+#[derive(Debug)]
+pub(super) struct Reach {
+    conditions: Vec<Condition>,
+    counters: Vec<u64>,
+}
+
+impl Reach {
+    /// Reads the words behind `expect`. As in a script, messages and notes count from the first frame of the run.
+    pub fn read<P: Presentation>(timeline: &Timeline<P>, reach: &[String]) -> Result<Self, Diagnostic> {
+        let conditions =
+            reach.iter().map(|words| Condition::read(timeline.world(), words)).collect::<Result<_, _>>()?;
+        let goal = Self { conditions, counters: Vec::new() };
+        let (mut run, mut counters) = (timeline.here().clone(), vec![0; reach.len()]);
+        for frame in 1..=timeline.position().frame {
+            timeline.lead(&mut run, frame);
+            if let Some(step) = run.step() {
+                Goal::<P>::count(&goal, &mut counters, &goal.measure(step, run.world()));
+            }
+        }
+        if goal.is_reached(run.world(), &counters, &|id| fails(&run, id)) {
+            return Err(Diagnostic::plain("That is so already where the search begins."));
+        }
+        Ok(Self { counters, ..goal })
+    }
+
+    /// The ids of the properties that it speaks of.
+    pub fn properties<P: Presentation>(&self, world: &World<P>) -> Vec<&'static str> {
+        let id = |condition: &Condition| match condition.claim() {
+            Claim::Property(place) => P::properties(world.rules()).nth(*place).map(|property| property.id),
+            _ => None,
+        };
+        self.conditions.iter().filter_map(id).collect()
+    }
+
+    /// The requests whose answers it speaks of.
+    pub fn requests(&self) -> impl Iterator<Item = &String> {
+        self.conditions.iter().filter_map(|condition| match condition.claim() {
+            Claim::Answer { request, .. } => Some(request),
+            _ => None,
+        })
+    }
+}
+
+impl<P: Presentation> Goal<P> for Reach {
+    fn counters(&self) -> Vec<u64> {
+        self.counters.clone()
+    }
+
+    fn measure(&self, step: &Step<P>, world: &World<P>) -> Vec<u64> {
+        self.conditions.iter().map(|condition| condition.measure(step, world)).collect()
+    }
+
+    fn count(&self, counters: &mut [u64], measured: &[u64]) {
+        for ((condition, counter), measured) in self.conditions.iter().zip(counters).zip(measured) {
+            *counter = condition.count(*counter, *measured);
+        }
+    }
+
+    fn is_reached(&self, world: &World<P>, counters: &[u64], is_broken: &dyn Fn(&str) -> bool) -> bool {
+        self.conditions.iter().zip(counters).all(|(condition, counter)| condition.holds(world, *counter, is_broken))
+    }
+}

@@ -1,0 +1,282 @@
+//! The data of the Clients view: every request on a branch with its answer, and its place in the longest order that
+//! explains the answers. The order comes from the linearizability checker, which runs once per key.
+
+use std::fmt;
+use std::marker::PhantomData;
+use std::mem;
+use std::sync::Arc;
+use std::task::Poll;
+
+use crate::history::{self, Judgement, Limits, Model, linearize};
+use crate::model::Presentation;
+use crate::node::{Answer, NodeId};
+use crate::scenario::Diagnostic;
+use crate::timeline::{Cursor, Position, Timeline};
+use crate::view::ClientCall;
+use crate::world::Action;
+
+/// The most requests that are told of.
+pub const CALLS_MAX: usize = 500;
+/// The most operations on one key that are ordered.
+const ORDERED_MAX: usize = 64;
+/// The limits of a second search, for a key on which the first was inconclusive.
+const WIDE: Limits = Limits { steps_max: 8_192, candidates_max: 2_048, ..Limits::ONLINE };
+
+/// The requests of a branch, in the making.
+pub struct Clients<P: Presentation> {
+    cursor: Cursor<P>,
+    last: usize,
+    asked: Vec<(NodeId, P::Request)>,
+    calls: Vec<ClientCall>,
+}
+
+/// What takes effect once: a request, with those that only send it again.
+struct Operation {
+    /// Which of them was answered first, or else asked first.
+    call: usize,
+    /// When the first of them was asked.
+    asked_frame: usize,
+}
+
+/// One key of the protocol's store, as a model for the checker.
+struct Store<'c>(PhantomData<&'c ()>);
+
+type Held = Option<Arc<str>>;
+/// [`Presentation::held_after`] for the request with an index.
+type HeldAfter<'c> = &'c dyn Fn(usize, Option<&str>, Option<&str>) -> Option<Held>;
+
+#[derive(Clone)]
+struct Invocation<'c> {
+    /// The index of the first equal request.
+    request: usize,
+    held_after: HeldAfter<'c>,
+}
+
+impl PartialEq for Invocation<'_> {
+    fn eq(&self, other: &Self) -> bool {
+        self.request == other.request
+    }
+}
+
+impl fmt::Debug for Invocation<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.request.fmt(f)
+    }
+}
+
+impl<'c> Model for Store<'c> {
+    type Stored = Held;
+    type Invocation = Invocation<'c>;
+    type Response = &'c str;
+
+    fn step(held: &Held, invocation: &Invocation<'c>, answer: Option<&&'c str>) -> Option<Held> {
+        (invocation.held_after)(invocation.request, held.as_deref(), answer.copied())
+    }
+
+    fn is_silent(_: &Invocation<'c>, _: &&'c str) -> bool {
+        false
+    }
+}
+
+impl<P: Presentation> Clients<P> {
+    /// Begins to look through the shown branch.
+    ///
+    /// # Errors
+    /// None as long as the branch exists.
+    pub fn begin(timeline: &Timeline<P>) -> Result<Self, Diagnostic> {
+        let start = Position { frame: 0, ..timeline.position() };
+        let cursor = timeline.cursor(start).map_err(|error| Diagnostic::plain(error.to_string()))?;
+        Ok(Self { cursor, last: timeline.branch().last(), asked: Vec::new(), calls: Vec::new() })
+    }
+
+    /// Goes on for at most so many frames; all requests, once it is through.
+    pub fn go_on(&mut self, timeline: &Timeline<P>, frames_max: usize) -> Poll<Vec<ClientCall>> {
+        for _ in 0..frames_max {
+            let frame = self.cursor.position().frame + 1;
+            if frame > self.last {
+                self.order();
+                return Poll::Ready(mem::take(&mut self.calls));
+            }
+            // While nobody waits for an answer, the frames before the next request need not be played.
+            let is_request =
+                |at: &usize| timeline.entry(*at).is_some_and(|entry| matches!(entry.action, Action::Request { .. }));
+            let is_shown = timeline.position().branch == self.cursor.position().branch;
+            let may_skip = is_shown && self.calls.iter().rev().all(|call| call.standing != "open");
+            let frame = if may_skip { (frame..self.last).find(is_request).unwrap_or(self.last) } else { frame };
+            timeline.lead(&mut self.cursor, frame);
+            self.see(frame);
+        }
+        Poll::Pending
+    }
+
+    fn see(&mut self, frame: usize) {
+        let (Some(step), world) = (self.cursor.step(), self.cursor.world()) else { return };
+        let (time_ms, roster) = (world.now_ms() as f64, world.roster());
+        if let Action::Request { node, request } = &step.action
+            && self.calls.len() < CALLS_MAX
+        {
+            self.asked.push((*node, request.clone()));
+            self.calls.push(ClientCall {
+                node: roster.name(*node).to_owned(),
+                client: P::client_of(request).map(str::to_owned),
+                words: P::write_request(request, roster),
+                asked_frame: frame,
+                asked_ms: time_ms,
+                standing: if step.node.is_none() { "unheard" } else { "open" },
+                ..ClientCall::default()
+            });
+        }
+        for (request, answer) in &step.replies {
+            let is_meant = |at: &usize| {
+                self.calls[*at].standing == "open"
+                    && step.node == Some(self.asked[*at].0)
+                    && self.asked[*at].1 == *request
+            };
+            let Some(at) = (0..self.calls.len()).find(is_meant) else { continue };
+            let call = &mut self.calls[at];
+            (call.standing, call.answer) = match answer {
+                Answer::Done(result) => ("done", result.clone()),
+                Answer::Refused(why) => ("refused", why.clone()),
+            };
+            (call.answered_frame, call.answered_ms) = (Some(frame), Some(time_ms));
+        }
+    }
+
+    /// Numbers the requests in the longest order that explains the answers.
+    fn order(&mut self) {
+        let mut keys: Vec<Arc<str>> = self.asked.iter().filter_map(|(_, request)| P::key_of(request)).collect();
+        keys.sort_unstable();
+        keys.dedup();
+        let mut placed: Vec<(usize, usize, usize)> = Vec::new();
+        for key in keys {
+            let operations = self.operations(&key);
+            let order = self.longest(&operations);
+            for (index, &Operation { call, .. }) in operations.iter().enumerate() {
+                self.calls[call].fits &= self.calls[call].standing != "done" || order.contains(&index);
+            }
+            // Each takes effect as early as it can.
+            let mut frame = 0;
+            for (place, index) in order.into_iter().enumerate() {
+                frame = frame.max(operations[index].asked_frame);
+                placed.push((frame, place, operations[index].call));
+            }
+        }
+        placed.sort_unstable();
+        for (place, (.., at)) in placed.into_iter().enumerate() {
+            self.calls[at].place = Some(place + 1);
+        }
+    }
+
+    /// What may have taken effect on a key, in the order in which it was first asked.
+    fn operations(&self, key: &str) -> Vec<Operation> {
+        let mut operations: Vec<Operation> = Vec::new();
+        let returned = |at: usize| self.calls[at].answered_frame.unwrap_or(usize::MAX);
+        for (at, ((_, request), call)) in self.asked.iter().zip(&self.calls).enumerate() {
+            if !["done", "open"].contains(&call.standing) || P::key_of(request).as_deref() != Some(key) {
+                continue;
+            }
+            let is_repeated = |one: &Operation| P::takes_effect_once(request) && self.asked[one.call].1 == *request;
+            match operations.iter().position(is_repeated) {
+                Some(index) if returned(at) < returned(operations[index].call) => operations[index].call = at,
+                None if operations.len() < ORDERED_MAX => {
+                    operations.push(Operation { call: at, asked_frame: call.asked_frame });
+                }
+                _ => {}
+            }
+        }
+        operations
+    }
+
+    /// Indices into `operations`, in the longest order that explains their answers.
+    fn longest(&self, operations: &[Operation]) -> Vec<usize> {
+        let held_after: HeldAfter<'_> = &|at, held, answer| P::held_after(&self.asked[at].1, held, answer);
+        let recorded = |operation: &Operation| {
+            let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
+            let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
+            // Within a frame, the request comes before the answers.
+            history::Operation::<Store<'_>> {
+                asked: Invocation { request, held_after },
+                called: 2 * operation.asked_frame,
+                returned: call.answered_frame.map(|frame| (&*call.answer, 2 * frame + 1)),
+            }
+        };
+        let history: Vec<_> = operations.iter().map(recorded).collect();
+        let found = linearize(&history, &Limits::ONLINE);
+        if matches!(found.judgement, Judgement::Unchecked(_)) { linearize(&history, &WIDE) } else { found }.order
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::erased::Erased;
+    use crate::scenario::{Scenario, play};
+    use crate::testing::read;
+
+    fn calls_of(scenario: &Scenario) -> Vec<ClientCall> {
+        let timeline = play::<Erased>(scenario, 1).expect("it plays").timeline;
+        let mut clients = Clients::begin(&timeline).expect("the branch is there");
+        loop {
+            if let Poll::Ready(calls) = clients.go_on(&timeline, 50) {
+                return calls;
+            }
+        }
+    }
+
+    /// Each request with its answer and its place, `!` where no order has room for it.
+    fn told(lines: &str) -> String {
+        let script = format!("protocol raft\nnodes a b c\nspacing 0ms\nseed 1\nnetwork latency=10ms\n{lines}");
+        let scenario = read(&script).expect("it reads");
+        let calls = calls_of(&scenario);
+        let one = |call: &ClientCall| {
+            let place = call.place.map_or_else(|| "-".to_owned(), |place| place.to_string());
+            let fits = if call.fits { "" } else { "!" };
+            format!("{place}{fits} {} at {}: {} {}", call.words, call.node, call.standing, call.answer)
+        };
+        calls.iter().map(one).collect::<Vec<_>>().join("\n")
+    }
+
+    #[test]
+    fn requests_are_numbered_in_an_order_that_explains_their_answers() {
+        let lines = "at 500ms force no_leader at a\nat 2s write x=1 to a\nat 3s read x at a\nat 4s write x=2 to a\n\
+            at 5s read x at a\nrun 8s\n";
+        for transport in ["direct", "sockets"] {
+            assert_eq!(
+                told(&format!("transport {transport}\n{lines}")),
+                "1 write x=1 at a: done x=1\n2 read x at a: done 1\n3 write x=2 at a: done x=2\n4 read x at a: done 2",
+                "{transport}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_call_has_the_client_that_its_request_names() {
+        for transport in ["direct", "sockets"] {
+            let lines =
+                "nodes a b c\nat 1s write x=1 as alice#1 to a\nat 2s read x as bob#1 at b\nat 3s read x at a\nrun 4s";
+            let scenario = read(&format!("protocol raft\ntransport {transport}\n{lines}")).expect("it reads");
+            let calls = calls_of(&scenario);
+            let clients: Vec<Option<&str>> = calls.iter().map(|call| call.client.as_deref()).collect();
+            assert_eq!(clients, [Some("alice"), Some("bob"), None], "{transport}");
+        }
+    }
+
+    #[test]
+    fn a_command_that_is_sent_again_is_one_operation() {
+        let lines = "at 100ms force no_leader at a\nat 2s write x+=1 as alice#1 to a\n";
+        let twice = told(&format!("{lines}at 3s write x+=1 as alice#1 to a\nat 4s read x at a\nrun 6s\n"));
+        assert!(!twice.contains('!') && twice.ends_with("2 read x at a: done 1"), "{twice}");
+        let lost = format!("{lines}at 2.015s crash a\nat 20s write x+=1 as alice#1 to b\nrun 26s\n");
+        assert!(told(&lost).ends_with("1 write x+=1 as alice#1 at b: done x=1"), "{}", told(&lost));
+        let without = told(&format!("rules -client_sessions\n{lost}"));
+        assert!(without.ends_with("-! write x+=1 as alice#1 at b: done x=2"), "{without}");
+    }
+
+    #[test]
+    fn an_answer_that_fits_no_order_is_told() {
+        let lines = "rules -read_index -check_quorum\nat 100ms force no_leader at a\nat 2s write x=1 to a\n\
+            at 3s cut a\nat 20s write x=2 to b\nat 25s read x at a\nrun 30s\n";
+        let told = told(lines);
+        assert!(told.ends_with("-! read x at a: done 1"), "{told}");
+    }
+}

@@ -1,0 +1,95 @@
+//! The last messages of a run with what became of each: found by playing the frames before the shown one again.
+
+use super::words::envelope_words;
+use crate::collections::SortedMap;
+use crate::model::Presentation;
+use crate::network::{Envelope, EnvelopeId, Payload};
+use crate::node::Roster;
+use crate::scenario::{envelope_kind, write_envelope};
+use crate::timeline::Timeline;
+use crate::view::EnvelopeCard;
+use crate::world::{Action, World};
+
+/// The most frames that are played again to find messages.
+const FRAMES_BACK_MAX: usize = 4_096;
+
+/// The last messages up to the frame where the history stands, oldest first. The history stands where it stood
+/// afterwards.
+pub fn messages<P: Presentation>(timeline: &mut Timeline<P>, count: usize) -> Vec<EnvelopeCard> {
+    let shown = timeline.position().frame;
+    // A frame posts a message or two on average, so that many frames are enough more often than not.
+    let back = count.saturating_mul(2).min(FRAMES_BACK_MAX);
+    let mut cards: SortedMap<EnvelopeId, EnvelopeCard> = SortedMap::new();
+    timeline.seek(shown.saturating_sub(back));
+    for envelope in timeline.world().network().envelopes() {
+        cards.insert(envelope.id, card::<P>(envelope, timeline.world().roster()));
+    }
+    while timeline.position().frame < shown {
+        timeline.seek(timeline.position().frame + 1);
+        see_step(timeline, &mut cards);
+    }
+    let excess = cards.len().saturating_sub(count);
+    let mut last: Vec<EnvelopeCard> = cards.into_values().skip(excess).collect();
+    name_all(timeline.world(), &mut last);
+    last
+}
+
+fn see_step<P: Presentation>(timeline: &Timeline<P>, cards: &mut SortedMap<EnvelopeId, EnvelopeCard>) {
+    let (Some(step), world) = (timeline.step(), timeline.world()) else { return };
+    let roster = world.roster();
+    let frame = timeline.position().frame;
+    for envelope in step.posted.iter().filter_map(|id| world.network().envelope(*id)) {
+        cards.insert(envelope.id, card::<P>(envelope, roster));
+    }
+    // What the network posts by itself, the answers to dials above all, is under way without being in the step.
+    for envelope in world.network().envelopes().filter(|envelope| envelope.sent_frame == step.frame) {
+        cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
+    }
+    if let (Action::Deliver { .. }, Some(envelope), Some(_)) = (&step.action, &step.envelope, step.node) {
+        let delivered = cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
+        delivered.fate = "delivered";
+        delivered.fate_frame = Some(frame);
+        delivered.due_ms = None;
+    }
+    for (envelope, cause) in &step.lost {
+        let lost = cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
+        lost.fate = "lost";
+        lost.cause = cause.to_string();
+        lost.fate_frame = Some(frame);
+        lost.due_ms = None;
+    }
+}
+
+/// Messages that are still under way get their due time and their name in scripts as they are now.
+fn name_all<P: Presentation>(world: &World<P>, cards: &mut [EnvelopeCard]) {
+    let network = world.network();
+    for card in cards.iter_mut().filter(|card| card.fate == "in flight") {
+        let Some(envelope) = network.envelope(EnvelopeId(card.id as u64)) else { continue };
+        card.name = write_envelope(world, envelope);
+        card.due_ms = Some(envelope.due_ms as f64);
+        if network.waits(envelope) {
+            card.fate = "waiting";
+        }
+    }
+}
+
+fn card<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> EnvelopeCard {
+    EnvelopeCard {
+        id: envelope.id.0 as f64,
+        kind: envelope_kind::<P>(envelope).to_owned(),
+        label: match &envelope.content {
+            Payload::Message(message) => P::label(message),
+            _ => envelope_kind::<P>(envelope).to_owned(),
+        },
+        words: envelope_words::<P>(envelope, roster),
+        from: roster.name(envelope.from).to_owned(),
+        to: roster.name(envelope.to).to_owned(),
+        sent_frame: usize::try_from(envelope.sent_frame).unwrap_or(usize::MAX),
+        sent_ms: envelope.sent_ms as f64,
+        due_ms: Some(envelope.due_ms as f64),
+        fate: "in flight",
+        fate_frame: None,
+        cause: String::new(),
+        name: String::new(),
+    }
+}

@@ -1,0 +1,500 @@
+//! The lab of one protocol: a session, and the pictures of it.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::task::Poll;
+
+use super::frame;
+use super::listing::{compare, fill_sheet};
+use super::session::{Limits, Progress, Session};
+use super::standing::standing;
+use super::words::{describe_mark, explain, mark_word};
+use super::{Found, Job, Lab, Unit, VERSION, WorkerCommand, messages, node_id};
+use crate::erased::Erased;
+use crate::info::ProtocolInfo;
+use crate::model::{Model, Presentation};
+use crate::node::{RuleCard, RulePreset};
+use crate::scenario::{Diagnostic, EachNode, Fix, Scenario, opening, write_action, write_script};
+use crate::schedule::upcoming;
+use crate::timeline::{Position, Timeline};
+use crate::view::{
+    BranchCard, Card, Card3, Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Outcome, Preset,
+    Reason, Rule, Setup, StoryLine, VerdictCard,
+};
+use crate::world::Action;
+
+/// The most rows, messages or choices that are given at a time.
+const ROWS_MAX: usize = 1_000;
+/// Of how many frames the contents are kept at hand.
+const CONTENTS_MAX: usize = 64;
+/// The most columns that a reader may add.
+const COMPUTED_MAX: usize = 8;
+
+/// Opens a run of the protocol that the script names.
+pub struct Open {
+    pub scenario: Scenario,
+    pub text: String,
+    pub seed: u64,
+    pub seed_was_drawn: bool,
+    pub is_remote: bool,
+}
+
+impl Open {
+    pub fn open(self) -> Result<Box<dyn Lab>, Diagnostic> {
+        let Self { scenario, text, seed, seed_was_drawn, is_remote } = self;
+        let beginning = scenario.beginning::<Erased>(seed)?;
+        let write_call = || scenario.registry().write_call(scenario.module.key).ok_or_else(|| scenario.absent());
+        let write_call = is_remote.then(write_call).transpose()?;
+        Ok(Box::new(Opened {
+            info: Erased::info(&beginning.rules),
+            session: Session::new(scenario, Timeline::new(beginning), write_call),
+            text,
+            seed,
+            seed_was_drawn,
+            contents_kept: VecDeque::new(),
+            computed: Vec::new(),
+        }))
+    }
+}
+
+struct Opened {
+    info: Arc<ProtocolInfo>,
+    session: Session<Erased>,
+    text: String,
+    seed: u64,
+    seed_was_drawn: bool,
+    contents_kept: VecDeque<(Position, Arc<frame::Contents>)>,
+    /// The columns that a reader has added.
+    computed: Vec<EachNode>,
+}
+
+/// The places of the rules that are on where a script names just this choice.
+fn rules_of(info: &ProtocolInfo, preset: &RulePreset) -> Vec<usize> {
+    let is_on = |position: usize, card: &RuleCard| match position < info.own_len {
+        true => preset.rules.contains(&card.id),
+        false => card.default,
+    };
+    let cards = info.rules.iter().enumerate();
+    cards.filter(|(position, card)| is_on(*position, card)).map(|(position, _)| position).collect()
+}
+
+impl Lab for Opened {
+    fn setup(&self) -> Setup {
+        let (scenario, info) = (&self.session.scenario, &self.info);
+        Setup {
+            version: VERSION,
+            title: scenario.title.clone(),
+            protocol: Card { key: scenario.module.protocol, title: info.title, summary: info.summary },
+            transport: scenario.module.transport.word(),
+            module: scenario.module.key,
+            seed: self.seed.to_string(),
+            seed_was_drawn: self.seed_was_drawn,
+            script: self.text.clone(),
+            end_ms: scenario.run_ms.map(|run_ms| run_ms as f64),
+            verdict: scenario.verdict.as_ref().map(|verdict| {
+                let Fix { by, without } = verdict.fix().cloned().unwrap_or_default();
+                VerdictCard { declared: verdict.declared_word(), fixed_by: by, fixed_without: without }
+            }),
+            rules: info
+                .rules
+                .iter()
+                .enumerate()
+                .map(|(index, card)| Rule {
+                    id: card.id,
+                    title: card.title,
+                    source: card.source,
+                    breaks_without: card.breaks_without,
+                    default: card.default,
+                    group: (info.group_of)(index),
+                })
+                .collect(),
+            presets: info
+                .presets
+                .iter()
+                .map(|preset| Preset { id: preset.id, title: preset.title, rules: rules_of(info, preset) })
+                .collect(),
+            columns: info.columns.clone(),
+            relations: info.relations.clone(),
+            sheets: info.sheets.clone(),
+            requests: info.requests.to_vec(),
+            properties: info
+                .properties
+                .iter()
+                .map(|one| Card3 { id: one.id, title: one.title, help: one.help })
+                .collect(),
+            kinds: info.kinds.to_vec(),
+        }
+    }
+
+    fn status(&mut self) -> LabStatus {
+        let timeline = &self.session.timeline;
+        let position = timeline.position();
+        let branch = timeline.branch();
+        LabStatus {
+            branch: position.branch,
+            frame: position.frame,
+            frames: branch.last(),
+            time_ms: timeline.world().now_ms() as f64,
+            end_ms: branch.end_ms() as f64,
+            is_quiet: timeline.is_at_end() && self.session.is_quiet(),
+            marks: branch.keys().len(),
+            keys: branch.keys().len(),
+            branches: timeline.branches().iter().enumerate().map(|(id, _)| self.branch_card(id)).collect(),
+            outcome: self.outcome(position.branch),
+            notices: self.session.notices.clone(),
+        }
+    }
+
+    fn frame(&mut self, since: Option<usize>) -> Frame {
+        let position = self.session.timeline.position();
+        let since = since.unwrap_or(position.frame.saturating_sub(1)).min(position.frame);
+        let was = self.contents(Position { frame: since, ..position });
+        let line = self.line_of(position.frame);
+        self.session.timeline.seek(position.frame);
+        let now = self.contents(position);
+        let timeline = &self.session.timeline;
+        let world = timeline.world();
+        let standings = timeline.standings();
+        let (sentence, mut reasons) = match timeline.step() {
+            Some(step) => explain(step, world),
+            None => ("Nothing has happened yet.".to_owned(), Vec::new()),
+        };
+        let properties = frame::properties(world, standings);
+        for (property, standing) in self.info.properties.iter().zip(&properties) {
+            if standing.standing == "broken" {
+                let text = format!("✗ {}: {}", property.title, standing.words);
+                reasons.insert(0, Reason { text, frame: standing.frame });
+            }
+        }
+        let entry = timeline.entry(position.frame);
+        let key = self.key_at(position.frame);
+        let mut rows = frame::rows::<Erased>(world, &now, &was, standings, timeline.step().and_then(|step| step.node));
+        frame::add_computed(&mut rows, &self.computed, &now, &was);
+        let changed_in_row = |row: &crate::view::Row| {
+            row.cells.iter().filter(|cell| cell.is_changed).count() + usize::from(!row.status_was.is_empty())
+        };
+        Frame {
+            branch: position.branch,
+            frame: position.frame,
+            since,
+            time_ms: world.now_ms() as f64,
+            is_key: key.is_some(),
+            fingerprint: format!("{:016x}", world.fingerprint()),
+            line,
+            is_by_hand: entry.is_some_and(|entry| entry.line.is_some()),
+            sentence,
+            reasons,
+            mark: key.unwrap_or_default(),
+            changed: rows.iter().map(changed_in_row).sum(),
+            rows,
+            properties,
+            rules: frame::rules(world),
+            params: frame::param_values(Erased::param_cards(world.params())),
+            network: frame::params(&world.network().options),
+            cuts: frame::cuts(world),
+            standing: standing(world),
+            in_flight: world.network().envelopes_len(),
+        }
+    }
+
+    fn compute(&mut self, conditions: &[&str]) -> Result<(), Diagnostic> {
+        if conditions.len() > COMPUTED_MAX {
+            return Err(Diagnostic::plain(format!("There are {COMPUTED_MAX} such columns already: remove one first.")));
+        }
+        let Session { scenario, timeline, .. } = &self.session;
+        let roster = scenario.cast(timeline.branch().roster());
+        self.computed =
+            conditions.iter().map(|words| EachNode::read_for(&self.info, &roster, words)).collect::<Result<_, _>>()?;
+        Ok(())
+    }
+
+    fn grid(&mut self, relation: &str, frame: Option<usize>, since: Option<usize>) -> Result<Grid, Diagnostic> {
+        let found = self.info.relations.iter().enumerate().find(|(_, card)| card.id == relation);
+        let Some((index, card)) = found else {
+            return Err(Diagnostic::plain(format!("{} has no relation “{relation}”.", self.info.title)));
+        };
+        let shown = self.session.timeline.position();
+        let timeline = &mut self.session.timeline;
+        let frame = frame.unwrap_or(shown.frame).min(timeline.branch().last());
+        timeline.seek(since.unwrap_or(frame.saturating_sub(1)).min(frame));
+        let was = frame::pairs(timeline.world(), index);
+        timeline.seek(frame);
+        let now = frame::pairs(timeline.world(), index);
+        let grid = frame::grid(timeline.world(), card.id, frame, now, &was);
+        timeline.seek(shown.frame);
+        Ok(grid)
+    }
+
+    fn sheet(
+        &mut self,
+        sheet: &str,
+        node: Option<u16>,
+        frame: Option<usize>,
+        since: Option<usize>,
+    ) -> Result<Listing, Diagnostic> {
+        let Some(index) = self.info.sheets.iter().position(|card| card.id == sheet) else {
+            return Err(Diagnostic::plain(format!("{} has no sheet “{sheet}”.", self.info.title)));
+        };
+        let shown = self.session.timeline.position();
+        let timeline = &mut self.session.timeline;
+        let frame = frame.unwrap_or(shown.frame).min(timeline.branch().last());
+        let since = since.unwrap_or(frame.saturating_sub(1)).min(frame);
+        timeline.seek(frame);
+        let now = fill_sheet(timeline.world(), index, node.map(node_id), None);
+        timeline.seek(since);
+        let was = fill_sheet(timeline.world(), index, node.map(node_id), Some(&now));
+        timeline.seek(shown.frame);
+        Ok(compare(self.info.sheets[index].id, (frame, &now), (since, &was)))
+    }
+
+    fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment> {
+        let shown = self.session.timeline.position();
+        let keys = self.session.timeline.branch().keys();
+        let before = from.checked_sub(1).and_then(|index| keys.get(index)).map_or(0, |key| key.frame);
+        let wanted: Vec<(usize, &'static str)> =
+            keys.iter().skip(from).take(count.min(ROWS_MAX)).map(|key| (key.frame, mark_word(key.kind))).collect();
+        let mut was = self.contents(Position { frame: before, ..shown });
+        let mut moments = Vec::with_capacity(wanted.len());
+        for (frame, mark) in wanted {
+            let now = self.contents(Position { frame, ..shown });
+            // Contents at hand leave the history where it is; the sentence needs it there.
+            self.session.timeline.seek(frame);
+            let timeline = &self.session.timeline;
+            let world = timeline.world();
+            let rows = frame::rows::<Erased>(world, &now, &was, timeline.standings(), None);
+            moments.push(KeyMoment {
+                frame,
+                time_ms: world.now_ms() as f64,
+                sentence: timeline.step().map(|step| explain(step, world).0).unwrap_or_default(),
+                mark,
+                cells: frame::changes_in(&self.info, &rows),
+            });
+            was = now;
+        }
+        self.session.timeline.seek(shown.frame);
+        moments
+    }
+
+    fn story(&mut self, from: usize, count: usize) -> Vec<StoryLine> {
+        let shown = self.session.timeline.position();
+        let from = from.max(1);
+        let end = from.saturating_add(count.min(ROWS_MAX)).min(self.session.timeline.branch().last() + 1);
+        let mut story = Vec::new();
+        for frame in from..end {
+            self.session.timeline.seek(frame);
+            let timeline = &self.session.timeline;
+            let world = timeline.world();
+            let Some(step) = timeline.step() else { continue };
+            let (sentence, reasons) = explain(step, world);
+            story.push(StoryLine {
+                frame,
+                time_ms: world.now_ms() as f64,
+                node: step.node.map(|node| node.0),
+                sentence,
+                reasons,
+                mark: self.key_at(frame).unwrap_or_default(),
+            });
+        }
+        self.session.timeline.seek(shown.frame);
+        story
+    }
+
+    fn messages(&mut self, count: usize) -> Vec<EnvelopeCard> {
+        messages::messages(&mut self.session.timeline, count.min(ROWS_MAX))
+    }
+
+    fn choices(&mut self, count: usize) -> Vec<Choice> {
+        let world = self.session.timeline.world();
+        let choice = |(index, event): (usize, crate::schedule::Upcoming<Erased>)| {
+            let node = match &event.action {
+                Action::Deliver { envelope } => world.network().envelope(*envelope).map(|envelope| envelope.to),
+                Action::Fire { node, .. } | Action::Flush { node } => Some(*node),
+                _ => None,
+            };
+            let line = write_action(world, &event.action);
+            Choice {
+                title: line.clone(),
+                line,
+                node: node.map_or_else(String::new, |node| world.roster().name(node).to_owned()),
+                due_ms: event.due_ms as f64,
+                is_next: index == 0,
+            }
+        };
+        // What chance will do is in its dice: nobody can bring it forward.
+        upcoming(world)
+            .filter(|event| event.action != Action::Befall)
+            .take(count.min(ROWS_MAX))
+            .enumerate()
+            .map(choice)
+            .collect()
+    }
+
+    fn marks(&self, from: usize) -> Vec<Mark> {
+        let timeline = &self.session.timeline;
+        let roster = timeline.branch().roster();
+        let mark = |key: &crate::timeline::Key| {
+            let line = timeline.entry(key.frame).and_then(|entry| entry.line.as_ref());
+            Mark {
+                frame: key.frame,
+                time_ms: key.at_ms as f64,
+                kind: mark_word(key.kind),
+                words: describe_mark(&self.info, key, line.map(|line| &*line.words), roster),
+                script_line: line.and_then(|line| self.session.scenario.line_of(line, key.frame)),
+            }
+        };
+        timeline.branch().keys().iter().skip(from).map(mark).collect()
+    }
+
+    fn seek(&mut self, frame: usize, branch: Option<usize>) -> Result<(), Diagnostic> {
+        let branch = branch.unwrap_or(self.session.timeline.position().branch);
+        self.session.timeline.go(Position { branch, frame }).map_err(|error| Diagnostic::plain(error.to_string()))
+    }
+
+    fn neighbour(&self, by: i64, unit: Unit) -> usize {
+        let timeline = &self.session.timeline;
+        let (shown, last) = (timeline.position().frame, timeline.branch().last());
+        let away = usize::try_from(by.unsigned_abs()).unwrap_or(usize::MAX);
+        if unit == Unit::All {
+            return if by < 0 { shown.saturating_sub(away) } else { shown.saturating_add(away).min(last) };
+        }
+        let keys = timeline.branch().keys();
+        if by < 0 {
+            let before = keys.partition_point(|key| key.frame < shown);
+            before.checked_sub(away).and_then(|index| keys.get(index)).map_or(0, |key| key.frame)
+        } else {
+            let after = keys.partition_point(|key| key.frame <= shown);
+            let index = after.saturating_add(away).saturating_sub(1);
+            keys.get(index).map_or(if away == 0 { shown } else { last }, |key| key.frame)
+        }
+    }
+
+    fn frame_at(&self, time_ms: u64, unit: Unit) -> usize {
+        let timeline = &self.session.timeline;
+        if unit == Unit::Key {
+            let keys = timeline.branch().keys();
+            let after = keys.partition_point(|key| key.at_ms <= time_ms);
+            return after.checked_sub(1).and_then(|index| keys.get(index)).map_or(0, |key| key.frame);
+        }
+        timeline.frame_at(time_ms)
+    }
+
+    fn opening(&self) -> usize {
+        opening(&self.session.scenario, self.session.timeline.clone())
+    }
+
+    fn enqueue(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
+        self.session.enqueue(line, at_ms)
+    }
+
+    fn run(&mut self, limits: Limits) -> Result<Progress, Diagnostic> {
+        self.session.run(limits)
+    }
+
+    fn watch(&mut self, words: Option<&str>) -> Result<(), Diagnostic> {
+        self.session.watch(words)
+    }
+
+    fn taken(&self) -> usize {
+        self.session.taken()
+    }
+
+    fn take_commands(&mut self) -> Vec<WorkerCommand> {
+        self.session.take_commands()
+    }
+
+    fn answer(&mut self, node: u16, ticket: u32, bytes: &[u8]) {
+        self.session.answer(node_id(node), ticket, bytes);
+    }
+
+    fn failed(&mut self, node: u16, why: &str) {
+        self.session.failed(node_id(node), why);
+    }
+
+    fn rest(&mut self) {
+        self.session.rest();
+    }
+
+    fn notice(&mut self, words: &str) {
+        self.session.notice(words.to_owned());
+    }
+
+    fn begin(&mut self, job: Job) -> Result<(), Diagnostic> {
+        self.session.begin(job)
+    }
+
+    fn work(&mut self, frames_max: usize) -> Result<Poll<Found>, Diagnostic> {
+        self.session.work(frames_max)
+    }
+
+    fn give_up(&mut self) {
+        self.session.give_up();
+    }
+
+    fn rename(&mut self, branch: usize, name: &str) -> Result<(), Diagnostic> {
+        self.session.timeline.rename(branch, name).map_err(|error| Diagnostic::plain(error.to_string()))
+    }
+
+    fn script(&self) -> String {
+        let Session { scenario, timeline, progress, .. } = &self.session;
+        write_script(scenario, self.seed, timeline, &progress[timeline.position().branch].plan)
+    }
+}
+
+impl Opened {
+    /// The contents of all cells at a frame of the shown branch. The history ends up there if it had to go there.
+    fn contents(&mut self, position: Position) -> Arc<frame::Contents> {
+        // A branch shares its frames up to the fork with its parent, but they are few enough to be kept twice.
+        if let Some((_, contents)) = self.contents_kept.iter().find(|(kept, _)| *kept == position) {
+            return Arc::clone(contents);
+        }
+        self.session.timeline.seek(position.frame);
+        let contents = Arc::new(frame::contents(self.session.timeline.world()));
+        if self.contents_kept.len() >= CONTENTS_MAX {
+            self.contents_kept.pop_front();
+        }
+        self.contents_kept.push_back((position, Arc::clone(&contents)));
+        contents
+    }
+
+    fn key_at(&self, frame: usize) -> Option<&'static str> {
+        let keys = self.session.timeline.branch().keys();
+        let index = keys.binary_search_by_key(&frame, |key| key.frame).ok()?;
+        keys.get(index).map(|key| mark_word(key.kind))
+    }
+
+    /// What made a frame, as a script says it. The history ends up there or at the frame before.
+    fn line_of(&mut self, frame: usize) -> String {
+        let timeline = &mut self.session.timeline;
+        let Some(entry) = timeline.entry(frame).cloned() else { return String::new() };
+        if let Some(line) = entry.line {
+            return line.words.to_string();
+        }
+        let mut action = entry.action;
+        if action == Action::Befall {
+            // What chance did is in the step alone.
+            timeline.seek(frame);
+            action = timeline.step().map_or(action, |step| step.action.clone());
+        }
+        // The message or timer is named as it was before the frame.
+        timeline.seek(frame - 1);
+        write_action(timeline.world(), &action)
+    }
+
+    fn branch_card(&self, id: usize) -> BranchCard {
+        let branch = &self.session.timeline.branches()[id];
+        BranchCard {
+            id,
+            name: branch.name.clone(),
+            parent: branch.parent.map(|parent| parent.branch),
+            fork: branch.fork(),
+            frames: branch.last(),
+            end_ms: branch.end_ms() as f64,
+            outcome: self.outcome(id),
+            skipped: branch.skipped.clone(),
+        }
+    }
+
+    fn outcome(&self, branch: usize) -> Outcome {
+        self.session.judge(branch).map(|judge| judge.outcome()).unwrap_or_default()
+    }
+}

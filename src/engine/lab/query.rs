@@ -1,0 +1,241 @@
+//! Searches a simulated run. The query language is described in `query_syntax`.
+//!
+//! Conditions are written as after `expect`; `term > 3` is short for `term some > 3`. A frame's text consists of its
+//! sentence and reasons, the cells that changed at the acting node, and the messages that it sent, received or lost.
+
+use std::mem;
+use std::task::Poll;
+
+use crate::collections::SortedMap;
+use crate::info::ProtocolInfo;
+use crate::model::Model;
+use crate::model::Presentation;
+use crate::node::NodeId;
+use crate::scenario::{Diagnostic, Scenario, Watch, envelope_kind, showing, spaced};
+use crate::timeline::{Cursor, Key, Position, Timeline};
+use crate::world::{Action, Step, World};
+
+use super::query_syntax::{self, Clause};
+use super::words::{explain, mark_word};
+
+/// The words behind which a condition compares.
+const RELATIONS: [&str; 6] = ["is", "has", "lacks", "starts", ">", "<"];
+/// Room for what most frames say.
+const SAID_BYTES: usize = 512;
+
+/// What is looked for, and what it needs to know of the frame before.
+#[derive(Clone, Debug)]
+pub struct Query {
+    clauses: Vec<Clause>,
+    conditions: Vec<Watch>,
+    was_true: bool,
+    /// What each node showed when it last took a step; kept where words are looked for.
+    cells: Option<SortedMap<NodeId, Vec<String>>>,
+}
+
+impl Query {
+    /// Reads what is looked for in a run.
+    ///
+    /// # Errors
+    /// No words, and a condition with a mistake.
+    pub fn read<P: Presentation>(scenario: &Scenario, timeline: &Timeline<P>, words: &str) -> Result<Self, Diagnostic> {
+        let roster = scenario.cast(timeline.branch().roster());
+        let mut conditions = Vec::new();
+        let clauses = query_syntax::parse(words, str::to_ascii_lowercase, &mut |text| {
+            let Some(condition) = condition(scenario.info()?, text) else { return Ok(None) };
+            conditions.push(Watch::read_for(scenario.info()?, &roster, &condition)?);
+            Ok(Some(conditions.len() - 1))
+        })?;
+        let cells = clauses.iter().any(Clause::has_words).then(SortedMap::new);
+        Ok(Self { clauses, conditions, was_true: false, cells })
+    }
+
+    /// Whether this frame is one of those that are looked for; it wants to see each, in order. `key`: of this frame.
+    pub fn see<P: Presentation>(&mut self, here: &Cursor<P>, key: Option<&Key>) -> bool {
+        let said = self.cells.as_mut().map(|cells| said(here, cells)).unwrap_or_default();
+        let (mut is_true, mut is_event) = (false, false);
+        let mark = key.map_or("", |key| mark_word(key.kind));
+        for clause in &self.clauses {
+            let holds = clause.holds(mark, &said, &mut |index| self.conditions[index].see(here));
+            is_true |= holds;
+            is_event |= holds && clause.is_event();
+        }
+        let is_found = is_event || (is_true && !self.was_true);
+        self.was_true = is_true;
+        is_found
+    }
+}
+
+/// A term as a condition, if it is one: a column or a property is named, and what is claimed of it.
+fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
+    let spaced = spaced(text);
+    let mut words: Vec<&str> = spaced.split_whitespace().collect();
+    let first = usize::from(words.first() == Some(&"not"));
+    let head = *words.get(first)?;
+    let is_column = info.columns.iter().any(|column| column.id == head);
+    if is_column && matches!(words.get(first + 1), Some(&">" | &"<")) {
+        words.insert(first + 1, "some");
+    }
+    let compares = words.iter().any(|word| RELATIONS.contains(word));
+    let is_condition = match head {
+        "property" => words.len() == first + 2,
+        "answer" | "count" => compares,
+        _ => is_column && compares,
+    };
+    is_condition.then(|| words.join(" "))
+}
+
+/// All that a frame has to say, in small letters.
+fn said<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<String>>) -> String {
+    let (Some(step), world) = (here.step(), here.world()) else { return String::new() };
+    let (mut said, reasons) = explain(step, world);
+    said.reserve(SAID_BYTES);
+    let mut add = |text: &str| {
+        said.push('\n');
+        said.push_str(text);
+    };
+    reasons.iter().for_each(|reason| add(&reason.text));
+    add_messages(step, world, &mut add);
+    if let Some((node, showing)) = step.node.and_then(|node| Some((node, showing(world, node)?))) {
+        let columns = &P::info(world.rules()).columns;
+        let before = cells.get_or_insert_with(node, || vec![String::new(); columns.len()]);
+        for (index, (column, was)) in columns.iter().zip(before).enumerate() {
+            let now = P::cell(&showing, index).text;
+            if now != *was {
+                add(column.title);
+                add(&now);
+                *was = now;
+            }
+        }
+    }
+    said.make_ascii_lowercase();
+    said
+}
+
+/// The messages that a step sent, and the one that it delivered. Of those that were lost the reasons tell.
+fn add_messages<P: Presentation>(step: &Step<P>, world: &World<P>, add: &mut dyn FnMut(&str)) {
+    let roster = world.roster();
+    let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
+    let delivered = step.envelope.iter().filter(|_| matches!(step.action, Action::Deliver { .. }));
+    for envelope in posted.chain(delivered) {
+        for word in [envelope_kind::<P>(envelope), roster.name(envelope.from), "to", roster.name(envelope.to)] {
+            add(word);
+        }
+    }
+}
+
+/// The frames of a branch that are looked for, in the making.
+pub struct Search<P: Model> {
+    query: Query,
+    cursor: Cursor<P>,
+    last: usize,
+    hits: Vec<Hit>,
+}
+
+/// A frame that was found.
+#[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct Hit {
+    /// The frame.
+    pub frame: usize,
+    /// Its time, in milliseconds.
+    pub time_ms: f64,
+}
+
+/// So many frames are told of.
+pub const HITS_MAX: usize = 10_000;
+
+impl<P: Presentation> Search<P> {
+    /// Begins to look through the shown branch.
+    ///
+    /// # Errors
+    /// As [`Query::read`].
+    pub fn begin(scenario: &Scenario, timeline: &Timeline<P>, words: &str) -> Result<Self, Diagnostic> {
+        let query = Query::read(scenario, timeline, words)?;
+        let start = Position { frame: 0, ..timeline.position() };
+        let cursor = timeline.cursor(start).map_err(|error| Diagnostic::plain(error.to_string()))?;
+        Ok(Self { query, cursor, last: timeline.branch().last(), hits: Vec::new() })
+    }
+
+    /// Goes on for at most so many frames; all that were found, once it is through.
+    pub fn go_on(&mut self, timeline: &Timeline<P>, frames_max: usize) -> Poll<Vec<Hit>> {
+        let branch = self.cursor.position().branch;
+        let keys = timeline.branches().get(branch).map_or(&[][..], |branch| branch.keys());
+        let mut next = keys.partition_point(|key| key.frame <= self.cursor.position().frame);
+        for _ in 0..frames_max {
+            let frame = self.cursor.position().frame + 1;
+            if frame > self.last || self.hits.len() >= HITS_MAX {
+                return Poll::Ready(mem::take(&mut self.hits));
+            }
+            timeline.lead(&mut self.cursor, frame);
+            let key = keys.get(next).filter(|key| key.frame == frame);
+            next += usize::from(key.is_some());
+            if self.query.see(&self.cursor, key) {
+                self.hits.push(Hit { frame, time_ms: self.cursor.world().now_ms() as f64 });
+            }
+        }
+        Poll::Pending
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::erased::Erased;
+    use crate::scenario::play;
+    use crate::testing::read;
+
+    const SCRIPT: &str = "protocol raft\nnodes a b c\nspacing 0ms\nseed 1\nnetwork latency=10ms\n\
+        at 100ms force no_leader at a\nat 2s write x=1 to a\nat 3s crash a\nrun 20s\n";
+
+    fn search(scenario: &Scenario, words: &str) -> Result<Vec<f64>, Diagnostic> {
+        let played = play::<Erased>(scenario, 1)?;
+        let mut search = Search::begin(scenario, &played.timeline, words)?;
+        loop {
+            if let Poll::Ready(hits) = search.go_on(&played.timeline, 7) {
+                return Ok(hits.iter().map(|hit| hit.time_ms).collect());
+            }
+        }
+    }
+
+    /// When what is looked for is found, in the story of a leader that crashes.
+    fn found(words: &str) -> Result<Vec<f64>, String> {
+        let scenario = read(SCRIPT).expect("it reads");
+        search(&scenario, words).map_err(|diagnostic| diagnostic.to_string())
+    }
+
+    #[test]
+    fn a_condition_is_found_where_it_becomes_true() {
+        assert_eq!(found("role a is leader"), Ok(vec![140.0]));
+        assert_eq!(found("store everyone is x=1").map(|times| times.len()), Ok(1));
+        assert_eq!(found("term>1").map(|times| times.len()), Ok(1));
+        assert_eq!(found("term > 1 and role a is leader"), Ok(vec![]));
+        assert_eq!(found("role a is leader or mark fault"), Ok(vec![140.0, 3000.0]));
+    }
+
+    #[test]
+    fn words_are_found_in_sentences_cells_and_messages() {
+        assert_eq!(found("CRASHES memory"), Ok(vec![3000.0]));
+        assert_eq!(found("“x=1” store").map(|times| times.first().copied()), Ok(Some(2010.0)));
+        assert_eq!(found("requestvote to b").map(|times| times.first().copied()), Ok(Some(120.0)));
+        assert_eq!(found("nothing says this"), Ok(vec![]));
+    }
+
+    #[test]
+    fn not_turns_words_and_marks_around() {
+        assert_eq!(found("mark fault and not crashes"), Ok(vec![]));
+        assert_eq!(found("mark fault and not nothing says this"), Ok(vec![3000.0]));
+        assert_eq!(found("crashes and not mark fault"), Ok(vec![]));
+        assert_eq!(found("crashes and not mark leader"), Ok(vec![3000.0]));
+        assert!(found("not crashes").is_ok_and(|times| times.len() > 20));
+        assert_eq!(found("“not” crashes"), Ok(vec![]));
+    }
+
+    #[test]
+    fn a_condition_with_a_mistake_is_refused_in_words() {
+        assert!(found("role d is leader").is_err_and(|words| words.contains("“d”")));
+        assert!(found("at 2s role a is leader").is_ok_and(|times| times.is_empty()));
+        assert!(found(" ").is_err_and(|words| words.starts_with("Write what to look for")));
+    }
+}

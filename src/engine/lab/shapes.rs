@@ -1,0 +1,111 @@
+//! The shapes that cross to the page, as TypeScript has them: written from the Rust types, and compared with the page's
+//! file.
+
+use std::path::Path;
+use std::{env, fs};
+
+use ts_rs::{Config, TS};
+
+use super::checker::{
+    Asked, Counterexample, Crossroads, Ending, FactRow, FrameTime, KnowledgeTable, Known, Road, RoadMap, ScheduleLine,
+};
+use super::{Completion, Diagnostic, Difference, Hit};
+use crate::check::{Doubt, Met};
+use crate::view::{
+    BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
+    Frame, Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome,
+    Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer,
+    VerdictCard,
+};
+
+/// Where the page has them.
+const FILE: &str = "../../www/engine/shapes.d.ts";
+/// How the file is written anew.
+const UPDATE: &str =
+    "CONSENSUS_LAB_UPDATE=1 cargo test -p consensus-lab-engine --features typescript shapes && npm run format";
+
+fn declaration<T: TS>() -> String {
+    let config = Config::new().with_large_int("number");
+    format!("\n{}export {}\n", T::docs().unwrap_or_default(), T::decl(&config))
+}
+
+macro_rules! declarations {
+    ($($shape:ty),+ $(,)?) => { [$(declaration::<$shape>()),+].concat() };
+}
+
+fn written() -> String {
+    let head = format!("// Written from the Rust types by a test of src/engine/lab/shapes.rs:\n//   {UPDATE}\n");
+    let shapes = declarations![
+        Setup,
+        Card,
+        Card3,
+        ColumnCard,
+        SheetCard,
+        Rule,
+        Preset,
+        Param,
+        RequestForm,
+        VerdictCard,
+        LabStatus,
+        BranchCard,
+        Outcome,
+        Expected,
+        Frame,
+        StandingFault,
+        Reason,
+        Row,
+        Cell,
+        Content,
+        Timer,
+        PropertyStanding,
+        CutLink,
+        Mark,
+        Grid,
+        GridNode,
+        GridPair,
+        Listing,
+        ListedNode,
+        ListedRow,
+        StoryLine,
+        KeyMoment,
+        MomentCell,
+        Change,
+        EnvelopeCard,
+        ClientCall,
+        Choice,
+        Diagnostic,
+        Completion,
+        Difference,
+        Hit,
+        Asked,
+        FrameTime,
+        Known,
+        Ending,
+        Met,
+        Counterexample,
+        ScheduleLine,
+        Crossroads,
+        Road,
+        RoadMap,
+        KnowledgeTable,
+        FactRow,
+        Doubt,
+    ];
+    head + &shapes
+}
+
+/// A text without what the page's formatter changes: blanks, quotes, and the signs between fields and around unions.
+fn without_form(text: &str) -> String {
+    text.chars().filter(|sign| !sign.is_whitespace() && !",;|'\"".contains(*sign)).collect()
+}
+
+#[test]
+fn the_page_has_the_types_of_what_crosses_to_it() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(FILE);
+    let wanted = written();
+    if env::var_os("CONSENSUS_LAB_UPDATE").is_some() {
+        fs::write(&path, &wanted).expect("the file can be written");
+    }
+    let found = fs::read_to_string(&path).unwrap_or_default();
+    assert!(without_form(&found) == without_form(&wanted), "{FILE} is not what the Rust types say. Run: {UPDATE}");
+}

@@ -1,0 +1,619 @@
+//! A trace that others have recorded, as a run that can be looked at: what a page or a terminal asks of any [`Lab`] it
+//! answers from the table of the trace. Whatever would change the run is refused with a sentence.
+//!
+//! A trace has no clock: a state lasts a second, so it can be played.
+
+use std::task::Poll;
+
+use super::trace_search::TraceQuery;
+use super::words::beginning;
+use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, Unit, VERSION, WorkerCommand};
+use crate::node::fingerprint_of;
+use crate::scenario::Diagnostic;
+use crate::trace::{self, Law, Shown, Trace, TraceColumn, TraceError};
+use crate::view::{
+    BranchCard, Card, Card3, Cell, Change, Choice, ColumnCard, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus,
+    Listing, Mark, MomentCell, Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
+};
+
+/// What is said to whoever wants to change a trace.
+const REFUSED: &str = "This is a trace from elsewhere: it can be looked at, not changed.";
+const ONE_BRANCH: &str = "A trace has one branch alone.";
+const NOT_COMPUTED: &str = "The columns of a trace are those that it was written with.";
+/// How long a state lasts.
+const STATE_MS: u64 = 1_000;
+/// The most rows or messages that are given at a time.
+const ROWS_MAX: usize = 1_000;
+/// The most characters of a cell that are shown.
+const CELL_CHARS_MAX: usize = 2_000;
+/// The most kinds of messages that are named.
+const KINDS_MAX: usize = 32;
+/// The most characters of the name that somebody gives to the run.
+const NAME_CHARS_MAX: usize = 60;
+/// The most notices that are kept.
+const NOTICES_MAX: usize = 20;
+
+/// Opens a trace.
+///
+/// # Errors
+/// A text that is no trace, or one that is too large.
+pub fn open(text: &str) -> Result<Box<dyn Lab>, Diagnostic> {
+    let TraceError { message, line, column } = match trace::read(text) {
+        Ok(trace) => return Ok(Box::new(TraceLab::new(trace, text))),
+        Err(error) => error,
+    };
+    Err(Diagnostic { column: Some(column), ..Diagnostic::at_line(line, message) })
+}
+
+struct TraceLab {
+    trace: Trace,
+    text: String,
+    columns: Vec<ColumnCard>,
+    /// The kinds of its messages.
+    kinds: Vec<&'static str>,
+    /// The states that differ from the one before or are worth a mark.
+    keys: Vec<usize>,
+    shown: usize,
+    name: String,
+    notices: Vec<String>,
+    task: Option<Task>,
+}
+
+/// What was begun.
+enum Task {
+    /// Frames are looked for; those before `next` are done.
+    Search {
+        query: TraceQuery,
+        next: usize,
+        hits: Vec<Hit>,
+    },
+    Done(Found),
+}
+
+impl TraceLab {
+    fn new(trace: Trace, text: &str) -> Self {
+        // The page's shapes have names that live as long as the program, as those of protocols do. A trace has at most
+        // some hundred short ones.
+        let word = |text: &str| -> &'static str { Box::leak(text.to_owned().into_boxed_str()) };
+        let mut columns: Vec<ColumnCard> = Vec::new();
+        for TraceColumn { title, help } in &trace.columns {
+            let mut id = title.to_lowercase().replace(' ', "_");
+            // Titles may differ in what an id leaves out.
+            while columns.iter().any(|column| column.id == id) {
+                id.push('_');
+            }
+            let (id, title, help) = (word(&id), word(title), word(help));
+            columns.push(ColumnCard { id, title, help, is_durable: false, is_detail: false });
+        }
+        let mut kinds: Vec<&'static str> = Vec::new();
+        for envelope in &trace.envelopes {
+            if kinds.len() < KINDS_MAX && !kinds.contains(&&*envelope.kind) {
+                kinds.push(word(&envelope.kind));
+            }
+        }
+        let is_key = |at: &usize| !trace.changed(*at).is_empty() || !trace.moments[*at].mark.is_empty();
+        let keys = (1..trace.moments.len()).filter(is_key).collect();
+        let notices = trace.notices.clone();
+        Self {
+            trace,
+            text: text.to_owned(),
+            columns,
+            kinds,
+            keys,
+            shown: 0,
+            name: "trace".to_owned(),
+            notices,
+            task: None,
+        }
+    }
+
+    fn last(&self) -> usize {
+        self.trace.moments.len().saturating_sub(1)
+    }
+
+    fn name(&self, row: u16) -> String {
+        self.trace.rows.get(usize::from(row)).cloned().unwrap_or_default()
+    }
+
+    fn is_failed(&self, at: usize, cell: (usize, usize)) -> bool {
+        let breaches = self.trace.laws.iter().filter_map(|law| law.breach.as_ref());
+        let here = breaches.filter(|breach| breach.moment == at);
+        here.flat_map(|breach| &breach.cells).any(|(row, column)| (usize::from(*row), usize::from(*column)) == cell)
+    }
+
+    fn row(&self, row: usize, at: usize, since: usize) -> Row {
+        let cell = |column| {
+            let shown = |at| self.trace.cell(at, row, column).filter(|shown| !shown.text.is_empty());
+            let (now, was) = (shown(at), shown(since));
+            let values = |now: &Shown| match &*now.parts {
+                [] => vec![cut(&now.text)],
+                parts => parts.iter().map(|part| cut(part)).collect(),
+            };
+            Cell {
+                text: now.map(|now| cut(&now.text)).unwrap_or_default(),
+                values: now.map(values).unwrap_or_default(),
+                tone: now.map(|now| now.tone).unwrap_or_default(),
+                was: was.filter(|_| now != was).map(|was| cut(&was.text)),
+                is_changed: now != was,
+                is_failed: self.is_failed(at, (row, column)),
+            }
+        };
+        Row {
+            node: row as u16,
+            name: self.trace.rows[row].clone(),
+            status: "running",
+            status_was: "",
+            acted: self.trace.moments.get(at).is_some_and(|moment| moment.row == Some(row as u16)),
+            cells: (0..self.columns.len()).map(cell).collect(),
+            timers: Vec::new(),
+        }
+    }
+
+    fn story_line(&self, frame: usize) -> StoryLine {
+        let moment = &self.trace.moments[frame];
+        StoryLine {
+            frame,
+            time_ms: time_ms(frame),
+            node: moment.row,
+            sentence: moment.sentence.clone(),
+            reasons: moment.reasons.iter().map(|text| Reason { text: text.clone(), frame: None }).collect(),
+            mark: moment.mark,
+        }
+    }
+
+    /// What a key frame has changed, by rows.
+    fn changes(&self, frame: usize) -> Vec<MomentCell> {
+        let text = |at: Option<usize>, (row, column)| {
+            at.and_then(|at| self.trace.cell(at, row, column)).map(|shown| cut(&shown.text)).unwrap_or_default()
+        };
+        let mut cells: Vec<MomentCell> = Vec::new();
+        for (row, column) in self.trace.changed(frame) {
+            let change = Change {
+                column: self.columns[column].title,
+                was: text(frame.checked_sub(1), (row, column)),
+                now: text(Some(frame), (row, column)),
+                is_failed: self.is_failed(frame, (row, column)),
+            };
+            match cells.last_mut().filter(|cell| usize::from(cell.node) == row) {
+                Some(cell) => cell.changes.push(change),
+                None => cells.push(MomentCell { node: row as u16, changes: vec![change], status: "" }),
+            }
+        }
+        cells
+    }
+
+    /// All that a frame has to say, in small envelopes.
+    fn said(&self, frame: usize) -> String {
+        let moment = &self.trace.moments[frame];
+        let mut said = moment.sentence.clone();
+        for reason in &moment.reasons {
+            said.push('\n');
+            said.push_str(reason);
+        }
+        for (row, column) in self.trace.changed(frame) {
+            let now = self.trace.cell(frame, row, column).map_or("", |shown| &shown.text);
+            for text in [&*self.trace.rows[row], self.columns[column].title, now] {
+                said.push('\n');
+                said.push_str(text);
+            }
+        }
+        said.to_lowercase()
+    }
+
+    fn query(&self, words: &str) -> Result<TraceQuery, Diagnostic> {
+        let columns: Vec<&str> = self.columns.iter().map(|column| column.id).collect();
+        TraceQuery::read(&self.trace, &columns, words)
+    }
+
+    fn outcome(&self) -> Outcome {
+        Outcome { standing: "holds", words: "✅ recorded".to_owned(), frame: None, expectations: Vec::new() }
+    }
+}
+
+fn time_ms(frame: usize) -> f64 {
+    frame as f64 * STATE_MS as f64
+}
+
+/// As much of a text as a cell has room for.
+fn cut(text: &str) -> String {
+    beginning(text, CELL_CHARS_MAX)
+}
+
+fn refused<T>() -> Result<T, Diagnostic> {
+    Err(Diagnostic::plain(REFUSED))
+}
+
+impl Lab for TraceLab {
+    fn setup(&self) -> Setup {
+        let law = |law: &Law| Card3 { id: law.id, title: law.title, help: law.help };
+        let summary = "A trace from elsewhere: its states can be looked at, and not changed.";
+        Setup {
+            version: VERSION,
+            title: self.trace.title.clone(),
+            protocol: Card { key: "trace", title: "Trace", summary },
+            transport: "direct",
+            module: "trace",
+            seed: String::new(),
+            seed_was_drawn: false,
+            // The text may be long, and a page reads this line by line whenever it draws: `script` has it.
+            script: String::new(),
+            end_ms: Some(time_ms(self.last())),
+            verdict: None,
+            rules: Vec::new(),
+            presets: Vec::new(),
+            columns: self.columns.clone(),
+            relations: Vec::new(),
+            sheets: Vec::new(),
+            requests: Vec::new(),
+            properties: self.trace.laws.iter().map(law).collect(),
+            kinds: self.kinds.clone(),
+        }
+    }
+
+    fn status(&mut self) -> LabStatus {
+        let end_ms = time_ms(self.last());
+        let branch = BranchCard {
+            id: 0,
+            name: self.name.clone(),
+            parent: None,
+            fork: 0,
+            frames: self.last(),
+            end_ms,
+            outcome: self.outcome(),
+            skipped: Vec::new(),
+        };
+        LabStatus {
+            branch: 0,
+            frame: self.shown,
+            frames: self.last(),
+            time_ms: time_ms(self.shown),
+            end_ms,
+            is_quiet: self.shown == self.last(),
+            marks: self.keys.len(),
+            keys: self.keys.len(),
+            branches: vec![branch],
+            outcome: self.outcome(),
+            notices: self.notices.clone(),
+        }
+    }
+
+    fn frame(&mut self, since: Option<usize>) -> Frame {
+        let at = self.shown;
+        let since = since.unwrap_or(at.saturating_sub(1)).min(at);
+        let rows: Vec<Row> = (0..self.trace.rows.len()).map(|row| self.row(row, at, since)).collect();
+        let standing = |law: &Law| {
+            let breach = law.breach.as_ref().filter(|breach| breach.moment <= at);
+            PropertyStanding {
+                id: law.id,
+                standing: if breach.is_some() { "broken" } else { "holds" },
+                words: breach.map(|breach| breach.words.clone()).unwrap_or_default(),
+                frame: breach.map(|breach| breach.moment),
+            }
+        };
+        let is_under_way = |sent: usize, arrived: Option<usize>| sent <= at && arrived.is_none_or(|frame| frame > at);
+        let StoryLine { time_ms, sentence, reasons, mark, .. } = self.story_line(at);
+        let texts = rows.iter().flat_map(|row| row.cells.iter().map(|cell| &cell.text));
+        Frame {
+            branch: 0,
+            frame: at,
+            since,
+            time_ms,
+            is_key: self.keys.binary_search(&at).is_ok(),
+            fingerprint: format!("{:016x}", fingerprint_of(&(at, texts.collect::<Vec<_>>()))),
+            line: String::new(),
+            is_by_hand: false,
+            sentence,
+            reasons,
+            mark,
+            changed: rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_changed).count(),
+            rows,
+            properties: self.trace.laws.iter().map(standing).collect(),
+            rules: Vec::new(),
+            params: Vec::new(),
+            network: Vec::new(),
+            cuts: Vec::new(),
+            standing: Vec::new(),
+            in_flight: self
+                .trace
+                .envelopes
+                .iter()
+                .filter(|envelope| is_under_way(envelope.sent, envelope.arrived))
+                .count(),
+        }
+    }
+
+    fn grid(&mut self, _relation: &str, _frame: Option<usize>, _since: Option<usize>) -> Result<Grid, Diagnostic> {
+        Err(Diagnostic::plain("A trace has no relations between nodes."))
+    }
+
+    fn sheet(
+        &mut self,
+        _sheet: &str,
+        _node: Option<u16>,
+        _frame: Option<usize>,
+        _since: Option<usize>,
+    ) -> Result<Listing, Diagnostic> {
+        Err(Diagnostic::plain("A trace has one table alone."))
+    }
+
+    fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment> {
+        let keys = self.keys.iter().skip(from).take(count.min(ROWS_MAX));
+        let moment = |frame: &usize| {
+            let StoryLine { frame, time_ms, sentence, mark, .. } = self.story_line(*frame);
+            KeyMoment { frame, time_ms, sentence, mark, cells: self.changes(frame) }
+        };
+        keys.map(moment).collect()
+    }
+
+    fn story(&mut self, from: usize, count: usize) -> Vec<StoryLine> {
+        let from = from.max(1);
+        let end = from.saturating_add(count.min(ROWS_MAX)).min(self.trace.moments.len());
+        (from..end).map(|frame| self.story_line(frame)).collect()
+    }
+
+    fn messages(&mut self, count: usize) -> Vec<EnvelopeCard> {
+        let envelopes = &self.trace.envelopes;
+        let sent = envelopes.partition_point(|envelope| envelope.sent <= self.shown);
+        let first = sent.saturating_sub(count.min(ROWS_MAX));
+        let card = |(id, envelope): (usize, &trace::TraceEnvelope)| {
+            let arrived = envelope.arrived.filter(|frame| *frame <= self.shown);
+            EnvelopeCard {
+                id: id as f64,
+                kind: envelope.kind.clone(),
+                label: envelope.kind.clone(),
+                words: envelope.words.clone(),
+                from: self.name(envelope.from),
+                to: self.name(envelope.to),
+                sent_frame: envelope.sent,
+                sent_ms: time_ms(envelope.sent),
+                // Nobody knows whether what never arrives was lost or was still under way.
+                due_ms: envelope.arrived.filter(|_| arrived.is_none()).map(time_ms),
+                fate: if arrived.is_some() { "delivered" } else { "in flight" },
+                fate_frame: arrived,
+                cause: String::new(),
+                name: String::new(),
+            }
+        };
+        envelopes.iter().enumerate().take(sent).skip(first).map(card).collect()
+    }
+
+    fn choices(&mut self, _count: usize) -> Vec<Choice> {
+        Vec::new()
+    }
+
+    fn marks(&self, from: usize) -> Vec<Mark> {
+        let mark = |frame: &usize| {
+            let moment = &self.trace.moments[*frame];
+            let breach = self.trace.laws.iter().filter_map(|law| law.breach.as_ref()).find(|one| one.moment == *frame);
+            let words = breach.map_or(&moment.sentence, |breach| &breach.words).clone();
+            // Every key frame has its mark: the page finds its way by them.
+            let kind = if moment.mark.is_empty() { "news" } else { moment.mark };
+            Mark { frame: *frame, time_ms: time_ms(*frame), kind, words, script_line: None }
+        };
+        self.keys.iter().skip(from).map(mark).collect()
+    }
+
+    fn seek(&mut self, frame: usize, branch: Option<usize>) -> Result<(), Diagnostic> {
+        if branch.is_some_and(|branch| branch != 0) {
+            return Err(Diagnostic::plain(ONE_BRANCH));
+        }
+        self.shown = frame.min(self.last());
+        Ok(())
+    }
+
+    fn neighbour(&self, by: i64, unit: Unit) -> usize {
+        let away = usize::try_from(by.unsigned_abs()).unwrap_or(usize::MAX);
+        let (shown, last) = (self.shown, self.last());
+        match (unit, by < 0) {
+            (Unit::All, true) => shown.saturating_sub(away),
+            (Unit::All, false) => shown.saturating_add(away).min(last),
+            (Unit::Key, true) => {
+                let before = self.keys.partition_point(|key| *key < shown);
+                before.checked_sub(away).and_then(|index| self.keys.get(index)).copied().unwrap_or(0)
+            }
+            (Unit::Key, false) if away == 0 => shown,
+            (Unit::Key, false) => {
+                let after = self.keys.partition_point(|key| *key <= shown);
+                self.keys.get(after.saturating_add(away - 1)).copied().unwrap_or(last)
+            }
+        }
+    }
+
+    fn frame_at(&self, time_ms: u64, unit: Unit) -> usize {
+        let frame = usize::try_from(time_ms / STATE_MS).unwrap_or(usize::MAX).min(self.last());
+        if unit == Unit::All {
+            return frame;
+        }
+        let after = self.keys.partition_point(|key| *key <= frame);
+        after.checked_sub(1).and_then(|index| self.keys.get(index)).copied().unwrap_or(0)
+    }
+
+    fn opening(&self) -> usize {
+        // Before the first line of a log the table is empty.
+        usize::from(self.trace.changed(0).is_empty()).min(self.last())
+    }
+
+    fn enqueue(&mut self, _line: &str, _at_ms: Option<u64>) -> Result<(), Diagnostic> {
+        refused()
+    }
+
+    fn run(&mut self, _limits: Limits) -> Result<Progress, Diagnostic> {
+        self.shown = self.last();
+        Ok(Progress::Quiet)
+    }
+
+    fn compute(&mut self, conditions: &[&str]) -> Result<(), Diagnostic> {
+        if conditions.is_empty() { Ok(()) } else { Err(Diagnostic::plain(NOT_COMPUTED)) }
+    }
+
+    fn watch(&mut self, words: Option<&str>) -> Result<(), Diagnostic> {
+        // All frames are there: none that is looked for can come.
+        words.map_or(Ok(()), |words| self.query(words).map(drop))
+    }
+
+    fn taken(&self) -> usize {
+        0
+    }
+
+    fn take_commands(&mut self) -> Vec<WorkerCommand> {
+        Vec::new()
+    }
+
+    fn answer(&mut self, _node: u16, _ticket: u32, _bytes: &[u8]) {}
+
+    fn failed(&mut self, _node: u16, _why: &str) {}
+
+    fn rest(&mut self) {}
+
+    fn notice(&mut self, words: &str) {
+        self.notices.push(words.to_owned());
+        let old = self.notices.len().saturating_sub(NOTICES_MAX);
+        self.notices.drain(..old);
+    }
+
+    fn begin(&mut self, job: Job) -> Result<(), Diagnostic> {
+        self.task = Some(match job {
+            Job::Search { words } => Task::Search { query: self.query(&words)?, next: 0, hits: Vec::new() },
+            Job::Chain => Task::Done(Found::Chain(format!("{:016x}", fingerprint_of(&self.text)))),
+            Job::Clients => Task::Done(Found::Calls(Vec::new())),
+            Job::Strike { .. } | Job::Compare { .. } => return refused(),
+        });
+        Ok(())
+    }
+
+    fn work(&mut self, frames_max: usize) -> Result<Poll<Found>, Diagnostic> {
+        match self.task.take().ok_or_else(|| Diagnostic::plain("There is nothing to go on with."))? {
+            Task::Done(found) => Ok(Poll::Ready(found)),
+            Task::Search { query, next, mut hits } => {
+                let end = next.saturating_add(frames_max).min(self.last() + 1);
+                let found = (next..end).filter(|frame| query.finds(&self.trace, *frame, &self.said(*frame)));
+                let hit = |frame| Hit { frame, time_ms: time_ms(frame) };
+                hits.extend(found.take(HITS_MAX - hits.len()).map(hit));
+                if end > self.last() || hits.len() == HITS_MAX {
+                    return Ok(Poll::Ready(Found::Frames(hits)));
+                }
+                self.task = Some(Task::Search { query, next: end, hits });
+                Ok(Poll::Pending)
+            }
+        }
+    }
+
+    fn give_up(&mut self) {
+        self.task = None;
+    }
+
+    fn rename(&mut self, branch: usize, name: &str) -> Result<(), Diagnostic> {
+        if branch != 0 {
+            return Err(Diagnostic::plain(ONE_BRANCH));
+        }
+        // It is a word on the page, and nothing of the run.
+        self.name = name.trim().chars().take(NAME_CHARS_MAX).collect();
+        Ok(())
+    }
+
+    fn script(&self) -> String {
+        self.text.clone()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn opened(text: &str) -> Box<dyn Lab> {
+        crate::testing::open(text, None, false).expect("it is a trace")
+    }
+
+    fn etcd() -> Box<dyn Lab> {
+        opened(include_str!("../../../tests/traces/raft-election.ndjson"))
+    }
+
+    #[test]
+    fn a_trace_is_walked_like_a_run() {
+        let mut lab = opened(include_str!("../../../tests/traces/token-lock.itf.json"));
+        assert_eq!((lab.status().frames, lab.status().keys), (4, 4));
+        lab.seek(2, None).expect("there is one branch");
+        let frame = lab.frame(None);
+        let lock = frame.rows.last().and_then(|row| row.cells.last()).expect("the world has a lock");
+        assert_eq!((&*lock.text, lock.was.as_deref(), lock.is_changed), ("free", Some("held"), true));
+        assert_eq!(
+            (lab.neighbour(-1, Unit::Key), lab.neighbour(9, Unit::All), lab.frame_at(3_500, Unit::All)),
+            (1, 4, 3)
+        );
+        let moments = lab.over_time(0, 10);
+        assert_eq!((moments.len(), moments[1].frame, moments[1].cells.len()), (4, 2, 3));
+    }
+
+    #[test]
+    fn whatever_would_change_a_trace_is_refused() {
+        let mut lab = etcd();
+        let mut why = vec![lab.enqueue("crash 1", None)];
+        why.extend([Job::Strike { frame: 1 }, Job::Compare { one: 0, other: 0 }].map(|job| lab.begin(job)));
+        assert!(why.iter().all(|why| why.as_ref().is_err_and(|error| error.message == REFUSED)), "{why:?}");
+        // A link gives the run the name that it had.
+        lab.rename(0, "mine").expect("a name changes nothing");
+        assert_eq!(lab.status().branches[0].name, "mine");
+        assert_eq!(lab.run(Limits { until_ms: 0, events_max: 1 }), Ok(Progress::Quiet));
+    }
+
+    #[test]
+    fn conditions_and_words_are_found_in_a_trace() {
+        let mut lab = etcd();
+        let mut found = |words: &str| match lab.complete(Job::Search { words: words.to_owned() }) {
+            Ok(Found::Frames(hits)) => hits.iter().map(|hit| hit.frame).collect::<Vec<_>>(),
+            other => panic!("{other:?}"),
+        };
+        assert_eq!(found("role some is leader"), [20]);
+        assert_eq!(found("role 3 is leader and term some > 1"), [20]);
+        assert_eq!(found("leads term"), [20]);
+        assert_eq!(found("mark leader and “leads”"), [20]);
+        assert_eq!(found("leads term and not nothing says this"), [20]);
+        assert!(found("leads term and not leads").is_empty() && found("not role some is leader") == [0]);
+        assert!(found("role 1 is leader").is_empty() && found("role everyone is follower").len() == 1);
+        assert!(lab.complete(Job::Search { words: " or ".to_owned() }).is_err());
+    }
+
+    #[test]
+    fn everyone_is_who_has_such_a_cell() {
+        let role = |a: &str, b: &str| format!(r##"{{"#map":[["a","{a}"],["b","{b}"]]}}"##);
+        let state = |a, b| format!(r#"{{"role":{},"log":{},"step":1}}"#, role(a, b), role("1", "2"));
+        let states = [state("follower", "leader"), state("follower", "follower")].join(",");
+        let mut lab = opened(&format!(r#"{{"vars":["role","log","step"],"states":[{states}]}}"#));
+        let rows: Vec<String> = lab.frame(None).rows.into_iter().map(|row| row.name).collect();
+        assert_eq!(rows.len(), 3, "what is of no node has a row: {rows:?}");
+        lab.begin(Job::Search { words: "role everyone is follower".to_owned() }).expect("it can be read");
+        assert_eq!(lab.work(1), Ok(Poll::Pending), "one state at a time");
+        let Ok(Poll::Ready(Found::Frames(hits))) = lab.work(1) else { panic!("it is done") };
+        assert_eq!(hits.iter().map(|hit| hit.frame).collect::<Vec<_>>(), [1]);
+    }
+
+    #[test]
+    fn each_column_has_an_id_of_its_own() {
+        let lab = opened(r#"{"vars":["N","n"],"states":[{"N":3,"n":0}]}"#);
+        assert_eq!(lab.setup().columns.iter().map(|column| column.id).collect::<Vec<_>>(), ["n", "n_"]);
+    }
+
+    #[test]
+    fn a_record_with_thousands_of_parts_is_refused_at_once() {
+        let part = |at: usize| format!(r##""f{at}":{{"#map":[["a",1],["b",2]]}}"##);
+        let record = format!("{{{}}}", (0..100).map(part).collect::<Vec<_>>().join(","));
+        let names: Vec<String> = (0..200).map(|at| format!("\"v{at}\"")).collect();
+        let values: Vec<String> = names.iter().map(|name| format!("{name}:{record}")).collect();
+        let text = format!(r#"{{"vars":[{}],"states":[{{{}}}]}}"#, names.join(","), values.join(","));
+        let error = crate::testing::open(&text, None, false).err().expect("it is too wide");
+        assert!(error.message.contains("more than 200"), "{error}");
+    }
+
+    #[test]
+    fn a_message_is_under_way_until_it_arrives() {
+        let mut lab = etcd();
+        assert_eq!(lab.setup().kinds[..3], ["MsgVote", "MsgVoteResp", "MsgAppResp"]);
+        let last = lab.status().frames;
+        lab.seek(last, None).expect("it is there");
+        let card = lab.messages(500).into_iter().find(|card| card.fate == "delivered").expect("one arrived");
+        lab.seek(card.sent_frame, None).expect("it is there");
+        let then = lab.messages(500).into_iter().find(|other| other.id == card.id).expect("it is sent");
+        assert_eq!((then.fate, then.fate_frame), ("in flight", None));
+        assert!(lab.frame(None).in_flight > 0);
+    }
+}

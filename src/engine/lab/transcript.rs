@@ -1,0 +1,128 @@
+//! Plays a scenario once, front to back, and returns its key frames or its notes as plain data.
+
+use super::frame::{Contents, contents, rows};
+use super::listing::{Filled, compare, fill_sheet};
+use super::words::{explain, mark_word};
+use crate::erased::Erased;
+use crate::model::Presentation;
+use crate::node::Answer;
+use crate::scenario::{Diagnostic, Scenario, play};
+use crate::view::{Listing, Row};
+
+/// The key frames of a run.
+pub struct KeyFrames {
+    /// The titles of the state table's columns.
+    pub columns: Vec<String>,
+    /// The first key frames, up to the limit.
+    pub frames: Vec<KeyFrame>,
+    /// How many key frames lie beyond the limit.
+    pub omitted: usize,
+}
+
+/// A key frame, compared with the key frame before it.
+pub struct KeyFrame {
+    /// The frame's number.
+    pub frame: usize,
+    /// Its time.
+    pub at_ms: u64,
+    /// The kind of its mark.
+    pub mark: &'static str,
+    /// What happened.
+    pub sentence: String,
+    /// The state table.
+    pub rows: Vec<Row>,
+    /// The sheets that changed.
+    pub sheets: Vec<SheetChange>,
+}
+
+/// A sheet in which at least one row changed.
+pub struct SheetChange {
+    /// The sheet's title.
+    pub title: String,
+    /// The titles of its columns.
+    pub columns: Vec<String>,
+    /// All its rows.
+    pub listing: Listing,
+}
+
+/// A note of a node, or its answer to a request.
+pub struct NoteLine {
+    /// The frame's number.
+    pub frame: usize,
+    /// Its time.
+    pub at_ms: u64,
+    /// The node's name.
+    pub node: String,
+    /// The note's kind, or `answer` and the request.
+    pub kind: String,
+    /// The note's explanation, or the answer.
+    pub text: String,
+}
+
+/// The first `limit` key frames of a scenario.
+///
+/// # Errors
+/// The scenario cannot be played.
+pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
+    let mut timeline = play::<Erased>(scenario, seed)?.timeline;
+    let keys = timeline.branch().keys().to_vec();
+    let (mut was, mut since) = (Contents::default(), 0);
+    let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
+    let mut frames = Vec::new();
+    for key in keys.iter().take(limit) {
+        timeline.seek(key.frame);
+        let world = timeline.world();
+        let mut sheets = Vec::new();
+        for (index, (sheet, was)) in sheets_were.iter_mut().enumerate() {
+            let now = fill_sheet(world, index, None, None);
+            let listing = compare(sheet.id, (key.frame, &now), (since, was));
+            if listing.changed > 0 {
+                let columns = sheet.columns.iter().map(|column| column.title.to_owned()).collect();
+                sheets.push(SheetChange { title: sheet.title.to_owned(), columns, listing });
+            }
+            *was = now;
+        }
+        let now = contents(world);
+        frames.push(KeyFrame {
+            frame: key.frame,
+            at_ms: key.at_ms,
+            mark: mark_word(key.kind),
+            sentence: timeline.step().map(|step| explain(step, world).0).unwrap_or_default(),
+            rows: rows(world, &now, &was, timeline.standings(), key.node),
+            sheets,
+        });
+        (was, since) = (now, key.frame);
+    }
+    let columns = scenario.info()?.columns.iter().map(|column| column.title.to_owned()).collect();
+    Ok(KeyFrames { columns, omitted: keys.len() - frames.len(), frames })
+}
+
+/// The first `limit` notes and answers of a scenario.
+///
+/// # Errors
+/// The scenario cannot be played.
+pub fn notes(scenario: &Scenario, seed: u64, limit: usize) -> Result<Vec<NoteLine>, Diagnostic> {
+    let mut timeline = play::<Erased>(scenario, seed)?.timeline;
+    let mut lines = Vec::new();
+    for frame in 1..=timeline.position().frame {
+        timeline.seek(frame);
+        let roster = timeline.world().roster();
+        let Some((step, node)) = timeline.step().and_then(|step| Some((step, step.node?))) else { continue };
+        let notes =
+            step.notes.iter().map(|note| (Erased::note_kind(note).to_owned(), Erased::explain(note, node, roster)));
+        let answers = step.replies.iter().map(|(request, answer)| {
+            let text = match answer {
+                Answer::Done(result) => result.clone(),
+                Answer::Refused(why) => format!("refused: {why}"),
+            };
+            (format!("answer {}", Erased::write_request(request, roster)), text)
+        });
+        for (kind, text) in notes.chain(answers) {
+            if lines.len() == limit {
+                return Ok(lines);
+            }
+            lines.push(NoteLine { frame, at_ms: step.at_ms, node: roster.name(node).to_owned(), kind, text });
+        }
+    }
+    Ok(lines)
+}

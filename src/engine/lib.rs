@@ -1,0 +1,18 @@
+//! The [`scenario`] language and the [`lab`], the object that a page or a terminal holds.
+//!
+//! Functions that read a script take a `Registry`, and a [`Scenario`](scenario::Scenario) keeps the registry that it
+//! was read with. This crate holds the only instantiation of the simulator and the checker for `Erased`, so they are
+//! compiled once for all protocols. Its generic functions also accept a typed protocol.
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::{collections, erased, info, model, module, node, registry, remote, view};
+use consensus_lab_check as check;
+use consensus_lab_history as history;
+use consensus_lab_sim::{network, schedule, timeline, world};
+use consensus_lab_trace as trace;
+
+pub mod lab;
+pub mod scenario;
+#[cfg(test)]
+mod testing;

@@ -1,0 +1,329 @@
+//! Action lines and actions: a line in a world comes in and its action goes out, and the other way round.
+
+use super::aliases::is_old_timer_word;
+use super::diagnostic::{Diagnostic, choices, quoted};
+use super::lexer::{Line, Word};
+use super::parsed_action::{EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
+use super::vocabulary::{NETWORK_KINDS, Vocabulary};
+use crate::collections::sort_by_key;
+use crate::model::Presentation;
+use crate::network::{Envelope, EnvelopeId, MessageKind, Payload, Trap, Treatment, Who, write_percent};
+use crate::node::{NodeId, Roster, write_duration_ms};
+use crate::world::{Action, CrashCause, Status, World};
+
+/// Reads one action line of a script, as typed or clicked in a page: what it would do in this world, now.
+///
+/// A line is one action. A node that is spawned so is configured with itself and all nodes that have not left.
+///
+/// # Errors
+/// A line that is no action, or one about something that is not there.
+pub fn read_line<P: Presentation>(world: &World<P>, line: &str) -> Result<Action<P>, Diagnostic> {
+    if line.len() > super::LINE_BYTES_MAX {
+        return Err(Diagnostic::plain(format!("A line has at most {} bytes.", super::LINE_BYTES_MAX)));
+    }
+    if line.trim().contains(['\n', '\r']) {
+        return Err(Diagnostic::plain("Expected one line and not several: give them one after the other."));
+    }
+    let Some(line) = Line::cut(None, line) else {
+        return Err(Diagnostic::plain("The line is empty: expected an action, like: crash NODE"));
+    };
+    if let Some(at) = line.words.first().filter(|word| word.text == "at") {
+        return Err(line.diagnose(Some(*at), "This happens now: remove “at …”."));
+    }
+    let vocabulary = Vocabulary::of(&P::info(world.rules()));
+    let known = Known { vocabulary: &vocabulary, roster: world.roster() };
+    let parsed = known.parse_action(&mut line.reader())?;
+    resolve(world, &line, parsed)
+}
+
+/// The action that a parsed one comes to in a world.
+fn resolve<P: Presentation>(
+    world: &World<P>,
+    line: &Line<'_>,
+    parsed: ParsedAction<'_>,
+) -> Result<Action<P>, Diagnostic> {
+    Ok(match parsed {
+        ParsedAction::Spawn { name, contact } => {
+            world.roster().check(name.text).map_err(|error| line.diagnose(Some(name), error.to_string()))?;
+            Action::Spawn { name: name.text.to_owned(), contact, cluster: present(world) }
+        }
+        ParsedAction::Machine(what, node) => match what {
+            MachineVerb::Leave => Action::Leave { node },
+            MachineVerb::Wipe => Action::Wipe { node },
+            MachineVerb::Pause => Action::Pause { node },
+            MachineVerb::Resume => Action::Resume { node },
+            MachineVerb::Flush => Action::Flush { node },
+            MachineVerb::Spare => Action::Spare { node },
+        },
+        ParsedAction::Crash(node, cause) => Action::Crash { node, cause },
+        ParsedAction::CrashAfter { node, envelopes } => Action::CrashAfter { node, envelopes },
+        ParsedAction::Restart { node, contact: None, is_truncated: false } => Action::Restart { node },
+        ParsedAction::Restart { node, contact, is_truncated } => Action::Start { node, contact, is_truncated },
+        ParsedAction::Corrupt { node, nth } => Action::Corrupt { node, nth },
+        ParsedAction::Disk { node, latency_ms } => Action::Disk { node, latency_ms },
+        ParsedAction::Clock { node, speed } => Action::Clock { node, speed },
+        ParsedAction::Trap { what, kind, link: (from, to), nth } => {
+            Action::Trap { trap: Trap { what, kind: kind_called(world, line, kind)?, from, to, nth } }
+        }
+        ParsedAction::Untrap { kind, link } => Action::Untrap { kind: kind_called(world, line, kind)?, link },
+        ParsedAction::Link { links, settings } => Action::Link { links, settings },
+        ParsedAction::ParamAt { node, setting } => Action::ParamAt { node, setting },
+        ParsedAction::Chaos { chaos, seed, for_ms } => Action::Chaos { chaos, seed, for_ms },
+        ParsedAction::Calm => Action::Calm,
+        ParsedAction::Cut(links) => Action::Cut { links },
+        ParsedAction::Heal(links) => Action::Heal { links },
+        ParsedAction::Partition(groups) => Action::Partition { groups },
+        ParsedAction::Merge => Action::Merge,
+        ParsedAction::Envelope { what, kind, link, nth } => {
+            let envelope = find_envelope(world, line, kind, link, nth)?;
+            match what {
+                EnvelopeVerb::Drop => Action::Drop { envelope },
+                EnvelopeVerb::Duplicate => Action::Duplicate { envelope },
+                EnvelopeVerb::Deliver => Action::Deliver { envelope },
+                EnvelopeVerb::Delay { by_ms } => Action::Delay { envelope, by_ms },
+            }
+        }
+        ParsedAction::Timer { what, timer, node } => {
+            let timer = find_timer(world, line, timer, node)?;
+            match what {
+                TimerVerb::Force => Action::Fire { node, timer },
+                TimerVerb::Hold => Action::Hold { node, timer },
+                TimerVerb::Release => Action::Release { node, timer },
+            }
+        }
+        ParsedAction::Switch { rule, on } => Action::Switch { rule, on },
+        ParsedAction::Param { id, value } => Action::Param { id, value },
+        ParsedAction::Network { id, value } => Action::Network { id, value },
+        ParsedAction::Request { words, node } => {
+            let request = P::read_request(world.rules(), &words, world.roster());
+            Action::Request { node, request: request.map_err(|message| line.diagnose(None, message))? }
+        }
+    })
+}
+
+/// The kind of message that a word of a line names.
+fn kind_called<P: Presentation>(
+    world: &World<P>,
+    line: &Line<'_>,
+    word: Word<'_>,
+) -> Result<MessageKind<P::Message>, Diagnostic> {
+    let all = P::info(world.rules()).kinds.iter().chain(&NETWORK_KINDS);
+    let word_of = all.copied().find(|kind| *kind == word.text);
+    let word_of =
+        word_of.ok_or_else(|| line.diagnose(Some(word), format!("There is no message {}.", quoted(word.text))));
+    Ok(MessageKind { word: word_of?, of: P::kind })
+}
+
+/// The line that says this action in the world before it, so that [`read_line`] gives it again.
+pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> String {
+    let roster = &**world.roster();
+    let name = |node: &NodeId| roster.name(*node).to_owned();
+    let envelope = |verb: &str, id: EnvelopeId, by: &str| match world.network().envelope(id) {
+        Some(envelope) => format!("{verb} {}", envelope_words(world, envelope, by)),
+        None => format!("{verb} ?"),
+    };
+    let timer = |verb: &str, node: &NodeId, timer: &P::Timer| {
+        format!("{verb} {} at {}", P::timer_word(timer, roster), name(node))
+    };
+    match action {
+        Action::Deliver { envelope: id } => envelope("deliver", *id, ""),
+        Action::Drop { envelope: id } => envelope("drop", *id, ""),
+        Action::Duplicate { envelope: id } => envelope("duplicate", *id, ""),
+        Action::Delay { envelope: id, by_ms } => envelope("delay", *id, &format!(" by {}", write_duration_ms(*by_ms))),
+        Action::Fire { node, timer: id } => timer("force", node, id),
+        Action::Hold { node, timer: id } => timer("hold", node, id),
+        Action::Release { node, timer: id } => timer("release", node, id),
+        Action::Request { node, request } => format!("{} at {}", P::write_request(request, roster), name(node)),
+        Action::Pause { node } => format!("pause {}", name(node)),
+        Action::Resume { node } => format!("resume {}", name(node)),
+        Action::Crash { node, cause } => format!("crash {}{}", name(node), cause_words(*cause)),
+        Action::CrashAfter { node, envelopes: 1 } => format!("crash {} after 1 message", name(node)),
+        Action::CrashAfter { node, envelopes } => format!("crash {} after {envelopes} messages", name(node)),
+        Action::Start { node, contact, is_truncated } => {
+            let truncated = if *is_truncated { " truncated" } else { "" };
+            let through = contact.map_or_else(String::new, |contact| format!(" through {}", roster.name(contact)));
+            format!("restart {}{truncated}{through}", name(node))
+        }
+        Action::Corrupt { node, nth: 1 } => format!("corrupt {}", name(node)),
+        Action::Corrupt { node, nth } => format!("corrupt {} nth {nth}", name(node)),
+        Action::Flush { node } => format!("flush {}", name(node)),
+        Action::Spare { node } => format!("spare {}", name(node)),
+        Action::Disk { node, latency_ms } => {
+            let at = node.map_or_else(String::new, |node| format!(" at {}", roster.name(node)));
+            match latency_ms {
+                Some(latency_ms) => format!("disk latency={}{at}", write_duration_ms(*latency_ms)),
+                None => format!("disk default{at}"),
+            }
+        }
+        Action::Clock { node, speed } => format!("clock {} {}", name(node), write_percent(*speed)),
+        Action::Trap { trap } => trap_words(trap, roster),
+        Action::Untrap { kind, link } => format!("pass every {} {}", kind.word, any_link_words(*link, roster)),
+        Action::Link { links, settings } => {
+            let settings = settings.iter().map(|(id, value)| format!("{id}={value}")).collect::<Vec<_>>().join(" ");
+            let settings = if settings.is_empty() { "default" } else { settings.as_str() };
+            format!("link {} {settings}", links_words(links, roster))
+        }
+        Action::ParamAt { node, setting: Some((id, value)) } => format!("param {id}={value} at {}", name(node)),
+        Action::ParamAt { node, setting: None } => format!("param default at {}", name(node)),
+        Action::Chaos { chaos, seed, for_ms } => {
+            let settings = chaos.settings().into_iter().map(|(id, value)| format!(" {id}={value}")).collect::<String>();
+            format!("chaos seed={seed}{settings} for {}", write_duration_ms(*for_ms))
+        }
+        Action::Calm => "calm".to_owned(),
+        // What chance will do is in its dice; no line brings it forward.
+        Action::Befall => "befall".to_owned(),
+        Action::Restart { node } => format!("restart {}", name(node)),
+        Action::Wipe { node } => format!("wipe {}", name(node)),
+        Action::Leave { node } => format!("leave {}", name(node)),
+        Action::Spawn { name: new, contact: Some(contact), .. } => format!("spawn {new} through {}", name(contact)),
+        Action::Spawn { name: new, contact: None, .. } => format!("spawn {new}"),
+        Action::Cut { links } => format!("cut {}", links_words(links, roster)),
+        Action::Heal { links } => format!("heal {}", links_words(links, roster)),
+        Action::Partition { groups } => {
+            let group = |nodes: &Vec<NodeId>| nodes.iter().map(name).collect::<Vec<_>>().join(" ");
+            format!("partition {}", groups.iter().map(group).collect::<Vec<_>>().join(" | "))
+        }
+        Action::Merge => "merge".to_owned(),
+        Action::Switch { rule, on } => {
+            let id = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.id);
+            format!("rule {id} {}", if *on { "on" } else { "off" })
+        }
+        Action::Param { id, value } => format!("param {id}={value}"),
+        Action::Network { id, value } => format!("network {id}={value}"),
+        _ => unreachable!("every action has a script line"),
+    }
+}
+
+/// What else a crash takes, behind the name of the node.
+fn cause_words(cause: CrashCause) -> String {
+    let counted =
+        |count: u32, one: &str, many: &str| format!(" losing {count} {}", if count == 1 { one } else { many });
+    match cause {
+        CrashCause::Ordered | CrashCause::WorkerFailed => String::new(),
+        CrashCause::LosingWrites(count) => counted(count, "write", "writes"),
+        CrashCause::LosingFlushes(count) => counted(count, "flush", "flushes"),
+        CrashCause::Tearing => " tearing a flush".to_owned(),
+    }
+}
+
+/// A trap as a script sets it.
+pub fn trap_words<M>(trap: &Trap<M>, roster: &Roster) -> String {
+    let (verb, by) = match trap.what {
+        Treatment::Drop => ("drop", String::new()),
+        Treatment::Duplicate => ("duplicate", String::new()),
+        Treatment::Delay { by_ms } => ("delay", format!(" by {}", write_duration_ms(by_ms))),
+    };
+    let link = any_link_words((trap.from, trap.to), roster);
+    match trap.nth {
+        None => format!("{verb} every {} {link}{by}", trap.kind.word),
+        Some(1) => format!("{verb} next {} {link}{by}", trap.kind.word),
+        Some(nth) => format!("{verb} next {} {link}{by} nth {nth}", trap.kind.word),
+    }
+}
+
+fn any_link_words((from, to): (Who, Who), roster: &Roster) -> String {
+    let end = |who: Who| who.map_or("any", |node| roster.name(node));
+    format!("{} -> {}", end(from), end(to))
+}
+
+/// A message under way as a script names it: its kind, its link and, if it is not the first such, its place.
+pub fn write_envelope<P: Presentation>(world: &World<P>, envelope: &Envelope<P::Message>) -> String {
+    envelope_words(world, envelope, "")
+}
+
+fn envelope_words<P: Presentation>(world: &World<P>, envelope: &Envelope<P::Message>, by: &str) -> String {
+    let kind = envelope_kind::<P>(envelope);
+    let like = envelopes_like(world, kind, (envelope.from, envelope.to));
+    let nth = match like.iter().position(|other| *other == envelope.id) {
+        None | Some(0) => String::new(),
+        Some(place) => format!(" nth {}", place + 1),
+    };
+    let roster = world.roster();
+    format!("{kind} {} -> {}{by}{nth}", roster.name(envelope.from), roster.name(envelope.to))
+}
+
+/// The kind of a message as scripts call it.
+pub fn envelope_kind<P: Presentation>(envelope: &Envelope<P::Message>) -> &'static str {
+    match &envelope.content {
+        Payload::Message(message) => P::kind(message),
+        other => other.word(),
+    }
+}
+
+/// The nodes that have not left. A node that comes later is not among those with which it is configured: they have to
+/// take it in.
+fn present<P: Presentation>(world: &World<P>) -> Vec<NodeId> {
+    world.machines().filter(|(_, machine)| machine.status() != Status::Left).map(|(node, _)| node).collect()
+}
+
+/// The messages of a kind on a link, in the order in which they fall due.
+fn envelopes_like<P: Presentation>(world: &World<P>, kind: &str, link: (NodeId, NodeId)) -> Vec<EnvelopeId> {
+    let is_like =
+        |envelope: &&Envelope<P::Message>| (envelope.from, envelope.to) == link && envelope_kind::<P>(envelope) == kind;
+    let mut found: Vec<(u64, EnvelopeId)> =
+        world.network().envelopes().filter(is_like).map(|envelope| (envelope.due_ms, envelope.id)).collect();
+    sort_by_key(&mut found, |envelope| *envelope);
+    found.into_iter().map(|(_, id)| id).collect()
+}
+
+fn find_envelope<P: Presentation>(
+    world: &World<P>,
+    line: &Line<'_>,
+    kind: Word<'_>,
+    link: (NodeId, NodeId),
+    nth: usize,
+) -> Result<EnvelopeId, Diagnostic> {
+    let like = envelopes_like(world, kind.text, link);
+    like.get(nth - 1).copied().ok_or_else(|| {
+        let (from, to) = (world.roster().name(link.0), world.roster().name(link.1));
+        let under_way = match like.len() {
+            0 => format!("No {} is in flight from {from} to {to}.", kind.text),
+            1 => format!("Only one {} is in flight from {from} to {to}.", kind.text),
+            count => format!("Only {count} {} are in flight from {from} to {to}.", kind.text),
+        };
+        line.diagnose(Some(kind), under_way)
+    })
+}
+
+fn find_timer<P: Presentation>(
+    world: &World<P>,
+    line: &Line<'_>,
+    word: Word<'_>,
+    node: NodeId,
+) -> Result<P::Timer, Diagnostic> {
+    let roster = world.roster();
+    let timers = world.machine(node).into_iter().flat_map(|machine| machine.alarms().map(|(timer, _)| timer));
+    let timers: Vec<(P::Timer, String)> = timers.map(|timer| (timer.clone(), P::timer_word(&timer, roster))).collect();
+    let key = P::info(world.rules()).key;
+    let is_meant = |name: &str| name == word.text || is_old_timer_word(key, word.text, name);
+    if let Some((timer, _)) = timers.iter().find(|(_, name)| is_meant(name)) {
+        return Ok(timer.clone());
+    }
+    let names = || timers.iter().map(|(_, name)| name.as_str());
+    let (name, timer) = (roster.name(node), quoted(word.text));
+    let message = if timers.is_empty() {
+        format!("No timer of {name} is running, so there is no {timer}.")
+    } else {
+        format!("No timer {timer} of {name} is running: expected {}.", choices(names()))
+    };
+    Err(line.wrong(word, message, names()))
+}
+
+/// Links as a script writes them: `b` for all links of a node, `b - c` for both ways, `b -> c` for one.
+fn links_words(links: &[(NodeId, NodeId)], roster: &Roster) -> String {
+    if let Some((one, _)) = links.first() {
+        let mut all = roster.ids().filter(|other| other != one).flat_map(|other| [(*one, other), (other, *one)]);
+        if links.len() > 2 && links.iter().all(|link| all.next() == Some(*link)) && all.next().is_none() {
+            return roster.name(*one).to_owned();
+        }
+    }
+    let mut words = Vec::new();
+    let mut left = links;
+    while let [(from, to), rest @ ..] = left {
+        let is_both_ways = rest.first() == Some(&(*to, *from));
+        let sign = if is_both_ways { "-" } else { "->" };
+        words.push(format!("{} {sign} {}", roster.name(*from), roster.name(*to)));
+        left = if is_both_ways { &rest[1..] } else { rest };
+    }
+    words.join(" ")
+}

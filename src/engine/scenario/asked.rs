@@ -1,0 +1,185 @@
+//! What a script asks of a search: its lines `check` and `ask` and what it expects of them come in, [`CheckLines`]
+//! beside the scenario at whose end the search begins go out.
+//!
+//! ```text
+//! check      property election_safety timers 3 crashes 1   # of all that can happen from the end of the run
+//! ask        write x=1                                     # what clients ask, where the scope has requests
+//! expect     shortest 8                                    # or none
+//! ```
+//!
+//! With lines `reach role a is leader` the search looks for a run after which all of that is so, and not for one that
+//! breaks something.
+
+use super::diagnostic::{Diagnostic, choices, quoted};
+use super::grammar::read_with;
+use super::lexer::{Line, Reader};
+use super::plan::Scenario;
+use super::vocabulary::Vocabulary;
+use crate::registry::Registry;
+
+/// What a script asks of a search.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CheckLines {
+    /// The ids of the properties; none for all that must always hold.
+    pub properties: Vec<String>,
+    /// How many steps of each kind a schedule may have, by the word for it.
+    pub steps: Vec<(String, u8)>,
+    /// What clients ask, without the node that is asked.
+    pub requests: Vec<String>,
+    /// What must be so at once in the run that is searched for, in the words behind `expect`.
+    pub reach: Vec<String>,
+    /// What the search is expected to find.
+    pub expected: Option<Shortest>,
+}
+
+/// What a script expects a search to find.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shortest {
+    /// The shortest schedule that breaks a property has so many lines.
+    Lines(u32),
+    /// There is none.
+    None,
+}
+
+/// Reads a script with what it asks of a search; `None` for a script that asks nothing. `steps`: the words for what a
+/// scope counts.
+///
+/// # Errors
+/// The first thing that is wrong, with its line and column.
+pub fn read_asked_with(
+    registry: &Registry,
+    text: &str,
+    steps: &[&str],
+) -> Result<(Scenario, Option<CheckLines>), Diagnostic> {
+    let lines: Vec<(u32, &str)> = (1..).zip(text.lines()).collect();
+    let cut =
+        |(number, text): &(u32, &'_ str)| Line::cut(Some(*number), text).map(|line| line.words[0].text.to_owned());
+    if !lines.iter().any(|line| cut(line).as_deref() == Some("check")) {
+        return Ok((read_with(registry, text, None)?, None));
+    }
+    // The lines keep their numbers: what is no scenario's becomes an empty line.
+    let (mut rest, mut mine) = (String::new(), Vec::new());
+    for (number, text) in lines {
+        let line = Line::cut(Some(number), text).filter(is_asked);
+        if line.is_none() {
+            rest.push_str(text);
+        }
+        rest.push('\n');
+        mine.extend(line);
+    }
+    let scenario = read_with(registry, &rest, None)?;
+    let vocabulary = Vocabulary::of(scenario.info()?);
+    let mut asked = CheckLines::default();
+    let mut checks = 0;
+    for line in &mine {
+        let mut words = line.reader();
+        match words.word("a line")?.text {
+            "check" if checks > 0 => return Err(line.diagnose(None, "An earlier line already sets the check.")),
+            "check" => {
+                checks += 1;
+                read_scope(&mut words, &vocabulary, steps, &mut asked)?;
+            }
+            "ask" => {
+                words.clone().word("what a client asks, like: write x=1")?;
+                asked.requests.push(words.text().to_owned());
+            }
+            "reach" => {
+                words.clone().word("what nodes show, like: role a is leader")?;
+                asked.reach.push(words.text().to_owned());
+            }
+            _ if asked.expected.is_some() => return Err(line.diagnose(None, "Two lines say what the search finds.")),
+            _ => asked.expected = Some(read_expected(&mut words)?),
+        }
+    }
+    Ok((scenario, Some(asked)))
+}
+
+/// Whether a line is about the search and not about the run.
+fn is_asked(line: &Line<'_>) -> bool {
+    let words: Vec<&str> = line.words.iter().map(|word| word.text).collect();
+    matches!(words.as_slice(), ["check" | "ask" | "reach", ..] | ["expect", "shortest", ..] | ["expect", "none"])
+}
+
+fn read_scope(
+    words: &mut Reader<'_, '_>,
+    vocabulary: &Vocabulary,
+    steps: &[&str],
+    asked: &mut CheckLines,
+) -> Result<(), Diagnostic> {
+    let line = words.line;
+    while let Some(word) = words.peek() {
+        words.word("a step")?;
+        if word.text == "property" {
+            let id = words.word("the id of a property")?;
+            let properties = || vocabulary.properties.iter().copied();
+            if !properties().any(|property| property == id.text) {
+                let message = format!("There is no property {}: expected {}.", quoted(id.text), choices(properties()));
+                return Err(line.wrong(id, message, properties()));
+            }
+            asked.properties.push(id.text.to_owned());
+        } else if steps.contains(&word.text) {
+            let count = words.word("how many")?;
+            let bad = || line.diagnose(Some(count), format!("{} is no number of {}.", quoted(count.text), word.text));
+            asked.steps.push((word.text.to_owned(), count.text.parse().map_err(|_| bad())?));
+        } else {
+            let right = || steps.iter().copied().chain(["property"]);
+            let message = format!("A search does not know {}: expected {}.", quoted(word.text), choices(right()));
+            return Err(line.wrong(word, message, right()));
+        }
+    }
+    Ok(())
+}
+
+fn read_expected(words: &mut Reader<'_, '_>) -> Result<Shortest, Diagnostic> {
+    let line = words.line;
+    let expected = if words.take("none") {
+        Shortest::None
+    } else {
+        words.must("shortest")?;
+        let count = words.word("a number of lines")?;
+        let bad = || line.diagnose(Some(count), format!("{} is no number of lines.", quoted(count.text)));
+        Shortest::Lines(count.text.parse().map_err(|_| bad())?)
+    };
+    words.end()?;
+    Ok(expected)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{read_asked, registry};
+
+    const STEPS: [&str; 2] = ["timers", "crashes"];
+
+    fn diagnostic(lines: &str) -> String {
+        let text = format!("protocol {}\nnodes b c\nrun 1s\n{lines}", registry().cards()[0].module.protocol);
+        read_asked(&text, &STEPS).expect_err("something is wrong").to_string()
+    }
+
+    #[test]
+    fn a_script_asks_a_search_beside_what_it_plays() {
+        let protocol = registry().cards()[0].module.protocol;
+        let text =
+            format!("protocol {protocol}\ncheck timers 3 crashes 1\nnodes b c\nask write x=1\nexpect shortest 8\n");
+        let (scenario, asked) = read_asked(&text, &STEPS).expect("the script is right");
+        assert_eq!(scenario.expectations, []);
+        let steps = vec![("timers".to_owned(), 3), ("crashes".to_owned(), 1)];
+        let requests = vec!["write x=1".to_owned()];
+        let expected = Some(Shortest::Lines(8));
+        assert_eq!(asked, Some(CheckLines { steps, requests, expected, ..CheckLines::default() }));
+        assert_eq!(read_asked(&format!("protocol {protocol}\nnodes b\n"), &STEPS).map(|(_, asked)| asked), Ok(None));
+    }
+
+    #[test]
+    fn what_a_search_does_not_know_is_refused_with_its_place() {
+        let wrong = diagnostic("check timer 3");
+        assert!(wrong.starts_with("Line 4, column 7: A search does not know “timer”"), "{wrong}");
+        assert!(wrong.ends_with("Did you mean “timers”?"), "{wrong}");
+        assert_eq!(diagnostic("check timers x"), "Line 4, column 14: “x” is no number of timers.");
+        assert!(diagnostic("check timers").contains("Something is missing"));
+        assert!(diagnostic("check property one_hots").contains("There is no property “one_hots”"));
+        assert!(diagnostic("check timers 1\nexpect shortest").contains("Line 5"));
+        assert!(diagnostic("check timers 1\ncheck timers 2").contains("An earlier line already sets the check."));
+        assert!(diagnostic("check timers 1\nnoeds b").starts_with("Line 5, column 1: No line starts with “noeds”"));
+    }
+}

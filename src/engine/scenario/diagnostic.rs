@@ -1,0 +1,183 @@
+//! What is wrong with a text: where, what was expected, and the nearest right word.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use crate::module::Module;
+use crate::registry::Registry;
+
+/// What was wrong with a script, a line or a link. Nothing was run or changed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub struct Diagnostic {
+    /// A sentence: what is wrong and what to write instead.
+    pub message: String,
+    /// The line of the script, from 1; `None` for a line that stands alone.
+    pub line: Option<u32>,
+    /// The character of the line at which it went wrong, from 1.
+    pub column: Option<u32>,
+    /// The character behind the last one that is wrong.
+    pub to: Option<u32>,
+    /// What was probably meant, in place of what stands from `column` to `to`.
+    pub nearest: Option<String>,
+    /// The script can be run, but it may not do what was meant.
+    pub is_warning: bool,
+}
+
+impl Diagnostic {
+    /// A diagnostic about a text as a whole.
+    pub fn plain(message: impl Into<String>) -> Self {
+        Self { message: message.into(), ..Self::default() }
+    }
+
+    /// A diagnostic about a whole line of a script.
+    pub fn at_line(line: u32, message: impl Into<String>) -> Self {
+        Self { line: Some(line), ..Self::plain(message) }
+    }
+
+    /// This build does not have the module that a script names.
+    pub fn absent(module: &Module) -> Self {
+        Self::plain(format!("The protocol {} is not in this build.", quoted(&module.words())))
+    }
+
+    /// As [`absent`](Self::absent), with a list of the modules that the registry does have.
+    pub fn absent_from(registry: &Registry, module: &Module) -> Self {
+        let here: Vec<String> = registry.cards().iter().map(|card| card.module.words()).collect();
+        let (what, here) = (quoted(&module.words()), choices(here.iter().map(String::as_str)));
+        Self::plain(format!("The protocol {what} is not in this build, which has {here}."))
+    }
+}
+
+impl fmt::Display for Diagnostic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.line, self.column) {
+            (Some(line), Some(column)) => write!(f, "Line {line}, column {column}: ")?,
+            (Some(line), None) => write!(f, "Line {line}: ")?,
+            (None, Some(column)) => write!(f, "Column {column}: ")?,
+            (None, None) => {}
+        }
+        f.write_str(&self.message)?;
+        match &self.nearest {
+            Some(nearest) => write!(f, " Did you mean “{nearest}”?"),
+            None => Ok(()),
+        }
+    }
+}
+
+impl std::error::Error for Diagnostic {}
+
+/// What was found wrong while a text is read. The reader goes on behind a mistake, until there are so many.
+pub(super) struct Mistakes {
+    pub found: Vec<Diagnostic>,
+    max: usize,
+}
+
+impl Mistakes {
+    /// None yet.
+    pub fn up_to(max: usize) -> Self {
+        Self { found: Vec::new(), max }
+    }
+
+    /// Whether nobody wants to hear of more.
+    pub fn is_full(&self) -> bool {
+        self.found.len() >= self.max
+    }
+
+    /// Notes a mistake. A line may be read more than once: each is told once.
+    pub fn push(&mut self, mistake: Diagnostic) {
+        if !self.is_full() && !self.found.contains(&mistake) {
+            self.found.push(mistake);
+        }
+    }
+
+    /// What was read, if it could be.
+    pub fn note<T>(&mut self, read: Result<T, Diagnostic>) -> Option<T> {
+        read.map_err(|mistake| self.push(mistake)).ok()
+    }
+}
+
+/// The most characters of a wrong word that a message repeats.
+const QUOTED_CHARS_MAX: usize = 40;
+
+/// A word in quotation marks, cut where it is long.
+pub(super) fn quoted(word: &str) -> String {
+    quoted_up_to(word, QUOTED_CHARS_MAX)
+}
+
+fn quoted_up_to(word: &str, chars_max: usize) -> String {
+    match word.char_indices().nth(chars_max) {
+        None => format!("“{word}”"),
+        Some((end, _)) => format!("“{}…”", &word[..end]),
+    }
+}
+
+/// The most characters of a cell or an answer that a judgement repeats: as much as one compares by eye.
+const SHOWN_CHARS_MAX: usize = 400;
+
+/// What a node shows or says, in quotation marks, cut where nobody reads on.
+pub(super) fn shown_text(text: &str) -> String {
+    quoted_up_to(text, SHOWN_CHARS_MAX)
+}
+
+/// The right word that is nearest to a wrong one, if one is near: at most a third of its letters are wrong, or one. A
+/// word that is right in itself, and something else is wrong with it, has none.
+pub(super) fn nearest<'a>(wrong: &str, right: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    nearest_word(wrong, &right.into_iter().collect::<Vec<_>>())
+}
+
+/// Suggests the word of `right` that `wrong` is probably a misspelling of.
+pub fn nearest_word(wrong: &str, right: &[&str]) -> Option<String> {
+    let length = wrong.chars().count();
+    if length > QUOTED_CHARS_MAX || right.contains(&wrong) {
+        return None;
+    }
+    let lower = wrong.to_ascii_lowercase();
+    let far = |word: &str| strsim::osa_distance(&lower, &word.to_ascii_lowercase());
+    let nearest = right.iter().min_by_key(|word| far(word))?;
+    let longer = length.max(nearest.chars().count());
+    let is_near = far(nearest) < longer && far(nearest) <= 1.max(longer / 3);
+    is_near.then(|| (*nearest).to_owned())
+}
+
+/// Words as a list for a sentence: `a, b or c`. Long lists are cut.
+pub(super) fn choices<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
+    list_of(words.into_iter().collect())
+}
+
+fn list_of(mut words: Vec<&str>) -> String {
+    const SHOWN_MAX: usize = 16;
+    if words.len() > SHOWN_MAX {
+        words.truncate(SHOWN_MAX);
+        return format!("{} and others", words.join(", "));
+    }
+    match words.split_last() {
+        None => "nothing".to_owned(),
+        Some((last, [])) => (*last).to_owned(),
+        Some((last, rest)) => format!("{} or {last}", rest.join(", ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_far_from_all_has_no_nearest() {
+        assert_eq!(nearest("laeve", ["leave", "crash"]), Some("leave".into()));
+        assert_eq!(nearest("WC_PNIG", ["WC_PING", "WC_PEERS"]), Some("WC_PING".into()));
+        assert_eq!(nearest("aicha", ["Aïcha", "Michel"]), Some("Aïcha".into()));
+        assert_eq!(nearest("banana", ["leave", "crash"]), None);
+        assert_eq!(nearest("x", ["b"]), None);
+        assert_eq!(nearest("x", []), None);
+    }
+
+    #[test]
+    fn long_lists_and_long_words_are_cut() {
+        assert_eq!(choices(["a", "b", "c"]), "a, b or c");
+        assert_eq!(choices([]), "nothing");
+        assert!(choices(std::iter::repeat_n("x", 1_000)).ends_with("x, x and others"));
+        assert!(quoted(&"é".repeat(10_000)).chars().count() < 50);
+    }
+}

@@ -1,0 +1,678 @@
+//! The script: a text comes in, a [`Scenario`] in which everything is checked goes out, or the first diagnostic.
+
+use super::chosen::{absent, chosen};
+use super::diagnostic::{Diagnostic, Mistakes, quoted};
+use super::expectation::{EXPECTATIONS_MAX, Expectation, TO_BREAK};
+use super::lexer::{Line, Reader, Word};
+use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, time_ms};
+use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
+use super::switches::{is_on, read_switches};
+use super::vocabulary::Vocabulary;
+use super::{LINES_MAX, TEXT_BYTES_MAX};
+use crate::collections::{SortedMap, SortedSet, sort_by_key};
+use crate::module::Transport;
+use crate::node::{Roster, write_duration_ms};
+use crate::registry::Registry;
+
+/// The time between the starts of two nodes, where the script says nothing else.
+const SPACING_MS: u64 = 100;
+
+/// The lines that a script has at most once, each with what it says.
+pub(super) const HEADS: [(&str, &str); 11] = [
+    ("title", "What the page’s menu shows"),
+    ("protocol", "What the nodes run"),
+    ("transport", "What carries their messages"),
+    ("nodes", "The first nodes, in the order of their starts"),
+    ("spacing", "The time between two starts"),
+    ("params", "Settings of the protocol"),
+    ("rules", "Which of its rules are on"),
+    ("network", "How messages travel"),
+    ("seed", "The number from which all chance is drawn"),
+    ("run", "When the run ends"),
+    ("verdict", "How it is to end: it holds, or it is broken"),
+];
+
+/// The lines that a script has as often as it wants.
+pub(super) const OTHERS: [(&str, &str); 2] =
+    [("at", "What is done at a time or a frame"), ("expect", "What should be so")];
+
+/// Reads a script and checks it. Nothing is run. `over` replaces the transport that the script names.
+///
+/// # Errors
+/// The first error, with its line and column.
+pub fn read_with(registry: &Registry, text: &str, over: Option<Transport>) -> Result<Scenario, Diagnostic> {
+    read_from(registry, text, over, &|module| registry.info(module).map(Vocabulary::of))
+}
+
+/// Reads a script whose words come from elsewhere, by the keys of modules.
+fn read_from(
+    registry: &Registry,
+    text: &str,
+    over: Option<Transport>,
+    fetch: &dyn Fn(&str) -> Option<Vocabulary>,
+) -> Result<Scenario, Diagnostic> {
+    let mut mistakes = Mistakes::up_to(1);
+    let scenario = Draft::cut(text, &mut mistakes).and_then(|draft| draft.read(registry, over, fetch, &mut mistakes));
+    match mistakes.found.pop() {
+        Some(first) => Err(first),
+        None => Ok(scenario.expect("a script without a mistake is read")),
+    }
+}
+
+/// A node of the `nodes` line.
+#[derive(Clone, Copy)]
+struct First<'a> {
+    name: Word<'a>,
+    /// It stands in parentheses: it belongs to its network, and starts where another line says so, if one does.
+    waits: bool,
+}
+
+/// The lines of a script in their kinds.
+pub(super) struct Draft<'a> {
+    heads: SortedMap<&'static str, Line<'a>>,
+    plan: Vec<Line<'a>>,
+    expects: Vec<Line<'a>>,
+    last_line: u32,
+}
+
+impl<'a> Draft<'a> {
+    /// Sorts the lines of a text; `None` for one that is too long to be read.
+    pub fn cut(text: &'a str, mistakes: &mut Mistakes) -> Option<Self> {
+        if text.len() > TEXT_BYTES_MAX {
+            let message = format!("The script is too long: it has at most {} KiB.", TEXT_BYTES_MAX >> 10);
+            mistakes.push(Diagnostic::plain(message));
+            return None;
+        }
+        let mut draft = Self { heads: SortedMap::new(), plan: Vec::new(), expects: Vec::new(), last_line: 1 };
+        for (number, text) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
+            if number > LINES_MAX {
+                mistakes.push(Diagnostic::at_line(number, format!("A script has at most {LINES_MAX} lines.")));
+                return None;
+            }
+            draft.last_line = number;
+            if let Some(line) = Line::cut(Some(number), text) {
+                draft.add(line, mistakes);
+            }
+        }
+        Some(draft)
+    }
+
+    /// A line whose first word is wrong is read as what was probably meant: else all that hangs on it were wrong, too.
+    fn add(&mut self, mut line: Line<'a>, mistakes: &mut Mistakes) {
+        let first = line.words[0];
+        let head_called = |word: &str| HEADS.iter().chain(&OTHERS).map(|(head, _)| *head).find(|head| *head == word);
+        let head = head_called(first.text).or_else(|| {
+            let mistake = unknown(&line, first);
+            let meant = mistake.nearest.as_deref().and_then(head_called);
+            mistakes.push(mistake);
+            meant
+        });
+        let Some(head) = head else { return };
+        line.words[0].text = head;
+        match (head, self.heads.get(head)) {
+            ("at", _) => self.plan.push(line),
+            ("expect", _) => self.expects.push(line),
+            (_, Some(first)) => {
+                let number = first.number.unwrap_or_default();
+                let message = format!("Line {number} already sets the {head}.");
+                mistakes.push(line.diagnose(line.words.first().copied(), message));
+            }
+            (_, None) => drop(self.heads.insert(head, line)),
+        }
+    }
+
+    /// All lines that could be sorted.
+    pub fn lines(&self) -> impl Iterator<Item = &Line<'a>> {
+        self.heads.values().chain(&self.plan).chain(&self.expects)
+    }
+
+    /// Reads all of it and goes on behind each mistake. What comes out is whole only if there was none.
+    pub fn read(
+        &self,
+        registry: &Registry,
+        over: Option<Transport>,
+        fetch: &dyn Fn(&str) -> Option<Vocabulary>,
+        mistakes: &mut Mistakes,
+    ) -> Option<Scenario> {
+        let what = (self.heads.get("protocol"), self.heads.get("transport"));
+        let module = mistakes.note(chosen(registry, what, over, self.last_line));
+        let words = module.map(|module| fetch(module.key).ok_or_else(|| absent(registry, module, what.0)));
+        let vocabulary = words.and_then(|words| mistakes.note(words));
+        let networks = self.networks(mistakes);
+        let spacing_ms = mistakes.note(self.duration("spacing", "a length of time, like 100ms")).flatten();
+        let spacing_ms = spacing_ms.unwrap_or(SPACING_MS);
+        let run_ms = mistakes.note(self.duration("run", "the time of the end, like 12s")).flatten();
+        let network = mistakes.note(self.settings("network", network_setting)).unwrap_or_default();
+        let seed = mistakes.note(self.seed()).flatten();
+        let roster = self.roster(&networks, vocabulary.as_ref(), mistakes);
+        // What remains speaks of nodes in the words of the protocol.
+        let (module, vocabulary) = (module?, vocabulary.filter(|_| !roster.is_empty())?);
+        let known = Known { vocabulary: &vocabulary, roster: &roster };
+        let params = mistakes.note(self.settings("params", |words| known.param_setting(words))).unwrap_or_default();
+        let (timed, framed) = self.plan(known, &networks, spacing_ms, mistakes);
+        let expectations = self.expectations(known, mistakes);
+        let switches = mistakes.note(self.rules(known));
+        let verdict = mistakes.note(self.verdict(known, switches.as_deref())).flatten();
+        let scenario = Scenario {
+            title: self.title(),
+            module,
+            registry: registry.clone(),
+            seed,
+            run_ms,
+            expectations,
+            verdict,
+            networks: networks
+                .iter()
+                .map(|names| names.iter().map(|first| first.name.text.to_owned()).collect())
+                .collect(),
+            nodes_line: self.nodes_line(),
+            spacing_ms,
+            switches: switches.unwrap_or_default(),
+            params,
+            network,
+            timed,
+            framed,
+        };
+        if mistakes.found.is_empty() {
+            mistakes.note(self.check_marks(&scenario));
+        }
+        self.check_end(&scenario, mistakes);
+        Some(scenario)
+    }
+
+    /// The words of a head line behind its first.
+    fn head(&self, head: &str) -> Option<Reader<'_, 'a>> {
+        let mut words = self.heads.get(head)?.reader();
+        words.take(head);
+        Some(words)
+    }
+
+    fn title(&self) -> String {
+        let title = self.heads.get("title").and_then(|line| line.text.strip_prefix("title"));
+        title.map(str::trim).filter(|title| !title.is_empty()).unwrap_or("Untitled").to_owned()
+    }
+
+    /// The first nodes, a list a network.
+    fn networks(&self, mistakes: &mut Mistakes) -> Vec<Vec<First<'a>>> {
+        let Some(mut words) = self.head("nodes") else { return Vec::new() };
+        if mistakes.note(words.clone().word("the names of nodes")).is_none() {
+            return Vec::new();
+        }
+        warn_of_a_number(&words);
+        let mut networks = vec![Vec::new()];
+        for word in words.all() {
+            let waiting = word.text.strip_prefix('(').and_then(|text| text.strip_suffix(')'));
+            let first = First { name: waiting.map_or(word, |name| word.part(1, name)), waits: waiting.is_some() };
+            match word.text {
+                "|" => networks.push(Vec::new()),
+                _ => networks.last_mut().expect("there is a first network").push(first),
+            }
+        }
+        if networks.iter().any(Vec::is_empty) {
+            mistakes.push(words.line.diagnose(None, "Name at least one node: nodes a b c"));
+            networks.retain(|network| !network.is_empty());
+        }
+        networks
+    }
+
+    fn nodes_line(&self) -> u32 {
+        self.heads.get("nodes").and_then(|line| line.number).unwrap_or_default()
+    }
+
+    /// All names that the script ever gives to nodes.
+    fn roster(&self, networks: &[Vec<First<'a>>], words: Option<&Vocabulary>, mistakes: &mut Mistakes) -> Roster {
+        let mut roster = Roster::default();
+        let mut waiting: SortedSet<&str> =
+            networks.iter().flatten().filter(|first| first.waits).map(|first| first.name.text).collect();
+        let mut add = |line: &Line<'a>, name: Word<'a>| {
+            let reserved = super::parsed_action::check_name(line, name);
+            let added = reserved.and_then(|()| {
+                roster.add(name.text).map(drop).map_err(|error| line.diagnose(Some(name), error.to_string()))
+            });
+            mistakes.note(added);
+        };
+        if let Some(line) = self.heads.get("nodes") {
+            networks.iter().flatten().for_each(|first| add(line, first.name));
+        }
+        for line in &self.plan {
+            if let Some(name) = spawned(line, words).filter(|name| !waiting.remove(&name.text)) {
+                add(line, name);
+            }
+        }
+        for First { name, .. } in networks.iter().flatten().filter(|first| waiting.contains(&first.name.text)) {
+            if let Some(line) = self.heads.get("nodes") {
+                let message = format!("{0} never starts: write a line like: at 4s spawn {0}", name.text);
+                line.warn(*name, message, None);
+            }
+        }
+        if roster.is_empty() && !self.heads.contains_key("nodes") {
+            let message = "Which nodes? Add a line such as: nodes a b c";
+            mistakes.push(Diagnostic::at_line(self.last_line, message));
+        }
+        roster
+    }
+
+    fn duration(&self, head: &str, expected: &str) -> Result<Option<u64>, Diagnostic> {
+        let Some(mut words) = self.head(head) else { return Ok(None) };
+        let duration_ms = time_ms(&mut words, expected)?;
+        words.end()?;
+        Ok(Some(duration_ms))
+    }
+
+    fn seed(&self) -> Result<Option<u64>, Diagnostic> {
+        let Some(mut words) = self.head("seed") else { return Ok(None) };
+        let word = words.word("a whole number")?;
+        words.end()?;
+        let message = || format!("{} is no seed: expected a whole number from 0 to {}.", quoted(word.text), u64::MAX);
+        let digits = word.text.bytes().all(|byte| byte.is_ascii_digit());
+        let seed = word.text.parse().ok().filter(|_| digits);
+        seed.map(Some).ok_or_else(|| words.line.diagnose(Some(word), message()))
+    }
+
+    fn settings(
+        &self,
+        head: &str,
+        read: impl Fn(&mut Reader<'_, 'a>) -> Result<(String, String), Diagnostic>,
+    ) -> Result<Vec<(String, String)>, Diagnostic> {
+        let Some(mut words) = self.head(head) else { return Ok(Vec::new()) };
+        let mut settings = vec![read(&mut words)?];
+        while words.peek().is_some() {
+            settings.push(read(&mut words)?);
+        }
+        Ok(settings)
+    }
+
+    fn rules(&self, known: Known<'_>) -> Result<Vec<(usize, bool)>, Diagnostic> {
+        match self.head("rules") {
+            Some(mut words) => read_switches(known, &mut words),
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// The planned actions with times in their order, those of the `nodes` line first, and the planned actions with
+    /// frames in theirs.
+    fn plan(
+        &self,
+        known: Known<'_>,
+        networks: &[Vec<First<'a>>],
+        spacing_ms: u64,
+        mistakes: &mut Mistakes,
+    ) -> (Vec<PlannedAction>, Vec<PlannedAction>) {
+        let mut timed = self.first_spawns(networks, spacing_ms);
+        let mut framed: Vec<PlannedAction> = Vec::new();
+        let mut frames = SortedSet::new();
+        for line in &self.plan {
+            if mistakes.is_full() {
+                break;
+            }
+            let Some(planned) = mistakes.note(planned(known, line)) else { continue };
+            match planned.at {
+                At::Time(_) => timed.push(planned),
+                At::Frame(frame) if frames.insert(frame) => framed.push(planned),
+                At::Frame(frame) => {
+                    let message = format!("Another line leads to frame {frame} already.");
+                    mistakes.push(line.diagnose(line.words.get(1).copied(), message));
+                }
+            }
+        }
+        sort_by_key(&mut timed, PlannedAction::time_ms);
+        sort_by_key(&mut framed, PlannedAction::frame);
+        (timed, framed)
+    }
+
+    /// One that waits leaves its place free.
+    fn first_spawns(&self, networks: &[Vec<First<'a>>], spacing_ms: u64) -> Vec<PlannedAction> {
+        let line = self.nodes_line();
+        let founder_and_first = |network: &Vec<First<'a>>| {
+            let founder = network.first().map(|first| first.name.text);
+            network.iter().map(move |first| (founder, *first)).collect::<Vec<_>>()
+        };
+        let spawn = |(k, (founder, First { name, .. })): (u64, (Option<&str>, First<'_>))| {
+            let name = name.text;
+            let words = match founder.filter(|founder| *founder != name) {
+                Some(founder) => format!("spawn {name} through {founder}"),
+                None => format!("spawn {name}"),
+            };
+            PlannedAction { at: At::Time(k.saturating_mul(spacing_ms)), line, words: words.into() }
+        };
+        let starting = (0..).zip(networks.iter().flat_map(founder_and_first)).filter(|(_, (_, first))| !first.waits);
+        starting.map(spawn).collect()
+    }
+
+    fn expectations(&self, known: Known<'_>, mistakes: &mut Mistakes) -> Vec<Expectation> {
+        if let Some(line) = self.expects.get(EXPECTATIONS_MAX) {
+            let message = format!("A script has at most {EXPECTATIONS_MAX} “expect” lines.");
+            mistakes.push(line.diagnose(line.words.first().copied(), message));
+        }
+        let mut read = Vec::new();
+        for line in self.expects.iter().take(EXPECTATIONS_MAX) {
+            if mistakes.is_full() {
+                break;
+            }
+            let mut words = line.reader();
+            words.take("expect");
+            read.extend(mistakes.note(known.expectation(&mut words)));
+        }
+        read
+    }
+
+    /// `switches`: the rules as they begin, where that is known.
+    fn verdict(&self, known: Known<'_>, switches: Option<&[(usize, bool)]>) -> Result<Option<Verdict>, Diagnostic> {
+        let Some(mut words) = self.head("verdict") else { return Ok(None) };
+        let line = words.line;
+        let word = words.word("holds or broken")?;
+        let verdict = match word.text.trim_end_matches(',') {
+            "holds" => Verdict::Holds,
+            "broken" if words.peek().is_none() => Verdict::Broken(Fix::default()),
+            "broken" => {
+                words.must("fixed")?;
+                Verdict::Broken(read_fix(known, &mut words, switches)?)
+            }
+            other => {
+                let message = format!("Expected holds or broken and not {}.", quoted(other));
+                return Err(line.wrong(word, message, ["holds", "broken"]));
+            }
+        };
+        words.end()?;
+        if self.expects.is_empty() {
+            return Err(line.diagnose(Some(word), "A verdict needs an “expect” line to measure."));
+        }
+        Ok(Some(verdict))
+    }
+
+    /// `expect broken` needs `verdict broken`. A bare `verdict broken` over several unmarked expectations is met by any
+    /// of them failing, which is rarely meant, so it gets a warning.
+    fn check_marks(&self, scenario: &Scenario) -> Result<(), Diagnostic> {
+        let marked = scenario.marked_lines();
+        match &scenario.verdict {
+            Some(Verdict::Broken(fix)) if fix.is_empty() && marked.is_empty() && self.expects.len() > 1 => {
+                let message = format!(
+                    "Say what breaks: write “expect {TO_BREAK} …” in each such line, or “broken, fixed by” and a rule here."
+                );
+                if let Some(line) = self.heads.get("verdict") {
+                    line.warn(line.words[line.words.len() - 1], message, None);
+                }
+                Ok(())
+            }
+            Some(Verdict::Broken(_)) => Ok(()),
+            Some(Verdict::Holds) | None => {
+                match self.expects.iter().find(|line| line.number == marked.first().copied()) {
+                    Some(line) if !marked.is_empty() => {
+                        let message = format!("“expect {TO_BREAK}” needs a line: verdict broken");
+                        Err(line.diagnose(line.words.get(1).copied(), message))
+                    }
+                    _ => Ok(()),
+                }
+            }
+        }
+    }
+
+    /// Everything lies before the end of the run.
+    fn check_end(&self, scenario: &Scenario, mistakes: &mut Mistakes) {
+        let Some(run_ms) = scenario.run_ms else {
+            if let (Some(line), None) = (self.expects.first(), self.heads.get("run")) {
+                let message = "The script expects something but does not say when it ends: write a line like: run 12s";
+                mistakes.push(line.diagnose(line.words.first().copied(), message));
+            }
+            return;
+        };
+        let plan = scenario.timed.iter().map(|planned| (planned.line, planned.time_ms()));
+        let expected = scenario.expectations.iter().filter_map(|line| Some((line.line, line.last_ms()?)));
+        for (line, last_ms) in plan.chain(expected).filter(|(_, last_ms)| *last_ms > run_ms) {
+            // All nodes of the first line may start too late: it is told once.
+            if !mistakes.found.iter().any(|mistake| mistake.line == Some(line)) {
+                let (end, time) = (write_duration_ms(run_ms), write_duration_ms(last_ms));
+                mistakes.push(Diagnostic::at_line(line, format!("The run ends at {end}, before {time}.")));
+            }
+        }
+    }
+}
+
+/// Reads `by a b`, `without c` or both: the rules that mend a run. Each would change something.
+fn read_fix(
+    known: Known<'_>,
+    words: &mut Reader<'_, '_>,
+    switches: Option<&[(usize, bool)]>,
+) -> Result<Fix, Diagnostic> {
+    let line = words.line;
+    let mut fix = Fix::default();
+    let mut to: Option<bool> = None;
+    for word in words.all() {
+        match word.text {
+            "by" if to.is_none() => to = Some(true),
+            "without" if to.is_none() || !fix.by.is_empty() => to = Some(false),
+            text => {
+                let Some(on) = to else {
+                    let message = format!("Expected “by” or “without” and not {}.", quoted(text));
+                    return Err(line.wrong(word, message, ["by", "without"]));
+                };
+                let id = text.trim_end_matches(',');
+                let rule = known.rule(line, word.part(0, id))?;
+                let (stands, sign) = if on { ("on", '-') } else { ("off", '+') };
+                let card = &known.vocabulary.rules[rule];
+                if switches.is_some_and(|switches| is_on(card, rule, switches) == on) {
+                    let message = format!(
+                        "{} is {stands} already, so it cannot mend this: write {sign}{id} in “rules”.",
+                        quoted(id)
+                    );
+                    return Err(line.diagnose(Some(word), message));
+                }
+                if fix.switches().any(|(other, _)| other == id) {
+                    line.warn(word, format!("{} is listed twice.", quoted(id)), None);
+                    continue;
+                }
+                if on { &mut fix.by } else { &mut fix.without }.push(id.to_owned());
+            }
+        }
+    }
+    let is_open = if to == Some(false) { fix.without.is_empty() } else { fix.by.is_empty() };
+    if is_open {
+        words.word(if to.is_some() { "the id of a rule" } else { "by or without, and the id of a rule" })?;
+    }
+    Ok(fix)
+}
+
+fn unknown(line: &Line<'_>, word: Word<'_>) -> Diagnostic {
+    let all = || HEADS.iter().chain(&OTHERS).map(|(head, _)| *head);
+    if is_verb(word.text) {
+        let message = format!("{} is an action: say when, like: at 4s {}", quoted(word.text), line.text);
+        return line.diagnose(Some(word), message);
+    }
+    let list = all().collect::<Vec<_>>().join(", ");
+    line.wrong(word, format!("No line starts with {}: expected {list}.", quoted(word.text)), all())
+}
+
+/// Reads an `at` line.
+fn planned(known: Known<'_>, line: &Line<'_>) -> Result<PlannedAction, Diagnostic> {
+    let mut words = line.reader();
+    let at = at(&mut words)?;
+    let said: Vec<&str> = words.rest().iter().map(|word| word.text).collect();
+    let planned = PlannedAction { at, line: line.number.unwrap_or_default(), words: said.join(" ").into() };
+    words.clone().word("an action, like: crash NODE")?;
+    if let ParsedAction::Spawn { name, contact: Some(contact) } = known.parse_action(&mut words)?
+        && known.roster.find(name.text) == Some(contact)
+    {
+        return Err(line.diagnose(Some(name), "A node cannot join through itself."));
+    }
+    Ok(planned)
+}
+
+/// The name that an `at` line gives to a node. One with a mistake gives it, too: what speaks of that node is right.
+fn spawned<'a>(line: &Line<'a>, known: Option<&Vocabulary>) -> Option<Word<'a>> {
+    let mut words = line.reader();
+    let verb = match at(&mut words) {
+        Ok(_) => words.word("an action").ok()?,
+        Err(_) => return line.words.iter().skip_while(|word| word.text != "spawn").nth(1).copied(),
+    };
+    let is_request = known.is_some_and(|known| known.requests.iter().any(|form| form.verb == verb.text));
+    let is_meant = || !is_request && !is_verb(verb.text) && nearest_verb(verb.text).as_deref() == Some("spawn");
+    if verb.text == "spawn" || is_meant() { words.peek() } else { None }
+}
+
+/// `nodes 5` makes one node called 5.
+fn warn_of_a_number(words: &Reader<'_, '_>) {
+    const NAMES: [&str; 26] = [
+        "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t", "u", "v",
+        "w", "x", "y", "z",
+    ];
+    let [word] = words.rest() else { return };
+    let Some(names) =
+        word.text.parse().ok().and_then(|count: usize| NAMES.get(..count)).filter(|names| names.len() > 1)
+    else {
+        return;
+    };
+    let message = format!("This makes one node called {}.", word.text);
+    words.line.warn(*word, message, Some(names.join(" ")));
+}
+
+/// Reads `at 4s` or `at frame 37`.
+fn at(words: &mut Reader<'_, '_>) -> Result<At, Diagnostic> {
+    words.must("at")?;
+    if !words.take("frame") {
+        return Ok(At::Time(time_ms(words, "a time, like 4.2s, or frame and a number")?));
+    }
+    let word = words.word("the number of a frame")?;
+    let frame = word.text.parse().ok().filter(|frame| *frame >= 1);
+    let message = || format!("{} is no frame: expected a whole number from 1 on.", quoted(word.text));
+    frame.map(At::Frame).ok_or_else(|| words.line.diagnose(Some(word), message()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::expectation::BEFORE_COLUMNS;
+    use super::super::vocabulary::NETWORK_KINDS;
+    use super::*;
+    use crate::node::{RuleCard, RulePreset};
+    use crate::testing::{read, registry};
+
+    const RULES: &[RuleCard] = &[card("lead", true), card("vote", true), card("log", false)];
+    const PRESETS: &[RulePreset] = &[
+        RulePreset { id: "A1", title: "One leads", rules: &["lead"] },
+        RulePreset { id: "A2", title: "It has a log", rules: &["lead", "log"] },
+    ];
+
+    const fn card(id: &'static str, default: bool) -> RuleCard {
+        RuleCard { id, title: "", source: "", breaks_without: "", default }
+    }
+
+    /// Which of three rules are on, where two are on by themselves and there are two ladders.
+    fn rules_of(line: &str) -> Result<[bool; 3], String> {
+        rules_with(RULES.len(), line)
+    }
+
+    /// The same where just so many of them are the protocol's own.
+    fn rules_with(own_len: usize, line: &str) -> Result<[bool; 3], String> {
+        let words = |key: &str| registry().info(key).map(Vocabulary::of);
+        let own = |key: &str| Some(Vocabulary { rules: RULES, own_len, presets: PRESETS, ..words(key)? });
+        let script = format!("protocol watercraft\nnodes b\n{line}");
+        let scenario = read_from(&registry(), &script, None, &own).map_err(|diagnostic| diagnostic.to_string())?;
+        let mut rules = [true, true, false];
+        scenario.switches.iter().for_each(|(rule, on)| rules[*rule] = *on);
+        Ok(rules)
+    }
+
+    #[test]
+    fn rules_are_switched_from_left_to_right() {
+        for (line, expected) in [
+            ("rules none", [false, false, false]),
+            ("rules all", [true, true, true]),
+            ("rules none default", [true, true, false]),
+            ("rules all ladder A1", [true, false, false]),
+            ("rules ladder A2 -lead +vote", [false, true, true]),
+            ("rules ladder A2 +vote ladder A1", [true, false, false]),
+        ] {
+            assert_eq!(rules_of(line), Ok(expected), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_node_in_parentheses_belongs_to_its_network_and_starts_where_a_line_says_so() {
+        let script = |lines: &str| {
+            read(&format!("protocol watercraft\nnodes b (c) d | (m) n\n{lines}")).map(|read| {
+                let plan = read.timed.iter().map(|planned| format!("{} {}", planned.time_ms(), planned.words));
+                (read.networks.concat().join(" "), plan.collect::<Vec<_>>().join(", "))
+            })
+        };
+        let first = "0 spawn b, 200 spawn d through b, 400 spawn n through m";
+        assert_eq!(script(""), Ok(("b c d m n".to_owned(), first.to_owned())));
+        let later = format!("{first}, 2000 spawn c through d");
+        assert_eq!(script("at 2s spawn c through d"), Ok(("b c d m n".to_owned(), later)));
+        let twice = script("at 2s spawn c\nat 3s spawn c").map_err(|diagnostic| diagnostic.to_string());
+        let expected = "Line 4, column 13: There is already a node called “c”. Give the new node another name.";
+        assert_eq!(twice, Err(expected.to_owned()));
+        let twice = script("at 2s spawn d").map_err(|diagnostic| diagnostic.line);
+        assert_eq!(twice, Err(Some(3)));
+    }
+
+    #[test]
+    fn none_all_and_ladders_leave_the_rules_of_the_transport() {
+        for (line, expected) in [
+            ("rules none", [false, true, false]),
+            ("rules -vote none", [false, false, false]),
+            ("rules all", [true, true, false]),
+            ("rules -vote all", [true, false, false]),
+            ("rules -vote ladder A2", [true, false, false]),
+            ("rules none +log -vote", [false, false, true]),
+            ("rules -vote +log default", [true, true, false]),
+        ] {
+            assert_eq!(rules_with(1, line), Ok(expected), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_wrong_ladder_has_a_sentence_with_its_place() {
+        for (line, expected) in [
+            ("rules ladder", "Line 3, column 13: Something is missing after “ladder”: expected the name of a ladder."),
+            (
+                "rules ladder A3 +vote",
+                "Line 3, column 14: There is no ladder “A3”: expected A1 or A2. Did you mean “A1”?",
+            ),
+            (
+                "rules A2",
+                "Line 3, column 7: Expected none, all, default, ladder NAME, +rule or -rule and not “A2”. \
+                 Did you mean “ladder A2”?",
+            ),
+            (
+                "rules lader A2",
+                "Line 3, column 7: Expected none, all, default, ladder NAME, +rule or -rule and not “lader”. \
+                 Did you mean “ladder”?",
+            ),
+            (
+                "rules ladder A2 +votes",
+                "Line 3, column 18: There is no rule “votes”: expected lead, vote or log. Did you mean “vote”?",
+            ),
+        ] {
+            assert_eq!(rules_of(line), Err(expected.to_owned()), "{line}");
+        }
+    }
+
+    /// A column called “count” could never be named in an expectation, and a request “cut” never be made.
+    #[test]
+    fn no_protocol_has_a_word_of_the_script_for_its_own() {
+        for card in registry().cards() {
+            let vocabulary = registry().info(card.module.key).map(Vocabulary::of).expect("the module is in the list");
+            for column in &vocabulary.columns {
+                assert!(!BEFORE_COLUMNS.contains(column), "{}: {column}", card.module.key);
+            }
+            for form in vocabulary.requests {
+                assert!(!is_verb(form.verb) && form.verb != "at", "{}: {}", card.module.key, form.verb);
+            }
+            for kind in vocabulary.kinds {
+                let is_one_word = !kind.contains(char::is_whitespace);
+                assert!(is_one_word && !NETWORK_KINDS.contains(kind), "{}: {kind}", card.module.key);
+            }
+            for (place, id) in vocabulary.preset_ids().enumerate() {
+                let is_one_word = !id.is_empty() && !id.contains(char::is_whitespace);
+                let is_first = vocabulary.preset_ids().position(|other| other == id) == Some(place);
+                assert!(is_one_word && is_first, "{}: {id}", card.module.key);
+            }
+        }
+    }
+
+    #[test]
+    fn the_welcome_of_every_protocol_reads() {
+        for card in registry().cards() {
+            assert_eq!(read(&card.script()).map(|scenario| scenario.module), Ok(card.module));
+        }
+    }
+}

@@ -1,0 +1,257 @@
+//! Lines as words with their columns. What comes in: a text. What goes out: its lines without comments and blanks.
+
+use std::cell::RefCell;
+
+use super::completion::{CARET, List, Sought};
+use super::diagnostic::{Diagnostic, nearest_word, quoted};
+
+/// A word of a line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Word<'a> {
+    pub text: &'a str,
+    /// The character of the line at which it starts, from 1.
+    pub column: u32,
+}
+
+/// A line with at least one word.
+#[derive(Clone, Debug)]
+pub(super) struct Line<'a> {
+    /// Its number in the script, from 1; `None` for a line that stands alone.
+    pub number: Option<u32>,
+    /// What stands before a comment.
+    pub text: &'a str,
+    pub words: Vec<Word<'a>>,
+    /// What the reader looked for at the caret, if the line has one.
+    sought: RefCell<Sought>,
+    /// What can be read and is probably not meant.
+    warnings: RefCell<Vec<Diagnostic>>,
+}
+
+impl<'a> Word<'a> {
+    /// The character behind it.
+    pub fn end(self) -> u32 {
+        self.column.saturating_add(u32::try_from(self.text.chars().count()).unwrap_or(u32::MAX))
+    }
+
+    /// A part of it: what is wrong may be the value behind `=` alone. `from`: how many of its characters come before.
+    pub fn part(self, from: usize, text: &'a str) -> Self {
+        Self { text, column: self.column.saturating_add(u32::try_from(from).unwrap_or(u32::MAX)) }
+    }
+}
+
+impl<'a> Line<'a> {
+    /// Cuts a line into words; `None` if there are none. A comment starts with a `#` at the beginning of a word.
+    pub fn cut(number: Option<u32>, text: &'a str) -> Option<Self> {
+        let text = without_comment(text);
+        let mut words = Vec::new();
+        let mut start: Option<(usize, u32)> = None;
+        let mut column = 0;
+        for (at, c) in text.char_indices() {
+            column += 1;
+            match (start, c.is_whitespace()) {
+                (None, false) => start = Some((at, column)),
+                (Some((from, at_column)), true) => {
+                    words.push(Word { text: &text[from..at], column: at_column });
+                    start = None;
+                }
+                _ => {}
+            }
+        }
+        if let Some((from, at_column)) = start {
+            words.push(Word { text: &text[from..], column: at_column });
+        }
+        let text = text.trim();
+        let (sought, warnings) = Default::default();
+        (!words.is_empty()).then_some(Self { number, text, words, sought, warnings })
+    }
+
+    /// A diagnostic about one word of it, or about its end.
+    pub fn diagnose(&self, at: Option<Word<'_>>, message: impl Into<String>) -> Diagnostic {
+        let word = at.or(self.words.last().copied());
+        let column = word.map(|word| word.column);
+        let to = word.map(Word::end);
+        Diagnostic { line: self.number, column, to, ..Diagnostic::plain(message) }
+    }
+
+    /// A diagnostic about a word that is not one of the right ones.
+    pub fn wrong<'r>(
+        &self,
+        word: Word<'_>,
+        message: impl Into<String>,
+        right: impl IntoIterator<Item = &'r str>,
+    ) -> Diagnostic {
+        self.wrong_of(word, message.into(), &right.into_iter().collect::<Vec<_>>())
+    }
+
+    fn wrong_of(&self, word: Word<'_>, message: String, right: &[&str]) -> Diagnostic {
+        self.seek_words(word, right);
+        Diagnostic { nearest: nearest_word(word.text, right), ..self.diagnose(Some(word), message) }
+    }
+
+    /// Tells of a word that can be read and is probably not meant. `nearest`: what probably is.
+    pub fn warn(&self, word: Word<'_>, message: String, nearest: Option<String>) {
+        let warning = Diagnostic { nearest, is_warning: true, ..self.diagnose(Some(word), message) };
+        self.warnings.borrow_mut().push(warning);
+    }
+
+    /// Warns of a time without a unit: it is read as milliseconds.
+    pub fn warn_of_milliseconds(&self, time: Word<'_>) {
+        let is_bare = time.text.bytes().all(|byte| byte.is_ascii_digit()) && time.text.bytes().any(|byte| byte != b'0');
+        if is_bare {
+            let whole = format!("{}ms", time.text);
+            self.warn(time, "A time without a unit is one in milliseconds.".to_owned(), Some(whole));
+        }
+    }
+
+    /// What was told with [`warn`](Self::warn).
+    pub fn take_warnings(&self) -> Vec<Diagnostic> {
+        self.warnings.take()
+    }
+
+    /// Tells that a word may be one of these.
+    pub fn seek_words(&self, word: Word<'_>, right: &[&str]) {
+        if word.text == CARET {
+            self.sought.borrow_mut().words.extend(right.iter().map(|right| (*right).to_owned()));
+        }
+    }
+
+    /// Tells that a word may be one of a list.
+    pub fn seek(&self, word: Word<'_>, list: List) {
+        if word.text == CARET {
+            self.sought.borrow_mut().list = Some(list);
+        }
+    }
+
+    /// What the reader looked for at the caret.
+    pub fn take_sought(&self) -> Sought {
+        self.sought.take()
+    }
+
+    /// Its words from the first on, for reading one after the other.
+    pub fn reader(&self) -> Reader<'_, 'a> {
+        Reader { line: self, next: 0, end: self.words.len() }
+    }
+}
+
+/// What stands before a comment: a `#` at the beginning of a word starts it.
+pub(super) fn without_comment(text: &str) -> &str {
+    let mut is_start = true;
+    for (at, c) in text.char_indices() {
+        if c == '#' && is_start {
+            return &text[..at];
+        }
+        is_start = c.is_whitespace();
+    }
+    text
+}
+
+/// Reads the words of a line one after the other.
+#[derive(Clone, Debug)]
+pub(super) struct Reader<'l, 'a> {
+    pub line: &'l Line<'a>,
+    next: usize,
+    end: usize,
+}
+
+impl<'a> Reader<'_, 'a> {
+    /// The next word, which stays.
+    pub fn peek(&self) -> Option<Word<'a>> {
+        self.rest().first().copied()
+    }
+
+    /// The words that are left.
+    pub fn rest(&self) -> &[Word<'a>] {
+        &self.line.words[self.next..self.end]
+    }
+
+    /// The text of the words that are left, as it stands in the line.
+    pub fn text(&self) -> &'a str {
+        let Some(first) = self.peek() else { return "" };
+        let skipped = usize::try_from(first.column - self.line.words[0].column).unwrap_or(usize::MAX);
+        self.line.text.char_indices().nth(skipped).map_or("", |(at, _)| &self.line.text[at..])
+    }
+
+    /// The next word; `expected` says what it should be: "a node's name".
+    pub fn word(&mut self, expected: &str) -> Result<Word<'a>, Diagnostic> {
+        let Some(word) = self.peek() else {
+            let last = self.line.words[..self.end].last().copied();
+            let after = last.map_or_else(String::new, |last| format!(" after {}", quoted(last.text)));
+            let behind = last.map(|last| Word { text: "", column: last.end() });
+            return Err(self.line.diagnose(behind, format!("Something is missing{after}: expected {expected}.")));
+        };
+        self.next += 1;
+        Ok(word)
+    }
+
+    /// Tells that the next word may be one of a list.
+    pub fn seek(&self, list: List) {
+        if let Some(word) = self.peek() {
+            self.line.seek(word, list);
+        }
+    }
+
+    /// Takes the next word if it is this one.
+    pub fn take(&mut self, text: &str) -> bool {
+        let word = self.peek();
+        let is_there = word.is_some_and(|word| word.text == text);
+        if let Some(word) = word {
+            self.line.seek_words(word, &[text]);
+        }
+        self.next += usize::from(is_there);
+        is_there
+    }
+
+    /// Takes the next word, which must be this one.
+    pub fn must(&mut self, text: &str) -> Result<(), Diagnostic> {
+        let word = self.word(&quoted(text))?;
+        if word.text == text {
+            return Ok(());
+        }
+        Err(self.line.wrong(word, format!("Expected {} and not {}.", quoted(text), quoted(word.text)), [text]))
+    }
+
+    /// The last word, which is taken away from the end.
+    pub fn last(&mut self, expected: &str) -> Result<Word<'a>, Diagnostic> {
+        match self.rest().last().copied() {
+            Some(word) => {
+                self.end -= 1;
+                Ok(word)
+            }
+            None => self.word(expected),
+        }
+    }
+
+    /// All words that are left.
+    pub fn all(&mut self) -> Vec<Word<'a>> {
+        let rest = self.rest().to_vec();
+        self.next = self.end;
+        rest
+    }
+
+    /// Nothing may be left.
+    pub fn end(&self) -> Result<(), Diagnostic> {
+        match self.peek() {
+            None => Ok(()),
+            Some(word) => {
+                Err(self.line.diagnose(Some(word), format!("Remove {}: nothing may follow here.", quoted(word.text))))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn columns(text: &str) -> Vec<(&str, u32)> {
+        Line::cut(None, text).map_or_else(Vec::new, |line| line.words.iter().map(|w| (w.text, w.column)).collect())
+    }
+
+    #[test]
+    fn columns_count_characters_and_comments_start_at_a_word() {
+        assert_eq!(columns("  cut\tAïcha - c  # later"), [("cut", 3), ("Aïcha", 7), ("-", 13), ("c", 15)]);
+        assert_eq!(columns("say c#1"), [("say", 1), ("c#1", 5)]);
+        assert_eq!(columns("# all"), []);
+        assert_eq!(columns("\u{3000}é\r"), [("é", 2)]);
+    }
+}

@@ -1,0 +1,168 @@
+//! Scripts inside links and saved runs, which a later version has to play as the version that wrote them did.
+//!
+//! A script names only the settings that differ from the defaults, and defaults change. So a link or a saved run also
+//! records [all settings](settings_with), and [`restore_script_with`] writes those that this build would choose differently
+//! into the script. The result is an ordinary script: it can be shown, edited and shared again.
+
+mod settings;
+#[cfg(test)]
+mod tests;
+
+use serde::Serialize;
+
+use super::MISTAKES_MAX;
+use super::diagnostic::{Diagnostic, quoted};
+use super::expectation::TO_BREAK;
+use super::grammar::read_with;
+use super::lexer::without_comment;
+use super::plan::Scenario;
+use crate::registry::Registry;
+use settings::{Settings, rule_word};
+
+/// Stands for the settings of a saved run of format 1 whose actions are called `deeds`. Only the first release wrote
+/// those, so they are played without the rules that came after it.
+pub const DEEDS: &str = "deeds";
+
+/// A stored script, prepared for this build.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RestoredScript {
+    /// The script to play. It is the stored text, unchanged, unless this build would read or play that differently.
+    pub script: String,
+    /// What could not be restored, a sentence each.
+    pub warnings: Vec<String>,
+}
+
+/// Every rule and parameter with which a script starts, in the form that [`restore_script_with`] takes.
+///
+/// # Errors
+/// The script is invalid.
+pub fn settings_with(registry: &Registry, script: &str) -> Result<String, Diagnostic> {
+    Ok(Settings::of(&read_with(registry, script, None)?)?.to_string())
+}
+
+/// Prepares the script of a link or a saved run. `settings` is what [`settings_of`] returned when it was stored, or
+/// `None` for format 1, which implies the defaults of release 0.1.0. See also [`DEEDS`].
+///
+/// A rule that the settings do not list is newer than they are, and is switched off. An `expect` or `verdict` line
+/// that this build rejects is commented out with a warning, since it has no effect on the run.
+///
+/// # Errors
+/// The settings are malformed, or a line that does affect the run is invalid.
+pub fn restore_script_with(
+    registry: &Registry,
+    script: &str,
+    settings: Option<&str>,
+) -> Result<RestoredScript, Diagnostic> {
+    let mut restored = RestoredScript { script: script.to_owned(), warnings: Vec::new() };
+    let scenario = restored.read_leniently(registry)?;
+    let current = Settings::of(&scenario)?;
+    let recorded = match settings {
+        Some(DEEDS) => {
+            let later = Settings::format_1(&[DEEDS]).rules;
+            let mut settings = format_1_settings(&scenario, &current);
+            settings.rules.retain(|(id, _)| lookup(&later, id).is_none());
+            settings
+        }
+        Some(text) => Settings::parse(text)?,
+        None => format_1_settings(&scenario, &current),
+    };
+    restored.pin(&current, &recorded);
+    restored.read_leniently(registry)?;
+    Ok(restored)
+}
+
+/// The defaults of release 0.1.0, overridden by what the script itself sets.
+fn format_1_settings(scenario: &Scenario, current: &Settings) -> Settings {
+    let mut settings = Settings::format_1(&[scenario.module.protocol, scenario.module.transport.word()]);
+    for (id, is_on) in scenario.switches.iter().filter_map(|(index, _)| current.rules.get(*index)) {
+        if let Some(rule) = settings.rules.iter_mut().find(|(known, _)| known == id) {
+            rule.1 = *is_on;
+        }
+    }
+    settings.params.retain(|(id, _)| lookup(&scenario.params, id).is_none());
+    settings.network.retain(|(id, _)| lookup(&scenario.network, id).is_none());
+    settings
+}
+
+impl RestoredScript {
+    fn read_leniently(&mut self, registry: &Registry) -> Result<Scenario, Diagnostic> {
+        for _ in 0..MISTAKES_MAX {
+            let error = match read_with(registry, &self.script, None) {
+                Ok(scenario) => return Ok(scenario),
+                Err(error) => error,
+            };
+            let index = error.line.and_then(|line| (line as usize).checked_sub(1));
+            let line = index.and_then(|index| self.script.split('\n').nth(index)).unwrap_or_default();
+            if !matches!(head_of(line), "expect" | "verdict") {
+                return Err(error);
+            }
+            self.warnings.push(format!("The line {} is ignored. {}", quoted(line.trim()), error.message));
+            // The verdict and its marks were declared for all expectations together.
+            self.rewrite(&mut |other, line| match head_of(line) {
+                head if head == "verdict" || Some(other) == index => format!("# {line}"),
+                "expect" if line.split_whitespace().nth(1) == Some(TO_BREAK) => line.replacen(TO_BREAK, "", 1),
+                _ => line.to_owned(),
+            });
+        }
+        read_with(registry, &self.script, None)
+    }
+
+    /// Writes into the script each recorded setting that differs from the current one.
+    fn pin(&mut self, current: &Settings, recorded: &Settings) {
+        for (id, is_on) in &current.rules {
+            let was_on = lookup(&recorded.rules, id) == Some(&true);
+            if *is_on != was_on {
+                self.append("rules", &rule_word(id, was_on));
+            }
+        }
+        let rules_on = recorded.rules.iter().filter(|(_, is_on)| *is_on).map(|(id, _)| id.as_str());
+        let mut unknown: Vec<&str> = rules_on.filter(|id| lookup(&current.rules, id).is_none()).collect();
+        for (head, now, then) in
+            [("params", &current.params, &recorded.params), ("network", &current.network, &recorded.network)]
+        {
+            for (id, value) in then {
+                match lookup(now, id) {
+                    Some(now) if now == value => {}
+                    Some(_) => self.append(head, &format!("{id}={value}")),
+                    None => unknown.push(id),
+                }
+            }
+        }
+        let has_spacing = self.script.split('\n').any(|line| head_of(line) == "spacing");
+        if let Some(spacing) = recorded.spacing.as_ref().filter(|_| !has_spacing && recorded.spacing != current.spacing)
+        {
+            self.append("spacing", spacing);
+        }
+        if !unknown.is_empty() {
+            let ids = quoted(&unknown.join(", "));
+            self.warnings.push(format!("The run was made with settings that this version does not have: {ids}."));
+        }
+    }
+
+    /// Appends a word to the line with this head, or adds that line at the end. Line numbers stay as they are.
+    fn append(&mut self, head: &str, word: &str) {
+        if self.script.split('\n').all(|line| head_of(line) != head) {
+            self.script = format!("{}\n{head:<10} {word}\n", self.script.trim_end());
+            return;
+        }
+        self.rewrite(&mut |_, line| {
+            let (code, rest) = line.split_at(without_comment(line).trim_end().len());
+            if head_of(line) == head { format!("{code} {word}{rest}") } else { line.to_owned() }
+        });
+    }
+
+    fn rewrite(&mut self, change: &mut dyn FnMut(usize, &str) -> String) {
+        let lines: Vec<String> = self.script.split('\n').enumerate().map(|(index, line)| change(index, line)).collect();
+        self.script = lines.join("\n");
+    }
+}
+
+/// The first word of a line.
+fn head_of(line: &str) -> &str {
+    line.trim_start_matches('\u{feff}').split_whitespace().next().unwrap_or_default()
+}
+
+fn lookup<'a, T>(pairs: &'a [(String, T)], id: &str) -> Option<&'a T> {
+    pairs.iter().find(|(key, _)| key == id).map(|(_, value)| value)
+}

@@ -1,0 +1,108 @@
+use super::*;
+use crate::testing::{read, restore_script, settings_of};
+
+const RAFT: &str = "protocol raft\nnodes a b c\n";
+
+/// The settings of a script as a build with other defaults would have recorded them.
+fn recorded(script: &str, changes: &[(&str, &str)]) -> String {
+    changes.iter().fold(settings_of(script).expect("the script is valid"), |settings, (from, to)| {
+        assert!(settings.contains(from), "{from}");
+        settings.replace(from, to)
+    })
+}
+
+fn restored(script: &str, settings: &str) -> RestoredScript {
+    restore_script(script, Some(settings)).expect("the script can be restored")
+}
+
+#[test]
+fn settings_list_defaults_and_what_the_script_sets() {
+    let settings = recorded(&format!("{RAFT}rules -pre_vote\nparams heartbeat=1000ms\nnetwork loss=2%"), &[]);
+    let words: Vec<&str> = settings.split_whitespace().collect();
+    for word in
+        ["-pre_vote", "+vote_once", "-lease_read", "heartbeat=1s", "batch=64", "loss=2%", "latency=20ms", "100ms"]
+    {
+        assert!(words.contains(&word), "{word} in {settings}");
+    }
+}
+
+#[test]
+fn recorded_settings_win_over_changed_defaults() {
+    let changes = [
+        ("-lease_read", "+lease_read"),
+        ("heartbeat=3s", "heartbeat=2s"),
+        ("latency=20ms", "latency=5ms"),
+        ("spacing 100ms", "spacing 1s"),
+    ];
+    for script in
+        [RAFT.to_owned(), format!("{RAFT}rules ladder paper # a comment\r\nparams batch=2\r\nnetwork loss=1%")]
+    {
+        let settings = recorded(&script, &changes);
+        let RestoredScript { script, warnings } = restored(&script, &settings);
+        assert_eq!((settings_of(&script), warnings), (Ok(settings), Vec::new()), "{script}");
+    }
+}
+
+#[test]
+fn a_rule_that_is_newer_than_the_link_is_off() {
+    for (rules, expected) in [("", "rules      -pre_vote\n"), ("rules all\n", "rules all -pre_vote\n")] {
+        let script = format!("{RAFT}{rules}");
+        let settings = recorded(&script, &[(" +pre_vote", "")]);
+        assert_eq!(restored(&script, &settings).script, format!("{RAFT}{expected}"));
+    }
+}
+
+#[test]
+fn settings_of_a_newer_version_are_named_in_a_warning() {
+    let settings = recorded(RAFT, &[("rules", "rules +new -unused"), ("params", "params depth=3")]);
+    let warning = "The run was made with settings that this version does not have: “new, depth”.";
+    assert_eq!(restored(RAFT, &settings), RestoredScript { script: RAFT.into(), warnings: vec![warning.into()] });
+}
+
+#[test]
+fn format_1_gets_the_defaults_of_its_release_and_no_later_rule() {
+    let scenario = read(&format!("{RAFT}rules all -vote_once\nparams batch=2")).expect("the script is valid");
+    let mut current = Settings::of(&scenario).expect("Raft is in this build");
+    let last = current.rules.len() - 1;
+    current.rules[last] = ("added_later".to_owned(), true);
+    let settings = format_1_settings(&scenario, &current);
+    let rule = |id| lookup(&settings.rules, id).copied();
+    assert_eq!([rule("vote_once"), rule("lease_read"), rule("added_later")], [Some(false), Some(true), None]);
+    let param = |id| lookup(&settings.params, id).map(String::as_str);
+    assert_eq!([param("heartbeat"), param("batch")], [Some("3s"), None]);
+}
+
+#[test]
+fn format_1_over_sockets_has_the_defaults_of_both_layers() {
+    let scenario = read(&format!("{RAFT}transport sockets")).expect("the script is valid");
+    let settings = format_1_settings(&scenario, &Settings::default());
+    assert_eq!([lookup(&settings.rules, "vote_once"), lookup(&settings.rules, "keep_open")], [Some(&true); 2]);
+    assert_eq!((settings.rules.len(), settings.params.len(), settings.network.len()), (79, 25, 7));
+}
+
+#[test]
+fn a_saved_run_of_the_first_release_plays_without_the_rules_of_the_second() {
+    let script = format!("{RAFT}rules ladder B16\n");
+    assert_eq!(restored(&script, DEEDS).script, format!("{RAFT}rules ladder B16 -follow_any_leader\n"));
+    assert_eq!(restore_script(&script, None).map(|restored| restored.script), Ok(script));
+}
+
+#[test]
+fn an_expectation_that_is_rejected_is_ignored_with_its_verdict() {
+    let script = format!("{RAFT}run 9s\nexpect mood a is good\nexpect broken term a is 9\nverdict broken\n");
+    let RestoredScript { script, warnings } = restore_script(&script, None).expect("the run can be played");
+    assert!(
+        script.starts_with(&format!("{RAFT}run 9s\n# expect mood a is good\nexpect  term a is 9\n# verdict broken"))
+    );
+    assert!(matches!(&warnings[..], [only] if only.starts_with("The line “expect mood a is good” is ignored. ")));
+}
+
+#[test]
+fn what_would_change_the_run_is_an_error() {
+    let line_of = |script: &str, settings: Option<&str>| restore_script(script, settings).map_err(|error| error.line);
+    assert_eq!(line_of(&format!("{RAFT}at 1s dance a"), None), Err(Some(3)));
+    assert_eq!(line_of(RAFT, Some(&recorded(RAFT, &[("heartbeat=3s", "heartbeat=never")]))), Err(Some(3)));
+    for malformed in ["rules vote_once", "params heartbeat", "weather fine"] {
+        assert_eq!(line_of(RAFT, Some(malformed)), Err(None), "{malformed}");
+    }
+}

@@ -1,0 +1,52 @@
+//! What the built-in wasm modules export. The features select one of four: the checker, the editor, a core that runs
+//! scripts, or one that shows traces. Without any of them this crate exports nothing, so that a dependent crate can.
+
+#[cfg(feature = "check")]
+pub mod wasm_checker {
+    use consensus_lab_wasm::support::*;
+
+    consensus_lab_wasm::export_checker!(crate::protocol::registry());
+}
+
+#[cfg(feature = "editor")]
+pub mod wasm_editor {
+    use consensus_lab_wasm::support::*;
+
+    consensus_lab_wasm::export_editor!(crate::protocol::registry());
+}
+
+#[cfg(all(
+    any(feature = "runs", all(feature = "trace", not(feature = "program"))),
+    not(any(feature = "check", feature = "editor"))
+))]
+pub mod wasm {
+    use consensus_lab_wasm::support::*;
+
+    consensus_lab_wasm::export_core!(crate::protocol::registry(), open);
+
+    #[cfg(feature = "runs")]
+    fn open(
+        _: &crate::Registry,
+        script: &str,
+        seed: Option<&str>,
+        is_remote: bool,
+    ) -> Result<Box<dyn Lab>, Diagnostic> {
+        crate::lab::open(script, seed, is_remote)
+    }
+
+    /// Without a protocol the simulator is not linked.
+    #[cfg(not(feature = "runs"))]
+    fn open(_: &crate::Registry, trace: &str, _: Option<&str>, _: bool) -> Result<Box<dyn Lab>, Diagnostic> {
+        lab::open_trace(trace)
+    }
+}
+
+#[cfg(all(
+    any(feature = "runs", all(feature = "trace", not(feature = "program"))),
+    not(any(feature = "check", feature = "editor"))
+))]
+pub mod wasm_node {
+    use consensus_lab_wasm::support::*;
+
+    consensus_lab_wasm::export_node!(crate::protocol::registry());
+}

@@ -1,0 +1,30 @@
+//! Linearizability checking.
+//!
+//! A history is linearizable if every operation can be given a moment between its invocation and its response at which
+//! it took effect, such that all responses are those of a sequential run (Herlihy and Wing, 1990). An operation without
+//! a response takes effect at any time after its invocation, or never.
+//!
+//! There is one search, [`Checker`]. A protocol's observer feeds it while a run goes on; [`linearize`] feeds it a
+//! recorded history and returns the order it finds.
+//!
+//! - `checker`: the incremental search and its limits
+//! - `recorded`: checking a whole history
+//! - `model`: sequential specifications of a register and a key-value store
+//! - `form`: readers for Jepsen's history formats
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::collections;
+
+mod checker;
+mod form;
+mod model;
+mod recorded;
+
+pub use checker::{Checker, Limits, Pending, Transition};
+pub use form::{FormError, HISTORY_BYTES_MAX, judge_text};
+pub use model::{CasRegister, Invocation, Model, Response, TextAnswered, TextAsked, TextStore};
+pub use recorded::{Judgement, Linearization, Operation, WAYS_MAX, judge, linearize};
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,318 @@
+//! it-chain: peers find each other, agree on a leader, and turn transactions into blocks.
+//!
+//! A node consists of components that speak to each other through topics on a queue inside the node: gateway, peer,
+//! txpool, consensus, blockchain, ivm and api. What comes in: events of one node. What goes out: its effects.
+//!
+//! The event's way: [`mod@self`] → `peers::gateway` / `api` / a timer's component → `bus`, which lets the components in
+//! `peers`, `ledger` and `agreement` consume each topic until nothing is left. What is up to a rule is asked of
+//! `rules`. `note` → `explain` puts reasons into words, `table` shows states.
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::{collections, node, view};
+
+mod agreement;
+mod api;
+mod bus;
+mod byzantine;
+mod compat;
+mod explain;
+mod ledger;
+mod message;
+mod note;
+mod params;
+mod peers;
+mod properties;
+mod rules;
+mod script;
+mod state;
+mod table;
+mod workload;
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use strum::VariantNames;
+
+use crate::collections::{SortedMap, SortedSet};
+use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Workload};
+use consensus_lab_api::registry::Registration;
+
+use agreement::{consensus, standing};
+use bus::Bus;
+use bus::topic::Topic;
+use ledger::{blockchain, txpool};
+use peers::{election, gateway, peer};
+
+pub use crate::ledger::seal::Seal;
+pub use ledger::block::{Block, Height};
+pub use ledger::chain::Chain;
+pub use ledger::disk::{Durable, Write};
+pub use ledger::transaction::{Call, Transaction};
+pub use message::{Leader, Message, Request, TERM_MAX, Term, Timer};
+pub use params::{Engine, Params};
+pub use rules::{Rules, Switches};
+pub use state::{Consensus, Link, Peers, Source, State, Sync};
+
+#[doc(hidden)]
+pub use compat::*;
+
+#[doc(hidden)]
+pub use bus::topic::Component;
+#[doc(hidden)]
+pub use ledger::contracts::WorldState;
+#[doc(hidden)]
+pub use note::Note;
+#[doc(hidden)]
+pub use properties::Observer;
+#[doc(hidden)]
+pub use state::{Blockchain, Gateway, Pooled, TxPool};
+
+/// The it-chain protocol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ItChain;
+
+impl Protocol for ItChain {
+    type State = State;
+    type Durable = Durable;
+    type Message = Message;
+    type Timer = Timer;
+    type Request = Request;
+    type Applied = Arc<Block>;
+    type Rules = Rules;
+    type Params = Params;
+    type Note = Note;
+    type Observer = Observer;
+
+    fn start(ctx: &Context<Self>, disk: &Durable, out: &mut Effects<Self>) -> State {
+        let mut state = from_disk(ctx, disk);
+        let mut bus = Bus::new(out);
+        bus.publish(Topic::PeerCreated(ctx.me));
+        if state.blockchain.chain.is_empty() {
+            let genesis = Arc::new(Block::genesis(&ctx.params.network));
+            bus.out().save(Write::Append(genesis.clone()));
+            state.blockchain.chain.append(genesis);
+        }
+        let known = |node: &NodeId| *node != ctx.me && gateway::exists(ctx, *node);
+        let remembered: SortedSet<NodeId> =
+            disk.peers.iter().chain(state.gateway.wanted.iter()).copied().filter(|node| known(node)).collect();
+        match ctx.contact.filter(known) {
+            Some(contact) => {
+                bus.note(Note::JoinsThrough(contact));
+                bus.publish(Topic::ConnectionDial(contact));
+            }
+            None if !remembered.is_empty() => {
+                bus.note(Note::ComesBack(remembered.iter().copied().collect()));
+                remembered.iter().for_each(|node| bus.publish(Topic::ConnectionDial(*node)));
+                if ctx.rules.elects_on_return() {
+                    election::begin(ctx, &mut state, &mut bus);
+                }
+            }
+            None if ctx.rules.leads_at_boot() => {
+                bus.note(Note::Boots);
+                election::follow(ctx, &mut state, Leader { term: ctx.rules.first_term(), node: ctx.me }, &mut bus);
+            }
+            None => bus.note(Note::BootsWithoutLeader),
+        }
+        txpool::leader_updated(ctx, &mut state, &mut bus);
+        bus.run(ctx, &mut state);
+        state
+    }
+
+    fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
+        let mut bus = Bus::new(out);
+        #[cfg(test)]
+        let (component, before) = (component_of(&event), state.clone());
+        match event {
+            Event::Message { from, over, message } => gateway::receive(state, (from, over), message, &mut bus),
+            Event::Connected { peer, over } => gateway::opened(ctx, state, peer, over, &mut bus),
+            Event::Disconnected { peer, over } => gateway::closed(ctx, state, peer, over, &mut bus),
+            Event::Request(request) => api::ask(ctx, state, request, &mut bus),
+            Event::Timer(Timer::Election) => election::wait_ends(ctx, state, &mut bus),
+            Event::Timer(Timer::ElectionLimit) => election::limit_ends(ctx, state, &mut bus),
+            Event::Timer(Timer::Batch) => txpool::batch(ctx, state, &mut bus),
+            Event::Timer(Timer::View) => bus.publish(Topic::LeaderSilent),
+            Event::Timer(Timer::Sync) => blockchain::wait_ends(ctx, state, &mut bus),
+            Event::Timer(Timer::Redial(peer)) => gateway::redial(ctx, state, peer, &mut bus),
+            Event::Timer(Timer::Gossip) => peer::gossip(ctx, state, &mut bus),
+            Event::Timer(Timer::Rotate) => election::rotate(ctx, state, &mut bus),
+            Event::Timer(Timer::Standing) => standing::ask(ctx, state, &mut bus),
+            Event::Timer(Timer::OwnVote(stage, id)) => consensus::count_saved(ctx, state, (stage, id), &mut bus),
+        }
+        #[cfg(test)]
+        bus::dispatch::assert_own(component, &before, state);
+        bus.run(ctx, state);
+    }
+
+    fn waits_for_disk(timer: &Timer) -> bool {
+        matches!(timer, Timer::OwnVote(..))
+    }
+
+    fn rests(rules: &Rules, timer: &Timer) -> bool {
+        match timer {
+            Timer::Gossip => !rules.gossips(),
+            Timer::Rotate => !rules.rotates(),
+            _ => false,
+        }
+    }
+
+    fn key_fields(state: &State) -> KeyFields {
+        KeyFields {
+            role: state.peers.phase as u8,
+            term: state.term(),
+            leader: state.leader(),
+            members: state.peers.table_digest(),
+            committed: state.blockchain.chain.height(),
+            watched: state.watched(),
+            ..KeyFields::default()
+        }
+    }
+
+    fn observe(seen: &mut Observer, observation: Observation<'_, Self>) {
+        seen.look(observation);
+    }
+
+    fn properties() -> &'static [Property<Self>] {
+        properties::PROPERTIES
+    }
+}
+
+/// The component that hears of an event first.
+#[cfg(test)]
+fn component_of(event: &Event<ItChain>) -> Component {
+    match event {
+        Event::Message { .. } | Event::Connected { .. } | Event::Disconnected { .. } => Component::Gateway,
+        Event::Request(_) => Component::Api,
+        Event::Timer(Timer::Election | Timer::ElectionLimit | Timer::Gossip | Timer::Rotate) => Component::Peer,
+        Event::Timer(Timer::Batch) => Component::TxPool,
+        Event::Timer(Timer::View | Timer::Standing | Timer::OwnVote(..)) => Component::Consensus,
+        Event::Timer(Timer::Sync) => Component::Blockchain,
+        Event::Timer(Timer::Redial(_)) => Component::Gateway,
+    }
+}
+
+/// What a node knows that starts from a disk.
+fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
+    let mut state = State {
+        gateway: Gateway::default(),
+        peers: Peers::new(ctx.me),
+        txpool: TxPool { pool: SortedMap::new(), serial: disk.serial, is_batching: false },
+        consensus: Consensus::default(),
+        blockchain: Blockchain { chain: disk.chain.clone(), ..Blockchain::default() },
+        ivm: WorldState::default(),
+    };
+    for peer in disk.peers.iter().filter(|peer| gateway::exists(ctx, **peer)) {
+        state.peers.insert(*peer);
+    }
+    state.gateway.wanted = ctx.rules.wanted_at_start(disk);
+    disk.chain.iter().for_each(|block| _ = state.ivm.execute(block));
+    for transaction in ctx.rules.pool_at_start(disk) {
+        let pooled = Pooled { transaction: transaction.clone(), sent_to: None, waits: 0 };
+        state.txpool.pool.insert(transaction.id, pooled);
+    }
+    if let Some((ballot, promise)) = ctx.rules.promises_at_start(disk) {
+        state.peers.ballot = ballot;
+        state.consensus.promise = promise;
+    }
+    state
+}
+
+/// [`ItChain`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.
+pub fn registration() -> Registration {
+    Registration::of::<ItChain>()
+}
+
+impl Exhibit for ItChain {
+    const KEY: &'static str = "itchain";
+    const TITLE: &'static str = "it-chain";
+    const SUMMARY: &'static str = "Peers find each other, agree on a leader, and turn transactions into blocks.";
+    const WELCOME: &'static str = include_str!("welcome.txt");
+    const PROOF: Proof = Proof { ask: "tx mint m{n} 1 to {node}", shows: "world everyone has m{n}=1", nodes_min: 4 };
+
+    fn patience_ms(params: &Params) -> u64 {
+        properties::settle_ms(params)
+    }
+
+    fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
+        explain::hindrances(rules, params, pace)
+    }
+
+    fn columns() -> &'static [Column<Self>] {
+        table::COLUMNS
+    }
+
+    fn detail_columns() -> &'static [&'static str] {
+        table::DETAILS
+    }
+
+    fn relations() -> &'static [Relation<Self>] {
+        table::RELATIONS
+    }
+
+    fn sheets() -> &'static [Sheet<Self>] {
+        table::SHEETS
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
+    }
+
+    fn requests() -> &'static [RequestForm] {
+        table::REQUESTS
+    }
+
+    fn openings() -> &'static [Opening] {
+        table::OPENINGS
+    }
+
+    fn facts() -> &'static [FactForm] {
+        table::FACTS
+    }
+
+    fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
+        explain::explain(note, me, roster)
+    }
+
+    fn note_kind(note: &Note) -> &'static str {
+        note.into()
+    }
+
+    fn note_kinds() -> &'static [&'static str] {
+        Note::VARIANTS
+    }
+
+    fn kind(message: &Message) -> &'static str {
+        explain::kind(message)
+    }
+
+    fn label(message: &Message) -> String {
+        explain::label(message).to_owned()
+    }
+
+    fn kinds() -> &'static [&'static str] {
+        explain::KINDS
+    }
+
+    fn describe(message: &Message, roster: &Roster) -> String {
+        explain::describe(message, roster)
+    }
+
+    fn timer_word(timer: &Timer, roster: &Roster) -> String {
+        explain::timer(*timer, roster).0
+    }
+
+    fn timer_title(timer: &Timer, roster: &Roster) -> String {
+        explain::timer(*timer, roster).1
+    }
+
+    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
+        script::read(words, roster)
+    }
+
+    fn write_request(request: &Request, roster: &Roster) -> String {
+        script::write(request, roster)
+    }
+}

@@ -1,0 +1,366 @@
+//! Pocket-style sockets: the transport under a node, and any protocol on top of it.
+//!
+//! The way of a message: [`Socketed`] → [`net`] → [`socket`] → [`wire::chunk_reader`] → a packet in the sink → the
+//! consensus above, a broadcast, or whoever asked. [`wire`] says what crosses a connection and what two network modules
+//! tell each other. What is up to a rule is asked of `rules`; `explain` puts reasons into words, `table` shows sockets
+//! beside what the consensus shows itself.
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::{collections, node, view};
+
+mod adapter;
+mod broadcast;
+mod compat;
+#[doc(hidden)]
+pub mod error;
+mod explain;
+mod limits;
+#[doc(hidden)]
+pub mod net;
+#[doc(hidden)]
+pub mod params;
+mod properties;
+mod request;
+pub mod rules;
+#[doc(hidden)]
+pub mod socket;
+mod table;
+#[doc(hidden)]
+pub mod wire;
+mod workload;
+mod youngest;
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use strum::VariantNames;
+
+use crate::node::{NodeId, Roster};
+use crate::view::{
+    Column, Content, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Showing, Workload,
+};
+use consensus_lab_api::registry::Registration;
+
+pub use adapter::null_sink::NullSink;
+pub use adapter::socketed::{Observer, ParamsOf, Request, RulesOf, Socketed, State, Timer};
+pub use broadcast::Broadcast;
+pub use limits::Limits;
+pub use params::Params;
+pub use request::Order;
+pub use rules::{Rules, Switches};
+
+#[doc(hidden)]
+pub use compat::*;
+
+#[doc(hidden)]
+pub use adapter::socketed::Note;
+use net::note::BroadcastNote;
+#[doc(hidden)]
+pub use net::note::NetNote;
+#[doc(hidden)]
+pub use socket::note::SocketNote;
+
+use adapter::{null_sink, static_cache};
+use wire::Wire;
+use wire::decoded::{self, Decoded, decode};
+use wire::domain_message::{self, DomainMessage, Payload};
+
+/// The sockets alone: what reaches the consensus is kept and shown.
+pub type Pocket = Socketed<NullSink>;
+
+/// [`Pocket`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.
+pub fn registration() -> Registration {
+    Registration::of::<Pocket>()
+}
+
+impl<P: Exhibit> Exhibit for Socketed<P> {
+    const KEY: &'static str = P::KEY;
+    const TITLE: &'static str = P::TITLE;
+    const SUMMARY: &'static str = P::SUMMARY;
+    const WELCOME: &'static str = P::WELCOME;
+    const PROOF: Proof = P::PROOF;
+
+    fn patience_ms(params: &ParamsOf<P>) -> u64 {
+        P::patience_ms(&params.inner) + params.net.patience_ms()
+    }
+
+    fn hindrances(rules: &RulesOf<P>, params: &ParamsOf<P>, pace: Pace) -> Vec<String> {
+        let own = explain::hindrances(&rules.net, &params.net, pace, P::KEY == NullSink::KEY);
+        P::hindrances(&rules.inner, &params.inner, pace).into_iter().chain(own).collect()
+    }
+
+    fn columns() -> &'static [Column<Self>] {
+        table::columns::<P>()
+    }
+
+    fn detail_columns() -> &'static [&'static str] {
+        table::detail_columns::<P>()
+    }
+
+    fn relations() -> &'static [Relation<Self>] {
+        table::relations::<P>()
+    }
+
+    fn sheets() -> &'static [Sheet<Self>] {
+        table::sheets::<P>()
+    }
+
+    fn workload() -> Workload {
+        P::workload()
+    }
+
+    fn requests() -> &'static [RequestForm] {
+        table::requests::<P>()
+    }
+
+    fn openings() -> &'static [Opening] {
+        static_cache::cached::<Self, _>("openings", || {
+            // A socket has to open first and keeps its order: what is delivered by hand is not there to be delivered.
+            P::openings().iter().copied().filter(|opening| !opening.script.contains(" deliver ")).collect()
+        })
+    }
+
+    fn facts() -> &'static [FactForm] {
+        P::facts()
+    }
+
+    fn explain(note: &Note<P>, me: NodeId, roster: &Roster) -> String {
+        match note {
+            Note::Net(note) => explain::net_note(note, me, roster),
+            Note::Inner(note) => P::explain(note, me, roster),
+            Note::NoMessage(from) => explain::no_message(*from, me, roster),
+        }
+    }
+
+    fn note_kind(note: &Note<P>) -> &'static str {
+        match note {
+            Note::Net(NetNote::Socket { note, .. }) => note.into(),
+            Note::Net(NetNote::Broadcast(note)) => note.into(),
+            Note::Net(note) => note.into(),
+            Note::Inner(note) => P::note_kind(note),
+            Note::NoMessage(_) => NO_MESSAGE,
+        }
+    }
+
+    fn note_kinds() -> &'static [&'static str] {
+        static_cache::cached::<Self, _>("notes", || {
+            // Notes of sockets and broadcasts have kinds of their own.
+            let own = NetNote::VARIANTS.iter().copied().filter(|kind| !["Socket", "Broadcast"].contains(kind));
+            let others = [P::note_kinds(), SocketNote::VARIANTS, BroadcastNote::VARIANTS, &[NO_MESSAGE]].concat();
+            own.chain(others).collect()
+        })
+    }
+
+    fn kind(message: &Wire) -> &'static str {
+        let decoded = decode(message);
+        decoded::kind(&decoded).unwrap_or_else(|| carried::<P>(&decoded).map_or("BYTES", |message| P::kind(&message)))
+    }
+
+    fn label(message: &Wire) -> String {
+        match carried::<P>(&decode(message)) {
+            Some(inner) if Self::kind(message) == P::kind(&inner) => P::label(&inner),
+            _ => Self::kind(message).to_ascii_lowercase(),
+        }
+    }
+
+    fn kinds() -> &'static [&'static str] {
+        static_cache::cached::<Self, _>("kinds", || [P::kinds(), &decoded::KINDS].concat())
+    }
+
+    fn describe(message: &Wire, roster: &Roster) -> String {
+        let decoded = decode(message);
+        let carried = carried::<P>(&decoded).map(|message| P::describe(&message, roster));
+        explain::envelope(message, &decoded, carried, roster)
+    }
+
+    fn timer_word(timer: &Timer<P>, roster: &Roster) -> String {
+        match timer {
+            Timer::Net(timer) => explain::timer_word(*timer, roster),
+            Timer::Inner(timer) => P::timer_word(timer, roster),
+        }
+    }
+
+    fn timer_title(timer: &Timer<P>, roster: &Roster) -> String {
+        match timer {
+            Timer::Net(timer) => explain::timer_title(*timer, roster),
+            Timer::Inner(timer) => P::timer_title(timer, roster),
+        }
+    }
+
+    fn read_request(words: &[&str], roster: &Roster) -> Result<Request<P>, String> {
+        let is_order = words.first().is_some_and(|verb| request::VERBS.contains(verb));
+        if is_order {
+            request::read(words, roster).map(Request::Net).map_err(|error| error.to_string())
+        } else {
+            P::read_request(words, roster).map(Request::Inner)
+        }
+    }
+
+    fn outranks(later: &Note<P>, first: &Note<P>) -> bool {
+        matches!((later, first), (Note::Inner(later), Note::Inner(first)) if P::outranks(later, first))
+    }
+
+    fn client_of(request: &Request<P>) -> Option<&str> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::client_of(request),
+        }
+    }
+
+    fn takes_effect_once(request: &Request<P>) -> bool {
+        matches!(request, Request::Inner(request) if P::takes_effect_once(request))
+    }
+
+    fn key_of(request: &Request<P>) -> Option<Arc<str>> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::key_of(request),
+        }
+    }
+
+    fn held_after(request: &Request<P>, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::held_after(request, held, answer),
+        }
+    }
+
+    fn write_request(request: &Request<P>, roster: &Roster) -> String {
+        match request {
+            Request::Net(order) => request::write(order, roster),
+            Request::Inner(request) => P::write_request(request, roster),
+        }
+    }
+}
+
+/// The kind of the note that what came out of the sink is no message of the consensus.
+const NO_MESSAGE: &str = "NoMessage";
+
+/// The message of the consensus in a message, if it holds just one.
+fn carried<P: Exhibit>(decoded: &Decoded) -> Option<P::Message> {
+    match decoded {
+        Decoded::Chunk { domain: Some(DomainMessage { payload: Payload::Consensus { bytes, .. }, .. }), .. } => {
+            postcard::from_bytes(bytes).ok()
+        }
+        _ => None,
+    }
+}
+
+impl Exhibit for NullSink {
+    const KEY: &'static str = "pocket";
+    const TITLE: &'static str = "Pocket-style sockets";
+    const SUMMARY: &'static str =
+        "The transport under a node: sockets as state machines, chunks, requests, broadcasts.";
+    const WELCOME: &'static str = include_str!("welcome.txt");
+    const PROOF: Proof =
+        Proof { ask: "broadcast k{n} at {node}", shows: "broadcasts everyone has {node}#1", nodes_min: 3 };
+
+    fn patience_ms((): &()) -> u64 {
+        0
+    }
+
+    fn hindrances((): &(), (): &(), _: Pace) -> Vec<String> {
+        Vec::new()
+    }
+
+    fn columns() -> &'static [Column<Self>] {
+        &[Column {
+            id: "consensus",
+            title: "Consensus",
+            help: "What the consensus was handed, the youngest last.",
+            is_durable: false,
+            cell: &|node: &Showing<'_, Self>| {
+                let texts = node.state.texts.iter().map(|(from, text)| format!("{}:{text}", node.name(*from)));
+                let values: Vec<String> = texts.collect();
+                let text = if values.is_empty() { "–".to_owned() } else { values.join(" · ") };
+                Content { text, values, tone: "" }
+            },
+        }]
+    }
+
+    fn relations() -> &'static [Relation<Self>] {
+        &[]
+    }
+
+    fn openings() -> &'static [Opening] {
+        &[
+            Opening {
+                id: "talk",
+                title: "a text on its way",
+                script: "nodes b c d\nat 1s send hello to c at b\nrun 1s",
+                asks: &[],
+                steps: &[],
+                window_ms: 2_000,
+            },
+            Opening {
+                id: "broadcast",
+                title: "a broadcast to nine nodes",
+                script: "nodes a b c d e f g h i\nspacing 0ms\nat 1s broadcast news at a\nrun 1s",
+                asks: &[],
+                steps: &[],
+                window_ms: 2_000,
+            },
+        ]
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
+    }
+
+    fn requests() -> &'static [RequestForm] {
+        &[RequestForm {
+            verb: "send",
+            line: "send {text} to {node}",
+            title: "Send",
+            help: "The consensus of the node sends a text to that of another.",
+            example: "",
+        }]
+    }
+
+    fn explain(note: &null_sink::TextNote, me: NodeId, roster: &Roster) -> String {
+        explain::tap_note(note, me, roster)
+    }
+
+    fn note_kind(note: &null_sink::TextNote) -> &'static str {
+        note.into()
+    }
+
+    fn note_kinds() -> &'static [&'static str] {
+        null_sink::TextNote::VARIANTS
+    }
+
+    fn label(_: &domain_message::Text) -> String {
+        "text".to_owned()
+    }
+
+    fn kind(_: &domain_message::Text) -> &'static str {
+        "TEXT"
+    }
+
+    fn kinds() -> &'static [&'static str] {
+        &["TEXT"]
+    }
+
+    fn describe(domain_message::Text(text): &domain_message::Text, _: &Roster) -> String {
+        text.clone()
+    }
+
+    fn timer_word((): &(), _: &Roster) -> String {
+        String::new()
+    }
+
+    fn timer_title((): &(), _: &Roster) -> String {
+        String::new()
+    }
+
+    fn read_request(words: &[&str], roster: &Roster) -> Result<null_sink::Send, String> {
+        request::read_send(words, roster).map_err(|error| error.to_string())
+    }
+
+    fn write_request(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> String {
+        format!("send {text} to {}", roster.name(*to))
+    }
+}

@@ -1,0 +1,371 @@
+//! Raft: a leader is elected by a majority, takes the commands, and what a majority has in its log is applied
+//! everywhere.
+//!
+//! Built up rule by rule as in the talk (`rules`), up to the whole algorithm of the paper and the thesis. What comes
+//! in: events of one node. What goes out: its effects. Section signs refer to “In Search of an Understandable Consensus
+//! Algorithm (Extended Version)”, where the thesis is not named.
+//!
+//! The event's way: [`mod@self`] → `clients` / `elections` / `replication` / `members` → `storage`. What is up to a
+//! rule is asked of `rules`. `note` → `explain` puts reasons into words, `table` shows states.
+//!
+//! Without the simulator, a `Driver` steps the nodes by hand:
+//!
+//! ```
+//! # mod consensus_lab { pub use consensus_lab_api::*; pub mod protocol { pub use consensus_lab_raft as raft; } }
+//! use consensus_lab::node::{Driver, Event, NodeId};
+//! use consensus_lab::protocol::raft::{Command, Params, Raft, Request, Rules, Timer};
+//!
+//! let mut nodes = Driver::<Raft>::new(["a", "b", "c"], &Rules::default(), &Params::default())?;
+//! nodes.handle(NodeId(0), Event::Timer(Timer::ElectionTimeout));
+//! nodes.deliver_all();
+//! let write = Request::Write { command: Command::write(Some("x"), "1"), session: None };
+//! nodes.handle(NodeId(0), Event::Request(write));
+//! nodes.deliver_all();
+//! assert_eq!(nodes.take_answers().len(), 1);
+//! assert_eq!(nodes.take_applied().iter().filter(|(node, _)| *node == NodeId(0)).count(), 2, "no-op and write");
+//! # Ok::<(), consensus_lab::node::RosterError>(())
+//! ```
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::{collections, node, view};
+use consensus_lab_history as history;
+
+mod clients;
+mod compat;
+mod elections;
+mod explain;
+mod members;
+mod message;
+mod note;
+mod numbers;
+mod params;
+mod properties;
+mod replication;
+mod rules;
+mod script;
+mod state;
+mod storage;
+mod table;
+mod workload;
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use strum::VariantNames;
+
+use crate::node::{
+    Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
+};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Workload};
+use consensus_lab_api::registry::Registration;
+
+use clients::{client, reads};
+use elections::{election, roles, transfer, votes};
+use replication::{commit, entries, followers, install, send};
+
+pub use members::membership::Membership;
+pub use message::{
+    AppendEntries, AppendEntriesResponse, Change, ENTRIES_MAX, InstallSnapshot, InstallSnapshotResponse, Message,
+    Request, RequestVote, RequestVoteResponse, Timer,
+};
+pub use numbers::{Index, TERM_MAX, Term};
+pub use params::Params;
+pub use rules::{Rules, Switches};
+pub use state::{Changing, Incoming, Origin, Pending, Progress, Read, Role, State};
+pub use storage::disk::{Applied, Persistent, Snapshot, Write};
+pub use storage::entry::{ClientSession, Command, Entry, Proposal};
+pub use storage::log::{Base, Log};
+pub use storage::store::{Client, Outcome, Part, Store};
+
+#[doc(hidden)]
+pub use compat::*;
+
+#[doc(hidden)]
+pub use note::Note;
+#[doc(hidden)]
+pub use properties::Observer;
+
+/// The Raft protocol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Raft;
+
+impl Protocol for Raft {
+    type State = State;
+    type Durable = Persistent;
+    type Message = Message;
+    type Timer = Timer;
+    type Request = Request;
+    type Applied = Applied;
+    type Rules = Rules;
+    type Params = Params;
+    type Note = Note;
+    type Observer = Observer;
+
+    fn start(ctx: &Context<Self>, disk: &Persistent, out: &mut Effects<Self>) -> State {
+        let mut state = State::new(ctx, disk);
+        if !state.membership().contains(ctx.me) && !state.may_stand(ctx.me) {
+            out.note(Note::WaitsToBeAdded);
+            return state;
+        }
+        out.note(Note::Starts { term: state.current_term, entries: state.log.last_index() });
+        match ctx.rules.initial_role(roles::place(ctx)) {
+            Role::Leader => election::become_leader(ctx, &mut state, out),
+            _ => {
+                roles::start_sticky(ctx, &mut state, out);
+                roles::watch_leader(ctx, &state, out);
+            }
+        }
+        state
+    }
+
+    fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
+        match event {
+            Event::Message { from, message, .. } => receive(ctx, state, from, message, out),
+            Event::Timer(timer) => end_timer(ctx, state, timer, out),
+            Event::Request(request) => client::request(ctx, state, Origin::Here(request.clone()), request, out),
+            Event::Connected { .. } | Event::Disconnected { .. } => out.note(Note::HasNoConnections),
+        }
+    }
+
+    fn key_fields(state: &State) -> KeyFields {
+        KeyFields {
+            role: state.role as u8,
+            term: state.current_term,
+            leader: state.leader,
+            members: fingerprint_of(state.membership()),
+            committed: state.commit_index,
+            watched: fingerprint_of(&(&state.log, state.transfer)),
+            ..KeyFields::default()
+        }
+    }
+
+    fn is_measured(rules: &Rules, timer: &Timer) -> bool {
+        rules.trusts_clocks() && matches!(timer, Timer::Sticky | Timer::Lease(_))
+    }
+
+    fn waits_for_disk(timer: &Timer) -> bool {
+        matches!(timer, Timer::Saved(_))
+    }
+
+    fn observe(seen: &mut Observer, observation: Observation<'_, Self>) {
+        seen.see(observation);
+    }
+
+    fn forget(seen: &mut Observer, is_asked: &dyn Fn(&str) -> bool) {
+        seen.forget(is_asked);
+    }
+
+    fn properties() -> &'static [Property<Self>] {
+        properties::PROPERTIES
+    }
+}
+
+/// A message arrived.
+fn receive(ctx: &Context<Raft>, state: &mut State, from: NodeId, message: Message, out: &mut Effects<Raft>) {
+    if from == ctx.me || from.index() >= ctx.roster.len() {
+        return out.note(Note::NoSuchNode);
+    }
+    if !message.has_term() {
+        return out.note(Note::NoTerm(from));
+    }
+    match message {
+        Message::RequestVote(request) => votes::handle_request_vote(ctx, state, from, &request, out),
+        Message::RequestVoteResponse(response) => {
+            votes::handle_request_vote_response(ctx, state, from, &response, out);
+        }
+        Message::AppendEntries(message) => entries::handle_append_entries(ctx, state, from, &message, out),
+        Message::AppendEntriesResponse(response) => {
+            followers::handle_append_entries_response(ctx, state, from, &response, out);
+        }
+        Message::InstallSnapshot(message) => install::handle_install_snapshot(ctx, state, from, &message, out),
+        Message::InstallSnapshotResponse(response) => {
+            followers::handle_install_snapshot_response(ctx, state, from, &response, out);
+        }
+        Message::TimeoutNow { term } => election::timeout_now(ctx, state, from, term, out),
+        Message::ClientRequest { ticket, request } => {
+            client::request(ctx, state, Origin::There { node: from, ticket }, request, out);
+        }
+        Message::ClientResponse { ticket, answer } => {
+            client::handle_client_response(state, from, ticket, answer, out);
+        }
+    }
+}
+
+/// A timer ended.
+fn end_timer(ctx: &Context<Raft>, state: &mut State, timer: Timer, out: &mut Effects<Raft>) {
+    match timer {
+        Timer::Replicate => send::replicate(ctx, state, out),
+        Timer::ElectionTimeout => election::no_leader(ctx, state, out),
+        Timer::Candidacy => election::election_ends(ctx, state, out),
+        Timer::Quorum => election::check_quorum(ctx, state, out),
+        Timer::Sticky => state.is_sticky = false,
+        Timer::Lease(round) => reads::lease_ends(state, round, out),
+        Timer::Transfer => transfer::fail(state, out),
+        Timer::Answer(ticket) => client::answer_stays_out(state, ticket, out),
+        Timer::Saved(index) => commit::count_saved(ctx, state, index, out),
+    }
+}
+
+/// [`Raft`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.
+pub fn registration() -> Registration {
+    Registration::of::<Raft>()
+}
+
+impl Exhibit for Raft {
+    const KEY: &'static str = "raft";
+    const TITLE: &'static str = "Raft";
+    const SUMMARY: &'static str =
+        "A majority elects a leader, and what a majority has in its log is applied everywhere.";
+    const WELCOME: &'static str = include_str!("welcome.txt");
+    const PROOF: Proof = Proof { ask: "write k{n}=1 to {node}", shows: "store everyone has k{n}=1", nodes_min: 3 };
+
+    fn patience_ms(params: &Params) -> u64 {
+        params.patience_ms()
+    }
+
+    fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
+        explain::hindrances(rules, params, pace)
+    }
+
+    fn columns() -> &'static [Column<Self>] {
+        table::COLUMNS
+    }
+
+    fn detail_columns() -> &'static [&'static str] {
+        table::DETAILS
+    }
+
+    fn relations() -> &'static [Relation<Self>] {
+        table::RELATIONS
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
+    }
+
+    fn requests() -> &'static [RequestForm] {
+        table::REQUESTS
+    }
+
+    fn openings() -> &'static [Opening] {
+        table::OPENINGS
+    }
+
+    fn facts() -> &'static [FactForm] {
+        table::FACTS
+    }
+
+    fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
+        explain::explain(note, me, roster)
+    }
+
+    fn note_kind(note: &Note) -> &'static str {
+        note.into()
+    }
+
+    fn note_kinds() -> &'static [&'static str] {
+        Note::VARIANTS
+    }
+
+    fn kind(message: &Message) -> &'static str {
+        match message {
+            Message::RequestVote(RequestVote { is_pre_vote: true, .. }) => "PreVote",
+            Message::RequestVoteResponse(RequestVoteResponse { is_pre_vote: true, .. }) => "PreVoteResponse",
+            Message::RequestVote(_) => "RequestVote",
+            Message::RequestVoteResponse(_) => "RequestVoteResponse",
+            Message::AppendEntries(_) => "AppendEntries",
+            Message::AppendEntriesResponse(_) => "AppendEntriesResponse",
+            Message::InstallSnapshot(_) => "InstallSnapshot",
+            Message::InstallSnapshotResponse(_) => "InstallSnapshotResponse",
+            Message::TimeoutNow { .. } => "TimeoutNow",
+            Message::ClientRequest { .. } => "ClientRequest",
+            Message::ClientResponse { .. } => "ClientResponse",
+        }
+    }
+
+    fn label(message: &Message) -> String {
+        explain::label(message)
+    }
+
+    fn kinds() -> &'static [&'static str] {
+        &[
+            "PreVote",
+            "PreVoteResponse",
+            "RequestVote",
+            "RequestVoteResponse",
+            "AppendEntries",
+            "AppendEntriesResponse",
+            "InstallSnapshot",
+            "InstallSnapshotResponse",
+            "TimeoutNow",
+            "ClientRequest",
+            "ClientResponse",
+        ]
+    }
+
+    fn describe(message: &Message, roster: &Roster) -> String {
+        explain::describe(message, roster)
+    }
+
+    fn timer_word(timer: &Timer, _: &Roster) -> String {
+        match timer {
+            Timer::Replicate => "replicate".to_owned(),
+            Timer::ElectionTimeout => "no_leader".to_owned(),
+            Timer::Candidacy => "election".to_owned(),
+            Timer::Quorum => "quorum".to_owned(),
+            Timer::Sticky => "sticky".to_owned(),
+            Timer::Lease(round) => format!("lease:{round}"),
+            Timer::Transfer => "transfer".to_owned(),
+            Timer::Answer(ticket) => format!("answer:{ticket}"),
+            Timer::Saved(index) => format!("saved:{index}"),
+        }
+    }
+
+    fn timer_title(timer: &Timer, _: &Roster) -> String {
+        match timer {
+            Timer::Replicate => "next heartbeat".to_owned(),
+            Timer::ElectionTimeout => "runs for leader".to_owned(),
+            Timer::Candidacy => "election timeout".to_owned(),
+            Timer::Quorum => "steps down".to_owned(),
+            Timer::Sticky => "may vote".to_owned(),
+            Timer::Lease(round) => format!("lease of round {round}"),
+            Timer::Transfer => "handing over".to_owned(),
+            Timer::Answer(ticket) => format!("answer to request {ticket}"),
+            Timer::Saved(index) => format!("entry {index} is on its disk"),
+        }
+    }
+
+    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
+        script::read(words, roster)
+    }
+
+    fn outranks(later: &Note, first: &Note) -> bool {
+        matches!((first, later), (Note::AdoptsTerm { .. }, Note::VotesFor(_)))
+    }
+
+    fn client_of(request: &Request) -> Option<&str> {
+        match request {
+            Request::Write { session, .. } | Request::Read { session, .. } => Some(&session.as_ref()?.client),
+            Request::Transfer { .. } | Request::Change(_) | Request::Compact { .. } => None,
+        }
+    }
+
+    fn takes_effect_once(request: &Request) -> bool {
+        matches!(request, Request::Write { session: Some(_), .. })
+    }
+
+    fn key_of(request: &Request) -> Option<Arc<str>> {
+        properties::key_of(request)
+    }
+
+    fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
+        properties::held_after(request, held, answer)
+    }
+
+    fn write_request(request: &Request, roster: &Roster) -> String {
+        script::write(request, roster)
+    }
+}

@@ -1,0 +1,259 @@
+//! WaterCraft: a membership protocol in which the node with the best place is host. No votes, four messages.
+//!
+//! The host pings everybody each STEP, members answer; who stays silent for two and a half STEP is dropped. A newcomer
+//! is introduced by any member and dials all others. What comes in: events of one node. What goes out: its effects.
+//!
+//! The event's way: [`mod@self`] → `connect` / `hear` / `tick` / `user` → `members`, through which tables and host
+//! change. `hear` passes on what arrives: to `introductions`, `pings` and `lists`. `redial` keeps the address book,
+//! `replaced` the count of hosts that too many could not reach. What is up to a rule is asked of `rules`. `note` →
+//! `explain` puts reasons into words, `table` shows states.
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::{collections, node, view};
+
+mod addresses;
+mod compat;
+mod explain;
+mod hear;
+mod hosts;
+mod message;
+mod note;
+mod params;
+mod peers;
+mod properties;
+mod rules;
+mod script;
+mod state;
+mod table;
+mod tick;
+mod users;
+mod workload;
+
+#[cfg(test)]
+mod tests;
+
+use strum::VariantNames;
+
+use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
+use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Workload};
+use consensus_lab_api::registry::Registration;
+
+pub use message::{Message, Request, Timer, Write};
+pub use params::{HostPolicy, Params};
+pub use rules::{Rules, Switches};
+pub use state::{Role, State};
+
+#[doc(hidden)]
+pub use compat::*;
+
+use addresses::address::Address;
+use addresses::{address_book, redial};
+#[doc(hidden)]
+pub use message::{Addresses, User};
+#[doc(hidden)]
+pub use note::Note;
+use peers::{connect, members};
+#[doc(hidden)]
+pub use properties::Met;
+use users::user;
+
+/// The WaterCraft protocol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct WaterCraft;
+
+impl Protocol for WaterCraft {
+    type State = State;
+    type Durable = Addresses;
+    type Message = Message;
+    type Timer = Timer;
+    type Request = Request;
+    type Applied = ();
+    type Rules = Rules;
+    type Params = Params;
+    type Note = Note;
+    type Observer = Met;
+
+    fn start(ctx: &Context<Self>, disk: &Addresses, out: &mut Effects<Self>) -> State {
+        let contact = ctx.contact.filter(|contact| *contact != ctx.me && members::exists(ctx, *contact));
+        let mut state = State::new(ctx, ctx.rules.begins(contact.is_some()));
+        let remembered = disk.0.iter().filter(|node| **node != ctx.me && members::exists(ctx, **node));
+        remembered.for_each(|node| state.addresses.insert(*node, Address::default()));
+        out.set_timer(Timer::Tick, ctx.params.step());
+        if let Some(contact) = contact {
+            address_book::remember(&mut state, contact, out);
+            members::dial(&mut state, contact, out);
+            out.note(Note::JoinsThrough(contact));
+        } else {
+            redial::come_back(ctx, &mut state, out);
+        }
+        if state.dialling.is_empty() {
+            out.note(Note::Founds);
+        }
+        state
+    }
+
+    fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
+        members::follow_policy(ctx, state, out);
+        match event {
+            Event::Message { from, over: Some(over), message } => hear::hear(ctx, state, (from, over), message, out),
+            Event::Message { from, over: None, .. } => out.note(Note::Unheard(from)),
+            Event::Connected { peer, over } => connect::opened(ctx, state, peer, over, out),
+            Event::Disconnected { peer, over } => connect::closed(ctx, state, peer, over, out),
+            Event::Timer(Timer::Tick) => tick::tick(ctx, state, out),
+            Event::Timer(Timer::Silent(peer)) => tick::falls_silent(ctx, state, peer, out),
+            Event::Request(request) => user::request(ctx, state, request, out),
+        }
+    }
+
+    fn key_fields(state: &State) -> KeyFields {
+        KeyFields {
+            role: state.phase as u8,
+            leader: state.settled_host(),
+            members: state.members(),
+            watched: state.peers_digest() ^ state.register.digest(),
+            ..KeyFields::default()
+        }
+    }
+
+    fn observe(seen: &mut Met, observation: Observation<'_, Self>) {
+        if let Observation::State { node, state } = observation {
+            seen.look(node, state);
+        }
+    }
+
+    fn properties() -> &'static [Property<Self>] {
+        properties::PROPERTIES
+    }
+}
+
+/// [`WaterCraft`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.
+pub fn registration() -> Registration {
+    Registration::of::<WaterCraft>()
+}
+
+impl Exhibit for WaterCraft {
+    const KEY: &'static str = "watercraft";
+    const TITLE: &'static str = "WaterCraft";
+    const SUMMARY: &'static str = "Nodes form a group. A fixed order decides who is host, so nobody has to vote.";
+    const WELCOME: &'static str = include_str!("welcome.txt");
+    const PROOF: Proof = Proof { ask: "set k{n} 1 at {node}", shows: "register everyone has k{n}=1", nodes_min: 3 };
+
+    fn patience_ms(params: &Params) -> u64 {
+        properties::settle_ms(params)
+    }
+
+    fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
+        explain::hindrances(rules, params, pace)
+    }
+
+    fn columns() -> &'static [Column<Self>] {
+        table::COLUMNS
+    }
+
+    fn detail_columns() -> &'static [&'static str] {
+        table::DETAILS
+    }
+
+    fn relations() -> &'static [Relation<Self>] {
+        table::RELATIONS
+    }
+
+    fn workload() -> Workload {
+        workload::WORKLOAD
+    }
+
+    fn requests() -> &'static [RequestForm] {
+        table::REQUESTS
+    }
+
+    fn openings() -> &'static [Opening] {
+        table::OPENINGS
+    }
+
+    fn facts() -> &'static [FactForm] {
+        table::FACTS
+    }
+
+    fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
+        explain::explain(note, me, roster)
+    }
+
+    fn note_kind(note: &Note) -> &'static str {
+        note.into()
+    }
+
+    fn note_kinds() -> &'static [&'static str] {
+        Note::VARIANTS
+    }
+
+    fn kind(message: &Message) -> &'static str {
+        match message {
+            Message::New => "WC_NEW",
+            Message::Intro { .. } => "WC_INTRO",
+            Message::Ping { .. } => "WC_PING",
+            Message::Peers(_) => "WC_PEERS",
+            Message::User(_) => "WC_USER",
+            Message::Set { .. } => "WC_SET",
+            Message::Register(_) => "WC_REGISTER",
+            Message::Replaced(_) => "WC_REPLACED",
+        }
+    }
+
+    fn label(message: &Message) -> String {
+        let word = match message {
+            Message::New => "hello",
+            Message::Intro { .. } => "welcome",
+            Message::Ping { .. } => "ping",
+            Message::Peers(_) => "peers",
+            Message::User(_) => "text",
+            Message::Set { .. } => "set",
+            Message::Register(_) => "register",
+            Message::Replaced(_) => "replaced",
+        };
+        word.to_owned()
+    }
+
+    fn kinds() -> &'static [&'static str] {
+        &["WC_NEW", "WC_INTRO", "WC_PING", "WC_PEERS", "WC_USER", "WC_SET", "WC_REGISTER", "WC_REPLACED"]
+    }
+
+    fn describe(message: &Message, roster: &Roster) -> String {
+        match message {
+            Message::New | Message::Ping { .. } => String::new(),
+            Message::Intro { list, .. } | Message::Peers(list) => {
+                roster.sorted_names(list.peers.iter().copied()).join(" ")
+            }
+            Message::User(User::Said { author, text }) => format!("{}: {text}", roster.name(*author)),
+            Message::User(User::Say(text) | User::Direct(text)) => text.clone(),
+            Message::Set { key, value } => format!("{key}={value}"),
+            Message::Register(register) => {
+                let entries: Vec<String> = register.iter().map(|(key, value)| format!("{key}={value}")).collect();
+                entries.join(" ")
+            }
+            Message::Replaced(counts) => roster.sorted_names(counts.keys().copied()).join(" "),
+        }
+    }
+
+    fn timer_word(timer: &Timer, roster: &Roster) -> String {
+        match timer {
+            Timer::Tick => "tick".to_owned(),
+            Timer::Silent(peer) => format!("silent:{}", roster.name(*peer)),
+        }
+    }
+
+    fn timer_title(timer: &Timer, roster: &Roster) -> String {
+        match timer {
+            Timer::Tick => "next round".to_owned(),
+            Timer::Silent(peer) => format!("waits for {}", roster.name(*peer)),
+        }
+    }
+
+    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
+        script::read(words, roster)
+    }
+
+    fn write_request(request: &Request, roster: &Roster) -> String {
+        script::write(request, roster)
+    }
+}

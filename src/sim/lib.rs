@@ -1,0 +1,13 @@
+//! The deterministic simulator: a [`network`] and machines in a [`world`], the [`schedule`] of what happens next, and
+//! the [`timeline`] from which any frame can be restored.
+//!
+//! It is generic over a `Model` and depends on no protocol. The same actions always give the same frames.
+
+#![deny(missing_docs)]
+
+use consensus_lab_api::{collections, info, model, node};
+
+pub mod network;
+pub mod schedule;
+pub mod timeline;
+pub mod world;

@@ -1,0 +1,45 @@
+//! What happens next: the earliest event, one chosen by hand from the list, or a fault at random from a seed.
+
+use crate::model::Model;
+use crate::world::{Action, World};
+
+pub use crate::world::{Chaos, Faults, Weights, mending};
+
+/// An event that the world has in store.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Upcoming<P: Model> {
+    /// When it falls due, in milliseconds of the run's time.
+    pub due_ms: u64,
+    /// [`Action::Deliver`] or [`Action::Fire`].
+    pub action: Action<P>,
+}
+
+/// The event that falls due first: by time, then by number, so that there is never a tie.
+pub fn earliest<P: Model>(world: &World<P>) -> Option<Upcoming<P>> {
+    upcoming(world).next()
+}
+
+/// All events in store in the order in which they fall due. Those of paused nodes and held timers are not among them.
+pub fn upcoming<P: Model>(world: &World<P>) -> impl Iterator<Item = Upcoming<P>> {
+    let mut envelopes = world.network().due().peekable();
+    let mut alarms = world.alarms().peekable();
+    let mut flushes = world.flushes().peekable();
+    let mut fault = world.next_fault();
+    std::iter::from_fn(move || {
+        let envelope = envelopes.peek().map(|(due_ms, id)| (*due_ms, id.0));
+        let alarm = alarms.peek().map(|(due_ms, number, ..)| (*due_ms, *number));
+        let flush = flushes.peek().map(|(due_ms, number, _)| (*due_ms, *number));
+        let first = [envelope, alarm, flush, fault].into_iter().flatten().min();
+        if first.is_none() {
+            None
+        } else if first == envelope {
+            envelopes.next().map(|(due_ms, envelope)| Upcoming { due_ms, action: Action::Deliver { envelope } })
+        } else if first == alarm {
+            alarms.next().map(|(due_ms, _, node, timer)| Upcoming { due_ms, action: Action::Fire { node, timer } })
+        } else if first == flush {
+            flushes.next().map(|(due_ms, _, node)| Upcoming { due_ms, action: Action::Flush { node } })
+        } else {
+            fault.take().map(|(due_ms, _)| Upcoming { due_ms, action: Action::Befall })
+        }
+    })
+}

@@ -1,0 +1,191 @@
+//! What a history is made of: entries, key frames, branches.
+
+use std::sync::Arc;
+
+use super::key::Key;
+use super::observed::ObservedWorld;
+use super::position::{Position, TimelineError};
+use crate::collections::SortedMap;
+use crate::model::Model;
+use crate::node::Roster;
+use crate::world::Action;
+
+/// Frames between two checkpoints, as long as there are few of them.
+pub(super) const CHECKPOINT_EVERY: usize = 64;
+/// The most copies of machines that the checkpoints of a branch hold together; beyond it every other checkpoint goes.
+/// With 50 nodes and 100,000 frames a seek replays 512 frames at most.
+pub(super) const CHECKPOINT_COPIES_MAX: usize = 12_000;
+/// So many messages under way count as a machine: checkpoints hold four million of them at most.
+pub(super) const ENVELOPES_A_MACHINE: usize = 4_000_000 / CHECKPOINT_COPIES_MAX;
+
+/// One action of the history.
+#[derive(Clone, Debug)]
+pub struct Entry<P: Model> {
+    /// When it happened, in milliseconds of the run's time.
+    pub at_ms: u64,
+    /// What happened.
+    pub action: Action<P>,
+    /// The line that asked for it; `None` if the run did it by itself.
+    pub line: Option<Line>,
+}
+
+/// A line of a script, or of a person, that asked for an action.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    /// The line, without its time.
+    pub words: Arc<str>,
+    /// Which planned action of the script this finished, counted from 0; `None` for a person's line and for all but the
+    /// last action of a planned action.
+    pub planned: Option<usize>,
+}
+
+impl Line {
+    /// A line that no script has.
+    pub fn by_hand(words: impl Into<Arc<str>>) -> Self {
+        Self { words: words.into(), planned: None }
+    }
+}
+
+/// A run that parts from its parent after a frame.
+#[derive(Clone, Debug)]
+pub struct Branch<P: Model> {
+    /// Its name, as a person may change it.
+    pub name: String,
+    /// The parent and the last frame shared with it.
+    pub parent: Option<Position>,
+    /// The actions after the fork: the first led to frame `fork + 1`.
+    pub(super) entries: Vec<Entry<P>>,
+    /// All key frames from frame 0 on, the parent's included.
+    pub(super) keys: Vec<Key>,
+    pub(super) checkpoints: SortedMap<usize, ObservedWorld<P>>,
+    pub(super) checkpoint_every: usize,
+    pub(super) end_ms: u64,
+    /// The names of all nodes that are there at its last frame.
+    pub(super) roster: Arc<Roster>,
+    /// How many planned actions of the script are done at the fork, a struck one included.
+    pub(super) planned_at_fork: usize,
+    /// Actions by hand that a strike made impossible: their line and why.
+    pub skipped: Vec<(String, String)>,
+}
+
+impl<P: Model> Branch<P> {
+    pub(super) fn new(name: String, parent: Option<Position>, keys: Vec<Key>, observed: ObservedWorld<P>) -> Self {
+        Self {
+            name,
+            parent,
+            entries: Vec::new(),
+            keys,
+            end_ms: observed.world.now_ms(),
+            roster: Arc::clone(observed.world.roster()),
+            planned_at_fork: observed.planned_done,
+            checkpoints: SortedMap::from([(parent.map_or(0, |parent| parent.frame), observed)]),
+            checkpoint_every: CHECKPOINT_EVERY,
+            skipped: Vec::new(),
+        }
+    }
+
+    /// The last frame that it shares with its parent; 0 for the first branch.
+    pub fn fork(&self) -> usize {
+        self.parent.map_or(0, |parent| parent.frame)
+    }
+
+    /// Its last frame.
+    pub fn last(&self) -> usize {
+        self.fork() + self.entries.len()
+    }
+
+    /// The time of its last frame.
+    pub fn end_ms(&self) -> u64 {
+        self.end_ms
+    }
+
+    /// The names of all nodes that are there at its last frame.
+    pub fn roster(&self) -> &Roster {
+        &self.roster
+    }
+
+    /// Its key frames from frame 0 on.
+    pub fn keys(&self) -> &[Key] {
+        &self.keys
+    }
+
+    /// Keeps the observed world at its last frame, if it is time for a checkpoint.
+    pub(super) fn keep_checkpoint(&mut self, frame: usize, observed: &ObservedWorld<P>) {
+        if !frame.is_multiple_of(self.checkpoint_every) {
+            return;
+        }
+        self.checkpoints.insert(frame, observed.clone());
+        let machines = observed.world.roster().len().max(1);
+        let envelopes = observed.world.network().envelopes_len() / ENVELOPES_A_MACHINE;
+        // What no step has changed is shared with the checkpoint before, and a frame changes one machine.
+        let copies = |every: usize| machines.min(every).max(envelopes);
+        while self.checkpoints.len() > 16
+            && self.checkpoints.len() * copies(self.checkpoint_every) > CHECKPOINT_COPIES_MAX
+        {
+            self.checkpoint_every *= 2;
+            let (every, fork) = (self.checkpoint_every, self.fork());
+            self.checkpoints.retain(|at, _| *at == fork || at.is_multiple_of(every));
+        }
+    }
+}
+
+/// All branches of a history; the first is the run itself.
+#[derive(Clone, Debug)]
+pub(super) struct Branches<P: Model>(pub Vec<Branch<P>>);
+
+impl<P: Model> Branches<P> {
+    /// Whether there is such a branch.
+    pub fn check(&self, branch: usize) -> Result<(), TimelineError> {
+        if branch < self.0.len() { Ok(()) } else { Err(TimelineError::NoSuchBranch(branch)) }
+    }
+
+    /// The action that led to a frame.
+    pub fn entry(&self, branch: usize, frame: usize) -> Option<&Entry<P>> {
+        let branch = &self.0[self.owner(branch, frame)];
+        branch.entries.get(frame.checked_sub(branch.fork() + 1)?)
+    }
+
+    /// The last checkpoint not later than a frame.
+    pub fn checkpoint(&self, branch: usize, frame: usize) -> (usize, &ObservedWorld<P>) {
+        // At the fork itself a branch has an observed world of its own: what a strike has left out is known there.
+        let forks_here = self.0[branch].fork() == frame;
+        let owner = if forks_here { branch } else { self.owner(branch, frame) };
+        let (at, observed) = self.0[owner].checkpoints.at_or_before(&frame).expect("a branch keeps its first frame");
+        (*at, observed)
+    }
+
+    /// A branch that parts at a frame, with the observed world there.
+    pub fn forked(&self, name: String, fork: Position, observed: ObservedWorld<P>) -> Branch<P> {
+        let keys = &self.0[fork.branch].keys;
+        let keys = keys[..keys.partition_point(|key| key.frame <= fork.frame)].to_vec();
+        // A branch that parts where another does, parts from that other's parent: lanes stay flat.
+        let parent = Position { branch: self.owner(fork.branch, fork.frame), ..fork };
+        Branch::new(name, Some(parent), keys, observed)
+    }
+
+    /// The last frame that two branches share.
+    pub fn shared_frames(&self, one: usize, other: usize) -> usize {
+        let lineage = |branch: usize| {
+            let mut line = vec![Position { branch, frame: self.0[branch].last() }];
+            while let Some(parent) = line.last().and_then(|position| self.0[position.branch].parent) {
+                line.push(parent);
+            }
+            line
+        };
+        let others = lineage(other);
+        let common = lineage(one).into_iter().find_map(|position| {
+            let twin = others.iter().find(|twin| twin.branch == position.branch)?;
+            Some(position.frame.min(twin.frame))
+        });
+        common.unwrap_or(0)
+    }
+
+    /// The branch, this one or an ancestor, whose entries made the frame.
+    fn owner(&self, branch: usize, frame: usize) -> usize {
+        let mut owner = branch;
+        while let Some(parent) = self.0[owner].parent.filter(|parent| frame <= parent.frame) {
+            owner = parent.branch;
+        }
+        owner
+    }
+}

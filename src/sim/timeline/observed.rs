@@ -1,0 +1,254 @@
+//! The world at one frame with what the observer made of the frames before. A step comes in, standings and key frames
+//! go out.
+
+use std::cell::OnceCell;
+use std::mem::discriminant;
+
+use super::key::KeyKind;
+use crate::info::PropertyKind;
+use crate::model::Model;
+use crate::node::{Answer, ClusterView, Event, Finding, Groups, KeyFields, NodeId, Observation};
+use crate::world::{Action, CLOCK_RIGHT, Machine, Status, Step, World};
+
+/// How a property stands at a frame.
+#[derive(Clone, Debug)]
+pub struct Standing<P: Model> {
+    /// What was found at this frame.
+    pub finding: Finding<P>,
+    /// The frame since which the finding is so.
+    pub since_frame: u64,
+    /// When it began not to hold.
+    failing_since_ms: Option<u64>,
+    /// Whether it is broken: it does not hold and has no time left.
+    pub is_broken: bool,
+    /// Whether it serves only, and has not held for too short a time to speak of it.
+    is_brief: bool,
+}
+
+impl<P: Model> Standing<P> {
+    /// What is to be told of it: the finding, or that it holds while it is too early to say otherwise.
+    pub fn told(&self) -> &Finding<P> {
+        if self.is_brief { &Finding::Holds } else { &self.finding }
+    }
+}
+
+/// Why a property does not hold.
+fn why<P: Model>(finding: &Finding<P>) -> Option<&P::Note> {
+    match finding {
+        Finding::Broken { why, .. } => Some(why),
+        _ => None,
+    }
+}
+
+/// The observer sees what became of a node in one step: what it was asked, its new state or that it has none any more,
+/// and what it answered.
+pub fn observe<P: Model>(
+    seen: &mut P::Observer,
+    node: NodeId,
+    asked: Option<&P::Request>,
+    state: Option<&P::State>,
+    replies: &[(P::Request, Answer)],
+) {
+    if let Some(request) = asked {
+        P::observe(seen, Observation::Asked { node, request });
+    }
+    match state {
+        Some(state) => P::observe(seen, Observation::State { node, state }),
+        None => P::observe(seen, Observation::Ended { node }),
+    }
+    for (request, answer) in replies {
+        P::observe(seen, Observation::Answered { node, request, answer });
+    }
+}
+
+/// The world at one frame with what the observer made of the frames before.
+#[derive(Clone, Debug)]
+pub(super) struct ObservedWorld<P: Model> {
+    pub world: World<P>,
+    /// How many planned actions of the script are done.
+    pub planned_done: usize,
+    pub seen: P::Observer,
+    pub standings: Vec<Standing<P>>,
+    /// Which nodes reach each other, as long as nothing from outside changes it.
+    groups: Option<Groups>,
+}
+
+impl<P: Model> ObservedWorld<P> {
+    pub fn new(world: World<P>) -> Self {
+        let holds = |_| Standing {
+            finding: Finding::Holds,
+            since_frame: 0,
+            failing_since_ms: None,
+            is_broken: false,
+            is_brief: false,
+        };
+        Self {
+            seen: P::new_observer(world.rules()),
+            standings: P::properties(world.rules()).map(holds).collect(),
+            world,
+            planned_done: 0,
+            groups: None,
+        }
+    }
+
+    /// The observer looks at what a step changed.
+    pub fn observe(&mut self, step: &Step<P>) {
+        self.tell(step);
+        if step.key_fields.0 != step.key_fields.1 || !step.replies.is_empty() || step.is_from_outside() {
+            self.look(step.frame, step.node.filter(|_| !step.is_from_outside()));
+        }
+        let disturbed_ms = self.world.disturbed_ms();
+        let properties = P::properties(self.world.rules()).enumerate();
+        for (standing, (index, property)) in self.standings.iter_mut().zip(properties) {
+            // Whoever has other waits than the rest may make all wait.
+            let ends_ms = |since_ms: u64| {
+                since_ms.saturating_add(
+                    self.world.all_params().map(|params| P::timeout_ms(&params, index)).max().unwrap_or(0),
+                )
+            };
+            (standing.is_broken, standing.is_brief) = match (standing.failing_since_ms, property.kind) {
+                (None, _) => (false, false),
+                (Some(_), PropertyKind::Safety) => (true, false),
+                (Some(since_ms), PropertyKind::Availability) => (false, step.at_ms < ends_ms(since_ms)),
+                (Some(since_ms), PropertyKind::Liveness) => (step.at_ms > ends_ms(since_ms.max(disturbed_ms)), false),
+            };
+        }
+    }
+
+    fn tell(&mut self, step: &Step<P>) {
+        let (world, seen) = (&self.world, &mut self.seen);
+        if let Some(node) = step.node {
+            let asked = match &step.event {
+                Some(Event::Request(request)) => Some(request),
+                _ => None,
+            };
+            observe::<P>(seen, node, asked, world.machine(node).and_then(Machine::state), &step.replies);
+        } else if let Some(node) = subject_of(&step.action)
+            && world.machine(node).is_some_and(|machine| machine.state().is_none())
+        {
+            observe::<P>(seen, node, None, None, &[]);
+        }
+    }
+
+    /// Looks at all properties again. `changed`: the one node that has changed since the last look.
+    fn look(&mut self, frame: u64, changed: Option<NodeId>) {
+        let world = &self.world;
+        let take = |standing: &mut Standing<P>| std::mem::replace(&mut standing.finding, Finding::Holds);
+        let before: Vec<Finding<P>> = self.standings.iter_mut().map(take).collect();
+        let goes: Vec<bool> = world.machines().map(|(_, machine)| machine.status() == Status::Running).collect();
+        let goes = |node: NodeId| goes.get(node.index()).is_some_and(|goes| *goes);
+        let reaches = |from: NodeId, to: NodeId| goes(from) && goes(to) && world.network().is_up(from, to);
+        let cluster = ClusterView {
+            running: world.machines().filter_map(|(node, machine)| Some((node, machine.state()?))).collect(),
+            reaches: &reaches,
+            seen: &self.seen,
+            roster: world.roster(),
+            rules: world.rules(),
+            params: world.params(),
+            since: None,
+            // Who runs and which links are whole changes from outside alone.
+            groups: self.groups.take().filter(|_| changed.is_some()).map_or_else(OnceCell::new, OnceCell::from),
+        };
+        let (findings, groups) = P::check(cluster, changed.map(|node| (node, &before[..])), &|_| true);
+        self.groups = groups;
+        let found = findings.into_iter().zip(&before).zip(P::properties(world.rules()));
+        for (standing, ((finding, before), property)) in self.standings.iter_mut().zip(found) {
+            standing.finding = finding;
+            if !matches!(standing.finding, Finding::Broken { .. }) {
+                standing.failing_since_ms = None;
+            } else if standing.failing_since_ms.is_none()
+                || (property.kind == PropertyKind::Availability && why(before) != why(&standing.finding))
+            {
+                // Where it fails for another reason than before, something has moved.
+                standing.failing_since_ms = Some(world.now_ms());
+            }
+            if discriminant(before) != discriminant(&standing.finding) {
+                standing.since_frame = frame;
+            }
+        }
+    }
+
+    /// What makes this frame a key frame, if anything does.
+    pub fn kind_of(&self, step: &Step<P>, was_broken: &[bool], is_by_hand: bool) -> Option<KeyKind> {
+        let changed = |is_broken: bool| {
+            let standings = self.standings.iter().zip(was_broken).enumerate();
+            standings.into_iter().find(|(_, (now, was))| now.is_broken == is_broken && **was != is_broken)
+        };
+        if let Some((property, _)) = changed(true) {
+            return Some(KeyKind::Failure(property));
+        }
+        let outside = match &step.action {
+            _ if step.is_cut_short => Some(KeyKind::Fault),
+            Action::Crash { .. }
+            | Action::CrashAfter { .. }
+            | Action::Corrupt { .. }
+            | Action::Trap { .. }
+            | Action::Chaos { .. }
+            | Action::Wipe { .. }
+            | Action::Pause { .. }
+            | Action::Leave { .. }
+            | Action::Cut { .. }
+            | Action::Partition { .. }
+            | Action::Drop { .. }
+            | Action::Duplicate { .. }
+            | Action::Delay { .. }
+            | Action::Hold { .. } => Some(KeyKind::Fault),
+            Action::Disk { node, latency_ms } => {
+                let is_slow = latency_ms.is_some_and(|ms| ms > if node.is_some() { self.world.disk_ms() } else { 0 });
+                Some(if is_slow { KeyKind::Fault } else { KeyKind::Repair })
+            }
+            Action::Clock { speed, .. } => Some(if *speed == CLOCK_RIGHT { KeyKind::Repair } else { KeyKind::Fault }),
+            Action::Link { settings, .. } => Some(if settings.is_empty() { KeyKind::Repair } else { KeyKind::Fault }),
+            Action::Restart { .. }
+            | Action::Start { .. }
+            | Action::Untrap { .. }
+            | Action::Spare { .. }
+            | Action::Calm
+            | Action::Resume { .. }
+            | Action::Heal { .. }
+            | Action::Merge
+            | Action::Release { .. } => Some(KeyKind::Repair),
+            Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => {
+                is_by_hand.then_some(KeyKind::Action)
+            }
+            Action::Befall => None,
+            _ => Some(KeyKind::Action),
+        };
+        if outside.is_some() {
+            return outside;
+        }
+        if let Some((property, _)) = changed(false) {
+            return Some(KeyKind::Recovered(property));
+        }
+        let (before, after) = (step.key_fields.0.unwrap_or_default(), step.key_fields.1.unwrap_or_default());
+        let lead = |key_fields: &KeyFields| (key_fields.role, key_fields.term, key_fields.leader);
+        if lead(&before) != lead(&after) {
+            Some(KeyKind::Leader)
+        } else if before.committed != after.committed {
+            Some(KeyKind::Commit)
+        } else if before.members != after.members {
+            Some(KeyKind::Membership)
+        } else if before.news != after.news {
+            Some(KeyKind::News)
+        } else {
+            None
+        }
+    }
+}
+
+pub(super) fn subject_of<P: Model>(action: &Action<P>) -> Option<NodeId> {
+    match action {
+        Action::Crash { node, .. }
+        | Action::Leave { node }
+        | Action::Pause { node }
+        | Action::Resume { node }
+        | Action::CrashAfter { node, .. }
+        | Action::Spare { node }
+        | Action::Corrupt { node, .. }
+        | Action::Clock { node, .. }
+        | Action::ParamAt { node, .. }
+        | Action::Disk { node: Some(node), .. }
+        | Action::Wipe { node } => Some(*node),
+        _ => None,
+    }
+}

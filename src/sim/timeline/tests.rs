@@ -1,0 +1,402 @@
+//! Histories of the toy protocol: every frame sought, branches, strikes.
+
+mod keys;
+mod partings;
+mod ways;
+
+use std::task::Poll;
+
+use super::branch::{CHECKPOINT_COPIES_MAX, CHECKPOINT_EVERY, ENVELOPES_A_MACHINE};
+use super::*;
+use crate::network::Options;
+use crate::node::NodeId;
+use crate::schedule::earliest;
+use crate::world::CLOCK_RIGHT;
+use consensus_lab_testing::toy::Toy;
+
+const A: NodeId = NodeId(0);
+
+/// All that happens by itself until a time.
+fn run_until(timeline: &mut Timeline<Toy>, until_ms: u64) {
+    while let Some(next) = earliest(timeline.world()).filter(|next| next.due_ms <= until_ms) {
+        timeline.push(next.due_ms, next.action, None).expect("there is room");
+    }
+}
+
+/// Three nodes, played until a time.
+fn played(until_ms: u64) -> Timeline<Toy> {
+    let network = Options { jitter_ms: 15, loss: 50_000, ..Options::default() };
+    let mut timeline = Timeline::new(Beginning { seed: 5, network, ..Beginning::default() });
+    for (name, contact) in [("a", None), ("b", Some(A)), ("c", Some(A))] {
+        let spawn = Action::Spawn { name: name.to_owned(), contact, cluster: Vec::new() };
+        timeline.push(0, spawn, Some(Line::by_hand(format!("spawn {name}")))).expect("the name is free");
+    }
+    run_until(&mut timeline, until_ms);
+    timeline
+}
+
+fn look(timeline: &Timeline<Toy>) -> (u64, u64, bool, Option<u64>) {
+    let world = timeline.world();
+    let is_broken = timeline.standings()[0].is_broken;
+    (world.fingerprint(), world.now_ms(), is_broken, timeline.step().map(|step| step.frame))
+}
+
+fn crash(timeline: &mut Timeline<Toy>, node: NodeId) {
+    let now_ms = timeline.world().now_ms();
+    let crash = Action::Crash { node, cause: crate::world::CrashCause::Ordered };
+    timeline.push(now_ms, crash, Some(Line::by_hand("crash"))).expect("the node runs");
+}
+
+#[test]
+fn every_frame_that_is_sought_is_the_frame_that_was_played() {
+    let reference = played(4_000);
+    let last = reference.branch().last();
+    assert!(last > 3 * CHECKPOINT_EVERY);
+    let mut looks = Vec::new();
+    let mut cursor = reference.clone();
+    for frame in 0..=last {
+        cursor.seek(frame);
+        looks.push(look(&cursor));
+    }
+    for frame in (0..=last).rev().chain([last / 2, 1, last, 0, last - 1]) {
+        cursor.seek(frame);
+        assert_eq!(look(&cursor), looks[frame], "frame {frame}");
+    }
+}
+
+fn parting(timeline: &Timeline<Toy>, one: usize, other: usize) -> Parting {
+    let mut comparison = timeline.comparison(one, other).expect("both are there");
+    loop {
+        if let Poll::Ready(found) = comparison.go_on(timeline, 7) {
+            return found;
+        }
+    }
+}
+
+#[test]
+fn acting_in_the_past_makes_a_branch_and_leaves_the_run_as_it_was() {
+    let mut timeline = played(2_000);
+    let last = timeline.branch().last();
+    let end = look(&timeline);
+    timeline.seek(last / 2);
+    crash(&mut timeline, NodeId(1));
+    run_until(&mut timeline, 2_000);
+    assert_eq!(timeline.branches().len(), 2);
+    assert_eq!(timeline.branch().parent, Some(Position { branch: 0, frame: last / 2 }));
+    assert_ne!(look(&timeline).0, end.0);
+    timeline.go(Position { branch: 0, frame: usize::MAX }).expect("the branch is there");
+    assert_eq!(look(&timeline), end);
+    let frame = last / 2 + 1;
+    assert_eq!(parting(&timeline, 0, 1), Parting { frame: Some(frame), conduct: Some([frame, frame]) });
+    assert_eq!(parting(&timeline, 0, 0), Parting { frame: None, conduct: None });
+}
+
+#[test]
+fn runs_that_are_set_otherwise_are_compared_in_what_they_do() {
+    let mut timeline = played(2_000);
+    let middle = timeline.branch().last() / 2;
+    // The first sets what it was already, the second makes all messages late.
+    for (value, branch) in [("5%", 1), ("100%", 2)] {
+        timeline.go(Position { branch: 0, frame: middle }).expect("the branch is there");
+        let now_ms = timeline.world().now_ms();
+        let setting = Action::Network { id: "loss".to_owned(), value: value.to_owned() };
+        timeline.push(now_ms, setting, Some(Line::by_hand("network"))).expect("there is such an option");
+        run_until(&mut timeline, 2_000);
+        assert_eq!(timeline.position().branch, branch);
+    }
+    assert_eq!(parting(&timeline, 0, 1), Parting { frame: Some(middle + 1), conduct: None });
+    let Parting { frame, conduct } = parting(&timeline, 0, 2);
+    let [one, other] = conduct.expect("what is lost is another");
+    assert!(frame == Some(middle + 1) && one > middle && other == one + 1, "{frame:?} {conduct:?}");
+    let at = |branch, frame| {
+        let mut timeline = timeline.clone();
+        timeline.go(Position { branch, frame }).expect("the branch is there");
+        (timeline.world().conduct_fingerprint(), timeline.world().now_ms())
+    };
+    assert_eq!(at(0, one - 1).0, at(2, other - 1).0);
+    assert_ne!(at(0, one), at(2, other));
+}
+
+#[test]
+fn a_setting_that_changes_nothing_parts_no_runs_in_what_they_do() {
+    let played = played(2_000);
+    let middle = played.branch().last() / 2;
+    let links = vec![(A, NodeId(1))];
+    for setting in [
+        Action::Switch { rule: 0, on: true },
+        Action::ParamAt { node: A, setting: None },
+        Action::Link { links, settings: Vec::new() },
+        Action::Disk { node: None, latency_ms: Some(0) },
+        Action::Clock { node: A, speed: CLOCK_RIGHT },
+    ] {
+        let mut timeline = played.clone();
+        timeline.go(Position { branch: 0, frame: middle }).expect("the branch is there");
+        let word = format!("{setting:?}");
+        timeline.push(timeline.world().now_ms(), setting, Some(Line::by_hand("setting"))).expect("it can be set");
+        run_until(&mut timeline, 2_000);
+        assert_eq!(parting(&timeline, 0, 1), Parting { frame: Some(middle + 1), conduct: None }, "{word}");
+    }
+}
+
+#[test]
+fn a_refused_action_makes_no_branch() {
+    let mut timeline = played(500);
+    timeline.seek(10);
+    let before = look(&timeline);
+    let crash = Action::Crash { node: NodeId(9), cause: crate::world::CrashCause::Ordered };
+    assert!(timeline.push(0, crash, None).is_err());
+    assert_eq!((timeline.branches().len(), look(&timeline)), (1, before));
+}
+
+#[test]
+fn a_struck_action_never_happened_and_what_became_impossible_is_said() {
+    let untouched = played(3_000);
+    let mut timeline = played(1_000);
+    crash(&mut timeline, NodeId(1));
+    let struck = timeline.branch().last();
+    run_until(&mut timeline, 1_500);
+    let restart = Action::Restart { node: NodeId(1) };
+    timeline.push(1_500, restart, Some(Line::by_hand("restart"))).expect("the node has crashed");
+    run_until(&mut timeline, 3_000);
+    let read: &Read<'_, Toy> = &|_, words| match words {
+        "restart" => Ok(vec![Action::Restart { node: NodeId(1) }]),
+        _ => Err("no such line".to_owned()),
+    };
+    assert_eq!(timeline.strike(struck + 1).err(), Some(TimelineError::NotByHand(struck + 1)));
+    let mut strike = timeline.strike(struck).expect("the frame was made by hand");
+    let before = look(&timeline);
+    let slices = (1..).find(|_| strike.go_on(read, 10).is_ready()).expect("it ends");
+    assert!(slices > 3 && look(&timeline) == before && timeline.branches().len() == 1);
+    timeline.adopt(strike).expect("there is room");
+    assert_eq!(
+        timeline.branch().skipped,
+        [("restart".to_owned(), "b is running. Crash it before you restart or wipe it.".to_owned())]
+    );
+    run_until(&mut timeline, 3_000);
+    assert_eq!(timeline.world().fingerprint(), untouched.world().fingerprint());
+    assert_eq!(timeline.branches().len(), 2);
+}
+
+#[test]
+fn a_property_breaks_when_its_patience_ends_and_that_is_a_key_frame() {
+    let mut timeline = played(1_000);
+    crash(&mut timeline, A);
+    let crashed_ms = timeline.world().now_ms();
+    run_until(&mut timeline, 4_000);
+    let broken = timeline.branch().keys().iter().find(|key| key.kind == KeyKind::Failure(0)).expect("it breaks");
+    assert!(broken.at_ms > crashed_ms + 1_000);
+    let frame = broken.frame;
+    timeline.seek(frame - 1);
+    assert!(!timeline.standings()[0].is_broken);
+    timeline.seek(frame);
+    assert!(timeline.standings()[0].is_broken);
+}
+
+#[test]
+fn a_frame_of_a_long_run_is_found_again_by_its_number_and_its_time() {
+    let mut timeline = played(150_000);
+    let last = timeline.branch().last();
+    let end = look(&timeline);
+    timeline.seek(last / 3);
+    timeline.seek(last);
+    assert_eq!(look(&timeline), end);
+    let now_ms = timeline.world().now_ms();
+    assert_eq!((timeline.frame_at(now_ms), timeline.frame_at(0)), (last, 3));
+}
+
+#[test]
+fn a_flood_of_messages_is_copied_into_few_checkpoints() {
+    let mut timeline = played(1_000);
+    let now_ms = timeline.world().now_ms();
+    while timeline.world().network().envelopes_len() < 60 * ENVELOPES_A_MACHINE {
+        let envelope = timeline.world().network().envelopes().next().expect("somebody speaks").id;
+        timeline.push(now_ms, Action::Duplicate { envelope }, None).expect("there is room");
+    }
+    let copies = timeline.branch().checkpoints.len() * 60;
+    assert!(copies <= CHECKPOINT_COPIES_MAX && copies * 4 > CHECKPOINT_COPIES_MAX, "{copies}");
+    assert!(timeline.branch().checkpoint_every > CHECKPOINT_EVERY, "they have thinned out");
+    let (last, end) = (timeline.branch().last(), look(&timeline));
+    timeline.seek(last / 3);
+    timeline.seek(last);
+    assert_eq!(look(&timeline), end);
+}
+
+/// The links on which the next two messages arrive that fall due at one millisecond; the first of them has arrived.
+fn between_two(timeline: &mut Timeline<Toy>) -> Vec<(NodeId, NodeId)> {
+    loop {
+        let envelope = |action: &Action<Toy>| match action {
+            Action::Deliver { envelope } => timeline.world().network().envelope(*envelope).map(|it| (it.from, it.to)),
+            _ => None,
+        };
+        let next = earliest(timeline.world()).expect("the nodes go on");
+        let (due_ms, first) = (next.due_ms, envelope(&next.action));
+        timeline.push(due_ms, next.action, None).expect("there is room");
+        let second = earliest(timeline.world()).filter(|second| second.due_ms == due_ms);
+        let envelope = |action: &Action<Toy>| match action {
+            Action::Deliver { envelope } => timeline.world().network().envelope(*envelope).map(|it| (it.from, it.to)),
+            _ => None,
+        };
+        if let (Some(first), Some(second)) = (first, second.and_then(|second| envelope(&second.action))) {
+            return vec![first, second];
+        }
+    }
+}
+
+#[test]
+fn what_was_done_between_two_events_of_a_millisecond_is_done_there_again() {
+    let mut timeline = Timeline::new(Beginning { seed: 5, ..Beginning::default() });
+    for (name, contact) in [("a", None), ("b", Some(A)), ("c", Some(A))] {
+        let spawn = Action::Spawn { name: name.to_owned(), contact, cluster: Vec::new() };
+        timeline.push(0, spawn, Some(Line::by_hand(format!("spawn {name}")))).expect("the name is free");
+    }
+    run_until(&mut timeline, 1_000);
+    // It sets what was set, so that the run without it is the same.
+    let idle = Action::Network { id: "loss".to_owned(), value: "0%".to_owned() };
+    let planned = Line { words: "network".into(), planned: Some(0) };
+    timeline.push(1_000, idle, Some(planned)).expect("there is such an option");
+    let struck = timeline.branch().last();
+    let mut plan: Vec<Action<Toy>> = Vec::new();
+    for _ in 0..2 {
+        let links = between_two(&mut timeline);
+        let now_ms = timeline.world().now_ms();
+        for (at_ms, planned) in
+            [(now_ms, Action::Cut { links: links.clone() }), (now_ms + 333, Action::Heal { links: links.clone() })]
+        {
+            run_until(&mut timeline, at_ms.saturating_sub(u64::from(at_ms == now_ms)));
+            timeline.push(at_ms, planned.clone(), Some(Line::by_hand(plan.len().to_string()))).expect("it can be done");
+            plan.push(planned);
+        }
+    }
+    let end = look(&timeline);
+    let read: &Read<'_, Toy> = &|_, words| Ok(vec![plan[words.parse::<usize>().expect("a number")].clone()]);
+    let mut strike = timeline.strike(struck).expect("the frame was made by hand");
+    while strike.go_on(read, 100).is_pending() {}
+    timeline.adopt(strike).expect("there is room");
+    assert_eq!((timeline.branch().last() + 1, look(&timeline).0), (timeline.branches()[0].last(), end.0));
+    // From its fork on it is known that what was struck is done with.
+    timeline.seek(0);
+    timeline.seek(struck - 1);
+    timeline.seek(struck);
+    assert_eq!(timeline.planned_done(), 1);
+}
+
+#[test]
+fn who_acts_where_a_strike_parts_does_not_bring_back_what_was_struck() {
+    let mut timeline = played(1_000);
+    let idle = Action::Network { id: "loss".to_owned(), value: "5%".to_owned() };
+    let struck = timeline.branch().last() + 1;
+    for place in 0..2 {
+        let line = Line { words: "network".into(), planned: Some(place) };
+        timeline.push(1_000, idle.clone(), Some(line)).expect("there is such an option");
+    }
+    run_until(&mut timeline, 1_500);
+    let read: &Read<'_, Toy> = &|_, _| Ok(vec![idle.clone()]);
+    let mut strike = timeline.strike(struck).expect("the frame was made by hand");
+    while strike.go_on(read, 100).is_pending() {}
+    timeline.adopt(strike).expect("there is room");
+    let without = timeline.position().branch;
+
+    timeline.go(Position { branch: without, frame: struck - 1 }).expect("the branch is there");
+    assert_eq!(timeline.planned_done(), 1, "at the fork");
+    crash(&mut timeline, NodeId(1));
+    assert_ne!(timeline.position().branch, without);
+    assert_eq!(timeline.planned_done(), 1, "on the new branch");
+    timeline.seek(0);
+    assert_eq!(timeline.planned_done(), 0, "before all of it");
+    timeline.seek(struck);
+    assert_eq!(timeline.planned_done(), 1, "on the way back");
+    // And when that is struck in turn.
+    let mut strike = timeline.strike(struck).expect("the frame was made by hand");
+    while strike.go_on(read, 100).is_pending() {}
+    timeline.adopt(strike).expect("there is room");
+    assert_eq!(timeline.planned_done(), 1, "without the crash");
+}
+
+#[test]
+fn branches_know_where_they_part_whichever_of_them_one_stands_in() {
+    let mut timeline = played(2_000);
+    let keys = |timeline: &Timeline<Toy>| timeline.branch().keys().iter().map(|key| key.frame).collect::<Vec<_>>();
+    let key = keys(&timeline)[4];
+    for frame in [key, key + 20] {
+        timeline.go(Position { branch: 0, frame }).expect("the branch is there");
+        crash(&mut timeline, NodeId(1));
+        run_until(&mut timeline, 2_000);
+    }
+    // At its fork a branch is still its parent: what parts there parts from the parent, too.
+    timeline.go(Position { branch: 1, frame: key }).expect("the branch is there");
+    crash(&mut timeline, NodeId(2));
+    let parents: Vec<Option<Position>> = timeline.branches().iter().map(|branch| branch.parent).collect();
+    let from = |frame| Some(Position { branch: 0, frame });
+    assert_eq!(parents, [None, from(key), from(key + 20), from(key)]);
+    assert!(keys(&timeline).contains(&key), "the frame at which it parts is its own, too");
+    for (one, other) in [(1, 2), (2, 1)] {
+        assert_eq!(parting(&timeline, one, other).frame, Some(key + 1));
+    }
+}
+
+/// The fingerprint of all frames of the branch on which it stands, found in slices.
+fn chain(timeline: &Timeline<Toy>, frames_max: usize) -> u64 {
+    let mut chain = timeline.chain();
+    loop {
+        if let Poll::Ready(print) = chain.go_on(timeline, frames_max) {
+            return print;
+        }
+    }
+}
+
+#[test]
+fn runs_that_agree_in_every_frame_have_one_chain_and_others_have_another() {
+    let mut timeline = played(1_000);
+    let whole = chain(&timeline, usize::MAX);
+    assert_eq!([chain(&timeline, 1), chain(&timeline, 7), chain(&played(1_000), 50)], [whole; 3]);
+    timeline.seek(timeline.branch().last() - 1);
+    assert_eq!(chain(&timeline, 50), whole, "wherever one stands");
+    // The last frame counts, and so does the first.
+    crash(&mut timeline, NodeId(1));
+    assert_ne!(chain(&timeline, 50), whole);
+    assert_ne!(chain(&played(900), 50), whole);
+}
+
+#[test]
+fn a_time_before_a_branch_parts_is_its_parents() {
+    let mut timeline = played(2_000);
+    let last = timeline.branch().last();
+    let times: Vec<u64> = (0..=last)
+        .map(|frame| {
+            timeline.seek(frame);
+            timeline.world().now_ms()
+        })
+        .collect();
+    timeline.seek(last / 2);
+    crash(&mut timeline, NodeId(1));
+    assert_eq!(timeline.frame_at(times[last / 2]), last / 2 + 1);
+    for frame in [5, last / 4, last / 2 - 1] {
+        let last_then = times.partition_point(|ms| *ms <= times[frame]) - 1;
+        assert_eq!(timeline.frame_at(times[frame]), last_then.min(last / 2), "frame {frame}");
+    }
+}
+
+#[test]
+fn a_branch_is_named_by_words_alone_and_must_be_there() {
+    let mut timeline = played(500);
+    timeline.rename(0, "  the run  ").expect("it is there");
+    timeline.rename(0, "  ").expect("it is there");
+    assert_eq!(timeline.branch().name, "the run");
+    assert_eq!(timeline.rename(1, "another"), Err(TimelineError::NoSuchBranch(1)));
+    assert_eq!(timeline.go(Position { branch: 1, frame: 0 }), Err(TimelineError::NoSuchBranch(1)));
+}
+
+#[test]
+fn a_waypoint_leads_only_to_frames_of_its_own_branch() {
+    let mut timeline = played(4_000);
+    timeline.seek(40);
+    crash(&mut timeline, A);
+    run_until(&mut timeline, 9_000);
+    for (branch, frame) in [(0, 60), (1, 61), (0, 59), (1, 60), (0, 150), (1, 30), (0, 20), (1, 41), (0, 149)] {
+        let position = Position { branch, frame };
+        timeline.go(position).expect("the branch is there");
+        let from_checkpoint = timeline.cursor(position).expect("the branch is there");
+        assert_eq!(timeline.world().fingerprint(), from_checkpoint.world().fingerprint(), "{position:?}");
+    }
+    assert_eq!(timeline.waypoints.len(), WAYPOINTS_MAX);
+}

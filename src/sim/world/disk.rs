@@ -1,0 +1,152 @@
+//! A machine's disk: writes come in, what is safe and what a crash may still take of it is kept.
+//!
+//! A disk that flushes at once has each write before anything else happens. One that takes time keeps the writes of a
+//! step as a [`Flush`] until it is due, and what the step said to others waits with them: so nobody ever hears of what
+//! a crash can still take. The last writes that are safe are remembered, because a disk may have lied about them.
+
+use std::collections::VecDeque;
+
+use crate::model::Model;
+use crate::node::Effect;
+
+/// So many of the last writes can be lost at least, if there were so many.
+pub const LOST_WRITES_MAX: u32 = 16;
+
+/// The same as a length.
+const KEPT: usize = LOST_WRITES_MAX as usize;
+
+/// Writes of one step that are not safe yet, and what waits until they are.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Flush<P: Model> {
+    pub(super) due_ms: u64,
+    pub(super) number: u64,
+    pub(super) writes: Vec<P::Write>,
+    pub(super) effects: Vec<Effect<P>>,
+}
+
+impl<P: Model> Flush<P> {
+    /// How many writes and how many messages wait.
+    pub fn waiting(&self) -> (usize, usize) {
+        let is_envelope = |effect: &&Effect<P>| matches!(effect, Effect::Send { .. });
+        (self.writes.len(), self.effects.iter().filter(is_envelope).count())
+    }
+}
+
+/// The last writes of a disk, so that it can be had as it was before them.
+///
+/// A copy of the disk is taken every so many writes, not for each: copies share what is old, and a write after a copy
+/// costs more than one without.
+#[derive(Clone, Debug)]
+pub(super) struct Journal<D, W> {
+    base: D,
+    /// `base` with the first [`KEPT`] writes, if there are so many.
+    middle: D,
+    /// All writes since `base`, each with whether it is the first of its flush.
+    writes: VecDeque<(W, bool)>,
+    apply: fn(&mut D, W),
+}
+
+impl<D: Clone, W: Clone> Journal<D, W> {
+    /// The journal of a disk of which nothing can be lost.
+    pub fn new(disk: D, apply: fn(&mut D, W)) -> Self {
+        Self { middle: disk.clone(), base: disk, writes: VecDeque::new(), apply }
+    }
+
+    /// The disk takes a write.
+    pub fn write(&mut self, disk: &mut D, write: W, is_first: bool) {
+        self.writes.push_back((write.clone(), is_first));
+        (self.apply)(disk, write);
+        if self.writes.len() == 2 * KEPT {
+            self.writes.drain(..KEPT);
+            self.base = std::mem::replace(&mut self.middle, disk.clone());
+        } else if self.writes.len() == KEPT {
+            self.middle = disk.clone();
+        }
+    }
+
+    /// How many writes can be lost.
+    pub fn len(&self) -> u32 {
+        u32::try_from(self.writes.len().min(KEPT)).unwrap_or(LOST_WRITES_MAX)
+    }
+
+    /// How many writes the last flushes had; `None` if they are not all remembered.
+    pub fn writes_of(&self, flushes: u32) -> Option<u32> {
+        let firsts = (1..).zip(self.writes.iter().rev()).filter(|(_, (_, is_first))| *is_first);
+        let last = flushes.checked_sub(1)?;
+        let (count, _) = firsts.take(KEPT).nth(usize::try_from(last).ok()?)?;
+        (count <= LOST_WRITES_MAX).then_some(count)
+    }
+
+    /// The disk as it was so many writes ago; `None` if that is not remembered.
+    pub fn before(&self, writes: u32) -> Option<D> {
+        let kept = self.writes.len().checked_sub(usize::try_from(writes).ok()?)?;
+        let mut disk = self.base.clone();
+        self.writes.iter().take(kept).for_each(|(write, _)| (self.apply)(&mut disk, write.clone()));
+        Some(disk)
+    }
+
+    /// Forgets so many writes: the disk has lost them.
+    pub fn forget(&mut self, writes: u32) {
+        let kept = self.writes.len().saturating_sub(usize::try_from(writes).unwrap_or(usize::MAX));
+        self.writes.truncate(kept);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::Disk;
+    use serde::{Deserialize, Serialize};
+
+    /// All that was ever written.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+    struct Tape(Vec<u32>);
+
+    impl Disk for Tape {
+        type Write = u32;
+        fn apply(&mut self, write: u32) {
+            self.0.push(write);
+        }
+    }
+
+    #[test]
+    fn the_disk_before_any_of_the_last_writes_is_known() {
+        let (mut tape, mut journal) = (Tape::default(), Journal::new(Tape::default(), Tape::apply));
+        for write in 0..200 {
+            journal.write(&mut tape, write, true);
+            assert_eq!(journal.len(), (write + 1).min(LOST_WRITES_MAX));
+            assert!(journal.writes.len() < 2 * KEPT, "what can no longer be lost is forgotten");
+            for lost in 0..=journal.len() {
+                let kept = &tape.0[..tape.0.len() - lost as usize];
+                assert_eq!(journal.before(lost).map(|before| before.0), Some(kept.to_vec()), "{lost} of {write}");
+            }
+        }
+    }
+
+    #[test]
+    fn what_was_lost_is_overwritten_by_what_comes_after() {
+        let (mut tape, mut journal) = (Tape::default(), Journal::new(Tape::default(), Tape::apply));
+        for write in 0..300 {
+            journal.write(&mut tape, write, true);
+            if write % 7 == 6 {
+                tape = journal.before(5).expect("there are more");
+                journal.forget(5);
+            }
+            assert_eq!(journal.before(0).as_ref(), Some(&tape), "{write}");
+        }
+    }
+
+    #[test]
+    fn a_flush_has_as_many_writes_as_its_step() {
+        let (mut tape, mut journal) = (Tape::default(), Journal::new(Tape::default(), Tape::apply));
+        for (write, is_first) in [(1, true), (2, false), (3, true), (4, true), (5, false), (6, false)] {
+            journal.write(&mut tape, write, is_first);
+        }
+        assert_eq!([1, 2, 3, 4, 0].map(|flushes| journal.writes_of(flushes)), [Some(3), Some(4), Some(6), None, None]);
+        for (count, lost) in [(LOST_WRITES_MAX, Some(LOST_WRITES_MAX)), (LOST_WRITES_MAX + 1, None)] {
+            let (mut tape, mut journal) = (Tape::default(), Journal::new(Tape::default(), Tape::apply));
+            (0..count).for_each(|write| journal.write(&mut tape, write, write == 0));
+            assert_eq!(journal.writes_of(1), lost, "a flush of {count} writes");
+        }
+    }
+}

@@ -1,0 +1,474 @@
+//! Faults of disks, clocks, links and messages, and faults at random.
+
+use super::*;
+use crate::network::{MessageKind, Trap};
+use crate::node::RuleBook;
+
+const MESSAGE: MessageKind<u32> = MessageKind { word: "count", of: |_| "count" };
+
+fn trap(what: Treatment, nth: Option<u32>) -> Action<Toy> {
+    Action::Trap { trap: Trap { what, kind: MESSAGE, from: Some(A), to: None, nth } }
+}
+
+fn slow(node: Option<NodeId>, latency_ms: u64) -> Action<Toy> {
+    Action::Disk { node, latency_ms: Some(latency_ms) }
+}
+
+fn crash(node: NodeId, cause: CrashCause) -> Action<Toy> {
+    Action::Crash { node, cause }
+}
+
+fn starts(world: &World<Toy>, node: NodeId) -> u32 {
+    world.machine(node).expect("it is there").disk().0
+}
+
+/// Who told b what, and when.
+fn told(steps: &[Step<Toy>]) -> Vec<(u64, u32)> {
+    let to_b = steps.iter().filter(|step| step.node == Some(B));
+    let message = |step: &Step<Toy>| match step.event {
+        Some(Event::Message { message, .. }) => Some((step.at_ms, message)),
+        _ => None,
+    };
+    to_b.filter_map(message).collect()
+}
+
+#[test]
+fn what_a_node_is_to_do_is_known_before_and_nothing_changes() {
+    let mut world = pair(Options::default());
+    let mut chaos = Chaos { pause_ms: (5, 50), ..Chaos::default() };
+    chaos.set("corrupt", "20").expect("there is such a fault");
+    act(&mut world, Action::Chaos { chaos: Box::new(chaos), seed: 3, for_ms: 60_000 });
+    let (mut starts, mut damaged, mut events, mut number) = (0, 0, 0, 0);
+    while let Some(next) = earliest(&world).filter(|next| next.due_ms < 60_000) {
+        let spawned = (number < 5).then(|| spawn(&format!("n{number}"), Some(A)));
+        number += 1;
+        let action = spawned.unwrap_or(next.action);
+        let before = world.fingerprint();
+        let drawn = if action == Action::Befall { world.preview_fault(next.due_ms) } else { None };
+        let foreseen = drawn.as_ref().unwrap_or(&action);
+        let event = world.preview(next.due_ms, foreseen);
+        let start = world.preview_start(foreseen);
+        assert_eq!(world.fingerprint(), before);
+        let begun = world.clone().begin(next.due_ms, action.clone()).expect("what is due can happen");
+        match begun.input {
+            Some((ctx, NodeInput::Start { disk })) => {
+                starts += 1;
+                damaged += usize::from(world.machine(ctx.me).is_some_and(Machine::is_damaged));
+                assert_eq!((event, start), (None, Some((ctx, disk))));
+            }
+            Some((ctx, NodeInput::Event { event: came, .. })) => {
+                events += 1;
+                assert_eq!((event, start), (Some((ctx.me, came)), None));
+            }
+            None => assert_eq!(start, None),
+        }
+        world.apply(next.due_ms, action).expect("what is due can happen");
+    }
+    assert!(starts > 20 && damaged > 3 && events > 200, "{starts} starts, {damaged} damaged, {events} events");
+}
+
+#[test]
+fn a_start_by_hand_is_previewed_with_its_contact() {
+    let mut world = pair(Options::default());
+    act(&mut world, crash(B, CrashCause::Ordered));
+    let start = Action::Start { node: B, contact: Some(A), is_truncated: false };
+    let foreseen = world.preview_start(&start);
+    let begun = world.begin(100, start).expect("it has crashed");
+    let Some((ctx, NodeInput::Start { disk })) = begun.input else { panic!("it starts") };
+    assert_eq!(foreseen, Some((ctx, disk)));
+}
+
+#[test]
+fn what_a_node_says_waits_for_its_slow_disk() {
+    let mut world = pair(Options::default());
+    act(&mut world, slow(Some(A), 500));
+    world.apply(0, spawn("c", None)).expect("the name is free");
+    act(&mut world, slow(None, 300));
+    world.apply(0, spawn("d", Some(A))).expect("the name is free");
+    let d = NodeId(3);
+    assert_eq!((starts(&world, d), world.network().envelopes_len()), (0, 1), "b dials, d has to wait");
+    let steps = run(&mut world, 1_000);
+    let flush = steps.iter().find(|step| matches!(step.action, Action::Flush { .. })).expect("there is one");
+    assert_eq!((flush.at_ms, flush.node, flush.posted.len(), starts(&world, d)), (300, Some(d), 1, 1));
+    let dialled = steps.iter().find(|step| step.node == Some(d) && step.event.is_some());
+    assert!(matches!(dialled.map(|step| &step.event), Some(Some(Event::Timer(())))), "its timer waits for nothing");
+    let open = steps.iter().find(|step| step.node == Some(d) && matches!(step.event, Some(Event::Connected { .. })));
+    assert_eq!(open.map(|step| step.at_ms), Some(380));
+    assert_eq!(world.flushes().count(), 0);
+}
+
+#[test]
+fn a_crash_and_a_leave_take_what_is_not_safe_and_a_pause_holds_it_back() {
+    for stop in [crash(B, CrashCause::Ordered), Action::Leave { node: B }] {
+        let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
+        world.apply(0, spawn("a", None)).expect("the name is free");
+        act(&mut world, slow(None, 300));
+        world.apply(0, spawn("b", Some(A))).expect("the name is free");
+        run(&mut world, 200);
+        act(&mut world, stop);
+        assert_eq!((world.flushes().count(), starts(&world, B)), (0, 0));
+        assert!(run(&mut world, 2_000).iter().all(|step| step.node == Some(A)), "a never hears of b");
+    }
+    let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
+    act(&mut world, slow(None, 300));
+    world.apply(0, spawn("b", None)).expect("the name is free");
+    act(&mut world, Action::Pause { node: A });
+    assert!(run(&mut world, 1_000).is_empty() && starts(&world, A) == 0);
+    world.apply(1_000, Action::Resume { node: A }).expect("it is paused");
+    run(&mut world, 1_000);
+    assert_eq!(starts(&world, A), 1);
+}
+
+#[test]
+fn writes_become_safe_in_their_order_though_the_disk_becomes_quick_meanwhile() {
+    let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
+    act(&mut world, slow(None, 400));
+    world.apply(0, spawn("b", None)).expect("the name is free");
+    act(&mut world, slow(Some(A), 0));
+    assert!(world.apply(0, Action::Flush { node: B }).is_err(), "there is no such node");
+    act(&mut world, crash(A, CrashCause::Ordered));
+    act(&mut world, Action::Restart { node: A });
+    assert_eq!(starts(&world, A), 1, "the first write is gone, and the second was quick");
+    act(&mut world, slow(Some(A), 400));
+    for _ in 0..2 {
+        act(&mut world, crash(A, CrashCause::Ordered));
+        act(&mut world, Action::Restart { node: A });
+    }
+    assert_eq!(starts(&world, A), 1);
+    act(&mut world, Action::Flush { node: A });
+    assert_eq!((starts(&world, A), world.flushes().count()), (2, 0));
+    assert_eq!(world.apply(0, Action::Flush { node: A }).err(), Some(ActionError::NothingToFlush("b".into())));
+}
+
+#[test]
+fn a_disk_that_lied_has_lost_just_so_many_writes() {
+    let mut world = pair(Options::default());
+    for _ in 0..4 {
+        act(&mut world, crash(B, CrashCause::Ordered));
+        act(&mut world, Action::Restart { node: B });
+    }
+    assert_eq!(starts(&world, B), 5);
+    let too_many = world.apply(0, crash(B, CrashCause::LosingWrites(6))).err();
+    assert_eq!(too_many, Some(ActionError::TooFewWrites("b".into(), 5)));
+    act(&mut world, crash(B, CrashCause::LosingWrites(2)));
+    assert_eq!(starts(&world, B), 3);
+    act(&mut world, Action::Restart { node: B });
+    act(&mut world, crash(B, CrashCause::LosingFlushes(3)));
+    assert_eq!(starts(&world, B), 1);
+    act(&mut world, Action::Restart { node: B });
+    act(&mut world, crash(B, CrashCause::Tearing));
+    assert_eq!(starts(&world, B), 1, "half of one write is none");
+}
+
+#[test]
+fn a_damaged_disk_is_found_at_the_next_start_and_can_be_cut_off_or_wiped() {
+    let mut world = pair(Options::default());
+    act(&mut world, crash(B, CrashCause::Ordered));
+    act(&mut world, Action::Restart { node: B });
+    let whole = world.fingerprint();
+    act(&mut world, Action::Corrupt { node: B, nth: 1 });
+    assert_ne!(world.fingerprint(), whole);
+    assert_eq!(
+        world.apply(0, Action::Corrupt { node: B, nth: 1 }).err(),
+        Some(ActionError::DamagedAlready("b".into()))
+    );
+    act(&mut world, crash(B, CrashCause::Ordered));
+    let refusal = world.apply(0, Action::Restart { node: B }).err();
+    assert_eq!(refusal, Some(ActionError::Damaged("b".into())));
+    let mut wiped = world.clone();
+    act(&mut wiped, Action::Wipe { node: B });
+    act(&mut wiped, Action::Restart { node: B });
+    assert_eq!(starts(&wiped, B), 1);
+    act(&mut world, Action::Start { node: B, contact: Some(A), is_truncated: true });
+    assert_eq!((starts(&world, B), world.machine(B).and_then(Machine::contact)), (2, Some(A)));
+    act(&mut world, crash(B, CrashCause::Ordered));
+    let again = world.apply(0, Action::Start { node: B, contact: None, is_truncated: true }).err();
+    assert_eq!(again, Some(ActionError::NotDamaged("b".into())));
+}
+
+#[test]
+fn a_node_crashes_after_so_many_envelopes_of_a_step() {
+    for (envelopes, posted) in [(0, 0), (1, 1), (2, 2)] {
+        let mut world = pair(Options::default());
+        world.apply(0, spawn("c", Some(A))).expect("the name is free");
+        run(&mut world, 500);
+        act(&mut world, Action::CrashAfter { node: A, envelopes });
+        let step = act(&mut world, Action::Fire { node: A, timer: () });
+        assert_eq!((step.is_cut_short, step.posted.len()), (true, posted));
+        assert!(step.is_from_outside());
+        assert_eq!(world.machine(A).map(Machine::status), Some(Status::Crashed));
+        assert_eq!(world.disturbed_ms(), world.now_ms());
+        act(&mut world, Action::Restart { node: A });
+        assert_eq!(world.machine(A).and_then(Machine::crash_after), None, "once is enough");
+    }
+    // A step that sends less does not count, and neither does one that sends nothing.
+    let mut world = pair(Options::default());
+    act(&mut world, Action::CrashAfter { node: A, envelopes: 0 });
+    assert!(!act(&mut world, Action::Fire { node: A, timer: () }).is_cut_short, "nobody is there to be told");
+    run(&mut world, 500);
+    assert_eq!(world.machine(A).map(Machine::status), Some(Status::Crashed));
+    let mut world = pair(Options::default());
+    act(&mut world, Action::CrashAfter { node: A, envelopes: 2 });
+    run(&mut world, 5_000);
+    assert_eq!(world.machine(A).map(Machine::status), Some(Status::Running));
+    act(&mut world, Action::Spare { node: A });
+    assert_eq!(world.machine(A).and_then(Machine::crash_after), None);
+    assert!(world.apply(5_000, Action::Spare { node: A }).is_err(), "once is enough");
+}
+
+#[test]
+fn a_fast_clock_ends_timers_early_those_too_that_run_or_are_held() {
+    let due_ms = |world: &World<Toy>, node: NodeId| {
+        let alarm = world.machine(node).and_then(|machine| machine.alarms().next()).expect("it is set").1;
+        (alarm.held_ms.is_none().then_some(alarm.due_ms), alarm.held_ms)
+    };
+    let mut world = pair(Options::default());
+    act(&mut world, Action::Hold { node: A, timer: () });
+    let (before, held) = (due_ms(&world, B).0.expect("it runs"), due_ms(&world, A).1.expect("it is held"));
+    let right = world.fingerprint();
+    act(&mut world, Action::Clock { node: A, speed: 2 * CLOCK_RIGHT });
+    act(&mut world, Action::Clock { node: B, speed: CLOCK_RIGHT / 2 });
+    assert_eq!((due_ms(&world, A).1, due_ms(&world, B).0), (Some(held / 2), Some(before * 2)));
+    assert_ne!(world.fingerprint(), right);
+    assert_eq!(earliest(&world).map(|next| next.due_ms), Some(60), "the dial comes before");
+    run(&mut world, before * 2);
+    let next_ms = due_ms(&world, B).0.expect("it runs") - before * 2;
+    assert!((200..=300).contains(&next_ms), "{next_ms}");
+    assert!(world.apply(0, Action::Clock { node: B, speed: 99_999 }).is_err());
+}
+
+#[test]
+fn a_link_has_options_of_its_own_one_way_until_it_is_as_all_others() {
+    let mut world = pair(Options::default());
+    run(&mut world, 500);
+    let before = world.fingerprint();
+    let settings = vec![("latency".to_owned(), "300ms".to_owned()), ("duplication".to_owned(), "100%".to_owned())];
+    act(&mut world, Action::Link { links: vec![(A, B)], settings });
+    assert_eq!(world.network().lookahead_ms(), 20, "the other way is quick");
+    let step = act(&mut world, Action::Fire { node: A, timer: () });
+    let due: Vec<u64> =
+        step.posted.iter().map(|id| world.network().envelope(*id).expect("it is there").due_ms).collect();
+    assert_eq!(due, [world.now_ms() + 300; 2]);
+    let back = act(&mut world, Action::Fire { node: B, timer: () });
+    assert_eq!(world.network().envelope(back.posted[0]).map(|envelope| envelope.due_ms), Some(world.now_ms() + 20));
+    let quick = vec![("latency".to_owned(), "1ms".to_owned())];
+    act(&mut world, Action::Link { links: vec![(B, A)], settings: quick });
+    assert_eq!(world.network().lookahead_ms(), 1);
+    let mut still = world.clone();
+    act(&mut still, Action::Link { links: vec![(A, B), (B, A)], settings: Vec::new() });
+    assert_eq!((still.network().own_options().count(), still.network().lookahead_ms()), (0, 20));
+    let mut untouched = pair(Options::default());
+    run(&mut untouched, 500);
+    act(&mut untouched, Action::Link { links: vec![(A, B)], settings: vec![("loss".into(), "1%".into())] });
+    assert_ne!(untouched.fingerprint(), before);
+    assert_eq!(untouched.conduct_fingerprint(), pair_at(500).conduct_fingerprint(), "no state, no message is another");
+    act(&mut untouched, Action::Link { links: vec![(A, B)], settings: Vec::new() });
+    assert_eq!(untouched.fingerprint(), before);
+}
+
+fn pair_at(ms: u64) -> World<Toy> {
+    let mut world = pair(Options::default());
+    run(&mut world, ms);
+    world
+}
+
+#[test]
+fn envelopes_of_a_kind_are_lost_doubled_or_late_from_now_on_or_the_nth_alone() {
+    let mut world = pair_at(500);
+    let usual = world.fingerprint();
+    act(&mut world, trap(Treatment::Drop, None));
+    act(&mut world, trap(Treatment::Drop, None));
+    assert_eq!(world.network().traps().len(), 1, "the same twice is one");
+    assert_ne!(world.fingerprint(), usual);
+    let step = act(&mut world, Action::Fire { node: A, timer: () });
+    assert!(step.posted.is_empty() && step.lost.iter().all(|(_, cause)| *cause == Cause::Trapped));
+    assert_eq!(step.lost.len(), 1);
+    assert_eq!(act(&mut world, Action::Fire { node: B, timer: () }).posted.len(), 1, "the other way is free");
+    let pass = |link| Action::Untrap { kind: MESSAGE, link };
+    assert_eq!(
+        world.apply(0, pass((Some(A), Some(B)))).err(),
+        Some(ActionError::NoSuchTrap),
+        "that is less than stands"
+    );
+    act(&mut world, pass((Some(A), None)));
+    assert_eq!(act(&mut world, Action::Fire { node: A, timer: () }).posted.len(), 1);
+    assert_eq!(world.apply(0, pass((None, None))).err(), Some(ActionError::NoSuchTrap));
+
+    let mut world = pair_at(500);
+    act(&mut world, trap(Treatment::Drop, Some(2)));
+    act(&mut world, trap(Treatment::Delay { by_ms: 700 }, Some(3)));
+    act(&mut world, trap(Treatment::Duplicate, Some(1)));
+    let count = state(&world, A).count;
+    let from_ms = world.now_ms();
+    let started: Vec<Step<Toy>> = (0..4).map(|_| act(&mut world, Action::Fire { node: A, timer: () })).collect();
+    assert_eq!(started.iter().map(|step| step.lost.len()).collect::<Vec<_>>(), [0, 1, 0, 0]);
+    assert!(world.network().traps().is_empty(), "each has had its message");
+    let heard = told(&run(&mut world, from_ms + 1_000));
+    let all = [1, 2, 3, 4].map(|offset| {
+        let when = heard.iter().filter(|(_, told)| *told == count + offset);
+        when.map(|(ms, _)| ms - from_ms).collect::<Vec<u64>>()
+    });
+    assert_eq!(all, [vec![20, 20], vec![], vec![720], vec![20]]);
+}
+
+#[test]
+fn a_dial_that_is_dropped_by_an_order_fails_after_the_time_out() {
+    let dial = MessageKind { word: "dial", of: |_: &u32| "count" };
+    let accept = MessageKind { word: "accept", ..dial };
+    for kind in [dial, accept] {
+        let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
+        world.apply(0, spawn("a", None)).expect("the name is free");
+        let trap = Trap { what: Treatment::Drop, kind, from: None, to: None, nth: None };
+        act(&mut world, Action::Trap { trap });
+        world.apply(0, spawn("b", Some(A))).expect("the name is free");
+        run(&mut world, 999);
+        assert_eq!(state(&world, B).lost, 0);
+        run(&mut world, 1_100);
+        assert_eq!(state(&world, B).lost, 1, "{kind:?}");
+    }
+}
+
+#[test]
+fn nobody_can_take_from_a_node_that_its_dial_was_in_vain() {
+    let mut world = World::new(Beginning::<Toy> { seed: 1, ..Beginning::default() });
+    world.apply(0, spawn("a", None)).expect("the name is free");
+    let refuse = MessageKind { word: "refuse", of: |_: &u32| "count" };
+    let trap = Trap { what: Treatment::Drop, kind: refuse, from: None, to: None, nth: None };
+    act(&mut world, Action::Trap { trap });
+    world.apply(0, spawn("b", Some(A))).expect("the name is free");
+    act(&mut world, Action::Cut { links: vec![(B, A)] });
+    run(&mut world, 500);
+    let envelopes: Vec<EnvelopeId> = world.network().envelopes().map(|envelope| envelope.id).collect();
+    for envelope in envelopes {
+        assert_eq!(world.apply(500, Action::Drop { envelope }).err(), Some(ActionError::OwnWait("b".to_owned())));
+    }
+    run(&mut world, 1_100);
+    assert_eq!(state(&world, B).lost, 1);
+}
+
+#[test]
+fn who_has_left_comes_back_with_its_disk_or_without() {
+    let mut world = pair_at(500);
+    act(&mut world, Action::Leave { node: B });
+    let mut with_disk = world.clone();
+    act(&mut with_disk, Action::Restart { node: B });
+    assert_eq!((starts(&with_disk, B), with_disk.machine(B).and_then(Machine::contact)), (2, None));
+    act(&mut world, Action::Wipe { node: B });
+    assert_eq!(world.machine(B).map(Machine::status), Some(Status::Left));
+    assert!(world.apply(0, Action::Start { node: B, contact: Some(B), is_truncated: false }).is_err());
+    act(&mut world, Action::Start { node: B, contact: Some(A), is_truncated: false });
+    assert_eq!((starts(&world, B), world.machine(B).and_then(Machine::contact)), (1, Some(A)));
+    run(&mut world, 700);
+    assert!(state(&world, A).lines.contains_key(&B));
+}
+
+#[test]
+fn faults_at_random_are_the_same_for_a_seed_and_all_is_mended_after_them() {
+    let mut chaos = Chaos::default();
+    for word in ["hold", "release", "lose", "tear", "corrupt", "halfway", "disk", "clock", "link", "rule"] {
+        chaos.set(word, "3").expect("there is such a fault");
+    }
+    let storm = |seed: u64| {
+        let mut world = pair(Options::default());
+        world.apply(0, spawn("c", Some(A))).expect("the name is free");
+        world.apply(100, Action::Chaos { chaos: Box::new(chaos), seed, for_ms: 20_000 }).expect("it is short");
+        assert!(world.chaos().is_some());
+        let steps = run(&mut world, 21_000);
+        let faults: Vec<String> =
+            steps.iter().filter(|step| step.is_from_outside()).map(|step| format!("{:?}", step.action)).collect();
+        (world, faults)
+    };
+    let (world, faults) = storm(1);
+    assert!(faults.iter().any(|fault| fault.starts_with("Switch")), "{faults:?}");
+    assert_eq!(world.rules(), pair(Options::default()).rules());
+    assert_eq!(storm(1).1, faults);
+    assert_ne!(storm(2).1, faults);
+    assert!(faults.len() > 40, "{}", faults.len());
+    assert_eq!(faults.last().map(String::as_str), Some("Calm"));
+    assert!(world.chaos().is_none() && world.network().cuts().next().is_none());
+    assert_eq!(world.network().own_options().count(), 0);
+    for (node, machine) in world.machines() {
+        assert_eq!((machine.status(), machine.own()), (Status::Running, &Own::default()), "{node:?}");
+        assert_eq!(machine.crash_after(), None, "{node:?}");
+    }
+    // Before the end nothing is mended by itself.
+    let mut world = pair_at(500);
+    act(&mut world, Action::Chaos { chaos: Box::new(chaos), seed: 1, for_ms: 20_000 });
+    act(&mut world, Action::Calm);
+    assert_eq!(world.apply(0, Action::Befall).err(), Some(ActionError::IsCalm));
+    assert!(run(&mut world, 5_000).iter().all(|step| !step.is_from_outside()));
+}
+
+#[test]
+fn a_storm_puts_back_the_rules_that_it_switched_and_no_others() {
+    let mut chaos = Chaos::quiet();
+    chaos.set("rule", "1").expect("there is such a fault");
+    let storm = |seed, for_ms| Action::Chaos { chaos: Box::new(chaos), seed, for_ms };
+    let is_on = |world: &World<Toy>| world.rules().is_on(0);
+    for seed in 0..20 {
+        let mut world = pair(Options::default());
+        act(&mut world, storm(seed, 5_000));
+        run(&mut world, 3_000);
+        // Another begins before the first has ended, and mends what that one did.
+        act(&mut world, storm(seed + 1, 3_000));
+        run(&mut world, 10_000);
+        assert!(world.chaos().is_none() && is_on(&world), "seed {seed}");
+
+        act(&mut world, storm(seed, 5_000));
+        while is_on(&world) {
+            let next = earliest(&world).expect("the storm goes on");
+            world.apply(next.due_ms, next.action).expect("what is due can happen");
+        }
+        act(&mut world, Action::Switch { rule: 0, on: true });
+        act(&mut world, Action::Calm);
+        act(&mut world, Action::Switch { rule: 0, on: false });
+        act(&mut world, storm(seed, 1));
+        run(&mut world, 20_000);
+        assert!(!is_on(&world), "nobody but the script switched it");
+    }
+}
+
+/// When something is due, and its number.
+type Due = Vec<(u64, u64)>;
+
+/// The timers and the disks that the world has in store, and those for which its running machines wait.
+fn due(world: &World<Toy>) -> [[Due; 2]; 2] {
+    let running = || world.machines().map(|(_, machine)| machine).filter(|machine| machine.status == Status::Running);
+    let timers = running().flat_map(|machine| machine.alarms()).map(|(_, alarm)| alarm).filter(Alarm::runs);
+    let disks = running().flat_map(|machine| machine.flushes());
+    let mut waits_for = [
+        timers.map(|alarm| (alarm.due_ms, alarm.number)).collect::<Due>(),
+        disks.map(|flush| (flush.due_ms, flush.number)).collect(),
+    ];
+    waits_for.iter_mut().for_each(|due| due.sort_unstable());
+    let in_store =
+        [world.alarms.iter().map(|(due, _)| *due).collect(), world.flushes.iter().map(|(due, _)| *due).collect()];
+    [in_store, waits_for]
+}
+
+#[test]
+fn nothing_is_due_for_which_no_machine_waits_whatever_befalls_it() {
+    for seed in 0..40 {
+        let mut chaos = Chaos::quiet();
+        for word in Chaos::words() {
+            // What is no kind of fault takes other values, and stays as it is.
+            _ = chaos.set(word, "3");
+        }
+        let mut world = pair(Options::default());
+        world.apply(100, Action::Chaos { chaos: Box::new(chaos), seed, for_ms: 20_000 }).expect("it is short");
+        while let Some(event) = earliest(&world).filter(|event| event.due_ms < 30_000) {
+            let action = event.action.clone();
+            world.apply(event.due_ms, event.action).expect("what is due can happen");
+            let [in_store, waits_for] = due(&world);
+            assert_eq!(in_store, waits_for, "seed {seed}, after {action:?}");
+        }
+    }
+}
+
+#[test]
+fn one_node_has_a_parameter_of_its_own_only_where_there_is_one() {
+    let mut world = pair_at(500);
+    let none = world.apply(0, Action::ParamAt { node: B, setting: Some(("step".into(), "1s".into())) });
+    assert!(matches!(none.err(), Some(ActionError::Value(_))));
+    assert_eq!(world.all_params().count(), 1);
+}

@@ -1,0 +1,165 @@
+//! A small protocol for the tests of the rooms around it: nodes dial their contact, count on a timer, and tell the
+//! count.
+
+use serde::{Deserialize, Serialize};
+
+use crate::collections::SortedMap;
+
+use crate::node::{
+    ClusterView, Connection, Context, Delay, Demand, Disk, Effects, Event, Finding, KeyFields, NodeId, Property,
+    Protocol, RuleBook, RuleCard,
+};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Toy;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct State {
+    pub count: u32,
+    pub heard: SortedMap<NodeId, u32>,
+    pub lines: SortedMap<NodeId, Connection>,
+    pub lost: u32,
+}
+
+/// How often this disk was started from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Starts(pub u32);
+
+impl Disk for Starts {
+    type Write = ();
+    fn apply(&mut self, (): ()) {
+        self.0 += 1;
+    }
+}
+
+/// One rule: nodes count on a timer. Without it the timer has nothing to do.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Counts {
+    is_on: bool,
+    /// Whether others count on the time of the timer. No rule switches it.
+    is_measured: bool,
+}
+
+impl Counts {
+    /// Nodes look at their clocks before they take the timer for ended.
+    pub fn measured() -> Self {
+        Self { is_on: true, is_measured: true }
+    }
+}
+
+impl Default for Counts {
+    fn default() -> Self {
+        Self { is_on: true, is_measured: false }
+    }
+}
+
+impl RuleBook for Counts {
+    fn cards() -> &'static [RuleCard] {
+        &[RuleCard { id: "count", title: "Nodes count", source: "", breaks_without: "", default: true }]
+    }
+
+    fn is_on(&self, _: usize) -> bool {
+        self.is_on
+    }
+
+    fn switch(&mut self, _: usize, on: bool) {
+        self.is_on = on;
+    }
+}
+
+impl Protocol for Toy {
+    type State = State;
+    type Durable = Starts;
+    type Message = u32;
+    type Timer = ();
+    type Request = NodeId;
+    type Applied = ();
+    type Rules = Counts;
+    type Params = ();
+    type Note = u32;
+    type Observer = ();
+
+    fn start(ctx: &Context<Self>, _: &Starts, out: &mut Effects<Self>) -> State {
+        out.save(());
+        out.set_timer((), Delay::between(100, 150));
+        if let Some(contact) = ctx.contact {
+            out.connect(contact);
+        }
+        State::default()
+    }
+
+    fn on_event(_: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
+        match event {
+            Event::Message { from, message, .. } => _ = state.heard.insert(from, message),
+            Event::Connected { peer, over } => _ = state.lines.insert(peer, over),
+            Event::Disconnected { peer, .. } => {
+                state.lines.remove(&peer);
+                state.lost += 1;
+            }
+            Event::Timer(()) => {
+                state.count += 1;
+                out.set_timer((), Delay::between(100, 150));
+                for (peer, over) in &state.lines {
+                    out.send_over(*peer, *over, state.count);
+                }
+            }
+            Event::Request(peer) => {
+                out.connect(peer);
+                out.note(state.count);
+            }
+        }
+    }
+
+    fn rests(rules: &Counts, (): &()) -> bool {
+        !rules.is_on
+    }
+
+    fn is_measured(rules: &Counts, (): &()) -> bool {
+        rules.is_measured
+    }
+
+    fn key_fields(state: &State) -> KeyFields {
+        KeyFields { members: state.lines.len() as u64, ..KeyFields::default() }
+    }
+
+    fn properties() -> &'static [Property<Self>] {
+        static PROPERTIES: &[Property<Toy>] = &[
+            Property {
+                id: "connected",
+                title: "All are connected",
+                help: "Every node has a connection.",
+                demand: Demand::Settles(&|()| 1_000),
+                check: &connected,
+            },
+            Property {
+                id: "served",
+                title: "All can be heard",
+                help: "Every node has a connection, or will have one.",
+                demand: Demand::Serves(&|()| 500),
+                check: &connected,
+            },
+        ];
+        PROPERTIES
+    }
+}
+
+fn connected(cluster: &ClusterView<'_, Toy>) -> Finding<Toy> {
+    match cluster.running.iter().find(|(_, state)| state.lines.is_empty()) {
+        Some((node, state)) if cluster.running.len() > 1 => {
+            Finding::Broken { why: state.count, cells: vec![(*node, "lines")] }
+        }
+        _ => Finding::Holds,
+    }
+}
+
+#[test]
+fn a_context_has_the_defaults_but_for_what_is_given() {
+    let usual = Context::<Toy>::new(NodeId(2), crate::bench::roster_of(&["a", "b", "c"]).into());
+    assert_eq!((usual.name(usual.me), usual.cluster.len(), usual.contact), ("c", 3, None));
+    let rules = Counts::measured();
+    assert_ne!(usual.rules, rules);
+    let late = usual.clone().with_cluster([NodeId(0)]).with_contact(NodeId(0)).with_rules(rules.clone());
+    let mut expected = usual;
+    (expected.cluster, expected.contact, expected.rules) = ([NodeId(0)].into(), Some(NodeId(0)), rules);
+    assert_eq!(late, expected);
+}
