@@ -61,41 +61,25 @@ pub enum Unit {
     All,
 }
 
-/// A run of some protocol. No call fails but for bad input, and nothing is changed then.
+/// The error for an attempt to change a recorded trace.
+const READ_ONLY: &str = "This is a trace from elsewhere: it can be looked at, not changed.";
+
+/// A run of some protocol, or a recorded trace. A call fails only on bad input, and then changes nothing.
+///
+/// The required methods are those that any recording supports: viewing, playback and long jobs. The methods that need a
+/// protocol, change the run or talk to workers have defaults that suit a trace: they refuse or do nothing. A lab that
+/// simulates a protocol, or wraps another lab, overrides them all.
 pub trait Lab {
+    // ---- Viewing ----
+
     /// What does not change while the run lasts.
     fn setup(&self) -> Setup;
+
     /// Where the run stands, and its branches.
     fn status(&mut self) -> LabStatus;
 
     /// The shown frame, compared with frame `since` or else with the one before it.
     fn frame(&mut self, since: Option<usize>) -> Frame;
-
-    /// Computed columns: from here on each row of a frame ends with a cell for each of these conditions, which says
-    /// whether it is so at that node.
-    ///
-    /// # Errors
-    /// A condition with a mistake, or too many; the columns stay as they were.
-    fn compute(&mut self, conditions: &[&str]) -> Result<(), Diagnostic>;
-
-    /// A node × node grid at a frame, or at the shown one.
-    ///
-    /// # Errors
-    /// A relation that the protocol does not have.
-    fn grid(&mut self, relation: &str, frame: Option<usize>, since: Option<usize>) -> Result<Grid, Diagnostic>;
-
-    /// A sheet at a frame, or at the shown one, of all nodes or of one. A node that is not there at that frame is not
-    /// in it.
-    ///
-    /// # Errors
-    /// A sheet that the protocol does not have.
-    fn sheet(
-        &mut self,
-        sheet: &str,
-        node: Option<u16>,
-        frame: Option<usize>,
-        since: Option<usize>,
-    ) -> Result<Listing, Diagnostic>;
 
     /// So many key frames of the shown branch, from the `from`-th on.
     fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment>;
@@ -106,11 +90,22 @@ pub trait Lab {
     /// The last messages up to the shown frame with their fates, oldest first.
     fn messages(&mut self, count: usize) -> Vec<EnvelopeCard>;
 
-    /// What can happen next at the shown frame, soonest first.
-    fn choices(&mut self, count: usize) -> Vec<Choice>;
-
     /// The marks of the shown branch from the `from`-th on.
     fn marks(&self, from: usize) -> Vec<Mark>;
+
+    /// The shown branch as a script that plays it again.
+    fn script(&self) -> String;
+
+    /// Something for the page to say.
+    fn notice(&mut self, words: &str);
+
+    /// Names a branch.
+    ///
+    /// # Errors
+    /// A branch that does not exist.
+    fn rename(&mut self, branch: usize, name: &str) -> Result<(), Diagnostic>;
+
+    // ---- Playback ----
 
     /// Shows a frame; of another branch if one is given. Clamped to the branch's last.
     ///
@@ -127,19 +122,6 @@ pub trait Lab {
     /// The frame of the shown branch with which a reader begins: see [`scenario::opening`]. It may not be recorded yet.
     fn opening(&self) -> usize;
 
-    /// Queues what a line says, at the shown frame; [`run`](Self::run) takes it. `at_ms`: the time at which it
-    /// happens, if nothing else comes between the shown frame and then.
-    ///
-    /// # Errors
-    /// A line that is wrong or cannot be done now.
-    fn enqueue(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic>;
-
-    /// The former name of [`enqueue`](Self::enqueue).
-    #[doc(hidden)]
-    fn wish(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
-        self.enqueue(line, at_ms)
-    }
-
     /// Takes the pending actions, then runs on from the last frame of the branch.
     ///
     /// # Errors
@@ -152,29 +134,7 @@ pub trait Lab {
     /// A condition with a mistake; what was looked for before stays.
     fn watch(&mut self, words: Option<&str>) -> Result<(), Diagnostic>;
 
-    /// How many events the last `run` took.
-    fn taken(&self) -> usize;
-
-    /// What the bus is to do; each order is given once.
-    fn take_commands(&mut self) -> Vec<WorkerCommand>;
-
-    /// The former name of [`take_commands`](Self::take_commands).
-    #[doc(hidden)]
-    fn take_orders(&mut self) -> Vec<WorkerCommand> {
-        self.take_commands()
-    }
-
-    /// The answer to a posted batch has come.
-    fn answer(&mut self, node: u16, ticket: u32, bytes: &[u8]);
-
-    /// A node's worker has ended by itself.
-    fn failed(&mut self, node: u16, why: &str);
-
-    /// Nobody looks: all workers end, and each node gets another one when it takes its next step.
-    fn rest(&mut self);
-
-    /// Something for the page to say.
-    fn notice(&mut self, words: &str);
+    // ---- Long jobs ----
 
     /// Begins a job that plays whole branches again; one that is not done yet is given up.
     ///
@@ -204,14 +164,89 @@ pub trait Lab {
         }
     }
 
-    /// Names a branch.
+    // ---- Views that need a protocol (optional) ----
+
+    /// Computed columns: from here on each row of a frame ends with a cell for each of these conditions, which says
+    /// whether it is so at that node.
     ///
     /// # Errors
-    /// A branch that does not exist.
-    fn rename(&mut self, branch: usize, name: &str) -> Result<(), Diagnostic>;
+    /// A condition with a mistake, or too many; the columns stay as they were.
+    fn compute(&mut self, conditions: &[&str]) -> Result<(), Diagnostic> {
+        let message = "The columns of a trace are those that it was written with.";
+        if conditions.is_empty() { Ok(()) } else { Err(Diagnostic::plain(message)) }
+    }
 
-    /// The shown branch as a script that plays it again.
-    fn script(&self) -> String;
+    /// A node × node grid at a frame, or at the shown one.
+    ///
+    /// # Errors
+    /// A relation that the protocol does not have.
+    fn grid(&mut self, _relation: &str, _frame: Option<usize>, _since: Option<usize>) -> Result<Grid, Diagnostic> {
+        Err(Diagnostic::plain("A trace has no relations between nodes."))
+    }
+
+    /// A sheet at a frame, or at the shown one, of all nodes or of one. A node that is not there at that frame is not
+    /// in it.
+    ///
+    /// # Errors
+    /// A sheet that the protocol does not have.
+    fn sheet(
+        &mut self,
+        _sheet: &str,
+        _node: Option<u16>,
+        _frame: Option<usize>,
+        _since: Option<usize>,
+    ) -> Result<Listing, Diagnostic> {
+        Err(Diagnostic::plain("A trace has one table alone."))
+    }
+
+    // ---- Changing the run (optional) ----
+
+    /// What can happen next at the shown frame, soonest first.
+    fn choices(&mut self, _count: usize) -> Vec<Choice> {
+        Vec::new()
+    }
+
+    /// Queues what a line says, at the shown frame; [`run`](Self::run) takes it. `at_ms`: the time at which it
+    /// happens, if nothing else comes between the shown frame and then.
+    ///
+    /// # Errors
+    /// A line that is wrong or cannot be done now.
+    fn enqueue(&mut self, _line: &str, _at_ms: Option<u64>) -> Result<(), Diagnostic> {
+        Err(Diagnostic::plain(READ_ONLY))
+    }
+
+    /// The former name of [`enqueue`](Self::enqueue).
+    #[doc(hidden)]
+    fn wish(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
+        self.enqueue(line, at_ms)
+    }
+
+    /// How many events the last `run` took.
+    fn taken(&self) -> usize {
+        0
+    }
+
+    // ---- Nodes in workers (optional) ----
+
+    /// What the bus is to do; each order is given once.
+    fn take_commands(&mut self) -> Vec<WorkerCommand> {
+        Vec::new()
+    }
+
+    /// The former name of [`take_commands`](Self::take_commands).
+    #[doc(hidden)]
+    fn take_orders(&mut self) -> Vec<WorkerCommand> {
+        self.take_commands()
+    }
+
+    /// The answer to a posted batch has come.
+    fn answer(&mut self, _node: u16, _ticket: u32, _bytes: &[u8]) {}
+
+    /// A node's worker has ended by itself.
+    fn failed(&mut self, _node: u16, _why: &str) {}
+
+    /// Nobody looks: all workers end, and each node gets another one when it takes its next step.
+    fn rest(&mut self) {}
 }
 
 /// All that is wrong with a script, as an editor marks it. An empty one can be opened.

@@ -1,25 +1,22 @@
-//! A trace that others have recorded, as a run that can be looked at: what a page or a terminal asks of any [`Lab`] it
-//! answers from the table of the trace. Whatever would change the run is refused with a sentence.
+//! A recorded trace as a read-only [`Lab`]. It implements the required methods from the trace's table, and leaves those
+//! that need a protocol to the trait's defaults.
 //!
-//! A trace has no clock: a state lasts a second, so it can be played.
+//! A trace has no clock, so each state lasts one second of playback.
 
 use std::task::Poll;
 
 use super::trace_search::TraceQuery;
 use super::words::beginning;
-use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, Unit, VERSION, WorkerCommand};
+use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, READ_ONLY, Unit, VERSION};
 use crate::node::fingerprint_of;
 use crate::scenario::Diagnostic;
 use crate::trace::{self, Law, Shown, Trace, TraceColumn, TraceError};
 use crate::view::{
-    BranchCard, Card, Card3, Cell, Change, Choice, ColumnCard, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus,
-    Listing, Mark, MomentCell, Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
+    BranchCard, Card, Card3, Cell, Change, ColumnCard, EnvelopeCard, Frame, KeyMoment, LabStatus, Mark, MomentCell,
+    Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
 };
 
-/// What is said to whoever wants to change a trace.
-const REFUSED: &str = "This is a trace from elsewhere: it can be looked at, not changed.";
 const ONE_BRANCH: &str = "A trace has one branch alone.";
-const NOT_COMPUTED: &str = "The columns of a trace are those that it was written with.";
 /// How long a state lasts.
 const STATE_MS: u64 = 1_000;
 /// The most rows or messages that are given at a time.
@@ -219,10 +216,6 @@ fn cut(text: &str) -> String {
     beginning(text, CELL_CHARS_MAX)
 }
 
-fn refused<T>() -> Result<T, Diagnostic> {
-    Err(Diagnostic::plain(REFUSED))
-}
-
 impl Lab for TraceLab {
     fn setup(&self) -> Setup {
         let law = |law: &Law| Card3 { id: law.id, title: law.title, help: law.help };
@@ -322,20 +315,6 @@ impl Lab for TraceLab {
         }
     }
 
-    fn grid(&mut self, _relation: &str, _frame: Option<usize>, _since: Option<usize>) -> Result<Grid, Diagnostic> {
-        Err(Diagnostic::plain("A trace has no relations between nodes."))
-    }
-
-    fn sheet(
-        &mut self,
-        _sheet: &str,
-        _node: Option<u16>,
-        _frame: Option<usize>,
-        _since: Option<usize>,
-    ) -> Result<Listing, Diagnostic> {
-        Err(Diagnostic::plain("A trace has one table alone."))
-    }
-
     fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment> {
         let keys = self.keys.iter().skip(from).take(count.min(ROWS_MAX));
         let moment = |frame: &usize| {
@@ -375,10 +354,6 @@ impl Lab for TraceLab {
             }
         };
         envelopes.iter().enumerate().take(sent).skip(first).map(card).collect()
-    }
-
-    fn choices(&mut self, _count: usize) -> Vec<Choice> {
-        Vec::new()
     }
 
     fn marks(&self, from: usize) -> Vec<Mark> {
@@ -433,37 +408,15 @@ impl Lab for TraceLab {
         usize::from(self.trace.changed(0).is_empty()).min(self.last())
     }
 
-    fn enqueue(&mut self, _line: &str, _at_ms: Option<u64>) -> Result<(), Diagnostic> {
-        refused()
-    }
-
     fn run(&mut self, _limits: Limits) -> Result<Progress, Diagnostic> {
         self.shown = self.last();
         Ok(Progress::Quiet)
-    }
-
-    fn compute(&mut self, conditions: &[&str]) -> Result<(), Diagnostic> {
-        if conditions.is_empty() { Ok(()) } else { Err(Diagnostic::plain(NOT_COMPUTED)) }
     }
 
     fn watch(&mut self, words: Option<&str>) -> Result<(), Diagnostic> {
         // All frames are there: none that is looked for can come.
         words.map_or(Ok(()), |words| self.query(words).map(drop))
     }
-
-    fn taken(&self) -> usize {
-        0
-    }
-
-    fn take_commands(&mut self) -> Vec<WorkerCommand> {
-        Vec::new()
-    }
-
-    fn answer(&mut self, _node: u16, _ticket: u32, _bytes: &[u8]) {}
-
-    fn failed(&mut self, _node: u16, _why: &str) {}
-
-    fn rest(&mut self) {}
 
     fn notice(&mut self, words: &str) {
         self.notices.push(words.to_owned());
@@ -476,7 +429,7 @@ impl Lab for TraceLab {
             Job::Search { words } => Task::Search { query: self.query(&words)?, next: 0, hits: Vec::new() },
             Job::Chain => Task::Done(Found::Chain(format!("{:016x}", fingerprint_of(&self.text)))),
             Job::Clients => Task::Done(Found::Calls(Vec::new())),
-            Job::Strike { .. } | Job::Compare { .. } => return refused(),
+            Job::Strike { .. } | Job::Compare { .. } => return Err(Diagnostic::plain(READ_ONLY)),
         });
         Ok(())
     }
@@ -549,7 +502,10 @@ mod tests {
         let mut lab = etcd();
         let mut why = vec![lab.enqueue("crash 1", None)];
         why.extend([Job::Strike { frame: 1 }, Job::Compare { one: 0, other: 0 }].map(|job| lab.begin(job)));
-        assert!(why.iter().all(|why| why.as_ref().is_err_and(|error| error.message == REFUSED)), "{why:?}");
+        assert!(why.iter().all(|why| why.as_ref().is_err_and(|error| error.message == READ_ONLY)), "{why:?}");
+        assert!(lab.grid("knows", None, None).is_err() && lab.sheet("log", None, None, None).is_err());
+        assert!(lab.compute(&["term > 1"]).is_err() && lab.compute(&[]).is_ok());
+        assert!(lab.choices(10).is_empty() && lab.take_commands().is_empty());
         // A link gives the run the name that it had.
         lab.rename(0, "mine").expect("a name changes nothing");
         assert_eq!(lab.status().branches[0].name, "mine");
