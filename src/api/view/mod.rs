@@ -387,6 +387,12 @@ pub trait Exhibit: Protocol {
         None
     }
 
+    /// Whether a request never changes what its key holds. Without it, the Clients view may fail to find an order for a
+    /// dozen or more concurrent reads.
+    fn is_read(_request: &Self::Request) -> bool {
+        false
+    }
+
     /// Whether a request that is sent again, to whichever node, is still one operation.
     fn takes_effect_once(_request: &Self::Request) -> bool {
         false

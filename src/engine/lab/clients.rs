@@ -49,6 +49,7 @@ type HeldAfter<'c> = &'c dyn Fn(usize, Option<&str>, Option<&str>) -> Option<Hel
 struct Invocation<'c> {
     /// The index of the first equal request.
     request: usize,
+    is_read: bool,
     held_after: HeldAfter<'c>,
 }
 
@@ -73,8 +74,8 @@ impl<'c> Model for Store<'c> {
         (invocation.held_after)(invocation.request, held.as_deref(), answer.copied())
     }
 
-    fn is_silent(_: &Invocation<'c>, _: &&'c str) -> bool {
-        false
+    fn is_silent(invocation: &Invocation<'c>, _: &&'c str) -> bool {
+        invocation.is_read
     }
 }
 
@@ -192,10 +193,11 @@ impl<P: Presentation> Clients<P> {
         let held_after: HeldAfter<'_> = &|at, held, answer| P::held_after(&self.asked[at].1, held, answer);
         let recorded = |operation: &Operation| {
             let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
+            let is_read = P::is_read(request);
             let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
             // Within a frame, the request comes before the answers.
             history::Operation::<Store<'_>> {
-                asked: Invocation { request, held_after },
+                asked: Invocation { request, is_read, held_after },
                 called: 2 * operation.asked_frame,
                 returned: call.answered_frame.map(|frame| (&*call.answer, 2 * frame + 1)),
             }
@@ -270,6 +272,28 @@ mod tests {
         assert!(told(&lost).ends_with("1 write x+=1 as alice#1 at b: done x=1"), "{}", told(&lost));
         let without = told(&format!("rules -client_sessions\n{lost}"));
         assert!(without.ends_with("-! write x+=1 as alice#1 at b: done x=2"), "{without}");
+    }
+
+    #[test]
+    fn many_concurrent_requests_are_ordered() {
+        for transport in ["direct", "sockets"] {
+            let reads = "at 2s read x at a\n".repeat(30);
+            let writes: String = (0..30).map(|value| format!("at 2s write x={value} to a\n")).collect();
+            let script = format!("protocol raft\ntransport {transport}\nnodes a b c\n{writes}{reads}run 2.001s");
+            let timeline = play::<Erased>(&read(&script).expect("it reads"), 1).expect("it plays").timeline;
+            let mut clients = Clients::begin(&timeline).expect("the branch is there");
+            while clients.calls.len() < 60 {
+                assert!(clients.go_on(&timeline, 1).is_pending());
+            }
+            // The writes are answered first, and yet all reads have seen none of them.
+            for (index, call) in clients.calls.iter_mut().enumerate() {
+                let answer = if index < 30 { format!("x={index}") } else { "nothing".to_owned() };
+                (call.standing, call.answer, call.answered_frame) = ("done", answer, Some(100_000 + index));
+            }
+            clients.order();
+            let places: Vec<usize> = clients.calls.iter().filter_map(|call| call.place).collect();
+            assert_eq!(places, (31..=60).chain(1..=30).collect::<Vec<_>>(), "{transport}");
+        }
     }
 
     #[test]

@@ -210,6 +210,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
+    fn is_read(request: &Request<P>) -> bool {
+        matches!(request, Request::Inner(request) if P::is_read(request))
+    }
+
     fn takes_effect_once(request: &Request<P>) -> bool {
         matches!(request, Request::Inner(request) if P::takes_effect_once(request))
     }

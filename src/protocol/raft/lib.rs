@@ -353,6 +353,10 @@ impl Exhibit for Raft {
         }
     }
 
+    fn is_read(request: &Request) -> bool {
+        matches!(request, Request::Read { .. })
+    }
+
     fn takes_effect_once(request: &Request) -> bool {
         matches!(request, Request::Write { session: Some(_), .. })
     }
