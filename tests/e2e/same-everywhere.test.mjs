@@ -1,4 +1,4 @@
-// The same run in workers, in the page and natively: tests/same_everywhere.rs has left what it found.
+// The same run in workers, in the page and natively: tests/native/same_everywhere.rs has left what it found.
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ const runs = (existsSync(found) ? readFileSync(found, 'utf8') : '')
  */
 async function assertSame({ open }, wanted, engine) {
   // A file that throws while it is loaded takes the others with it, and their browsers would never be closed.
-  assert.ok(wanted.length > 1, `${found} is missing or empty. Run first: cargo test --test same_everywhere`);
+  assert.ok(wanted.length > 1, `${found} is missing or empty. Run first: cargo test --test native same_everywhere::`);
   const page = await open('/tests/fixture/blank.html');
   const traced = await page.evaluate(traces, wanted, engine);
   assert.deepEqual(

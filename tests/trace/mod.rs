@@ -1,7 +1,7 @@
 //! A run boiled down to one line: how many frames it has, when it ends, whether its expectations hold, and a
 //! fingerprint of all its frames. Two runs with the same line went the same way.
 //!
-//! `tests/same_everywhere.rs` writes the line of every scenario, and the tests in browsers compare.
+//! `tests/native/same_everywhere.rs` writes the line of every scenario, and the tests in browsers compare.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-// Each figure of the handbook has a sentence about its verdict before it. That it is true, tests/cli.rs holds.
+// Each figure of the handbook has a sentence about its verdict before it. That it is true, tests/cli holds.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

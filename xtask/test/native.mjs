@@ -37,7 +37,7 @@ export async function nativeTests() {
 
 /** Has the native tests write the frames that the browsers' frames are compared with. */
 export async function writeNativeFrames() {
-  const args = ['test', '--quiet', '--features', 'cli', '--test', 'same_everywhere'];
+  const args = ['test', '--quiet', '--features', 'cli', '--test', 'native', 'same_everywhere::'];
   if (!hasRun) await must('The native run', 'cargo', args, { mode: 'quiet' });
 }
 

@@ -1,10 +1,10 @@
 //! The checker against others on one thread, in pairs that take turns. A row a line goes out, with tabs between what is
 //! measured, the figure, its budget and whether that holds. `--quick`: one pair each, and a smaller model.
 
-#[path = "../../../tests/check/mc_raft.rs"]
+#[path = "../../../tests/native/check/mc_raft.rs"]
 mod mc_raft;
 mod model;
-#[path = "../../../tests/check/slow.rs"]
+#[path = "../../../tests/native/check/slow.rs"]
 mod slow;
 
 use std::time::Instant;

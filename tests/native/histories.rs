@@ -1,5 +1,4 @@
 //! The generated histories in `tests/histories` get the verdicts that they have by construction.
-#![cfg(not(target_arch = "wasm32"))]
 
 use std::fs;
 use std::path::Path;

@@ -1,7 +1,6 @@
 //! The same protocol over sockets: what it comes to is what it comes to without them.
 //!
 //! Bytes on sockets take longer than messages only while a socket opens: it is dialled, and both ends say hello.
-#![cfg(not(target_arch = "wasm32"))]
 
 use std::fmt::Write;
 use std::fs;

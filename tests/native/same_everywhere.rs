@@ -1,16 +1,13 @@
 //! Determinism: a script and a seed fix every frame, wherever the nodes live. What is found here is left in
 //! `target/tmp`, and `tests/e2e/same-everywhere.test.mjs` finds the same in both browsers.
-#![cfg(not(target_arch = "wasm32"))]
-
-mod runs;
-mod trace;
 
 use std::fs;
 use std::path::Path;
 
 use consensus_lab::scenario::read;
-use runs::{in_parallel, scripts};
-use trace::{Nodes, trace};
+
+use crate::runs::{in_parallel, scripts};
+use crate::trace::{Nodes, trace};
 
 /// All scenario files, and the first protocol's own script as `welcome`.
 fn all_scripts() -> Vec<(String, String)> {

@@ -1,5 +1,4 @@
 //! B-19 of the talk: many clusters start cold, and each elects one leader. How long it takes is measured and printed.
-#![cfg(not(target_arch = "wasm32"))]
 
 use consensus_lab::network::Options;
 use consensus_lab::node::{NodeId, RuleBook};

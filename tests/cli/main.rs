@@ -1,6 +1,8 @@
 //! The command line as others call it: lines, and the exit status.
 #![cfg(feature = "cli")]
 
+mod saved_runs;
+
 use std::fs;
 use std::io::Write;
 use std::path::PathBuf;
@@ -400,7 +402,7 @@ fn each_view_is_drawn_as_what_it_is() {
 
 #[test]
 fn one_script_is_shown_broken_and_mended_and_the_prose_has_to_say_so() {
-    let script = include_str!("scenarios/raft/a-s20-same-length.txt");
+    let script = include_str!("../scenarios/raft/a-s20-same-length.txt");
     let folder = folder("mended", &[("script.txt", script), ("free.txt", "protocol raft\nnodes a\nrun 1s\n")]);
     let woven = |prose: &str, options: &str| {
         let text = format!("This run holds.\n~~~consensus-lab\n{GOOD}~~~\n{prose}\n~~~consensus-lab {options}\n~~~\n");

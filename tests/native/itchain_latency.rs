@@ -1,5 +1,4 @@
 //! Agreement under random latency, after the integration tests of it-chain: how many runs stall is counted and printed.
-#![cfg(not(target_arch = "wasm32"))]
 
 use std::collections::BTreeSet;
 

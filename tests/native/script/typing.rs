@@ -5,7 +5,7 @@ use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
 use super::EVERY_WORD;
-use super::runs::{in_parallel, scripts};
+use crate::runs::{in_parallel, scripts};
 
 /// All that is found, a line each.
 fn check(script: &str, expect: Expect) {

@@ -1,6 +1,5 @@
 //! Timers of rules that are off stand still: a network in which nothing happens makes no frames, and a rule that is
 //! switched on finds its timer where it stood.
-#![cfg(not(target_arch = "wasm32"))]
 
 use consensus_lab::network::Options;
 use consensus_lab::node::{NodeId, RuleBook};

@@ -4,7 +4,7 @@
 //! After a change that means to move frames:
 //!
 //! ```sh
-//! CONSENSUS_LAB_UPDATE=1 cargo test --features cli --test golden
+//! CONSENSUS_LAB_UPDATE=1 cargo test --features cli --test native golden::
 //! git diff --stat tests/golden      # which runs moved
 //! ```
 //!
@@ -21,9 +21,6 @@
 //!
 //! `tests/golden/sentences` has all that the frames say, each sentence once: with N for every node's name, and 2 for
 //! every number but 1.
-#![cfg(not(target_arch = "wasm32"))]
-
-mod runs;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -39,7 +36,8 @@ use consensus_lab::scenario::{Scenario, envelope_kind, play, read, write_action}
 use consensus_lab::timeline::Timeline;
 use consensus_lab::view::Exhibit;
 use consensus_lab::world::{Step, World};
-use runs::{in_parallel, scripts};
+
+use crate::runs::{in_parallel, scripts};
 
 /// The seed of scripts that name none.
 const SEED: u64 = 7;
@@ -321,7 +319,8 @@ fn every_scenario_has_the_frames_that_are_recorded() {
     }
     assert!(
         differences.is_empty(),
-        "{} differences from tests/golden:\n{message}\nIf they are meant to: {UPDATE}=1 cargo test --features cli --test golden, and read the diff.",
+        "{} differences from tests/golden:\n{message}\nIf they are intended, run this and read the diff:\n\
+         {UPDATE}=1 cargo test --features cli --test native golden::",
         differences.len()
     );
 }

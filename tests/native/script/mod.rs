@@ -1,9 +1,5 @@
 //! The scenario script against a real protocol: what is reported and how, lines and scripts that come back as they
 //! were written, and judgements that are the same however a run is followed.
-#![cfg(not(target_arch = "wasm32"))]
-
-#[path = "../runs/mod.rs"]
-mod runs;
 
 mod aliases;
 mod diagnostics;
@@ -17,4 +13,4 @@ mod typing;
 mod writer;
 
 /// A script with every word of the grammar.
-const EVERY_WORD: &str = include_str!("../scenarios/script/every_word.txt");
+const EVERY_WORD: &str = include_str!("../../scenarios/script/every_word.txt");

@@ -1,5 +1,4 @@
 //! `consensus-lab run` on the runs that the page of each release has saved.
-#![cfg(feature = "cli")]
 
 use std::fs;
 use std::io::Write;

@@ -3,9 +3,6 @@
 //!
 //! A line that only sets the scene says so in its comment: `at 2s crash b  # setting`; one that expects what holds
 //! whatever happens: `expect property log_matching  # always`.
-#![cfg(not(target_arch = "wasm32"))]
-
-mod runs;
 
 use std::collections::BTreeSet;
 
@@ -13,7 +10,8 @@ use consensus_lab::node::{RuleBook, RuleCard};
 use consensus_lab::protocol::{self, Visitor};
 use consensus_lab::scenario::{Fix, Measured, Scenario, Verdict, measure, read, sift};
 use consensus_lab::view::Exhibit;
-use runs::{in_parallel, scripts};
+
+use crate::runs::{in_parallel, scripts};
 
 /// The seed of scripts that name none.
 const SEED: u64 = 1;

@@ -2,16 +2,14 @@
 //! plays it again, frame by frame, over every protocol and transport.
 //!
 //! The first frames of each scenario are covered whole, later ones by chance: `CONSENSUS_LAB_SEED=7` draws others.
-#![cfg(not(target_arch = "wasm32"))]
-
-mod runs;
 
 use std::collections::BTreeSet;
 
 use consensus_lab::lab::{Job, Lab, Limits, Progress, open};
 use consensus_lab::protocol::{self, Transport};
 use consensus_lab::scenario::{read, read_over};
-use runs::{in_parallel, scripts};
+
+use crate::runs::{in_parallel, scripts};
 
 /// The frames before which something is done in every scenario.
 const FIRST_FRAMES: usize = 4;

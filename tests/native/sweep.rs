@@ -1,5 +1,4 @@
 //! A few trials of every protocol over every transport; `consensus-lab sweep` is the whole.
-#![cfg(not(target_arch = "wasm32"))]
 
 use consensus_lab::protocol::MODULES;
 use consensus_lab::scenario::{Trial, Weather, measure, read};

@@ -1,5 +1,4 @@
 //! What the papers show is so: each script in them is played, and each link leads to a file.
-#![cfg(not(target_arch = "wasm32"))]
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -85,7 +84,7 @@ fn the_paper_of_requests_has_what_the_page_offers() {
     if env::var_os("CONSENSUS_LAB_UPDATE").is_some() {
         fs::write(&path, requests()).expect("the paper can be written");
     }
-    let update = "CONSENSUS_LAB_UPDATE=1 cargo test --features cli --test papers";
+    let update = "CONSENSUS_LAB_UPDATE=1 cargo test --features cli --test native papers::";
     assert!(text_of(&path) == requests(), "{REQUESTS} is older than the protocols. Run: {update}");
 }
 

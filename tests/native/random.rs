@@ -1,6 +1,5 @@
 //! Whatever a person does, at whatever frame: nothing panics, what is refused changes nothing, what is shown is what
 //! was played, and the script that the page offers plays it again.
-#![cfg(not(target_arch = "wasm32"))]
 
 use consensus_lab::lab::{Job, Lab, Limits, open};
 use proptest::prelude::*;

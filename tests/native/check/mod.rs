@@ -1,5 +1,4 @@
 //! The checker: the fast search finds what the slow one finds, and both find what was counted before.
-#![cfg(all(feature = "check", not(target_arch = "wasm32")))]
 
 mod harms;
 mod mc_raft;
@@ -46,7 +45,7 @@ fn fast<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Found {
 
 /// A model whose states others have counted: servers, terms, requests and timeouts, and what there is of states, moves
 /// and lengths of schedules, the first state included in each. `CONSENSUS_LAB_STATES=10000000 cargo test --release
-/// --no-default-features --features check --test check mc_raft` counts the large ones, too.
+/// --features check --test native mc_raft` counts the large ones, too.
 #[test]
 fn mc_raft_has_as_many_states_as_others_have_counted() {
     let states_max = std::env::var("CONSENSUS_LAB_STATES").ok().and_then(|states| states.parse().ok());

@@ -1,0 +1,23 @@
+//! The native integration tests of the library. They are one binary so that the engine is linked and instantiated once.
+//! Select a module by name: `cargo test --features cli --test native golden::`.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod runs;
+#[path = "../trace/mod.rs"]
+mod trace;
+
+#[cfg(feature = "check")]
+mod check;
+mod golden;
+mod histories;
+mod itchain_latency;
+mod itchain_timers;
+mod over_sockets;
+mod papers;
+mod raft_cold_start;
+mod random;
+mod same_everywhere;
+mod scenarios;
+mod script;
+mod sweep;
+mod told;
