@@ -4,7 +4,6 @@
 //! A node's step depends on its machine, on what reaches it and on the links, and on nothing else; so it is taken once,
 //! in a [hollow](World::hollow) world, and known from then on, whatever else stands in the states that it leads from.
 
-use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -345,7 +344,8 @@ fn id_of(len: usize) -> Id {
 }
 
 /// What is known already. Nobody goes through it in order.
-type Memo<K, V> = HashMap<K, V, BuildHasherDefault<Mixer>>;
+#[expect(clippy::disallowed_types, reason = "its hasher is fixed, so its order is the same in every run")]
+type Memo<K, V> = std::collections::HashMap<K, V, BuildHasherDefault<Mixer>>;
 
 /// A hasher for small keys: numbers, and fingerprints, which are mixed already.
 #[derive(Clone, Copy, Default)]

@@ -212,7 +212,6 @@ fn verdicts_and_orders_agree_with_brute_force() {
     });
     run.unwrap_or_else(|failure| panic!("{failure}"));
     let (good, bad) = counts.get();
-    println!("{good} mutated histories are linearizable, {bad} are not");
     assert!(good > 500 && bad > 500, "{good} are good and {bad} are bad");
 }
 

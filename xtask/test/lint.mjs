@@ -47,12 +47,12 @@ async function clippy() {
   if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
   // The test runner has a few lines and more dependencies than all else.
   const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', '--features', 'cli'];
-  // Only the wasm boundary differs on this target, and it is the same for all protocols.
-  const wasm = ['--target', WASM_TARGET, '--lib', '--no-default-features', '--features', 'watercraft'];
-  const counts = [];
-  for (const args of [native, wasm])
-    counts.push(countExit(await run('cargo', ['clippy', ...args, '--', '-Dwarnings'])));
-  return sum(counts);
+  // This run sees the bindings, and no tests: library code says with `expect` why a value must be there.
+  const wasm = ['--target', WASM_TARGET, '--lib', '--no-default-features', '--features', 'protocols'];
+  return sum([
+    countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings'])),
+    countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings', '-Dclippy::unwrap_used'])),
+  ]);
 }
 
 /** @returns {Promise<Count>} */

@@ -100,6 +100,7 @@ fn without_form(text: &str) -> String {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "this test reads and updates a file")]
 fn the_page_has_the_types_of_what_crosses_to_it() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(FILE);
     let wanted = written();
