@@ -13,6 +13,7 @@ pub mod wasm_editor {
     use consensus_lab_wasm::support::*;
 
     consensus_lab_wasm::export_editor!(crate::protocol::registry());
+    consensus_lab_wasm::export_figures!();
 }
 
 #[cfg(all(

@@ -54,10 +54,15 @@ macro_rules! export_checker {
                 }
             }
 
-            /// What is known so far: a `HuntKnown`, a `RoadMap` or a `KnowledgeTable`.
+            /// What is known so far: a `HuntKnown` with its `summary`, a `RoadMap` or a `KnowledgeTable`.
             pub fn known(&self) -> Result<JsValue, JsValue> {
                 match &self.0 {
-                    Work::Hunt(hunt) => shown(&hunt.known()),
+                    Work::Hunt(hunt) => {
+                        let known = hunt.known();
+                        let object = shown(&known)?;
+                        Reflect::set(&object, &"summary".into(), &known.summary().into())?;
+                        Ok(object)
+                    }
                     Work::Roads(roads) => shown(&roads.known()),
                     Work::Knowledge(knowers) => shown(knowers.known()),
                 }

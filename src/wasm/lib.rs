@@ -9,6 +9,8 @@
 
 mod checker;
 mod editor;
+#[doc(hidden)]
+pub mod figure;
 mod node;
 mod object;
 mod run;
@@ -21,11 +23,13 @@ pub mod support {
     pub use consensus_lab_engine::lab::checker::{Hunt, Knowers, Roads, knowers_with};
     pub use consensus_lab_engine::lab::slice::Slice;
     pub use consensus_lab_engine::lab::{self, Diagnostic, Found, Job, Lab, Limits, Progress};
+    pub use consensus_lab_engine::scenario;
     pub use js_sys::{self, Array, Reflect, Uint8Array};
     pub use serde_wasm_bindgen;
     pub use wasm_bindgen::{self, prelude::*};
     pub use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
+    pub use crate::figure;
     pub use crate::object::*;
 }
 

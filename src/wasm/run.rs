@@ -3,7 +3,7 @@
 //! What comes in: words, numbers and bytes. What goes out: the shapes of `www/engine/messages.js`. Bad input throws an
 //! object with the fields of `Diagnostic`; nothing is changed then. An `Error` is thrown by a core that is broken.
 
-/// Exports `Core` and the functions for stored scripts. `$open` has the signature of `lab::open_with`.
+/// Exports `Core` and the functions that need no run. `$open` has the signature of `lab::open_with`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! export_core {
@@ -36,6 +36,18 @@ macro_rules! export_core {
                 &lab::stored::restore_script_with($registry, &composed(script), settings.as_deref())
                     .map_err(|error| diagnostic(&error))?,
             )
+        }
+
+        /// Parses a moment as `{kind, value}`, or returns `null`. A number without a unit means seconds.
+        #[wasm_bindgen(js_name = parseMoment, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn parse_moment(text: &str) -> Result<JsValue, JsValue> {
+            shown(&lab::Moment::parse(text, lab::BareNumber::Seconds))
+        }
+
+        /// The word of `words` that `word` is probably a misspelling of.
+        #[wasm_bindgen(js_name = nearestWord, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn nearest_word(word: &str, words: Vec<String>) -> Option<String> {
+            scenario::nearest_word(word, &words.iter().map(String::as_str).collect::<Vec<_>>())
         }
 
         #[wasm_bindgen(js_class = Core, wasm_bindgen = $crate::support::wasm_bindgen)]

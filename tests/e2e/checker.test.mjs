@@ -34,7 +34,7 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
   assert.equal(lines.length, 6, lines.join('\n'));
   assert.match(
     await page.$eval('.checker-result', (room) => room.textContent ?? ''),
-    /Shortest: it fails after 6 lines/,
+    /Shortest: it fails after 6 lines“.+” breaks after 6 lines: shortest within timers \d/,
   );
   assert.match(lines[1] ?? '', /b votes for a/);
   await page.click('.checker-lines li:nth-child(2) button');

@@ -31,6 +31,7 @@ const known = (changed) => ({
   runs: 40,
   others: 0,
   found: null,
+  summary: 'none up to 5 lines',
   ...changed,
 });
 const line = (/** @type {string} */ words) => ({ words, sentence: '', without: '' });
@@ -49,27 +50,19 @@ test('the way is told with what is proved, and what the next line costs', () => 
   assert.match(progressWords(known({ found })), /^A way of 2 lines is known\. Looking for a shorter one\./);
 });
 
-test('each ending begins with one of five words, says how much is proved, and none says more', () => {
+test('each ending has a heading, and the core’s summary as a sentence', () => {
   /** @param {HuntKnown['ending']} ending @param {Partial<HuntKnown>} [more] */
   const told = (ending, more) => endingWords(known({ ending, isOver: true, ...more }), titleOf);
-  assert.deepEqual(told('shortest', { found }), {
+  assert.deepEqual(told('shortest', { found, summary: 'election_safety breaks after 2 lines: shortest' }), {
     sign: '✕',
     title: 'Shortest: it fails after 2 lines',
-    words:
-      '“Election safety” is no longer true. Proved: all ways with up to 1 line were tried (12,345 states; timers 2; deliveries are free).',
+    words: '“Election safety” breaks after 2 lines: shortest.',
   });
-  assert.match(told('short', { found }).words, /There may be a shorter way: none has up to 5 lines/);
-  const fewest = told('fewest', { found, others: 2 });
-  assert.match(fewest.title, /^Short: it fails/);
-  assert.match(fewest.words, /No fewer faults/);
+  assert.match(told('fewest', { found }).title, /^Short: it fails/);
   assert.equal(othersWords(2, 'One host'), '2 runs fail with the rule on, too. The first breaks “One host”.');
   assert.equal(told('none').title, 'None in this scope');
-  assert.equal(told('none up to').title, 'None up to 5 lines');
-  assert.match(told('none up to').words, /^Beyond that nothing is known/);
+  assert.deepEqual(told('none up to'), { sign: '…', title: 'None up to 5 lines', words: 'None up to 5 lines.' });
   assert.equal(told('nothing to see').title, 'Nothing to see');
-  // Beside each “none” stands what could have failed.
-  for (const ending of /** @type {const} */ (['none', 'none up to']))
-    assert.match(told(ending).words, /Seen on the way: leaders, terms up to 3, crashes\.$/);
   for (const ending of /** @type {const} */ (['shortest', 'short', 'fewest', 'none', 'none up to', 'nothing to see']))
     assert.doesNotMatch(JSON.stringify(told(ending)), /verified|passed/i);
 });
@@ -77,12 +70,12 @@ test('each ending begins with one of five words, says how much is proved, and no
 test('a run in which something happens is no failure', () => {
   const told = endingWords(known({ ending: 'shortest', found: { ...found, property: null } }), titleOf);
   assert.deepEqual([told.sign, told.title], ['✓', 'Shortest: it happens after 2 lines']);
-  assert.doesNotMatch(told.words, /no longer true/);
+  assert.doesNotMatch(told.words, /Election safety/);
 });
 
 test('a result says where it began, and that memory has ended it', () => {
-  const told = effortWords(known({ opening: 'a fresh cluster', moves: 2000, laterOpenings: 2, isFull: true }));
-  assert.match(told, /^It begins with a fresh cluster\. 2,000 random moves, here and from 2 later starts, .* memory/);
+  const told = effortWords(known({ opening: 'a fresh cluster', isFull: true }));
+  assert.match(told, /^It begins with a fresh cluster\. .* memory/);
 });
 
 test('a road that was not searched to its end is not called safe', () => {

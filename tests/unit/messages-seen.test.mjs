@@ -7,7 +7,7 @@ import { FOLLOW, createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
 import { placeDarts, placeNodes } from '../../www/view/cluster.js';
 import { cards } from '../../www/engine/cores.js';
-import { toOpening } from '../../www/run/open.js';
+import { toMoment } from '../../www/run/moment.js';
 import { openLab } from '../fixture/core.mjs';
 import { createTicker } from '../fixture/tape.js';
 
@@ -26,7 +26,7 @@ for (const { key: protocol, live } of cards) {
   test(`of twenty looks at a live ${protocol} cluster in ten seconds, six show a message`, async (context) => {
     const script = `protocol ${protocol}\nnodes Aïcha Jean Michel Noé Zoé\n${live.replace('{node}', 'Aïcha')}`;
     const lab = await openLab(script, { seed: '1' });
-    await toOpening(lab, new AbortController().signal);
+    await toMoment(lab, 'opening', new AbortController().signal);
     const ticker = createTicker();
     let seen = 0;
     const alone = createQueue();

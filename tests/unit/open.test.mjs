@@ -38,3 +38,17 @@ test('who is not impatient comes to the moment', async () => {
   const { lab, notices } = await openLink(30, { tell: () => {}, isEnough: () => false });
   assert.deepEqual([lab.status().frame, notices], [30, []]);
 });
+
+test('start-at takes every kind of moment, and a number without a unit is in seconds', async () => {
+  const text = `${RAFT}nodes b c d\nat 3s crash b\nrun 5s\n`;
+  const nothing = { scenario: null, src: null, seed: null, transport: null, engine: null, past: null, frame: null };
+  const frameAt = async (/** @type {string} */ startAt) => {
+    const wanted = { ...nothing, text, rules: '', startAt, fragment: '', opener: { openLab } };
+    return (await openWanted(wanted, new AbortController().signal)).lab.status().frame;
+  };
+  const atThree = await frameAt('3s');
+  assert.deepEqual([await frameAt('3'), await frameAt('3000ms'), await frameAt('frame 7')], [atThree, atThree, 7]);
+  assert.equal(await frameAt('when role some is leader'), await frameAt('opening'));
+  assert.ok((await frameAt('opening')) < atThree && atThree < (await frameAt('end')));
+  await assert.rejects(frameAt('3h'), /“3h” is no moment/);
+});

@@ -18,13 +18,14 @@ test('what a run says is text in a slide and no markup', () => {
   const slide = {
     time: '1.00 s',
     sentence: 'a <b> & c',
-    cells: { heads: ['Node'], rows: [['<i>']] },
+    table: '<table></table>',
+    columns: 1,
     picture: '<svg></svg>',
     notes: ['</aside>'],
   };
   const text = toSlides({ title: '</title><script>', link: 'https://a.example/#"x"', slides: [slide] }, '');
   assert.match(text, /<h1>a &lt;b&gt; &amp; c<\/h1>/);
-  assert.match(text, /<th scope="row">&lt;i&gt;<\/th>/);
+  assert.match(text, /<table><\/table>/);
   assert.match(text, /<p>&lt;\/aside&gt;<\/p>/);
   assert.match(text, /href="https:\/\/a\.example\/#&quot;x&quot;"/);
   assert.equal(text.match(/<script>/g)?.length, 1);

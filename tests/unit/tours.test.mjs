@@ -98,10 +98,10 @@ test('every rule is switched in some tour, or it is written down why not', async
   assert.deepEqual(excused.sort(), [...rules].filter((rule) => !toured.has(rule)).sort());
 });
 
-test('an element finds each tour with its protocol or without, and guesses at a misspelt one', () => {
+test('an element finds each tour with its protocol or without, and guesses at a misspelt one', async () => {
   for (const tour of tours)
-    for (const name of [tour.id, tour.id.replace(/^.*\//, '')]) assert.equal(tourNamed(tours, name), tour);
-  assert.throws(() => tourNamed(tours, '1-frist-steps'), /Did you mean “1-first-steps”/);
+    for (const name of [tour.id, tour.id.replace(/^.*\//, '')]) assert.equal(await tourNamed(tours, name), tour);
+  await assert.rejects(tourNamed(tours, '1-frist-steps'), /Did you mean “1-first-steps”/);
 });
 
 test('a chapter with nothing to say is followed by one in the same run', () => {

@@ -2,7 +2,7 @@
  * Playing that stops by itself: a moment comes in, as a search has it or as a time, and the run plays until then.
  */
 
-import { readTime } from '../run/moment.js';
+import { stopTimeMs } from '../run/moment.js';
 import { hasNewLeader } from '../view/cluster.js';
 
 /** @import { Needs } from './needs.js' */
@@ -14,9 +14,9 @@ import { hasNewLeader } from '../view/cluster.js';
  * @param {import('../run/playback.js').Goal['isMeant']} [isMeant]
  */
 export async function aim({ lab, alone, playback, shown }, until, isMeant) {
-  const untilMs = readTime(until);
-  if (untilMs !== null || until === 'end') {
-    playback.aim({ hits: [], untilMs: untilMs ?? Infinity });
+  const untilMs = stopTimeMs(lab, until);
+  if (untilMs !== null) {
+    playback.aim({ hits: [], untilMs });
     return;
   }
   const hits = await alone(() => lab.search(until));

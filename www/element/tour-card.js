@@ -4,7 +4,7 @@
  */
 
 import { FOLLOW } from '../run/playback.js';
-import { isSo, readTime, toMoment } from '../run/moment.js';
+import { isSo, stopTimeMs, toMoment } from '../run/moment.js';
 import { comesTrue, turnOf } from '../run/tour.js';
 import { h, setText, show } from '../view/dom.js';
 import { guideCard, handOver } from '../view/guide.js';
@@ -191,7 +191,7 @@ async function jump(element, lab, go) {
 /** Whether it has got there. @param {ConsensusLab} element @param {Lab} lab @param {string} until */
 async function playUntil(element, lab, until) {
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    const isMoment = until === 'end' || readTime(until) !== null;
+    const isMoment = stopTimeMs(lab, until) !== null;
     await jump(element, lab, () => (isMoment ? toMoment(lab, until, ALIVE) : comesTrue(lab, until, ALIVE)));
     return true;
   }

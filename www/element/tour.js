@@ -4,8 +4,7 @@
 
 import { createTourCard } from './tour-card.js';
 import { inTime } from '../engine/engine-error.js';
-import { nearest } from '../run/nearest.js';
-import { CATALOGUE_SEED, loadEngine, wantedScript } from '../run/open.js';
+import { CATALOGUE_SEED, loadEngine, notFound, wantedScript } from '../run/open.js';
 import { scriptOf } from '../run/tour.js';
 import { fetchCss, lazySheet } from '../view/css.js';
 
@@ -24,12 +23,11 @@ let listed;
  * @param {Tour[]} tours
  * @param {string} name - an id, with its protocol or without
  */
-export function tourNamed(tours, name) {
+export async function tourNamed(tours, name) {
   const names = tours.map(({ id }) => (name.includes('/') ? id : id.replace(/^.*\//, '')));
   const tour = tours[names.indexOf(name)];
   if (tour) return tour;
-  const near = nearest(name, names);
-  throw new Error(`There is no tour “${name}”.${near === null ? '' : ` Did you mean “${near}”?`}`);
+  throw await notFound('tour', name, names);
 }
 
 /**
@@ -42,9 +40,9 @@ export async function openChapter(host, options, signal) {
   const engine = await loadEngine();
   const sheet = await inTime(loadStyle(), 'The tour could not be loaded.');
   listed ??= (await engine.listTours?.()) ?? [];
-  signal.throwIfAborted();
   const tours = listed;
-  const tour = tourNamed(tours, options.tour);
+  const tour = await tourNamed(tours, options.tour);
+  signal.throwIfAborted();
   const known = places.get(host);
   const place = known?.id === tour.id ? known : { id: tour.id, at: 0, focus: null };
   places.set(host, { ...place, focus: null });

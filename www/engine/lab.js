@@ -52,6 +52,15 @@ export async function listTours() {
   return inTime(listAt(TOURS), 'The tour could not be loaded.');
 }
 
+/**
+ * The word of `words` that `word` is probably a misspelling of. Loads the default protocol's core.
+ * @param {string} word
+ * @param {string[]} words
+ */
+export async function nearestWord(word, words) {
+  return (await loadCore('')).glue.nearestWord(word, words);
+}
+
 /** @param {URL | string} url */
 async function listAt(url) {
   const response = await fetchFile(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
@@ -114,6 +123,7 @@ async function openWith(script, options) {
     alive: bus.alive,
     warnings: restored.warnings,
     settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
+    parseMoment: (text) => loaded.glue.parseMoment(text),
     ...queries(core),
     ...actions(drive, setup.endMs),
     compute(conditions) {
@@ -161,7 +171,8 @@ async function reachNodes(drive, { glue, module }, { module: key, script }, { en
 /**
  * What can be asked of a run without changing it.
  * @param {import('./drive.js').Core} core
- * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | keyof ReturnType<typeof actions>>}
+ * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' |
+ *   keyof ReturnType<typeof actions>>}
  */
 function queries(core) {
   return {

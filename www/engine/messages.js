@@ -24,7 +24,7 @@
 /** @typedef {import('./shapes.js').FactRow} FactRow */
 /** @typedef {import('./shapes.js').Doubt} Doubt */
 /** @typedef {import('./shapes.js').HuntFound} HuntFound */
-/** @typedef {import('./shapes.js').HuntKnown} HuntKnown */
+/** @typedef {import('./shapes.js').HuntKnown & {summary: string}} HuntKnown */
 /** @typedef {import('./shapes.js').Listing} Listing */
 /** @typedef {import('./shapes.js').Mark} Mark */
 /** @typedef {import('./shapes.js').Moment} Moment */
@@ -76,6 +76,7 @@
  *   shown one
  * @property {(timeMs: number, unit: 'key' | 'all') => number} frameAt - the last (key) frame of the branch not later
  *   than this
+ * @property {(text: string) => NamedMoment | null} parseMoment - a number without a unit means seconds
  * @property {() => number} opening - the frame of the branch with which a reader begins: the first at which all nodes
  *   of the script run and somebody leads, or else that of their last start; it may not be recorded yet
  * @property {(line: string, at?: {timeMs?: number}) => Promise<Status>} act - one line of a script, done at the shown
@@ -107,6 +108,12 @@
  */
 
 /** @typedef {import('./shapes.js').Hit} Hit */
+
+/**
+ * A point in a run, as Rust's `lab::Moment`. A time is in milliseconds.
+ * @typedef {{kind: 'opening'} | {kind: 'first-failure'} | {kind: 'end'} | {kind: 'frame', value: number}
+ *   | {kind: 'time', value: number} | {kind: 'when', value: string}} NamedMoment
+ */
 
 /**
  * A chapter of a tour. `at`: the moment with which it begins; `rules`: in the place of the scenario's; `tries`: what

@@ -1,6 +1,6 @@
 /**
- * What helps while a script is typed: its text comes in, what is wrong or what may stand at a place goes out. That is a
- * core of its own, which has the words of all protocols; a page loads it when somebody opens the editor.
+ * The editor module: script diagnostics and completion for all protocols, and the figure renderer. The page loads it
+ * when the editor or the export menu is opened.
  */
 
 import load, * as core from '../../pkg/editor/core.js';
@@ -49,4 +49,15 @@ export function diagnose(script) {
  */
 export function complete(script, line, column) {
   return ask(() => /** @type {Completion[]} */ (core.complete(script, line, column)));
+}
+
+/** @typedef {Pick<typeof core, 'tableHtml' | 'tableMarkdown' | 'tableSvg' | 'pictureSvg' | 'spaceTimeSvg'>} Renderer */
+
+/**
+ * Calls the figure renderer, Rust's `lab::figure`.
+ * @template T
+ * @param {(renderer: Renderer) => T} use
+ */
+export function render(use) {
+  return ask(() => use(core));
 }

@@ -13,7 +13,7 @@ import { lesserOf } from './slides.js';
 import { h, setAttribute, setText } from '../view/dom.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
-/** @typedef {Pick<Embedded, 'frame' | 'sentence' | 'cells' | 'link'>} Figure */
+/** @typedef {Pick<Embedded, 'frame' | 'sentence' | 'table' | 'link'>} Figure */
 
 /**
  * @typedef {object} Offer

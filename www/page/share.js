@@ -6,15 +6,15 @@
 import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
 import { showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
+import { render } from '../engine/typing.js';
 import { captureRun } from '../run/capture.js';
 import { linkAt } from '../run/link.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
-import { cellsOf, toCsv, toHtml, toMarkdown } from '../text/tables.js';
+import { cellsOf, toCsv } from '../text/tables.js';
 import { clock } from '../text/words.js';
 import { fetchCss } from '../view/css.js';
 import { h } from '../view/dom.js';
-import { pictureAlone, pictureSvg, spaceTimeSvg, tableSvg, toPng } from './drawings.js';
 import { openEmbed } from './embed.js';
 import { overTimeCells } from './over-time-cells.js';
 import { fillSlides } from './slides.js';
@@ -70,7 +70,13 @@ async function momentOf(element) {
 /** @param {ConsensusLab} element */
 async function markdown(element) {
   const { title, cells, words } = await momentOf(element);
-  return `**${title}**, ${words}\n\n${toMarkdown(cells)}\n[Open this moment](${await element.toURL()})\n`;
+  const table = await render(({ tableMarkdown }) => tableMarkdown(cells));
+  return `**${title}**, ${words}\n\n${table}\n[Open this moment](${await element.toURL()})\n`;
+}
+
+/** @param {import('../text/tables.js').Cells} cells */
+function toHtml(cells) {
+  return render(({ tableHtml }) => tableHtml(cells));
 }
 
 /** All key moments of the branch, with what the nodes show then. @param {Lab} lab */
@@ -162,9 +168,9 @@ async function embed({ shown, scenario, copy }) {
   const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script };
   const figureOf = async (/** @type {number} */ at) => {
     const frame = lab.frame({ frame: at });
-    const cells = cellsOf(lab.setup, frame, columnsOf(lab, [frame]));
+    const table = await toHtml(cellsOf(lab.setup, frame, columnsOf(lab, [frame])));
     const fingerprint = /** @type {JournalledLab} */ (lab).fingerprints.at(frame.branch, frame.frame);
-    return { frame: at, sentence: frame.sentence, cells, link: await linkAt(link, { frame: at, fingerprint }) };
+    return { frame: at, sentence: frame.sentence, table, link: await linkAt(link, { frame: at, fingerprint }) };
   };
   await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
 }
@@ -173,13 +179,15 @@ async function embed({ shown, scenario, copy }) {
 
 /** @type {Draw} */
 async function table(element, address) {
-  return tableSvg({ ...(await momentOf(element)), address });
+  const { cells, title, words } = await momentOf(element);
+  return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
 }
 
 /** @type {Draw} */
 async function overTime(element, address) {
   const { lab, title } = await momentOf(element);
-  return tableSvg({ title, address, ...overTimeCells(lab, !element.isFree) });
+  const { cells, words } = overTimeCells(lab, !element.isFree);
+  return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
 }
 
 /** The key moments as sentences, a line each. @param {ConsensusLab} element */
@@ -192,7 +200,8 @@ async function sentences(element) {
 /** @type {Draw} */
 async function picture(element, address) {
   const { lab, frame, title, words } = await momentOf(element);
-  return pictureSvg({ title, words, address, frame, messages: lab.messages(PICTURE_MESSAGES), atMs: frame.timeMs });
+  const snapshot = { ...frame, messages: lab.messages(PICTURE_MESSAGES), story: [] };
+  return render(({ pictureSvg }) => pictureSvg(snapshot, { title, caption: words, url: address }));
 }
 
 /** @type {Draw} */
@@ -200,7 +209,8 @@ async function spaceTime(element, address) {
   const { lab, frame, title, words } = await momentOf(element);
   const from = Math.max(1, frame.frame - DIAGRAM.frames + 1);
   const story = lab.story(from, frame.frame - from + 1);
-  return spaceTimeSvg({ title, words, address, frame, messages: lab.messages(DIAGRAM.messages), story });
+  const snapshot = { ...frame, messages: lab.messages(DIAGRAM.messages), story };
+  return render(({ spaceTimeSvg }) => spaceTimeSvg(snapshot, { title, caption: words, url: address }));
 }
 
 /**
@@ -221,15 +231,40 @@ async function slides(element, frames) {
     lab,
     moments.map(({ frame }) => frame),
   );
-  const made = moments.map(({ frame, messages }) => ({
-    time: clock(frame.timeMs),
-    sentence: frame.sentence,
-    cells: cellsOf(lab.setup, frame, columns),
-    picture: pictureAlone({ frame, messages, atMs: frame.timeMs }),
-    notes: frame.reasons.map(({ text }) => text),
-  }));
+  const made = await render(({ tableHtml, pictureSvg }) =>
+    moments.map(({ frame, messages }) => ({
+      time: clock(frame.timeMs),
+      sentence: frame.sentence,
+      table: tableHtml(cellsOf(lab.setup, frame, columns)),
+      columns: columns.length + 1,
+      picture: pictureSvg({ ...frame, messages, story: [] }, null),
+      notes: frame.reasons.map(({ text }) => text),
+    })),
+  );
   const [link, css] = await Promise.all([element.toURL(), fetchCss(import.meta.url, 'slides.css')]);
   return toSlides({ title: lab.setup.title, link, slides: made }, css);
+}
+
+/**
+ * Twice as large as the drawing, for slides.
+ * @param {string} svg
+ * @returns {Promise<Blob>}
+ */
+async function toPng(svg) {
+  const image = new Image();
+  const address = URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' }));
+  try {
+    image.src = address;
+    await image.decode();
+    const canvas = document.createElement('canvas');
+    Object.assign(canvas, { width: image.naturalWidth * 2, height: image.naturalHeight * 2 });
+    canvas.getContext('2d')?.drawImage(image, 0, 0, canvas.width, canvas.height);
+    return await new Promise((done, fail) =>
+      canvas.toBlob((blob) => (blob ? done(blob) : fail(new Error('The picture could not be made.'))), 'image/png'),
+    );
+  } finally {
+    URL.revokeObjectURL(address);
+  }
 }
 
 /** @param {string} name @param {Blob} blob */
@@ -279,6 +314,8 @@ function slidesEntry(room, { shown, say }) {
 export function fillShare(room, page) {
   const { shown, copy, say } = page;
   const { lab } = shown();
+  // Browsers allow a clipboard write only shortly after the click, so load early. A failed load is retried on use.
+  render(() => {}).catch(() => {});
   const isOurs = lab === null || !showsTrace(lab);
   /** @param {string} words @param {() => Promise<unknown> | unknown} go */
   const entry = (words, go) => {

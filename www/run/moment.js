@@ -1,6 +1,6 @@
 /**
- * Moments of a run by their words: `end`, `failure`, `4.2s`, `frame 12` or `when role Noé is leader` comes in, and the
- * lab stands there. What is not recorded yet is run.
+ * Moves a lab to a moment such as `end`, `4.2s`, `frame 12` or `when role Noé is leader`, running it as far as needed.
+ * The core parses the moment.
  */
 
 import { runTo } from './journal.js';
@@ -17,18 +17,16 @@ const LINE_EVENTS_MAX = 100_000;
 /** So long after the last moment something is waited for that no end of a scenario bounds. */
 const PATIENCE_MS = 60_000;
 
-/** @type {Record<string, number>} */
-const UNITS = { ms: 1, s: 1000, min: 60_000 };
-
-/** @param {string} words @returns {number | null} in virtual milliseconds */
-export function readTime(words) {
-  const [, number, unit = 's'] = /^(\d[\d.]*)(ms|s|min)?$/.exec(words) ?? [];
-  return number === undefined ? null : Math.round(Number(number) * (UNITS[unit] ?? 1));
-}
-
-/** Whether these are words for a moment. @param {string} words */
-export function isMoment(words) {
-  return ['end', 'failure'].includes(words) || /^(when|frame) \S/.test(words) || readTime(words) !== null;
+/**
+ * The virtual time at which playing until `text` stops.
+ * @param {Lab} lab
+ * @param {string} text
+ * @returns {number | null} in milliseconds; Infinity for `end`; null if the text is a query instead
+ */
+export function stopTimeMs(lab, text) {
+  const moment = lab.parseMoment(text);
+  if (moment?.kind === 'end') return Infinity;
+  return moment?.kind === 'time' ? moment.value : null;
 }
 
 /**
@@ -38,25 +36,25 @@ export function isMoment(words) {
  * @returns {Promise<boolean>} whether there is such a moment; if not, the lab stands somewhere
  */
 export async function toMoment(lab, words, signal) {
-  const condition = /^when (.+)$/.exec(words)?.[1];
-  if (condition !== undefined) {
+  const moment = lab.parseMoment(words);
+  if (moment === null) return false;
+  if (moment.kind === 'when') {
     lab.seek(0);
-    return untilSo(lab, condition, lab.setup.endMs ?? PATIENCE_MS, signal);
+    return untilSo(lab, moment.value, lab.setup.endMs ?? PATIENCE_MS, signal);
   }
-  const frame = /^frame (\d+)$/.exec(words)?.[1];
-  if (frame !== undefined) {
-    await runTo(lab, Number(frame), signal);
-    return lab.seek(Number(frame)).frame === Number(frame);
+  if (moment.kind === 'frame' || moment.kind === 'opening') {
+    const frame = moment.kind === 'frame' ? moment.value : lab.opening();
+    await runTo(lab, frame, signal);
+    return lab.seek(frame).frame === frame;
   }
-  const timeMs = readTime(words);
-  if (timeMs !== null) {
-    await lab.advance({ untilMs: timeMs, eventsMax: EVENTS_MAX });
-    lab.seek(lab.frameAt(timeMs, 'all'));
+  if (moment.kind === 'time') {
+    await lab.advance({ untilMs: moment.value, eventsMax: EVENTS_MAX });
+    lab.seek(lab.frameAt(moment.value, 'all'));
     return true;
   }
   const { outcome, frames } = await lab.finish();
   lab.seek(frames);
-  if (words !== 'failure') return words === 'end';
+  if (moment.kind === 'end') return true;
   const failure = firstFailure(outcome, lab.frame().properties);
   if (failure !== null) lab.seek(failure);
   return failure !== null;

@@ -4,12 +4,11 @@
  */
 
 import { runTo, withJournal } from './journal.js';
-import { isMoment, toMoment } from './moment.js';
+import { toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
 import { EngineError, inTime } from '../engine/engine-error.js';
 import { readLink } from './link.js';
-import { nearest } from './nearest.js';
 import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -178,27 +177,11 @@ async function place(lab, { frame, startAt, watcher }, signal) {
     lab.seek(frame);
     return true;
   }
-  const at = startAt === 'first-failure' ? 'failure' : startAt;
-  if (at === '') {
-    await toOpening(lab, signal);
-    return false;
-  }
-  if (!isMoment(at)) {
+  if (startAt !== '' && lab.parseMoment(startAt) === null) {
     throw new Error(`“${startAt}” is no moment to start at: write first-failure, end, or a time like 4s.`);
   }
-  await toMoment(lab, at, signal);
-  return true;
-}
-
-/**
- * Shows the frame with which a reader begins who wants no other; runs on as far as it must, and plays nothing.
- * @param {Lab} lab
- * @param {AbortSignal} signal
- */
-export async function toOpening(lab, signal) {
-  const frame = lab.opening();
-  await runTo(lab, frame, signal);
-  lab.seek(frame);
+  await toMoment(lab, startAt || 'opening', signal);
+  return startAt !== '';
 }
 
 /**
@@ -243,11 +226,22 @@ async function fromList(engine, id) {
   const all = (await engine.listScenarios?.()) ?? [];
   const found = all.find((one) => one.id === id);
   if (found) return found.text;
-  const near = nearest(
-    id,
-    all.map((one) => one.id),
-  );
-  throw new Error(`There is no scenario “${id}”.${near === null ? '' : ` Did you mean “${near}”?`}`);
+  const ids = all.map((one) => one.id);
+  throw await notFound('scenario', id, ids);
+}
+
+/**
+ * The error for an unknown name, with the closest known one.
+ * @param {'scenario' | 'tour'} kind
+ * @param {string} name
+ * @param {string[]} names
+ */
+export async function notFound(kind, name, names) {
+  const near =
+    names.find((one) => one.endsWith(`/${name}`)) ??
+    // The error is still worth showing if no core can be loaded for the suggestion.
+    (await import('../engine/lab.js').then(({ nearestWord }) => nearestWord(name, names)).catch(() => undefined));
+  return new Error(`There is no ${kind} “${name}”.${near ? ` Did you mean “${near}”?` : ''}`);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { replay } from './journal.js';
-import { readTime } from './moment.js';
+import { stopTimeMs } from './moment.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -165,7 +165,8 @@ export async function findSeed(open, { record, start }, storm, signal, tell) {
 
 /**
  * A shaken run in pieces: what is set and planned, and the faults, each on a line of its own.
- * @typedef {{head: string[], faults: string[], property: string, endMs: number}} Pieces
+ * @typedef {{head: string[], faults: string[], property: string, endMs: number, timeOf: (line: string) => number}}
+ *   Pieces
  */
 
 /**
@@ -188,12 +189,15 @@ export function spellOut(lab, { from, failure }) {
     .map(({ frame }) => lab.frame({ frame }))
     .filter(({ line, isByHand }) => !isByHand && line !== '' && !OWN_EVENTS.test(line))
     .map(({ line, timeMs }) => `${`at ${timeMs}ms`.padEnd(10)} ${line}`);
-  return { head, faults, property: failure.property, endMs: failure.timeMs + 1 };
+  // In a script a number without a unit means milliseconds.
+  const timeOf = (/** @type {string} */ line) =>
+    stopTimeMs(lab, /^at (\d\S*)/.exec(line)?.[1]?.replace(/\d$/, '$&ms') ?? '') ?? 0;
+  return { head, faults, property: failure.property, endMs: failure.timeMs + 1, timeOf };
 }
 
 /** The script of the pieces; what was to come later is left out. @param {Pieces} pieces @param {string} title */
-export function scriptOf({ head, faults, property, endMs }, title) {
-  const isThere = (/** @type {string} */ line) => (readTime(/^at (\d\S*)/.exec(line)?.[1] ?? '') ?? 0) <= endMs;
+export function scriptOf({ head, faults, property, endMs, timeOf }, title) {
+  const isThere = (/** @type {string} */ line) => timeOf(line) <= endMs;
   const end = [`run        ${endMs}ms`, `expect     broken property ${property}`, 'verdict    broken'];
   return `${[`title      ${title}`, ...[...head, ...faults].filter(isThere), ...end].join('\n')}\n`;
 }

@@ -3,7 +3,7 @@
  * Nothing here is shown.
  */
 
-import { isSo, readTime, toMoment, untilSo } from './moment.js';
+import { isSo, stopTimeMs, toMoment, untilSo } from './moment.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
@@ -128,7 +128,7 @@ export async function tryOut(lab, { tries, see }, signal) {
 
 /** @param {Lab} lab @param {string} until @param {AbortSignal} signal */
 async function playUntil(lab, until, signal) {
-  if (until === 'end' || readTime(until) !== null) await toMoment(lab, until, signal);
+  if (stopTimeMs(lab, until) !== null) await toMoment(lab, until, signal);
   else await untilSo(lab, until, latestMs(lab), signal);
 }
 

@@ -1,6 +1,6 @@
 /**
- * What a search has found, in sentences: what is known comes in, words go out. “Proved” is said of what was tried
- * whole, within the scope that is named beside it.
+ * The text of the checker panel. The result of a search, with what it proves, is the core's `summary`; this adds the
+ * progress line, the heading, and the text for alternatives and knowledge, which only the page has.
  */
 
 import { count } from './words.js';
@@ -33,96 +33,36 @@ export function progressWords({ provedLines, provedSteps, states, statesByLine, 
 }
 
 /**
- * What came of it: a sign, a headline that begins with one of five words, and sentences that say how much is proved.
+ * The heading of a result, and the core's summary with the property's title in place of its id.
  * @param {HuntKnown} known
  * @param {(property: string) => string} titleOf - of a property, by its id
  * @returns {{sign: '✕' | '✓' | '…', title: string, words: string}}
  */
-export function endingWords(
-  { ending, provedLines, provedSteps, states, scope, runs, interventions, met, found },
-  titleOf,
-) {
-  const steps = scopeWords(scope);
-  const tried = `${whole(states)} states; ${steps}; deliveries are free`;
-  if (found && ending !== 'fault') {
-    const lines = found.lines.length;
-    const does = found.property === null ? 'it happens' : 'it fails';
-    const isShortest = ending === 'shortest';
-    const when = lines === 0 ? `${does} without any help` : `${does} after ${lengths(lines)}`;
-    const broken = found.property === null ? '' : `“${titleOf(found.property)}” is no longer true. `;
-    /** @type {Record<string, string>} */
-    const proofs = {
-      shortest: `Proved: all ways with up to ${lengths(lines - 1)} were tried (${tried}).`,
-      fewest: `No fewer faults do it in a run that goes by itself (${whole(runs)} runs).`,
-    };
-    const least = provedLines > 0 ? `: none has up to ${lengths(provedLines)}` : '';
-    const short = `There may be a shorter way${least} (${tried}).`;
-    return {
-      sign: found.property === null ? '✓' : '✕',
-      title: `${isShortest ? 'Shortest' : 'Short'}: ${when}`,
-      words: `${broken}${proofs[ending] ?? short}`,
-    };
+export function endingWords({ ending, provedLines, states, interventions, found, summary }, titleOf) {
+  const id = found?.property;
+  const titled = id ? summary.replace(id, () => `“${titleOf(id)}”`) : summary;
+  const words = titled.replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, '.');
+  if (ending === 'fault') return { sign: '…', title: 'The checker has a fault', words };
+  if (found) {
+    const when = found.lines.length === 0 ? 'without any help' : `after ${lengths(found.lines.length)}`;
+    const title = `${ending === 'shortest' ? 'Shortest' : 'Short'}: it ${id ? 'fails' : 'happens'} ${when}`;
+    return { sign: id ? '✕' : '✓', title, words };
   }
-  const undisturbed = runs > 0 ? ` Nor was anything found in ${whole(runs)} disturbed runs.` : '';
-  if (ending === 'none')
-    return {
-      sign: '✓',
-      title: 'None in this scope',
-      words: `All that can happen was tried (${tried}).${undisturbed} ${metWords(met)}`,
-    };
-  if (ending === 'nothing to see')
-    return {
-      sign: '…',
-      title: 'Nothing to see',
-      words: `Nobody ever led or committed anything, so nothing could fail (${tried}).`,
-    };
-  if (ending === 'fault')
-    return {
-      sign: '…',
-      title: 'The checker has a fault',
-      words: 'The run itself does otherwise than the search did. Please report this.',
-    };
-  // What has time to settle is judged by disturbed runs alone.
-  if (states === 0)
-    return {
-      sign: '…',
-      title: `None up to ${lengths(interventions)}`,
-      words: `Nothing was found in ${whole(runs)} disturbed runs. Beyond that nothing is known.`,
-    };
-  const more = provedSteps === null ? '' : ' That holds for more lines, too, if all others are deliveries.';
-  return {
-    sign: '…',
-    title: `None up to ${lengths(provedLines)}`,
-    words: `Beyond that nothing is known (${tried}).${more}${undisturbed} ${metWords(met)}`,
-  };
+  if (ending === 'none') return { sign: '✓', title: 'None in this scope', words };
+  if (ending === 'nothing to see') return { sign: '…', title: 'Nothing to see', words };
+  // Liveness properties are only checked by runs with injected faults.
+  return { sign: '…', title: `None up to ${lengths(states === 0 ? interventions : provedLines)}`, words };
 }
 
 /**
- * What was there to go wrong: where nobody led, it is no news that no leader did wrong.
- * @param {HuntKnown['met']} met
- */
-function metWords({ leaders, termMax, committedMax, crashes, restarts }) {
-  const seen = [
-    leaders ? 'leaders' : '',
-    termMax > 0 ? `terms up to ${termMax}` : '',
-    committedMax > 0 ? `${committedMax} committed` : '',
-    crashes ? 'crashes' : '',
-    restarts ? 'restarts' : '',
-  ].filter((word) => word !== '');
-  return seen.length === 0 ? 'Nobody led, committed or crashed on the way.' : `Seen on the way: ${seen.join(', ')}.`;
-}
-
-/**
- * Where it has searched and why it has ended, where that is worth a sentence.
+ * Notes on where the search began and why it ended.
  * @param {HuntKnown} known
  */
-export function effortWords({ opening, laterOpenings, moves, isFull, isPart, requests = [], found }) {
-  const later = laterOpenings > 0 ? `, here and from ${count(laterOpenings, 'later start')},` : '';
+export function effortWords({ opening, isFull, isPart, requests = [], found }) {
   const sentences = [
     isPart && 'With other kinds of steps there may be a shorter way.',
     requests.length > 0 && !found && `Clients ask: ${requests.join(', then ')}.`,
     opening !== '' && `It begins with ${opening}.`,
-    !found && moves > 0 && `${whole(moves)} random moves${later} found nothing.`,
     isFull && 'The search has used all its memory. A smaller scope goes deeper.',
   ];
   return sentences.filter(Boolean).join(' ');

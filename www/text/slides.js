@@ -3,14 +3,15 @@
  * it, `n` shows why each thing happened, and paper gets a slide a sheet.
  */
 
-import { escaped, toHtml } from './tables.js';
+import { escaped } from './tables.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
 /**
  * @typedef {object} Slide
  * @property {string} time
  * @property {string} sentence
- * @property {import('./tables.js').Cells} cells
+ * @property {string} table - as HTML
+ * @property {number} columns - of the table
  * @property {string} picture - as SVG
  * @property {string[]} notes - why it happened
  */
@@ -71,13 +72,13 @@ show();
  */
 export function toSlides({ title, link, slides }, css) {
   const total = slides.length + 1;
-  const pages = slides.map(({ time, sentence, cells, picture, notes }, place) =>
+  const pages = slides.map(({ time, sentence, table, columns, picture, notes }, place) =>
     [
       '<section>',
       `<p>${escaped(title)} · ${escaped(time)} · ${place + 1} of ${total}</p>`,
       `<h1>${escaped(sentence)}</h1>`,
-      `<div class="moment" style="--columns: ${cells.heads.length}">`,
-      toHtml(cells),
+      `<div class="moment" style="--columns: ${columns}">`,
+      table,
       picture,
       '</div>',
       `<aside>${notes.map((note) => `<p>${escaped(note)}</p>`).join('')}</aside>`,

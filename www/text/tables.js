@@ -1,6 +1,6 @@
 /**
- * The table of a moment in the forms in which people carry it away: a frame and the columns that are wanted come in,
- * Markdown, CSV or HTML goes out. All forms hold the same cells.
+ * The table of a frame as plain text cells, as CSV, and in the snippet that embeds a run. The core renders the cells
+ * as HTML, Markdown and SVG.
  */
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
@@ -23,13 +23,6 @@ export function cellsOf(setup, frame, columns) {
   };
 }
 
-/** @param {Cells} cells */
-export function toMarkdown({ heads, rows }) {
-  const line = (/** @type {string[]} */ cells) =>
-    `| ${cells.map((cell) => cell.replaceAll('\\', '\\\\').replaceAll('|', '\\|')).join(' | ')} |`;
-  return `${[line(heads), line(heads.map(() => '---')), ...rows.map(line)].join('\n')}\n`;
-}
-
 /** As RFC 4180 has it. @param {string[][]} rows */
 export function toCsv(rows) {
   const cell = (/** @type {string} */ text) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
@@ -46,21 +39,11 @@ export function escaped(text) {
     .replaceAll('"', '&quot;');
 }
 
-/** @param {Cells} cells @param {string} [indent] */
-export function toHtml({ heads, rows }, indent = '') {
-  const head = heads.map((text) => `<th scope="col">${escaped(text)}</th>`).join('');
-  const body = rows.map(([name = '', ...cells]) => {
-    const values = cells.map((text) => `<td>${escaped(text)}</td>`).join('');
-    return `${indent}  <tr><th scope="row">${escaped(name)}</th>${values}</tr>`;
-  });
-  return [`${indent}<table>`, `${indent}  <tr>${head}</tr>`, ...body, `${indent}</table>`].join('\n');
-}
-
 /**
  * What a page of documentation holds: the element, and inside it what stands there before scripts run, in a feed and in
  * print.
  * @param {object} moment
- * @param {Cells} moment.cells
+ * @param {string} moment.table - as HTML
  * @param {string} moment.sentence
  * @param {string} moment.title
  * @param {string} moment.link - that leads to the moment in the lab
@@ -70,7 +53,7 @@ export function toHtml({ heads, rows }, indent = '') {
  * @param {number} moment.frame
  * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */
-export function toEmbed({ cells, sentence, title, link, source, scenario, script, frame }, look = {}) {
+export function toEmbed({ table, sentence, title, link, source, scenario, script, frame }, look = {}) {
   const opening = { scenario, frame: look['frames'] ? '' : String(frame), controls: 'mini' };
   const attributes = Object.entries({ ...opening, ...look, 'lab-page': link.replace(/#.*$/, '') })
     .filter(([, value]) => value !== '')
@@ -83,7 +66,7 @@ export function toEmbed({ cells, sentence, title, link, source, scenario, script
       ? [`  <script type="text/consensus-lab">\n${script.trim().replace(/<\/script/gi, '')}\n  </script>`]
       : []),
     '  <figure>',
-    toHtml(cells, '    '),
+    `    ${table}`,
     `    <figcaption>${escaped(sentence)} <a href="${escaped(link)}">${escaped(title)}, in the lab</a></figcaption>`,
     '  </figure>',
     '</consensus-lab>',

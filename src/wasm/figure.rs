@@ -1,0 +1,77 @@
+//! The figure renderer for the page's exports. It needs no protocol, so only the editor module has it, which the page
+//! loads on demand.
+
+use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Table};
+use serde::Deserialize;
+use serde_wasm_bindgen::from_value;
+use wasm_bindgen::JsValue;
+
+/// Exports the functions that render tables, pictures and space-time diagrams.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! export_figures {
+    () => {
+        /// Renders `{heads, rows}`, both of strings, as an HTML table.
+        #[wasm_bindgen(js_name = tableHtml, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn table_html(cells: JsValue) -> Result<String, JsValue> {
+            Ok(figure::table(cells)?.html(""))
+        }
+
+        /// Renders `{heads, rows}` as a Markdown table.
+        #[wasm_bindgen(js_name = tableMarkdown, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn table_markdown(cells: JsValue) -> Result<String, JsValue> {
+            Ok(figure::table(cells)?.markdown())
+        }
+
+        /// Draws `{heads, rows}`. With a `sheet` of `{title, caption, url}` the result is a file, with `null` a bare element.
+        #[wasm_bindgen(js_name = tableSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn table_svg(cells: JsValue, sheet: JsValue) -> Result<String, JsValue> {
+            let drawing = figure::table(cells)?.draw(lab::figure::Style::Standalone);
+            figure::svg(&drawing, sheet, "The state of the nodes")
+        }
+
+        /// Draws the cluster from a frame to which `messages` and `story` were added. `sheet` is as in `tableSvg`.
+        #[wasm_bindgen(js_name = pictureSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn picture_svg(snapshot: JsValue, sheet: JsValue) -> Result<String, JsValue> {
+            let drawing = figure::snapshot(snapshot)?.picture(lab::figure::Style::Standalone);
+            figure::svg(&drawing, sheet, "The nodes and their messages")
+        }
+
+        /// Draws the space-time diagram. The arguments are as in `pictureSvg`.
+        #[wasm_bindgen(js_name = spaceTimeSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn space_time_svg(snapshot: JsValue, sheet: JsValue) -> Result<String, JsValue> {
+            let drawing = figure::snapshot(snapshot)?.space_time(lab::figure::Style::Standalone);
+            figure::svg(&drawing, sheet, "The messages over time")
+        }
+    };
+}
+
+/// Reads `{heads, rows}`.
+pub fn table(cells: JsValue) -> Result<Table, JsValue> {
+    #[derive(Deserialize)]
+    struct Cells {
+        heads: Vec<String>,
+        rows: Vec<Vec<String>>,
+    }
+    let Cells { heads, rows } = from_value(cells)?;
+    Ok(Table::plain(heads, rows))
+}
+
+/// Reads a frame to which `messages` and `story` were added.
+pub fn snapshot(frame: JsValue) -> Result<Snapshot, JsValue> {
+    Ok(from_value(frame)?)
+}
+
+/// Writes a file if there is a `sheet`, and otherwise a bare element with this label.
+pub fn svg(drawing: &Drawing, sheet: JsValue, label: &str) -> Result<String, JsValue> {
+    #[derive(Deserialize)]
+    struct Sheet {
+        title: String,
+        caption: String,
+        url: String,
+    }
+    Ok(match from_value(sheet)? {
+        Some(Sheet { title, caption, url }) => drawing.sheet(&title, &caption, &url),
+        None => drawing.svg(label),
+    })
+}
