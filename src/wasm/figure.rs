@@ -23,7 +23,7 @@ macro_rules! export_figures {
             Ok(figure::table(cells)?.markdown())
         }
 
-        /// Draws `{heads, rows}`. With a `sheet` of `{title, caption, url}` the result is a file, with `null` a bare element.
+        /// Draws `{heads, rows}`. `sheet` is `{title, caption, url}` for a file, or `null` for a bare element.
         #[wasm_bindgen(js_name = tableSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn table_svg(cells: JsValue, sheet: JsValue) -> Result<String, JsValue> {
             let drawing = figure::table(cells)?.draw(lab::figure::Style::Standalone);

@@ -25,7 +25,7 @@ pub use snapshot::Snapshot;
 pub use svg::{Drawing, Style};
 pub use table::Table;
 
-/// Escapes text for HTML or XML, as content or as an attribute value. Characters that XML cannot represent are replaced.
+/// Escapes text for HTML or XML content and attribute values. Characters that XML cannot represent are replaced.
 pub fn escape_html(text: &str) -> String {
     let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
     let is_forbidden =
