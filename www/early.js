@@ -8,4 +8,5 @@ import { loadCore } from './engine/cores.js';
 
 warmUp();
 // Newcomers see a story of Raft. Who opens the run meets the failure, if there is one.
-if (location.hash === '') loadCore('protocol raft').catch(() => {});
+if (location.hash === '' && !new URLSearchParams(location.search).has('core'))
+  loadCore('protocol raft').catch(() => {});

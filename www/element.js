@@ -276,9 +276,9 @@ export class ConsensusLab extends withProperties(Base) {
     return opening;
   }
 
-  /** Whether the element itself says what runs: a link, a kept run and a tour do when they are read. */
+  /** Whether the element itself says what runs: a link, a kept run, a tour and a custom core do later. */
   #isPlain() {
-    return this.hash !== 'own' && !this.#past && !this.#opener && !this.tour;
+    return this.hash !== 'own' && !this.#past && !this.#opener && !this.tour && !this.core;
   }
 
   /** The script that was set, or that stands in the page. */
@@ -343,7 +343,7 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** @returns {import('./element/stage.js').StageOptions} */
   #options() {
-    const { engine, scenario, src, rules, startAt } = this;
+    const { engine, core, scenario, src, rules, startAt } = this;
     const ownsHash = this.hash === 'own';
     const past = this.#past;
     this.#past = null;
@@ -352,6 +352,7 @@ export class ConsensusLab extends withProperties(Base) {
         text: this.#text(),
         scenario,
         src,
+        core,
         seed: this.seed || null,
         transport: this.transport || null,
         engine: engine === 'workers' || engine === 'in-page' ? engine : null,

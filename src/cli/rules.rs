@@ -17,7 +17,8 @@ impl Rules {
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
         for module in cx.select(self.protocol.as_deref(), Some(Transport::Direct))? {
             let setup = cx.setup(module)?;
-            writeln!(out, "{} – {}", module.protocol, setup.protocol.summary)?;
+            let dash = if setup.protocol.summary.is_empty() { "" } else { " – " };
+            writeln!(out, "{}{dash}{}", module.protocol, setup.protocol.summary)?;
             for rule in &setup.rules {
                 let state = if rule.default { "on" } else { "off" };
                 writeln!(out, "\n  {} ({state})  {}", rule.id, rule.title)?;

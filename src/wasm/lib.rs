@@ -48,6 +48,12 @@ macro_rules! export_wasm {
             $crate::export_node!(&registry());
             $crate::export_checker!(&registry());
             $crate::export_editor!(&registry());
+
+            /// `{key, title, summary, transport}` of each protocol over each of its transports.
+            #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
+            pub fn protocols() -> Result<Array, JsValue> {
+                protocols_of(&registry())
+            }
         }
 
         fn __consensus_lab_registry() -> $crate::Registry {

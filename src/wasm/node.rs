@@ -16,7 +16,8 @@ macro_rules! export_node {
             #[wasm_bindgen(constructor)]
             pub fn new(module: &str) -> Result<NodeHost, JsValue> {
                 tell_of_panics();
-                $registry.open_host(module).map(NodeHost).map_err(|error| JsValue::from_str(&error.to_string()))
+                let registry: &$crate::Registry = $registry;
+                registry.open_host(module).map(NodeHost).map_err(|error| JsValue::from_str(&error.to_string()))
             }
 
             /// Does a batch of calls; the bytes of the answers.

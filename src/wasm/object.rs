@@ -83,3 +83,16 @@ pub fn object<const N: usize>(fields: [(&str, JsValue); N]) -> Result<JsValue, J
     }
     Ok(object.into())
 }
+
+/// Lists a registry for a page, which has no list of the protocols of a module that it loads by URL.
+pub fn protocols_of(registry: &crate::Registry) -> Result<js_sys::Array, JsValue> {
+    let entries = registry.cards().into_iter().map(|card| {
+        object([
+            ("key", card.module.protocol.into()),
+            ("title", card.title.into()),
+            ("summary", card.summary.into()),
+            ("transport", card.module.transport.word().into()),
+        ])
+    });
+    entries.collect()
+}

@@ -1,6 +1,7 @@
 // Each figure of the handbook has a sentence about its verdict before it. That it is true, tests/cli holds.
 
 import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { missingVerdicts, withLabPage } from '../../xtask/docs/handbook.mjs';
 
@@ -22,4 +23,12 @@ test('no verdict, a second one, and one that the command line would not check ar
 test('each figure names the lab’s page', () => {
   const body = withLabPage(told('One.') + told('Two.'), '../page/');
   assert.equal(body.match(/<consensus-lab lab-page="..\/page\/" label="Two">/g)?.length, 2);
+});
+
+test('the chapter “Your own protocol” shows all of the example’s code', () => {
+  const root = new URL('../../', import.meta.url);
+  const chapter = readFileSync(new URL('docs/handbook/own-protocol.md', root), 'utf8');
+  const folder = new URL('examples/own-protocol/src/', root);
+  for (const name of readdirSync(folder))
+    assert.ok(chapter.includes(readFileSync(new URL(name, folder), 'utf8')), name);
 });

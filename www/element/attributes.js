@@ -11,6 +11,7 @@
 export const ATTRIBUTES = /** @type {const} */ ({
   scenario: { changes: 'run' },
   src: { changes: 'run' },
+  core: { changes: 'run' },
   tour: { changes: 'run' },
   rules: { changes: 'run' },
   seed: { changes: 'run' },
@@ -111,6 +112,12 @@ export const WORDS = {
       'Without any, a cluster runs freely.',
   },
   src: { values: 'string', words: 'The address of a scenario’s text.' },
+  core: {
+    values: 'string',
+    words:
+      'The URL of a module with your own protocols: the `.js` file that `wasm-pack build --target web` writes. ' +
+      'Its code runs in your page.',
+  },
   tour: {
     values: 'string',
     words:

@@ -212,7 +212,7 @@ async function seek(needs, panel, signal) {
   const start = startOf(needs, panel);
   const record = { ...needs.lab.lastSeen(), isFree: needs.shown.isFree, address: '' };
   const tell = (/** @type {number} */ tried) => panel.tell(`Seed ${tried} …`);
-  const { seed, isAnyway } = await findSeed(await opener(), { record, start }, storm, signal, tell);
+  const { seed, isAnyway } = await findSeed(await opener(needs.lab.setup), { record, start }, storm, signal, tell);
   if (seed !== null) {
     panel.seed.value = String(seed);
     await shakeAt(needs, panel, start, signal);
@@ -239,7 +239,7 @@ async function shrinkIt({ lab, alone }, panel, signal) {
   });
   const all = pieces.faults.length;
   const tell = (/** @type {number} */ left) => panel.tell(`${left} of ${count(all, 'fault')} left …`);
-  const short = await shrinkStorm(await opener(), pieces, signal, tell);
+  const short = await shrinkStorm(await opener(lab.setup), pieces, signal, tell);
   if (!short) return panel.say('By themselves these faults do not break it.');
   if (short.faults.length === 0) return panel.say('It breaks without these faults, too.');
   const title = `${titleOf(lab, pieces.property)}, broken by ${count(short.faults.length, 'fault')}`;
@@ -249,11 +249,11 @@ async function shrinkIt({ lab, alone }, panel, signal) {
   );
 }
 
-/** Opens labs that nobody sees. */
-async function opener() {
+/** Opens labs that nobody sees. @param {{core?: string}} setup */
+async function opener({ core }) {
   const { openLab } = await loadEngine();
   return (/** @type {string} */ script, /** @type {string | undefined} */ seed = undefined) =>
-    openLab(script, { engine: 'in-page', ...(seed === undefined ? {} : { seed }) });
+    openLab(script, { engine: 'in-page', core, ...(seed === undefined ? {} : { seed }) });
 }
 
 /**

@@ -164,9 +164,9 @@ function send({ worker }, ticket, bytes) {
   worker.postMessage({ ticket, bytes }, [bytes.buffer]);
 }
 
-/** @param {Slot} slot @param {WebAssembly.Module} module @param {string} key */
-function boot(slot, module, key) {
-  slot.worker.postMessage({ module, key });
+/** @param {Slot} slot @param {object} program - the worker's first message */
+function boot(slot, program) {
+  slot.worker.postMessage(program);
   slot.isReady = true;
   for (const [ticket, bytes] of slot.early.splice(0)) send(slot, ticket, bytes);
 }
@@ -177,14 +177,16 @@ function boot(slot, module, key) {
  * @param {WebAssembly.Module} module
  * @param {string} key - of the module, as the setup has it
  * @param {BusEvents} events
- * @param {{workerUrl?: URL | string, reserve?: Reserve}} [options]
+ * @param {{workerUrl?: URL | string, reserve?: Reserve, core?: string}} [options] - `core`: the URL of the glue that
+ *   the workers import, for a custom core
  * @returns {Promise<Bus>}
  */
 export async function inWorkers(module, key, { onAnswer, onFailure }, options = {}) {
   const { href, release, first } = takeWarm(options.workerUrl ?? WORKER);
   /** @type {Worker | null} */
   let spare = await first;
-  spare.postMessage({ module, key });
+  const program = { module, key, ...(options.core && { core: options.core }) };
+  spare.postMessage(program);
   /** @type {Map<number, Slot>} */
   const slots = new Map();
   /** @type {ReturnType<typeof setInterval> | undefined} */
@@ -231,7 +233,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
       // Whatever else it may be: it is looked at before it is believed.
       const { type, ticket, bytes, message } = Object(data);
       if (type === 'hello' && !slot.isReady) {
-        boot(slot, module, key);
+        boot(slot, program);
       } else if (type === 'answer' && slot.awaited.has(ticket) && bytes instanceof Uint8Array) {
         // It counts as awaited until it has been taken in.
         onAnswer(node, ticket, bytes);
@@ -246,7 +248,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
       if (isCurrent()) fail(node, event.message || 'the browser refused to start it');
     };
     worker.onmessageerror = () => isCurrent() && fail(node, 'its answer could not be read');
-    if (reserved?.hasGreeted) boot(slot, module, key);
+    if (reserved?.hasGreeted) boot(slot, program);
     return slot;
   }
 

@@ -8,7 +8,8 @@
  *   | {type: 'failed', message: string}} FromChecker
  */
 
-import init, { Checker, toItf } from '../../pkg/checker/core.js';
+import * as builtIn from '../../pkg/checker/core.js';
+import { wasmBeside } from './custom-core.js';
 
 /** What is known is told so often. */
 const TELL_EVERY_MS = 150;
@@ -18,9 +19,18 @@ function say(message) {
   self.postMessage(message);
 }
 
-/** @param {{module: string, kind: string, asked: HuntAsked}} question */
-async function search({ module, kind, asked }) {
-  await init({ module_or_path: module });
+/** @typedef {{module: string, core?: string}} Source - the URLs of the built-in checker, and of a custom core's glue */
+
+/** @param {Source} source @returns {Promise<typeof builtIn>} */
+async function load({ module, core }) {
+  const glue = core ? await import(core) : builtIn;
+  await glue.default({ module_or_path: core ? wasmBeside(core) : module });
+  return glue;
+}
+
+/** @param {Source & {kind: string, asked: HuntAsked}} question */
+async function search({ kind, asked, ...source }) {
+  const { Checker } = await load(source);
   const checker = new Checker(kind, asked);
   let toldAt = -Infinity;
   while (!checker.advance()) {
@@ -31,9 +41,9 @@ async function search({ module, kind, asked }) {
   say({ type: 'known', known: checker.known() });
 }
 
-/** @param {{module: string, script: string, frames: number}} run */
-async function write({ module, script, frames }) {
-  await init({ module_or_path: module });
+/** @param {Source & {script: string, frames: number}} run */
+async function write({ script, frames, ...source }) {
+  const { toItf } = await load(source);
   say({ type: 'itf', text: toItf(script, frames) });
 }
 

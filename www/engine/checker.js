@@ -32,12 +32,12 @@ function browserWorker() {
  * Begins to search.
  * @template {keyof Answers} K
  * @param {K} kind
- * @param {HuntAsked} asked
+ * @param {HuntAsked & {core?: string}} question - `core`: as in the setup of the run that it is about
  * @param {Hearer<Answers[K]>} hearer
  * @param {() => Worker} [makeWorker] - in tests, one that is none
  * @returns {() => void} ends it; nothing is heard afterwards
  */
-export function startSearch(kind, asked, { hear, fail }, makeWorker = browserWorker) {
+export function startSearch(kind, { core, ...asked }, { hear, fail }, makeWorker = browserWorker) {
   const worker = makeWorker();
   const module = MODULE.href;
   let isOver = false;
@@ -48,7 +48,7 @@ export function startSearch(kind, asked, { hear, fail }, makeWorker = browserWor
   worker.onmessage = ({ data }) => {
     const message = /** @type {import('./checker-worker.js').FromChecker} */ (data);
     if (isOver) return;
-    if (message.type === 'hello') worker.postMessage({ module, kind, asked });
+    if (message.type === 'hello') worker.postMessage({ module, kind, asked, ...(core && { core }) });
     else if (message.type === 'known') {
       if (message.known.isOver) end();
       hear(/** @type {Answers[K]} */ (message.known));
@@ -68,18 +68,17 @@ export function startSearch(kind, asked, { hear, fail }, makeWorker = browserWor
 
 /**
  * A run in the Informal Trace Format, a state a frame.
- * @param {string} script - that plays it
- * @param {number} frames
+ * @param {{script: string, frames: number, core?: string}} run - `core`: as in its setup
  * @param {() => Worker} [makeWorker] - in tests, one that is none
  * @returns {Promise<string>}
  */
-export async function writeItf(script, frames, makeWorker = browserWorker) {
+export async function writeItf(run, makeWorker = browserWorker) {
   const worker = makeWorker();
   try {
     return await new Promise((resolve, reject) => {
       worker.onmessage = ({ data }) => {
         const message = /** @type {import('./checker-worker.js').FromChecker} */ (data);
-        if (message.type === 'hello') worker.postMessage({ module: MODULE.href, script, frames });
+        if (message.type === 'hello') worker.postMessage({ module: MODULE.href, ...run });
         else if (message.type === 'itf') resolve(message.text);
         else if (message.type === 'failed') reject(new Error(message.message));
       };

@@ -7,11 +7,15 @@
 import { protocols, traces, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
 import { behind, nodesOf, whatRuns, withTransport } from './script-head.js';
-import { PATIENCE_MS, inTime } from './engine-error.js';
+import { EngineError, PATIENCE_MS, inTime } from './engine-error.js';
 
 export { version };
 
-/** @typedef {{glue: typeof import('../../pkg/wasm/core.js'), module: WebAssembly.Module}} LoadedCore */
+/**
+ * `url`: of the glue, for a custom core only.
+ * @typedef {{glue: typeof import('../../pkg/wasm/core.js'), module: WebAssembly.Module, url?: string}} LoadedCore
+ */
+/** @typedef {import('./custom-core.js').CustomCore} CustomCore */
 
 /**
  * What one should know to choose a protocol, each once; the first is the one that a page opens with. `transports`: what
@@ -104,11 +108,63 @@ async function load(key) {
   return { glue, module };
 }
 
+/** By absolute URL. @type {Map<string, Promise<CustomCore>>} */
+const customCores = new Map();
+
+/**
+ * Loads a module that another crate has built; each once a page.
+ * @param {string} given - the URL of its glue, which may be relative to the page
+ * @returns {Promise<CustomCore>}
+ */
+export async function loadCustomCore(given) {
+  const failure = `The module ${given} could not be loaded.`;
+  let url = '';
+  try {
+    ({ url } = new Request(given));
+  } catch {
+    throw new Error(`${failure} That is not a URL.`);
+  }
+  const load = () =>
+    import('./custom-core.js')
+      .then(({ importCore }) => importCore(url, version, compile))
+      .catch((error) => {
+        throw new EngineError(`${failure} ${error instanceof Error ? error.message : error}`, url);
+      });
+  const found =
+    customCores.get(url) ??
+    inTime(load(), failure).catch((error) => {
+      customCores.delete(url);
+      throw error;
+    });
+  customCores.set(url, found);
+  return found;
+}
+
+/**
+ * Whether a custom core reads a script: all but traces and scripts of a built-in protocol that it does not replace.
+ * @param {CustomCore} custom
+ * @param {string} script
+ */
+export function isForCustomCore(custom, script) {
+  const { protocol } = whatRuns(script);
+  return !isTrace(script) && (custom.cards.some(({ key }) => key === protocol) || coresOf(protocol).length === 0);
+}
+
+/**
+ * The cards of a custom core, then those of the built-in protocols that it does not replace.
+ * @param {CustomCore} custom
+ */
+export function cardsWith(custom) {
+  return [...custom.cards, ...cards.filter(({ key }) => custom.cards.every((card) => card.key !== key))];
+}
+
 /**
  * What runs in a core that has broken is lost, and so is what else runs in it; who opens a run next gets a fresh one.
  * @param {LoadedCore} core
  */
-export function renew({ glue }) {
+export function renew({ glue, url }) {
+  // The glue that wasm-pack writes cannot reset itself, so it is imported again.
+  if (url) return void customCores.delete(url);
   try {
     glue.__wbg_reset_state();
   } catch {

@@ -4,7 +4,17 @@
  */
 
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
-import { cards, isTrace, loadCore, outlineOf, overTransport, renew } from './cores.js';
+import {
+  cards,
+  cardsWith,
+  isForCustomCore,
+  isTrace,
+  loadCore,
+  loadCustomCore,
+  outlineOf,
+  overTransport,
+  renew,
+} from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, TOURS, fetchFile } from './files.js';
@@ -21,6 +31,7 @@ export { LabError } from './error.js';
 /**
  * @typedef {object} Options
  * @property {'workers' | 'in-page'} [engine]
+ * @property {string} [core] - the URL of the glue of a module that was built with `export_wasm!`
  * @property {string} [seed]
  * @property {string} [transport] - what it is to run over, whatever the script says
  * @property {string | null} [settings] - given for the script of a link or a saved run: the settings that it recorded
@@ -61,6 +72,16 @@ export async function nearestWord(word, words) {
   return (await loadCore('')).glue.nearestWord(word, words);
 }
 
+/**
+ * The exports of a custom core, or null if a built-in core reads the script.
+ * @param {string} script
+ * @param {string} url
+ */
+export async function customGlueFor(script, url) {
+  const custom = await loadCustomCore(url);
+  return isForCustomCore(custom, script) ? custom.glue : null;
+}
+
 /** @param {URL | string} url */
 async function listAt(url) {
   const response = await fetchFile(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
@@ -95,9 +116,11 @@ export async function openLab(script, given = {}) {
  */
 async function openWith(script, options) {
   const text = options.transport && script.trim() !== '' ? overTransport(script, options.transport) : script;
-  const outline = outlineOf(text);
+  const custom = options.core ? await loadCustomCore(options.core) : null;
+  const own = custom && isForCustomCore(custom, text) ? custom : null;
+  const outline = own ? null : outlineOf(text);
   if (outline) options.onOutline?.(outline);
-  const loaded = await loadCore(text, options.transport);
+  const loaded = own ?? (await loadCore(text, options.transport));
   /** @type {Drive | null} */
   let drive = null;
   const onBreak = () => {
@@ -110,7 +133,9 @@ async function openWith(script, options) {
   /** @type {{script: string, warnings: string[]}} */
   const restored = isStored ? guarded(() => loaded.glue.restoreScript(text, settings)) : { script: text, warnings: [] };
   const core = guarded(() => watched(() => new loaded.glue.Core(restored.script, options.seed, true), onBreak));
-  const setup = /** @type {import('./messages.js').Setup} */ ({ ...core.setup(), protocols: cards });
+  const protocols = custom ? cardsWith(custom) : cards;
+  const setup = /** @type {import('./messages.js').Setup} */ ({ ...core.setup(), protocols });
+  if (own) setup.core = own.url;
   const { columns } = setup;
   drive = createDrive(core);
   const bus = await reachNodes(drive, loaded, setup, options);
@@ -154,12 +179,12 @@ const WORKERS_MAX = 100;
  * @param {Options & {reserve?: Reserve}} options
  * @returns {Promise<import('./bus.js').Bus>}
  */
-async function reachNodes(drive, { glue, module }, { module: key, script }, { engine, workerUrl, reserve }) {
+async function reachNodes(drive, { glue, module, url: core }, { module: key, script }, { engine, workerUrl, reserve }) {
   const events = eventsFor(drive);
   if (engine === 'in-page') return inPage(glue, key, events);
   try {
     if (nodesOf(script).length > WORKERS_MAX) throw new Error(`there are more than ${WORKERS_MAX}`);
-    return await inWorkers(module, key, events, { workerUrl, reserve });
+    return await inWorkers(module, key, events, { workerUrl, reserve, core });
   } catch (error) {
     reserve?.end();
     const why = error instanceof Error ? error.message : String(error);

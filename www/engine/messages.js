@@ -47,7 +47,8 @@
  * What is fixed when a lab opens. `protocols`: all that there are, and what each can run over, the usual transport
  * first; the page's own to say, because a core knows its own. `live`: the lines that make a live cluster of it slow
  * enough to watch, with `{node}` for its first node.
- * @typedef {import('./shapes.js').Setup & {protocols: ProtocolCard[]}} Setup
+ * `core`: the absolute URL of the custom core that runs it, if one does.
+ * @typedef {import('./shapes.js').Setup & {protocols: ProtocolCard[], core?: string}} Setup
  * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
  */
 

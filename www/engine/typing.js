@@ -33,12 +33,25 @@ async function ask(question) {
 }
 
 /**
+ * Asks the custom core if the script is for it, and otherwise the editor module.
+ * @template T
+ * @param {string} script
+ * @param {string} url - of the custom core; may be empty
+ * @param {(editor: Pick<typeof core, 'diagnose' | 'complete'>) => T} question
+ */
+async function askAbout(script, url, question) {
+  const glue = url ? await import('./lab.js').then(({ customGlueFor }) => customGlueFor(script, url)) : null;
+  return glue ? question(glue) : ask(() => question(core));
+}
+
+/**
  * All that is wrong with a script, as an editor marks it.
  * @param {string} script
+ * @param {string} [url] - of a custom core
  */
-export function diagnose(script) {
+export function diagnose(script, url = '') {
   // A letter with its accent is one character, however it was typed.
-  return ask(() => /** @type {Diagnostic[]} */ (core.diagnose(script.normalize('NFC'))));
+  return askAbout(script, url, (editor) => /** @type {Diagnostic[]} */ (editor.diagnose(script.normalize('NFC'))));
 }
 
 /**
@@ -46,9 +59,10 @@ export function diagnose(script) {
  * @param {string} script
  * @param {number} line
  * @param {number} column
+ * @param {string} [url] - of a custom core
  */
-export function complete(script, line, column) {
-  return ask(() => /** @type {Completion[]} */ (core.complete(script, line, column)));
+export function complete(script, line, column, url = '') {
+  return askAbout(script, url, (editor) => /** @type {Completion[]} */ (editor.complete(script, line, column)));
 }
 
 /** @typedef {Pick<typeof core, 'tableHtml' | 'tableMarkdown' | 'tableSvg' | 'pictureSvg' | 'spaceTimeSvg'>} Renderer */

@@ -78,7 +78,7 @@ export function createChecker(options) {
     if (!shown) return;
     stop();
     roads.stop();
-    const asked = form.asked(shown);
+    const asked = { ...form.asked(shown), core: shown.setup.core };
     setText(status, '');
     result.replaceChildren();
     show(result, form.kind() === 'roads');
@@ -151,7 +151,7 @@ function wayOf(found, { play, compare, share, challenge, setup, rules, showRoads
     const line = h('li', {}, h('span', { text: sentence }), ' ', h('code', { text: words }), small);
     if (!before || !property) return line;
     const { frame, timeMs, steps, requests } = before;
-    const asked = { script, moment: { frame, timeMs }, steps, requests, properties: [property] };
+    const asked = { script, moment: { frame, timeMs }, steps, requests, properties: [property], core: setup.core };
     small.append(press('What else could happen?', () => showRoads(line, asked), 'checker-link'));
     return line;
   };

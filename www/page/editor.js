@@ -3,6 +3,7 @@
  * goes out.
  */
 
+import { pageCore } from './core-query.js';
 import { diagnosticOf, loadEngine, sentenceOf } from '../run/open.js';
 import { createDraftSaver } from './draft.js';
 import { createProblems } from './problems.js';
@@ -94,7 +95,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
     try {
       const { openLab } = await loadEngine();
       // A trial in the page first: what has a mistake must not end the run that is shown.
-      (await openLab(text, { engine: 'in-page' })).dispose();
+      (await openLab(text, { engine: 'in-page', core: pageCore() })).dispose();
       return true;
     } catch (error) {
       const detail = diagnosticOf(error);

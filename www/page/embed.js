@@ -92,6 +92,8 @@ export async function openEmbed(offer) {
   const preview = /** @type {import('../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
   Object.assign(preview, { label: 'Preview' }, run.scenario ? { scenario: run.scenario } : { script: run.script });
   preview.labPage = location.href;
+  const core = lab.setup.core ?? '';
+  if (core) preview.core = core;
   // What is opened in the preview stays in it.
   preview.addEventListener('lab-open', (event) => event.stopPropagation());
   const snippet = h('textarea', { readonly: true, rows: 3, wrap: 'off', 'aria-label': 'Snippet' });
@@ -118,7 +120,7 @@ export async function openEmbed(offer) {
     let mistake = '';
     try {
       const { frame, style, look } = choiceOf(fields, lab.status());
-      snippet.value = toEmbed({ ...run, ...(await figureOf(frame)) }, { ...look, style });
+      snippet.value = toEmbed({ ...run, ...(await figureOf(frame)) }, { core, ...look, style });
       for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
       setAttribute(preview, 'frame', frame);
       preview.style.cssText = style;

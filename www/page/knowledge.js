@@ -32,7 +32,7 @@ export function followKnowledge(room, element, moment) {
   let [isSeen, fact, answered, timer, end] = [false, '', '', 0, () => {}];
 
   const search = () => {
-    const asked = { ...moment(), steps: STEPS, facts: fact === '' ? [] : [fact] };
+    const asked = { ...moment(), core: element.lab?.setup.core, steps: STEPS, facts: fact === '' ? [] : [fact] };
     end = startSearch('knowledge', asked, {
       hear: (known) => {
         // Before all frames of the run itself are looked at, “knows” says nothing.

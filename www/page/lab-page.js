@@ -6,6 +6,7 @@
 import '../element.js';
 import { followBranches } from './branches.js';
 import { createChecking } from './checking.js';
+import { readCoreQuery } from './core-query.js';
 import { loadDraft } from './draft.js';
 import { createEditor } from './editor.js';
 import { createKeep } from './kept-run.js';
@@ -95,12 +96,16 @@ const checking = createChecking({
   say,
 });
 
+const query = readCoreQuery(location.href);
+// Later runs are clones of this element.
+if (query.core) shown().setAttribute('core', query.core);
+
 /** An address may name a scenario, or the live cluster: `#raft/fig-8`, `#live`. */
 const NAMED = /^#(live|[a-z]+\/[\w-]+)$/;
 
 /** Has the shown element, which is not open yet, play what the address names. */
 function followNamedAddress() {
-  const named = NAMED.exec(location.hash)?.[1];
+  const named = location.hash === '' && query.core ? 'live' : NAMED.exec(location.hash)?.[1];
   if (named === undefined) return;
   for (const name of ['scenario', 'start-at']) shown().removeAttribute(name);
   if (named !== 'live') shown().setAttribute('scenario', named);
@@ -127,7 +132,7 @@ const keep = createKeep({
 });
 const past = keep.past();
 shown().past = past;
-if (location.hash === '' && past === null) guideFirstSteps(guided);
+if (location.hash === '' && past === null && !query.core) guideFirstSteps(guided);
 
 /** Names for more nodes than a script names. */
 const MORE_NAMES = ['Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
@@ -174,6 +179,8 @@ async function showRun() {
   editor.show(isOurs && setup.script.trim() === '' ? element.script : setup.script, draft, isEdited);
   if (isOurs && restoredDraft?.isShown && restoredDraft.isOpen) editor.open(true);
   restoredDraft = null;
+  if (query.refusal) editor.showError({ message: query.refusal, detail: null });
+  query.refusal = '';
   nodesField.value = String(clusterNames().length);
   byId('protocol-tool').hidden = setup.protocols.length < 2 || !isOurs;
   protocolMenu.replaceChildren(

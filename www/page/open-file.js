@@ -3,6 +3,7 @@
  * the page.
  */
 
+import { pageCore } from './core-query.js';
 import { showsTrace } from '../element/scene.js';
 import { diagnosticOf, loadEngine, sentenceOf } from '../run/open.js';
 
@@ -62,7 +63,7 @@ export function receiveFiles({ field, onText, showError }) {
 export async function examine(text, stored = {}) {
   try {
     const { openLab } = await loadEngine();
-    const lab = await openLab(text, { engine: 'in-page', ...stored });
+    const lab = await openLab(text, { engine: 'in-page', core: pageCore(), ...stored });
     lab.dispose();
     return { isTrace: showsTrace(lab) };
   } catch (error) {

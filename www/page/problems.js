@@ -2,6 +2,7 @@
  * What is wrong with a script: the text of a field comes in, a list of places with the words to write instead goes out.
  */
 
+import { pageCore } from './core-query.js';
 import { count } from '../text/words.js';
 import { h, setText } from '../view/dom.js';
 
@@ -60,7 +61,9 @@ export function createProblems(room, field) {
   async function look() {
     const text = field.text();
     // What checks scripts may not be there: opening the run says what is wrong, too.
-    const found = await import('../engine/typing.js').then(({ diagnose }) => diagnose(text)).catch(() => []);
+    const found = await import('../engine/typing.js')
+      .then(({ diagnose }) => diagnose(text, pageCore()))
+      .catch(() => []);
     if (text !== field.text()) return;
     shown = found;
     setText(total, totalOf(shown));

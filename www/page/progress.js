@@ -3,6 +3,7 @@
  * far a run goes that ends at a line.
  */
 
+import { pageCore } from './core-query.js';
 import { createMarks } from '../run/marks.js';
 import { toLine } from '../run/moment.js';
 import { loadEngine } from '../run/open.js';
@@ -48,7 +49,7 @@ export function createProgress({ script, lab, isShown, showError }) {
     const line = lineOfCaret();
     if (line === null) return { startAt: '', seed: null };
     const { openLab } = await loadEngine();
-    const trial = await openLab(script.text(), { engine: 'in-page' });
+    const trial = await openLab(script.text(), { engine: 'in-page', core: pageCore() });
     const isDone = await toLine(trial, line, new AbortController().signal);
     const [{ frame }, { seed, seedWasDrawn }] = [trial.status(), trial.setup];
     trial.dispose();

@@ -3,6 +3,8 @@
  * plain field, and CodeMirror stands over that once it has come, where one types with keys.
  */
 
+import { pageCore } from './core-query.js';
+
 /** @typedef {ReturnType<typeof createScriptField>} ScriptField */
 
 /**
@@ -105,7 +107,7 @@ async function openCode(field, host, onInput, onFrame) {
       onInput();
     },
     onFrame,
-    complete: async (...place) => (await import('../engine/typing.js')).complete(...place),
+    complete: async (...place) => (await import('../engine/typing.js')).complete(...place, pageCore()),
   });
   host.hidden = false;
   field.hidden = true;

@@ -147,7 +147,7 @@ function storyOf(lab, from, to) {
 /** The whole branch as ITF, a state a frame. @param {ConsensusLab} element */
 async function itf(element) {
   const lab = await element.ready;
-  return writeItf(element.script, lab.status().frames);
+  return writeItf({ script: element.script, frames: lab.status().frames, core: lab.setup.core });
 }
 
 /** The file that the page and `consensus-lab run` open again. @param {ConsensusLab} element */

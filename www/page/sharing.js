@@ -50,7 +50,7 @@ export function createSharing({ link, more, menu, setUp, presenter }, { shown, s
   /** A link to a moment is too long to be typed from paper; that to a scenario is not. */
   function address() {
     const id = scenario();
-    return `${location.origin}${location.pathname}${id && `#${id}`}`;
+    return `${location.origin}${location.pathname}${id ? `#${id}` : location.search}`;
   }
 
   async function presentRun() {

@@ -13,8 +13,8 @@ import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /**
- * @typedef {(script: string, options?: {engine?: 'workers' | 'in-page', seed?: string, transport?: string, signal?:
- *   AbortSignal, onOutline?: Wanted['onOutline'], settings?: string | null}) => Promise<Lab>} OpenLab
+ * @typedef {(script: string, options?: {engine?: 'workers' | 'in-page', seed?: string, transport?: string, core?:
+ *   string, signal?: AbortSignal, onOutline?: Wanted['onOutline'], settings?: string | null}) => Promise<Lab>} OpenLab
  */
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
@@ -28,6 +28,7 @@ import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
  * @property {string | null} text - a scenario's text; wins over the rest
  * @property {string | null} scenario - the id of one that comes with the lab
  * @property {string | null} src - where a scenario's text lies
+ * @property {string} [core] - the URL of a custom core
  * @property {string | null} seed
  * @property {string | null} transport - of the scenario, whatever it says; a link and a run that was kept have their
  *   own
@@ -188,11 +189,12 @@ async function place(lab, { frame, startAt, watcher }, signal) {
  * @param {Wanted} wanted
  * @param {AbortSignal} signal
  */
-function engineOptions({ engine, seed, onOutline }, signal) {
+function engineOptions({ engine, core, seed, onOutline }, signal) {
   return {
     signal,
     ...(onOutline ? { onOutline } : {}),
     ...(engine ? { engine } : {}),
+    ...(core ? { core } : {}),
     ...(seed ? { seed } : {}),
   };
 }

@@ -1,6 +1,6 @@
 // What the bundles of the package and of the page have in common.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT, Stop } from '../shell.mjs';
 import { GLUE, PKG, WWW, filesUnder } from './files.mjs';
@@ -34,6 +34,7 @@ export async function bundle(options) {
       ...options,
       metafile: true,
     });
+    for (const file of Object.keys(metafile.outputs)) markRuntimeImports(path.join(ROOT, file));
     return metafile;
   } catch (error) {
     // esbuild has printed the places already.
@@ -42,7 +43,18 @@ export async function bundle(options) {
 }
 
 /**
- * A node's worker has no imports at all: only then does every bundler carry it along (see pkg/README.md).
+ * Tells the bundlers of other projects to leave `import(variable)`, which loads a custom core, to the browser. esbuild
+ * removes such comments when it minifies.
+ * @param {string} file
+ */
+function markRuntimeImports(file) {
+  const code = readFileSync(file, 'utf8');
+  const marked = code.replace(/(?<![\w$.@])import\((?=[\w$])/g, 'import(/* webpackIgnore: true */ /* @vite-ignore */');
+  if (marked !== code) writeFileSync(file, marked);
+}
+
+/**
+ * A node's worker has no static imports: only then does every bundler carry it along (see pkg/README.md).
  * @param {string} folder
  */
 export function bundleWorker(folder) {

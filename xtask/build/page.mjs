@@ -33,7 +33,14 @@ const LIB = path.join(PKG, 'lib');
  * @type {Record<string, string[]>}  `run`: wanted by every run; `extras`: when somebody asks for one of them
  */
 const GATHERED = {
-  run: ['engine/lab.js', 'element/open-run.js', 'element/stage.js', 'view/guide.js', 'text/missions.js'],
+  run: [
+    'engine/lab.js',
+    'element/open-run.js',
+    'element/stage.js',
+    'view/guide.js',
+    'text/missions.js',
+    'page/core-query.js',
+  ],
   extras: [
     'element/extras.js',
     'element/tour-card.js',

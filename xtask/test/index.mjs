@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { buildTools } from '../build/cargo.mjs';
+import { buildExample } from '../build/example.mjs';
 import { buildPackage, buildRelease, buildWasm } from '../build/index.mjs';
 import { buildHandbook } from '../docs/handbook.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
@@ -17,7 +18,7 @@ import { countExit, summary } from './results.mjs';
 import { wasmTests } from './wasm-tests.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
-/** @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'modules' | 'bundle' | 'release'} Need */
+/** @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'modules' | 'bundle' | 'example' | 'release'} Need */
 /** @typedef {{title: string, needs: Need[], run: () => Promise<Count>}} Part */
 
 /** The parts of `npm test`. @type {Record<string, Part>} */
@@ -38,7 +39,7 @@ const USUAL = {
   compat: { title: 'What earlier releases promised', needs: ['bundle'], run: () => nodeTests('tests/compat') },
   e2e: {
     title: 'The page in Chromium and Firefox',
-    needs: ['bundle', 'browsers'],
+    needs: ['bundle', 'example', 'browsers'],
     run: () => writeNativeFrames().then(() => nodeTests('tests/e2e', { entry: 'all.mjs' })),
   },
 };
@@ -145,6 +146,7 @@ function prepare(parts) {
       await Promise.all([ready('modules'), ready('packages')]);
       await (isRelease ? buildRelease() : buildPackage({ isQuick: true }));
     },
+    example: () => ready('bundle').then(buildExample),
     release: () => ready('bundle'),
   };
   /** @type {Partial<Record<Need, Promise<unknown>>>} */

@@ -30,7 +30,7 @@ export async function nativeTests() {
   const all = [...cli, ...['consensus-lab', ...(await packagesOf([]))].flatMap((name) => ['--package', name])];
   return sum([
     await cargoTest([...all, '--lib', ...UNOPTIMISED]),
-    await cargoTest([...cli, '--examples', '--test', '*']),
+    await cargoTest([...cli, '--package', 'consensus-lab', '--package', 'own-protocol', '--examples', '--test', '*']),
     await cargoTest([...all, '--doc', ...UNOPTIMISED]),
   ]);
 }

@@ -261,7 +261,7 @@ pub trait Exhibit: Protocol {
     /// What it is, in a sentence.
     const SUMMARY: &'static str = "";
     /// What a run shows where no script says otherwise, without `protocol` line.
-    const WELCOME: &'static str = "nodes      a b c\n";
+    const WELCOME: &'static str = "title      A live cluster\nnodes      a b c\n";
     /// A request and its visible result, for sweeps. With empty texts a sweep checks only the properties.
     const PROOF: Proof = Proof { ask: "", shows: "", nodes_min: 3 };
 
@@ -305,9 +305,16 @@ pub trait Exhibit: Protocol {
         &[]
     }
 
-    /// Where a search for failures begins if nobody names a place, the earliest first.
+    /// The start states of a search that is given no script, the earliest first. By default, three fresh nodes.
     fn openings() -> &'static [Opening] {
-        &[]
+        &[Opening {
+            id: "start",
+            title: "a fresh cluster",
+            script: "nodes a b c\nspacing 0ms\nrun 0ms",
+            asks: &[],
+            steps: &[],
+            window_ms: 2_000,
+        }]
     }
 
     /// What random runs ask of it and expect of it.

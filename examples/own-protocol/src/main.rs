@@ -1,0 +1,3 @@
+fn main() -> std::process::ExitCode {
+    consensus_lab::cli::run(&own_protocol::registry())
+}
