@@ -3,23 +3,36 @@
 //
 //   node xtask/rules.mjs [--program PATH]     with a command line that is compiled already
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT, command, run, say } from './shell.mjs';
 import { commandLine } from './build/index.mjs';
-import { protocolFolders } from './build/scenario-folders.mjs';
-import { knownHarms } from './swarm.mjs';
-import { brokenScenarios } from './variations.mjs';
+import { SCENARIOS, protocolFolders } from './build/scenario-folders.mjs';
 
 const PAPER = path.join(ROOT, 'docs', 'rules.md');
 const HEAD = `# What each rule is needed for
 
 Written by \`node xtask/rules.mjs\`. A scenario breaks without the rule and holds with it; a variant that is off by itself may be what breaks
-it instead. A shortest schedule was found by the checker. Without the rule the random run breaks what stands there, and with it not:
-\`node xtask/swarm.mjs --run RUN --protocol NAME --rules=-RULE\` (\`+RULE\` for a variant). A run like \`fig-8~3\` is a random variation of
-that scenario, with other chances, another network and other faults.
+it instead. A shortest schedule was found by the checker. The random run violates the listed expectation without the rule, and holds
+with it. Replay one from the profile \`mixed\` with \`consensus-lab swarm --protocol NAME --transport direct --seed N --rules=-RULE\`. The others
+are variations of a scenario: \`consensus-lab swarm FILE --seed N\`, with the rest of the scenario's fix in \`--rules\`.
 `;
+
+/** Protocol, rule, source, seed and violated expectation. */
+const RANDOM_RUNS = readFileSync(path.join(ROOT, 'tests', 'swarm', 'rules.tsv'), 'utf8')
+  .split('\n')
+  .map((row) => row.split('\t'));
+
+/** The scenarios of a protocol, each with the words of its verdict's fix. @param {string} protocol */
+function scenariosOf(protocol) {
+  const files = readdirSync(path.join(SCENARIOS, protocol)).filter((name) => name.endsWith('.txt'));
+  return files.sort().map((file) => {
+    const script = readFileSync(path.join(SCENARIOS, protocol, file), 'utf8');
+    const fix = /^verdict +broken, fixed (.*)$/m.exec(script)?.[1]?.split(/[\s,]+/) ?? [];
+    return { name: path.basename(file, '.txt'), fix };
+  });
+}
 
 /**
  * @param {string} protocol
@@ -27,15 +40,15 @@ that scenario, with other chances, another network and other faults.
  */
 async function tableOf(protocol, program) {
   const { output } = await run(program, ['rules', protocol], { mode: 'capture' });
-  const [scenarios, randomRuns] = [brokenScenarios(protocol), knownHarms()[protocol] ?? {}];
+  const scenarios = scenariosOf(protocol);
   const rows = [...output.matchAll(/^ {2}(\w+) \((on|off)\) {2}(.*)$/gm)].map(([, rule = '', , title = '']) => {
     const links = scenarios
-      .filter(({ fix }) => fix.has(rule))
+      .filter(({ fix }) => fix.includes(rule))
       .map(({ name }) => `[${name}](../tests/scenarios/${protocol}/${name}.txt)`);
     const harm = `harms/${protocol}/${rule}.txt`;
     const shortest = existsSync(path.join(ROOT, 'docs', harm)) ? `[schedule](${harm})` : '';
-    const harmed = randomRuns[rule];
-    const random = harmed ? `\`${harmed.breaks}\` in ${harmed.run}` : '';
+    const [, , source, seed, violated] = RANDOM_RUNS.find((row) => row[0] === protocol && row[1] === rule) ?? [];
+    const random = source ? `\`${violated}\` in ${source}, seed ${seed}` : '';
     return `| \`${rule}\` | ${title} | ${links.join(', ')} | ${shortest} | ${random} |`;
   });
   say(`${protocol}: ${rows.length} rules`);

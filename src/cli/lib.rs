@@ -19,6 +19,7 @@ mod search_options;
 mod shard;
 mod sift;
 mod status;
+mod swarm;
 mod sweep;
 mod system;
 mod tables;
@@ -53,6 +54,7 @@ enum Command {
     Harms(harms::Harms),
     Render(render::Render),
     Mdbook(render::Book),
+    Swarm(swarm::Swarm),
     Sweep(sweep::Sweep),
     Merge(merge::Merge),
     /// Serve the lab page on 127.0.0.1 (only in the npm package: npx consensus-lab serve)
@@ -86,6 +88,7 @@ impl Command {
             Self::Harms(command) => command.execute(cx, out),
             Self::Render(command) => command.execute(cx, out),
             Self::Mdbook(command) => command.execute(cx, out),
+            Self::Swarm(command) => command.execute(cx, out),
             Self::Sweep(command) => command.execute(cx, out),
             Self::Merge(command) => command.execute(cx, out),
             // The npm package's launcher handles `serve` before this program starts.

@@ -7,7 +7,6 @@ import { buildPackage, buildRelease, buildWasm } from '../build/index.mjs';
 import { buildHandbook } from '../docs/handbook.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, Stop, heading, must, run, say, seconds } from '../shell.mjs';
-import { swarmTests } from '../swarm.mjs';
 import { audit } from './audit.mjs';
 import { ensureBrowsers } from './browsers.mjs';
 import { fuzz } from './fuzz.mjs';
@@ -15,6 +14,7 @@ import { lint, modules, types } from './lint.mjs';
 import { crateTests, nativeTests, scenarioTests, writeNativeFrames } from './native.mjs';
 import { nodeTests } from './node-tests.mjs';
 import { countExit, summary } from './results.mjs';
+import { swarmTests } from './swarm.mjs';
 import { wasmTests } from './wasm-tests.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */

@@ -10,7 +10,7 @@
 /// | `{a\|b\|c}` | one of the alternatives, which may be empty or contain placeholders |
 /// | `{1..40}` | a number in this range, both ends included |
 /// | `{node}`, `{other}` | two different nodes |
-/// | `{nodes}` | some of the nodes, at least one |
+/// | `{nodes}` | some of the nodes, with `{node}` and without `{other}` |
 /// | `{key}` | `x` or `y` |
 /// | `{n}` | a number that no other action of the run has |
 /// | `{client}`, `{serial}` | the name of a client, and the number of its request, counted from 1 |

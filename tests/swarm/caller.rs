@@ -5,7 +5,7 @@ use consensus_lab::collections::{SortedMap, SortedSet};
 use consensus_lab::node::{
     Connection, Context, Delay, Demand, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Roster,
 };
-use consensus_lab::view::{Column, Exhibit, Pace, Proof, Relation, RequestForm};
+use consensus_lab::view::{Exhibit, RequestForm, Workload};
 use serde::{Deserialize, Serialize};
 
 /// The consensus that calls.
@@ -136,62 +136,18 @@ impl Protocol for Caller {
 }
 
 impl Exhibit for Caller {
-    const KEY: &'static str = "pocket";
-    const TITLE: &'static str = "Calls";
-    const SUMMARY: &'static str = "Nodes call each other.";
-    const WELCOME: &'static str = "nodes a b";
-    const PROOF: Proof = Proof { ask: "call a", shows: "property net", nodes_min: 2 };
-
-    fn patience_ms((): &()) -> u64 {
-        0
-    }
-
-    fn hindrances(_: &Self::Rules, (): &(), _: Pace) -> Vec<String> {
-        Vec::new()
-    }
-
-    fn columns() -> &'static [Column<Self>] {
-        &[]
-    }
-
-    fn relations() -> &'static [Relation<Self>] {
-        &[]
-    }
+    const KEY: &'static str = "caller";
 
     fn requests() -> &'static [RequestForm] {
-        &[]
+        const fn form(verb: &'static str, line: &'static str) -> RequestForm {
+            RequestForm { verb, line, title: verb, help: "", example: "" }
+        }
+        const { &[form("call", "call {node}"), form("say", "say"), form("quit", "quit")] }
     }
 
-    fn explain(wrong: &Wrong, me: NodeId, roster: &Roster) -> String {
-        format!("{} should not have heard this: {wrong:?}.", roster.name(me))
-    }
-
-    fn note_kind(_: &Wrong) -> &'static str {
-        "Wrong"
-    }
-
-    fn note_kinds() -> &'static [&'static str] {
-        &["Wrong"]
-    }
-
-    fn kind(_: &u64) -> &'static str {
-        "SAY"
-    }
-
-    fn kinds() -> &'static [&'static str] {
-        &["SAY"]
-    }
-
-    fn describe(_: &u64, _: &Roster) -> String {
-        String::new()
-    }
-
-    fn timer_word((): &(), _: &Roster) -> String {
-        String::new()
-    }
-
-    fn timer_title((): &(), _: &Roster) -> String {
-        String::new()
+    fn workload() -> Workload {
+        let actions = &[(1, "call {{other}|{other}|{node}} at {node}"), (1, "quit at {node}"), (2, "say at {node}")];
+        Workload { nodes: Some((5, 5)), actions, settle_ms: Some(20_000), ..Workload::DEFAULT }
     }
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<Call, String> {

@@ -1,0 +1,237 @@
+//! The random driver: it turns a seed into a script, plays the script, and shrinks it if it fails.
+//!
+//! Everything here works on the text of scripts and on [`Lab`](super::Lab), so it is compiled once and serves every
+//! protocol. A [`Workload`] says what clients do, a [`Profile`] what the network and the machines do, and the faults
+//! themselves are drawn by the script's `chaos` line. The same seed gives the same script on every platform.
+
+mod play;
+mod profile;
+mod shrink;
+mod template;
+mod variation;
+
+use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
+use crate::module::{Module, Transport};
+use crate::network::Dice;
+use crate::registry::Registry;
+use crate::scenario::Diagnostic;
+use crate::view::Workload;
+
+pub use play::{Report, Violation, run};
+pub use profile::Profile;
+pub use shrink::{shrink, shrink_by};
+use template::{chance, expand, pick};
+pub use variation::vary;
+
+/// Marks a line that the shrinker must keep: without it a liveness failure would be no fault of the protocol.
+const RECOVERY: &str = "  # recovery";
+/// All nodes have started by then, and clients begin.
+const READY_MS: u64 = 1_000;
+/// The longest time between two steps of an action.
+const STEP_MS_MAX: u64 = 200;
+/// A protocol may get to know a client by its first request, so that one is repeated. In case all tries are lost, a
+/// client is replaced after a while.
+const FIRST_REQUEST_TRIES: usize = 4;
+const REQUESTS_PER_CLIENT: u64 = 30;
+
+/// A client that numbers its requests, and begins one only when it is done with the last.
+#[derive(Default)]
+struct Client {
+    serial: u64,
+    busy_until_ms: u64,
+}
+
+/// A generator of scripts for one protocol over one transport.
+#[derive(Clone, Debug)]
+pub struct Swarm {
+    /// The network and the faults.
+    pub profile: Profile,
+    /// The protocol's own workload, unless the caller changes it.
+    pub workload: Workload,
+    /// Rule switches for every script, such as `-vote_once`. They do not change what a seed draws.
+    pub rules: String,
+    /// Further lines for every script, such as `at 1s clock a 150%`.
+    pub lines: Vec<String>,
+    module: Module,
+    info: ProtocolInfo,
+}
+
+impl Swarm {
+    /// A generator with the protocol's own workload and rules.
+    ///
+    /// # Errors
+    /// The registry does not have the module.
+    pub fn new(registry: &Registry, module: &'static Module, profile: Profile) -> Result<Self, Diagnostic> {
+        let info = registry.info(module.key).ok_or_else(|| Diagnostic::absent_from(registry, module))?.clone();
+        let workload = info.workload;
+        Ok(Self { profile, workload, rules: String::new(), lines: Vec::new(), module: *module, info })
+    }
+
+    /// The script of a seed: faults and requests, then recovery and time to converge. It expects the invariants in
+    /// every frame, the other properties after that time, and then the proof.
+    pub fn script(&self, seed: u64) -> String {
+        let Self { profile, workload, info, .. } = self;
+        let rng = &mut Dice::new(seed);
+        let (min, max) = workload.nodes.unwrap_or((info.proof.nodes_min, info.proof.nodes_min.max(5)));
+        let size = rng.between(min.max(1).into(), max.into()) as usize;
+        let names: Vec<String> = (0..size + usize::from(workload.spares)).map(node_name).collect();
+        let sizes = [("size", size.to_string()), ("minority", ((size - 1) / 2).to_string())];
+        let end_ms = profile.start_ms + rng.between(profile.duration_ms.0, profile.duration_ms.1);
+        let spacing_ms = rng.between(0, 100.min(READY_MS / names.len() as u64));
+
+        let mut plan = self.client_actions(rng, &names, end_ms);
+        let spawn = |name| (spacing_ms * size as u64, format!("spawn {name} through {}", names[0]));
+        plan.splice(0..0, names[size..].iter().map(spawn));
+        if let Some(chaos) = profile.chaos_line(rng, &sizes, workload.excluded_faults, end_ms - profile.start_ms) {
+            plan.push((profile.start_ms, chaos));
+        }
+        let mut rules = Vec::new();
+        for rule in workload.optional_rules {
+            let (is_off, is_switched, at_ms) = (chance(rng, 25), chance(rng, 20), rng.between(READY_MS, end_ms));
+            if self.rules.split_whitespace().all(|word| word.trim_start_matches(['+', '-']) != *rule) {
+                rules.extend(is_off.then(|| format!("-{rule}")));
+                plan.extend(is_switched.then(|| (at_ms, format!("rule {rule} {}", if is_off { "on" } else { "off" }))));
+            }
+        }
+        rules.push(self.rules.clone());
+        let (settled_ms, proof) = self.recover(rng, &names, end_ms, &mut plan);
+        plan.sort_by_key(|(at_ms, _)| *at_ms);
+
+        let mut script = [
+            line("title", &format!("{}, profile {}, seed {seed}", self.module.words(), profile.name)),
+            line("protocol", self.module.protocol),
+            line(
+                "transport",
+                if self.module.transport == Transport::Direct { "" } else { self.module.transport.word() },
+            ),
+            line("nodes", &names[..size].join(" ")),
+            line("spacing", &format!("{spacing_ms}ms")),
+            line("params", &expand(workload.params, &sizes, rng)),
+            line("rules", &rules.join(" ")),
+            line("network", &expand(profile.network, &sizes, rng)),
+            line("seed", &seed.to_string()),
+        ]
+        .concat();
+        script.extend(self.lines.iter().map(|text| format!("{text}\n")));
+        script.extend(plan.iter().map(|(at_ms, action)| line(&format!("at {at_ms}ms"), action)));
+        // The proof's request could repair what a property is about, so the properties are checked before it.
+        let (run_ms, when) = match proof {
+            Some(_) => (settled_ms + (settled_ms - end_ms) / 2, format!("at {}ms ", settled_ms - 1)),
+            None => (settled_ms, String::new()),
+        };
+        script += &line("run", &format!("{run_ms}ms"));
+        script.extend(self.expectations(&when).chain(proof).map(|expectation| line("expect", &expectation)));
+        script
+    }
+
+    /// The actions of the workload at random times up to `end_ms`.
+    fn client_actions(&self, rng: &mut Dice, names: &[String], end_ms: u64) -> Vec<(u64, String)> {
+        let mut actions: Vec<(u32, String)> = self.workload.actions.iter().map(|it| (it.0, it.1.to_owned())).collect();
+        if actions.is_empty() {
+            let examples = self.info.requests.iter().map(|form| form.example).filter(|example| !example.is_empty());
+            actions.extend(examples.map(|example| (1, format!("{example} at {{node}}"))));
+            actions.extend(Some((1, self.info.proof.ask.to_owned())).filter(|(_, ask)| !ask.is_empty()));
+        }
+        let weighted: Vec<&String> =
+            actions.iter().flat_map(|(weight, action)| (0..*weight).map(move |_| action)).collect();
+        let count = rng.between(self.profile.actions.0, self.profile.actions.1);
+        let mut times: Vec<u64> = (0..count).map(|_| rng.between(READY_MS, end_ms)).collect();
+        times.sort_unstable();
+
+        let (mut plan, mut clients) = (Vec::new(), Vec::<Client>::new());
+        for (n, mut at_ms) in (1..).zip(times) {
+            let Some(action) = pick(rng, &weighted) else { break };
+            let is_idle = |client: &Client| client.busy_until_ms <= at_ms && client.serial < REQUESTS_PER_CLIENT;
+            let index = clients.iter().position(is_idle).unwrap_or_else(|| {
+                clients.push(Client::default());
+                clients.len() - 1
+            });
+            let (client, is_numbered) = (&mut clients[index], action.contains("{serial}"));
+            client.serial += u64::from(is_numbered);
+            let mut values = vec![
+                ("key", expand("{x|y}", &[], rng)),
+                ("n", n.to_string()),
+                ("client", format!("c{index}")),
+                ("serial", client.serial.to_string()),
+            ];
+            for _ in 0..if is_numbered && client.serial == 1 { FIRST_REQUEST_TRIES } else { 1 } {
+                values.splice(4.., draw_nodes(rng, names));
+                for step in expand(action, &values, rng).split("; ").filter(|step| !step.contains("{other}")) {
+                    plan.push((at_ms, step.to_owned()));
+                    at_ms = end_ms.min(at_ms + rng.between(1, STEP_MS_MAX));
+                }
+            }
+            if is_numbered {
+                client.busy_until_ms = at_ms;
+            }
+        }
+        plan
+    }
+
+    /// Plans what follows the last fault. Returns when the cluster must have converged, and what the proof expects.
+    fn recover(
+        &self,
+        rng: &mut Dice,
+        names: &[String],
+        end_ms: u64,
+        plan: &mut Vec<(u64, String)>,
+    ) -> (u64, Option<String>) {
+        let mut lines = vec!["network loss=0%".to_owned()];
+        if self.module.transport != Transport::Direct {
+            // A socket ends when a piece is overtaken, so no cluster converges while that goes on.
+            lines.push("network reordering=0%".to_owned());
+        }
+        for template in self.workload.recovery {
+            let nodes = if template.contains("{node}") { names } else { &names[..1] };
+            lines.extend(nodes.iter().map(|node| expand(template, &[("node", node.clone())], rng)));
+        }
+        plan.extend(lines.into_iter().map(|text| (end_ms + 1, text + RECOVERY)));
+
+        let node = pick(rng, names).expect("a cluster has a node");
+        let settle_ms = self.workload.settle_ms.unwrap_or(2 * self.info.patience_ms).max(READY_MS);
+        let settled_ms = end_ms + settle_ms;
+        if self.profile.is_beyond_fault_model && chance(rng, 50) {
+            plan.extend([(end_ms + 1, format!("wipe {node}")), (end_ms + 200, format!("restart {node}{RECOVERY}"))]);
+        }
+        if self.profile.is_beyond_fault_model || !self.workload.ends_with_proof || self.info.proof.shows.is_empty() {
+            return (settled_ms, None);
+        }
+        let values = [("node", node.clone()), ("n", "0".to_owned())];
+        let ask = expand(self.info.proof.ask, &values, rng);
+        plan.extend((!ask.is_empty()).then(|| (settled_ms, ask + RECOVERY)));
+        (settled_ms, Some(expand(self.info.proof.shows, &values, rng)))
+    }
+
+    fn expectations(&self, when: &str) -> impl Iterator<Item = String> {
+        let is_promised = |id: &&str| match self.profile.is_beyond_fault_model {
+            true => self.workload.robust_properties.contains(id),
+            false => !self.workload.excluded_properties.contains(id),
+        };
+        let promised = self.info.properties.iter().filter(move |property| is_promised(&property.id));
+        promised.map(move |PropertyInfo { id, kind, .. }| match kind {
+            PropertyKind::Safety => format!("from 0s property {id}"),
+            _ => format!("{when}property {id}"),
+        })
+    }
+}
+
+/// The values of `{node}`, `{nodes}` and, unless there is only one node, `{other}`.
+fn draw_nodes(rng: &mut Dice, names: &[String]) -> Vec<(&'static str, String)> {
+    let node = pick(rng, names).expect("a cluster has a node");
+    let others: Vec<&String> = names.iter().filter(|name| *name != node).collect();
+    let other = pick(rng, &others).copied();
+    let some = names.iter().filter(|name| *name == node || (Some(*name) != other && chance(rng, 70)));
+    let mut values = vec![("node", node.clone()), ("nodes", some.cloned().collect::<Vec<_>>().join(" "))];
+    values.extend(other.map(|other| ("other", other.clone())));
+    values
+}
+
+/// `a` to `z`, then `n26` and so on.
+fn node_name(index: usize) -> String {
+    ('a'..='z').nth(index).map_or_else(|| format!("n{index}"), String::from)
+}
+
+/// A line of a script; nothing if `rest` is blank.
+fn line(keyword: &str, rest: &str) -> String {
+    if rest.trim().is_empty() { String::new() } else { format!("{keyword:<10} {}\n", rest.trim()) }
+}
