@@ -233,7 +233,7 @@ fn the_last_of_two_competing_options_wins() {
 #[test]
 fn help_version_and_rules_are_printed() {
     let help = out(&call(&["--help"]));
-    for command in "run rules sift judge trace find check harms render mdbook sweep merge serve".split(' ') {
+    for command in "run rules sift judge trace find check harms render mdbook swarm sweep merge serve".split(' ') {
         assert!(help.contains(&format!("\n  {command} ")), "{help}");
         let output = call(&[command, "--help"]);
         assert_eq!(output.status.code(), Some(0), "{command}: {}", errors(&output));

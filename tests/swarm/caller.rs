@@ -125,7 +125,7 @@ impl Protocol for Caller {
         &[Property {
             id: "calls",
             title: "A connection is opened, used and ended in this order",
-            help: "Nothing is heard of a connection before it is open or after it has ended, and each dial is answered once.",
+            help: "A connection is heard of only while it is open, and each dial is answered once.",
             demand: Demand::Always,
             check: &|cluster| {
                 let wrong = cluster.running.iter().find_map(|(node, state)| Some((*node, state.wrong?)));

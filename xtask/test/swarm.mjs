@@ -1,4 +1,4 @@
-// Runs `consensus-lab swarm` with seeds taken from the commit, so each commit tries others and a failure can be repeated.
+// Runs `consensus-lab swarm` with seeds from the commit, so each commit tries others and a failure can be repeated.
 
 import os from 'node:os';
 import path from 'node:path';

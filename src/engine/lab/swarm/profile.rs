@@ -61,7 +61,8 @@ impl Profile {
         name: "busy",
         help: "crashes, pauses and partitions under load, with a majority up",
         network: "latency=3ms jitter=20ms loss=3% duplication=3% reordering=30%",
-        faults: "crash=4 restart=6 pause=2 resume=3 cut=4 heal=2 partition=3 merge=4 drop=2 duplicate=2 delay=2 force=4",
+        faults: "crash=4 restart=6 pause=2 resume=3 cut=4 heal=2 partition=3 merge=4 drop=2 duplicate=2 delay=2 \
+                 force=4",
         faults_percent: 100,
         pace: "down={minority}",
         start_ms: 1_000,
@@ -74,8 +75,8 @@ impl Profile {
     pub const TIMING: Self = Self {
         name: "timing",
         help: "as busy, with slow disks and links, drifting clocks and crashes in the middle of a step",
-        faults: "crash=4 restart=6 pause=2 resume=3 cut=4 heal=2 partition=3 merge=4 drop=2 duplicate=2 delay=2 force=4 \
-                 hold=2 release=3 halfway=6 disk=4 clock=3 link=4",
+        faults: "crash=4 restart=6 pause=2 resume=3 cut=4 heal=2 partition=3 merge=4 drop=2 duplicate=2 delay=2 \
+                 force=4 hold=2 release=3 halfway=6 disk=4 clock=3 link=4",
         ..Self::BUSY
     };
 
