@@ -28,13 +28,13 @@ use std::fs;
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
+use consensus_lab::erased::Erased;
 use consensus_lab::lab::frame::contents;
 use consensus_lab::lab::words::explain;
+use consensus_lab::model::Presentation;
 use consensus_lab::node::Fingerprint;
-use consensus_lab::protocol::{self, Visitor};
+use consensus_lab::protocol::{self, raft::Raft};
 use consensus_lab::scenario::{Scenario, envelope_kind, play, read, write_action};
-use consensus_lab::timeline::Timeline;
-use consensus_lab::view::Exhibit;
 use consensus_lab::world::{Step, World};
 
 use crate::runs::{in_parallel, scripts};
@@ -102,29 +102,28 @@ struct Recorded {
 /// A run and, where its verdict names rules, the run with them on.
 fn recorded((name, script): &(String, String)) -> Vec<Recorded> {
     let scenario = read(script).unwrap_or_else(|diagnostic| panic!("{name}: {diagnostic}"));
-    let visited = protocol::visit(scenario.module.key, Record { name, scenario: &scenario });
-    visited.expect("a script that was read has a protocol that is there")
+    let name = name.trim_end_matches(".txt");
+    let fixed = scenario.fix().map(|fix| (format!("{name}+"), scenario.with_fix(fix)));
+    let runs = [(name.to_owned(), scenario)].into_iter().chain(fixed);
+    runs.map(|(name, scenario)| record::<Erased>(name, scenario)).collect()
 }
 
-struct Record<'s> {
-    name: &'s str,
-    scenario: &'s Scenario,
-}
-
-impl Visitor for Record<'_> {
-    type Out = Vec<Recorded>;
-    fn visit<P: Exhibit>(self) -> Self::Out {
-        let given = [(self.name.trim_end_matches(".txt").to_owned(), self.scenario.clone())];
-        let mended = self
-            .scenario
-            .fix()
-            .map(|fix| self.scenario.mended::<P>(fix))
-            .map(|mended| (format!("{}+", given[0].0), mended));
-        given.into_iter().chain(mended).map(|(name, scenario)| record::<P>(name, scenario)).collect()
+/// The recordings come from the type-erased engine; `play::<Raft>` must produce the same frames.
+#[test]
+fn the_typed_engine_plays_the_same_frames() {
+    let scenario = |(name, script): (String, String)| Some((name, read(&script).ok()?));
+    let all = scripts().into_iter().filter_map(scenario).filter(|(_, scenario)| scenario.module.key == "raft");
+    let sample: Vec<_> = all.step_by(10).collect();
+    assert!(!sample.is_empty());
+    for (name, scenario) in sample {
+        let fixed = scenario.fix().map(|fix| (scenario.mended::<Raft>(fix), scenario.with_fix(fix)));
+        let (typed, erased) = fixed.unwrap_or((scenario.clone(), scenario));
+        let (typed, erased) = (record::<Raft>(name.clone(), typed), record::<Erased>(name, erased));
+        assert_eq!((typed.recording, typed.said), (erased.recording, erased.said));
     }
 }
 
-fn record<P: Exhibit>(name: String, scenario: Scenario) -> Recorded {
+fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
     let played = play::<P>(&scenario, seed(&scenario)).unwrap_or_else(|diagnostic| panic!("{name}: {diagnostic}"));
     let mut timeline = played.timeline;
     let frames = timeline.position().frame;
@@ -194,7 +193,7 @@ fn seed(scenario: &Scenario) -> u64 {
 }
 
 /// What one sees of a frame.
-fn see<P: Exhibit>(step: Option<&Step<P>>, before: &World<P>, world: &World<P>, mark: &mut Fingerprint) {
+fn see<P: Presentation>(step: Option<&Step<P>>, before: &World<P>, world: &World<P>, mark: &mut Fingerprint) {
     world.now_ms().hash(mark);
     if let Some(step) = step {
         write_action(before, &step.action).hash(mark);
@@ -214,23 +213,14 @@ fn see<P: Exhibit>(step: Option<&Step<P>>, before: &World<P>, world: &World<P>, 
 }
 
 /// The sentence of a frame and what led to it.
-struct Tell<'s> {
-    scenario: &'s Scenario,
-    frame: usize,
-}
-
-impl Visitor for Tell<'_> {
-    type Out = String;
-    fn visit<P: Exhibit>(self) -> String {
-        let Ok(played) = play::<P>(self.scenario, seed(self.scenario)) else { return String::new() };
-        let mut timeline: Timeline<P> = played.timeline;
-        timeline.seek(self.frame.saturating_sub(1));
-        let before = timeline.world().clone();
-        timeline.seek(self.frame);
-        let Some(step) = timeline.step() else { return String::new() };
-        let (sentence, _) = explain(step, timeline.world());
-        format!("; now “{}” at {} ms: {sentence}", write_action(&before, &step.action), step.at_ms)
-    }
+fn describe_frame(scenario: &Scenario, frame: usize) -> Option<String> {
+    let mut timeline = play::<Erased>(scenario, seed(scenario)).ok()?.timeline;
+    timeline.seek(frame.saturating_sub(1));
+    let before = timeline.world().clone();
+    timeline.seek(frame);
+    let step = timeline.step()?;
+    let (sentence, _) = explain(step, timeline.world());
+    Some(format!("; now “{}” at {} ms: {sentence}", write_action(&before, &step.action), step.at_ms))
 }
 
 fn difference(was: &Recording, now: &Recording, scenario: &Scenario) -> String {
@@ -238,7 +228,7 @@ fn difference(was: &Recording, now: &Recording, scenario: &Scenario) -> String {
     let Some(frame) = was.first_difference(now) else {
         return format!("{name}: every frame shows the same; the states behind the tables differ, or the verdict");
     };
-    let told = protocol::visit(scenario.module.key, Tell { scenario, frame }).unwrap_or_default();
+    let told = describe_frame(scenario, frame).unwrap_or_default();
     let within = if now.every > 1 { format!(" (within {} frames)", now.every) } else { String::new() };
     let frames =
         if was.frames == now.frames { String::new() } else { format!(", {} frames were {}", now.frames, was.frames) };

@@ -6,34 +6,34 @@ use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab::protocol::itchain::ItChain;
-use consensus_lab::protocol::pocket::Socketed;
-use consensus_lab::protocol::raft::Raft;
-use consensus_lab::protocol::watercraft::WaterCraft;
-use consensus_lab::scenario::{Played, play, read, showing};
-use consensus_lab::view::{Exhibit, Expected};
+use consensus_lab::erased::Erased;
+use consensus_lab::model::Presentation;
+use consensus_lab::protocol::Transport;
+use consensus_lab::scenario::{Played, play, read_over, showing};
+use consensus_lab::view::Expected;
 
 /// What these columns of all nodes show at the end of a run, a line a node.
-fn shown<P: Exhibit>(script: &str, seed: u64, columns: &[&str]) -> String {
-    let scenario = read(script).expect("the script is right");
-    let Played { timeline, .. } = play::<P>(&scenario, seed).expect("it plays");
+fn shown(script: &str, transport: Transport, seed: u64, columns: &[&str]) -> String {
+    let scenario = read_over(script, transport).expect("the script is right");
+    let all = &scenario.info().expect("the protocol is there").columns;
+    let index_of = |id: &&str| all.iter().position(|column| column.id == *id).expect("it is a column");
+    let Played { timeline, .. } = play::<Erased>(&scenario, seed).expect("it plays");
     let world = timeline.world();
     let mut lines = String::new();
     for node in world.roster().ids() {
         let Some(node_shows) = showing(world, node) else { continue };
         let _ = write!(lines, "\n{}:", world.roster().name(node));
-        for column in P::columns().iter().filter(|column| columns.contains(&column.id)) {
-            let _ = write!(lines, " {}={}", column.id, (column.cell)(&node_shows).values.join(" "));
+        for id in columns {
+            let _ = write!(lines, " {id}={}", Erased::cell(&node_shows, index_of(id)).values.join(" "));
         }
     }
     lines
 }
 
-fn same<P: Exhibit>(script: &str, columns: &[&str]) {
-    assert!(columns.iter().all(|id| P::columns().iter().any(|column| column.id == *id)), "{columns:?} are columns");
+fn same(script: &str, columns: &[&str]) {
     for seed in 0..20 {
-        let direct = shown::<P>(script, seed, columns);
-        assert_eq!(shown::<Socketed<P>>(script, seed, columns), direct, "seed {seed} of\n{script}");
+        let direct = shown(script, Transport::Direct, seed, columns);
+        assert_eq!(shown(script, Transport::Sockets, seed, columns), direct, "seed {seed} of\n{script}");
     }
 }
 
@@ -41,19 +41,19 @@ fn same<P: Exhibit>(script: &str, columns: &[&str]) {
 fn raft_commits_the_same_log_under_the_same_leader() {
     let script = "protocol raft\nnodes a b c d e\nspacing 0s\nat 12s write x=1 to a\nat 13s write y=2 to c\nat 14s crash b\nat 16s write x=3 to d\nat 30s \
                   restart b\nat 40s write z=4 to e\nrun 60s";
-    same::<Raft>(script, &["role", "term", "voted_for", "log", "commit", "store"]);
+    same(script, &["role", "term", "voted_for", "log", "commit", "store"]);
 }
 
 #[test]
 fn watercraft_takes_the_same_host() {
     let script = "protocol watercraft\nnodes a b c d e\nat 5s crash a\nat 12s send hello at c\nat 14s restart a\nat 30s set colour red at b\nrun 40s";
-    same::<WaterCraft>(script, &["host", "knows", "register", "received"]);
+    same(script, &["host", "knows", "register", "received"]);
 }
 
 #[test]
 fn it_chain_stores_the_same_blocks() {
     let script = "protocol itchain\nnodes a b c d\nat 10s tx mint alice 100 at b\nat 12s tx transfer alice bob 30 at c\nat 20s tx mint bob 5 at d\nrun 40s";
-    same::<ItChain>(script, &["leader", "height", "world", "peers"]);
+    same(script, &["leader", "height", "world", "peers"]);
 }
 
 /// A scenario that comes to something else over sockets: its name, and the first of its expectations that is another
@@ -66,7 +66,7 @@ struct Other {
 
 /// Every scenario of a protocol, played over sockets: how many there are, and those that come to something else than
 /// declared.
-fn others<P: Exhibit>(folder: &str) -> (usize, Vec<Other>) {
+fn others(folder: &str) -> (usize, Vec<Other>) {
     let top = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios").join(folder);
     let entries = fs::read_dir(&top).unwrap_or_else(|error| panic!("{}: {error}", top.display()));
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("the folder can be read").path()).collect();
@@ -74,9 +74,10 @@ fn others<P: Exhibit>(folder: &str) -> (usize, Vec<Other>) {
     files.sort();
     let others = files.iter().filter_map(|file| {
         let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        let scenario = read(&fs::read_to_string(file).expect("a scenario is text")).expect("it reads");
+        let scenario =
+            read_over(&fs::read_to_string(file).expect("a scenario is text"), Transport::Sockets).expect("it reads");
         let declared = scenario.verdict.as_ref().map_or("holds", |verdict| verdict.declared_word());
-        let outcome = match play::<Socketed<P>>(&scenario, scenario.seed.unwrap_or_default()) {
+        let outcome = match play::<Erased>(&scenario, scenario.seed.unwrap_or_default()) {
             Ok(played) => played.outcome,
             // A message that is dropped by its kind may not be under way at that moment.
             Err(error) => return Some(Other { name, why: error.to_string(), is_property: false }),
@@ -94,8 +95,8 @@ fn others<P: Exhibit>(folder: &str) -> (usize, Vec<Other>) {
 
 /// Over sockets the first message to a node waits for a socket, so what hangs on a moment or on a single message comes
 /// out otherwise: these, and no others. What a protocol promises does not.
-fn come_to_the_same<P: Exhibit>(folder: &str, otherwise: &[&str]) {
-    let (count, others) = others::<P>(folder);
+fn come_to_the_same(folder: &str, otherwise: &[&str]) {
+    let (count, others) = others(folder);
     let is_news = |other: &&Other| other.is_property || !otherwise.contains(&&*other.name);
     let news: Vec<String> =
         others.iter().filter(is_news).map(|Other { name, why, .. }| format!("{name}: {why}")).collect();
@@ -168,15 +169,15 @@ const IT_CHAIN: &[&str] = &[
 
 #[test]
 fn scenarios_of_raft_come_to_the_same() {
-    come_to_the_same::<Raft>("raft", RAFT);
+    come_to_the_same("raft", RAFT);
 }
 
 #[test]
 fn scenarios_of_watercraft_come_to_the_same() {
-    come_to_the_same::<WaterCraft>("watercraft", WATERCRAFT);
+    come_to_the_same("watercraft", WATERCRAFT);
 }
 
 #[test]
 fn scenarios_of_it_chain_come_to_the_same() {
-    come_to_the_same::<ItChain>("itchain", IT_CHAIN);
+    come_to_the_same("itchain", IT_CHAIN);
 }

@@ -6,10 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::node::{RuleBook, RuleCard};
-use consensus_lab::protocol::{self, Visitor};
+use consensus_lab::protocol;
 use consensus_lab::scenario::{Fix, Measured, Scenario, Verdict, measure, read, sift};
-use consensus_lab::view::Exhibit;
 
 use crate::runs::{in_parallel, scripts};
 
@@ -50,7 +48,7 @@ fn every_rule_mends_a_scenario() {
     let mut failures = Vec::new();
     // What lies under a protocol has rules of its own; their scenarios are its own too.
     for &key in protocol::KEYS {
-        let cards = protocol::visit(key, Cards).expect("the protocol is in the list");
+        let cards = protocol::registry().info(key).expect("the protocol is in the list").rules;
         for card in cards.iter() {
             let id = card.id;
             // What is off by itself is a variant: it may be what breaks, or what mends.
@@ -75,16 +73,6 @@ fn what_breaks_is_marked_where_several_lines_could() {
         let is_single = scenario.expectations.len() < 2;
         let is_broken = matches!(scenario.verdict, Some(Verdict::Broken(_)));
         assert!(is_marked || is_single || !is_broken, "{name}: write “expect broken …”");
-    }
-}
-
-/// Fetches the cards of a protocol's rules.
-struct Cards;
-
-impl Visitor for Cards {
-    type Out = &'static [RuleCard];
-    fn visit<P: Exhibit>(self) -> Self::Out {
-        P::Rules::cards()
     }
 }
 

@@ -6,10 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use consensus_lab::lab::checker::{Asked, Ending, Hunt, Known};
-use consensus_lab::node::RuleBook;
-use consensus_lab::protocol::{self, MODULES, Module, Transport, Visitor};
+use consensus_lab::protocol::{self, MODULES, Module, Transport};
 use consensus_lab::scenario::{measure, read};
-use consensus_lab::view::Exhibit;
 
 /// A proof that takes more states than this is not made again.
 const STATES_MAX: u64 = 150_000;
@@ -52,20 +50,11 @@ fn row(line: &str) -> Option<Row> {
     Some(Row { rule, file: link.map(|link| top().join(link)), found })
 }
 
-struct Defaults;
-
-impl Visitor for Defaults {
-    type Out = Vec<&'static str>;
-    fn visit<P: Exhibit>(self) -> Self::Out {
-        let own = &P::Rules::cards()[..P::Rules::own_len()];
-        own.iter().filter(|card| card.default).map(|card| card.id).collect()
-    }
-}
-
 #[test]
 fn each_rule_that_is_on_stands_in_its_table() {
     for (module, rows) in tables() {
-        let mut expected = protocol::visit(module.key, Defaults).expect("it is in this build");
+        let rules = protocol::registry().info(module.key).expect("it is in this build").rules;
+        let mut expected: Vec<&str> = rules.iter().filter(|card| card.default).map(|card| card.id).collect();
         let mut listed: Vec<&str> = rows.iter().map(|row| row.rule.as_str()).collect();
         expected.sort_unstable();
         listed.sort_unstable();

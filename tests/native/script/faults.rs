@@ -1,10 +1,9 @@
 //! Faults of every kind against every protocol: a run with them comes back from its script and from its history.
 
-use consensus_lab::protocol::raft::Raft;
-use consensus_lab::protocol::{self, Visitor};
+use consensus_lab::erased::Erased;
+use consensus_lab::protocol;
 use consensus_lab::scenario::{Scenario, ScriptCursor, play, read, write_script};
 use consensus_lab::timeline::Timeline;
-use consensus_lab::view::Exhibit;
 use consensus_lab::world::{Action, Chaos};
 
 const SEEDS: u64 = 3;
@@ -30,36 +29,29 @@ fn script(card: &protocol::ProtocolCard, seed: u64) -> String {
     )
 }
 
-struct Played(Scenario);
-
-impl Visitor for Played {
-    type Out = ();
-
-    fn visit<P: Exhibit>(self) {
-        let Self(scenario) = self;
-        let name = format!("{}, seed {:?}", scenario.module.key, scenario.seed);
-        let seed = scenario.seed.expect("the script has one");
-        let timeline = play::<P>(&scenario, seed).unwrap_or_else(|error| panic!("{name}: {error}")).timeline;
-        let prints = prints(&timeline);
-        let kinds = kinds(&timeline);
-        assert!(kinds.len() > 12, "{name}: {kinds:?}");
-        // The script of the run has the one line that brings the faults, and plays the same.
-        let script = write_script(&scenario, seed, &timeline, &ScriptCursor::default());
-        assert_eq!(script.matches("chaos").count(), 1, "{script}");
-        let again = play::<P>(&read(&script).expect("it reads"), seed).expect("it plays").timeline;
-        assert!(prints_of(&again) == prints, "{name}: another run");
-    }
+fn assert_replays(scenario: &Scenario) {
+    let name = format!("{}, seed {:?}", scenario.module.key, scenario.seed);
+    let seed = scenario.seed.expect("the script has one");
+    let timeline = play::<Erased>(scenario, seed).unwrap_or_else(|error| panic!("{name}: {error}")).timeline;
+    let prints = prints(&timeline);
+    let kinds = kinds(&timeline);
+    assert!(kinds.len() > 12, "{name}: {kinds:?}");
+    // The script of the run has the one line that brings the faults, and plays the same.
+    let script = write_script(scenario, seed, &timeline, &ScriptCursor::default());
+    assert_eq!(script.matches("chaos").count(), 1, "{script}");
+    let again = play::<Erased>(&read(&script).expect("it reads"), seed).expect("it plays").timeline;
+    assert!(prints_of(&again) == prints, "{name}: another run");
 }
 
 /// The prints of all frames as the history plays them again, which are those of the run itself at its end.
-fn prints<P: Exhibit>(timeline: &Timeline<P>) -> Vec<(u64, u64)> {
+fn prints(timeline: &Timeline<Erased>) -> Vec<(u64, u64)> {
     let prints = prints_of(timeline);
     let end = (timeline.world().now_ms(), timeline.world().fingerprint());
     assert_eq!(prints.last(), Some(&end));
     prints
 }
 
-fn prints_of<P: Exhibit>(timeline: &Timeline<P>) -> Vec<(u64, u64)> {
+fn prints_of(timeline: &Timeline<Erased>) -> Vec<(u64, u64)> {
     let mut cursor = timeline.clone();
     let frames = 0..=timeline.branch().last();
     let print = |frame| {
@@ -70,7 +62,7 @@ fn prints_of<P: Exhibit>(timeline: &Timeline<P>) -> Vec<(u64, u64)> {
 }
 
 /// The kinds of faults that there were.
-fn kinds<P: Exhibit>(timeline: &Timeline<P>) -> Vec<String> {
+fn kinds(timeline: &Timeline<Erased>) -> Vec<String> {
     let mut cursor = timeline.clone();
     let mut kinds = Vec::new();
     for frame in 1..=timeline.branch().last() {
@@ -92,51 +84,42 @@ fn a_run_with_faults_of_every_kind_comes_back_from_its_script_for_every_protocol
     for card in protocol::cards() {
         for seed in 1..=SEEDS {
             let scenario = read(&script(&card, seed)).unwrap_or_else(|error| panic!("{}: {error}", card.module.key));
-            protocol::visit(card.module.key, Played(scenario)).expect("the protocol is there");
+            assert_replays(&scenario);
         }
     }
 }
 
 /// What nodes and messages are in each frame of a quiet run in which marked places of a step take their rare branch so
 /// often.
-struct Calm<'a> {
-    card: &'a protocol::ProtocolCard,
-    share: &'a str,
-}
-
-impl Visitor for Calm<'_> {
-    type Out = Vec<u64>;
-
-    fn visit<P: Exhibit>(self) -> Self::Out {
-        let Self { card, share } = self;
-        let asks = match card.module.protocol {
-            "raft" => "write x=1 to a",
-            "watercraft" => "set x 1 at a",
-            "itchain" => "tx mint m 1 to a",
-            _ => "broadcast news at a",
-        };
-        let asks: String = (20..40).map(|at| format!("at {at}s {asks}\n").repeat(4)).collect();
-        let script = format!(
-            "{}nodes a b c d\nseed 1\nat 1s chaos seed=3 crash=0 buggify={share} for 50s\n{asks}run 60s\n",
-            head(card)
-        );
-        let timeline = play::<P>(&read(&script).expect("it reads"), 1).expect("it plays").timeline;
-        let broken = timeline.standings().iter().zip(P::properties()).find(|(standing, _)| standing.is_broken);
-        assert!(broken.is_none(), "{}, {share}: {}", card.module.key, broken.map_or("", |(_, property)| property.id));
-        let mut cursor = timeline.clone();
-        let print = |frame| {
-            cursor.seek(frame);
-            cursor.world().conduct_fingerprint()
-        };
-        (0..=timeline.branch().last()).map(print).collect()
-    }
+fn calm_run(card: &protocol::ProtocolCard, share: &str) -> Vec<u64> {
+    let asks = match card.module.protocol {
+        "raft" => "write x=1 to a",
+        "watercraft" => "set x 1 at a",
+        "itchain" => "tx mint m 1 to a",
+        _ => "broadcast news at a",
+    };
+    let asks: String = (20..40).map(|at| format!("at {at}s {asks}\n").repeat(4)).collect();
+    let script = format!(
+        "{}nodes a b c d\nseed 1\nat 1s chaos seed=3 crash=0 buggify={share} for 50s\n{asks}run 60s\n",
+        head(card)
+    );
+    let scenario = read(&script).expect("it reads");
+    let properties = &scenario.info().expect("the protocol is there").properties;
+    let timeline = play::<Erased>(&scenario, 1).expect("it plays").timeline;
+    let broken = timeline.standings().iter().zip(properties).find(|(standing, _)| standing.is_broken);
+    assert!(broken.is_none(), "{}, {share}: {}", card.module.key, broken.map_or("", |(_, property)| property.id));
+    let mut cursor = timeline.clone();
+    let print = |frame| {
+        cursor.seek(frame);
+        cursor.world().conduct_fingerprint()
+    };
+    (0..=timeline.branch().last()).map(print).collect()
 }
 
 #[test]
 fn rare_branches_are_taken_where_a_run_asks_for_them_and_do_no_harm() {
     for card in protocol::cards() {
-        let [usual, rare] = ["0%", "50%"]
-            .map(|share| protocol::visit(card.module.key, Calm { card: &card, share }).expect("the protocol is there"));
+        let [usual, rare] = ["0%", "50%"].map(|share| calm_run(&card, share));
         assert!(usual != rare, "{}: no step did anything else", card.module.key);
     }
 }
@@ -146,7 +129,7 @@ fn rare_branches_alone_leave_the_usual_faults_as_they_are() {
     let written = |words: &str| {
         let scenario = read(&format!("protocol raft\nnodes a b c\nseed 1\nat 1s chaos seed=3 {words}for 50s\nrun 60s"))
             .expect("it reads");
-        kinds(&play::<Raft>(&scenario, 1).expect("it plays").timeline)
+        kinds(&play::<Erased>(&scenario, 1).expect("it plays").timeline)
     };
     assert!(written("").len() > 3);
     assert_eq!(written("buggify=25% ").len(), written("").len());

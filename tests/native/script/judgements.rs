@@ -1,10 +1,9 @@
 //! Expectations against a plain reading of the same words: every frame is looked at in full.
 
+use consensus_lab::erased::Erased;
 use consensus_lab::lab::frame::properties;
 use consensus_lab::network::Payload;
 use consensus_lab::node::{Answer, Event, Finding, NodeId};
-use consensus_lab::protocol::itchain::ItChain;
-use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{
     Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play, read,
@@ -381,9 +380,9 @@ fn a_run_that_goes_on_after_its_end_is_open_again() {
 }
 
 /// How each expectation of a script stands in the end.
-fn standings<P: Exhibit>(script: &str) -> Vec<&'static str> {
+fn standings(script: &str) -> Vec<&'static str> {
     let scenario = read(script).expect("it reads");
-    let outcome = play::<P>(&scenario, 42).expect("it plays").outcome;
+    let outcome = play::<Erased>(&scenario, 42).expect("it plays").outcome;
     outcome.expectations.iter().map(|expected| expected.standing).collect()
 }
 
@@ -394,14 +393,14 @@ fn the_last_millisecond_of_a_time_counts() {
         expect from 3s until 5s role b is host\n\
         expect from 3.99s until 4s count WC_PING b -> c is 1\n\
         expect from 3.99s until 3.999s count WC_PING b -> c is 0\n";
-    assert_eq!(standings::<WaterCraft>(script), ["holds", "broken", "holds", "holds"]);
+    assert_eq!(standings(script), ["holds", "broken", "holds", "holds"]);
 }
 
 #[test]
 fn a_envelope_that_arrives_twice_was_sent_once() {
     let script = "protocol watercraft\nnodes b c d\nat 4s force tick at b\nat 4.001s duplicate WC_PING b -> c\nrun 8s\n\
         expect from 3.99s until 4.01s count WC_PING b -> c is 1\n";
-    assert_eq!(standings::<WaterCraft>(script), ["holds"]);
+    assert_eq!(standings(script), ["holds"]);
 }
 
 #[test]
@@ -412,13 +411,13 @@ fn what_was_not_checked_meets_no_expectation() {
         "protocol raft\nnodes a\n{writes}run 3s\nexpect property linearizability\nexpect not property linearizability\n\
         expect at 1s property linearizability\n"
     );
-    assert_eq!(standings::<Raft>(&script), ["broken", "broken", "holds"]);
+    assert_eq!(standings(&script), ["broken", "broken", "holds"]);
 }
 
 /// How the property `progress` stands at these times.
-fn progress<P: Exhibit>(script: &str, at_ms: [u64; 3]) -> [&'static str; 3] {
+fn progress(script: &str, at_ms: [u64; 3]) -> [&'static str; 3] {
     let scenario = read(script).expect("it reads");
-    let mut timeline = play::<P>(&scenario, 1).expect("it plays").timeline;
+    let mut timeline = play::<Erased>(&scenario, 1).expect("it plays").timeline;
     at_ms.map(|at_ms| {
         timeline.seek(timeline.frame_at(at_ms));
         let all = properties(timeline.world(), timeline.standings());
@@ -430,21 +429,21 @@ fn progress<P: Exhibit>(script: &str, at_ms: [u64; 3]) -> [&'static str; 3] {
 fn that_nothing_is_decided_is_said_once_it_lasts() {
     let raft = "protocol raft\nnodes a b c\nrules -check_quorum\nat 20s write x=1 to a\nat 60s network loss=100%\n\
                 at 61s write y=1 to a\nat 61s write y=1 to b\nat 61s write y=1 to c\nrun 200s";
-    assert_eq!(progress::<Raft>(raft, [20_001, 62_000, 200_000]), ["holds", "holds", "open"]);
+    assert_eq!(progress(raft, [20_001, 62_000, 200_000]), ["holds", "holds", "open"]);
     // Leaders that come and go in vain are no progress, and a transfer that fails is over.
     let in_vain = "protocol raft\nnodes a b c\nnetwork latency=300ms\nparams heartbeat=50ms election=900ms \
                    no_leader=250ms\nat 61s write y=1 to a\nat 61s write y=1 to b\nat 61s write y=1 to c\nrun 200s";
-    assert_eq!(progress::<Raft>(in_vain, [1_000, 100_000, 200_000]), ["holds", "open", "open"]);
+    assert_eq!(progress(in_vain, [1_000, 100_000, 200_000]), ["holds", "open", "open"]);
     let failed =
         "protocol raft\nnodes a b c\nat 20s write x=1 to a\nat 40s pause a\nat 41s transfer to a at b\nrun 200s";
-    assert_eq!(progress::<Raft>(failed, [41_000, 60_000, 200_000]), ["holds"; 3]);
+    assert_eq!(progress(failed, [41_000, 60_000, 200_000]), ["holds"; 3]);
     // Some entry always waits here, but never the same one for long.
     let writes: String = (0..900).map(|at| format!("at {}ms write x={at} to a\n", 20_000 + at * 200)).collect();
     let busy = format!("protocol raft\nnodes a b c\nnetwork latency=300ms\n{writes}run 200s");
-    assert_eq!(progress::<Raft>(&busy, [62_000, 120_000, 199_000]), ["holds"; 3]);
+    assert_eq!(progress(&busy, [62_000, 120_000, 199_000]), ["holds"; 3]);
     let itchain = "protocol itchain\nnodes a b c d\nat 20s tx mint m 1 to b\nat 60s network loss=100%\n\
                    at 61s tx mint m 1 to b\nrun 600s";
-    assert_eq!(progress::<ItChain>(itchain, [20_001, 62_000, 600_000]), ["holds", "holds", "open"]);
+    assert_eq!(progress(itchain, [20_001, 62_000, 600_000]), ["holds", "holds", "open"]);
 }
 
 #[test]

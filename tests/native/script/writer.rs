@@ -1,10 +1,11 @@
 //! Whatever the writer writes the reader reads: times, shares, settings and actions of every protocol, with any values.
 
+use consensus_lab::erased::Erased;
+use consensus_lab::model::Presentation;
 use consensus_lab::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
-use consensus_lab::node::{NodeId, ParamBook, RuleBook, read_duration_ms, write_duration_ms};
-use consensus_lab::protocol::{self, Visitor};
+use consensus_lab::node::{NodeId, ParamBook, ParamCard, read_duration_ms, write_duration_ms};
+use consensus_lab::protocol;
 use consensus_lab::scenario::{Scenario, TIME_MS_MAX, play, read, read_line, write_action};
-use consensus_lab::view::Exhibit;
 use consensus_lab::world::{Action, Chaos, CrashCause, World};
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -36,9 +37,13 @@ pub fn number() -> impl Strategy<Value = u64> {
 }
 
 /// Every setting of a book, each with the first of these values that it takes.
-fn settings(book: &impl ParamBook, number: u64, picks: &[Index; 4]) -> Vec<(String, String)> {
-    let cards = book.cards().into_iter();
-    let setting = |card: consensus_lab::node::ParamCard| {
+fn settings(
+    cards: Vec<ParamCard>,
+    accepts: impl Fn(&str, &str) -> bool,
+    number: u64,
+    picks: &[Index; 4],
+) -> Vec<(String, String)> {
+    let setting = |card: ParamCard| {
         let small = (number % 1_000).to_string();
         let mut values = vec![write_duration_ms(number), number.to_string(), small, write_duration_ms(number % 60_000)];
         values.push(write_percent((number % 1_000_001) as u32));
@@ -46,14 +51,14 @@ fn settings(book: &impl ParamBook, number: u64, picks: &[Index; 4]) -> Vec<(Stri
         if !card.choices.is_empty() {
             values.insert(0, picks[0].get(card.choices).to_string());
         }
-        let taken = values.into_iter().find(|value| book.clone().set(card.id, value).is_ok());
+        let taken = values.into_iter().find(|value| accepts(card.id, value));
         (card.id.to_owned(), taken.unwrap_or(card.value))
     };
-    cards.map(setting).collect()
+    cards.into_iter().map(setting).collect()
 }
 
 /// Faults at random with some settings.
-fn chaos<P: Exhibit>(picks: &[Index; 4], number: u64) -> Action<P> {
+fn chaos<P: Presentation>(picks: &[Index; 4], number: u64) -> Action<P> {
     let mut chaos = if picks[0].index(3) == 0 { Chaos::default() } else { Chaos::quiet() };
     let words = Chaos::words();
     for pick in picks {
@@ -73,7 +78,7 @@ fn chaos<P: Exhibit>(picks: &[Index; 4], number: u64) -> Action<P> {
 }
 
 /// What one can ask of a node, each form with something in its blanks.
-fn requests<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) -> Vec<P::Request> {
+fn requests<P: Presentation>(world: &World<P>, picks: &[Index; 4], number: u64) -> Vec<P::Request> {
     let names: Vec<&str> = world.roster().ids().map(|node| world.roster().name(node)).collect();
     let fill = |line: &str, shift: usize| {
         let mut filled = String::new();
@@ -88,16 +93,18 @@ fn requests<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) -> Ve
         }
         filled
     };
-    let lines = P::requests().iter().flat_map(|form| {
+    let lines = P::info(world.rules()).requests.iter().flat_map(|form| {
         let filled = (0..6).map(|shift| fill(form.line.trim_end_matches(" to {at}"), shift));
         filled.chain([form.example.to_owned()]).collect::<Vec<_>>()
     });
-    let read = |line: String| P::read_request(&line.split_whitespace().collect::<Vec<_>>(), world.roster()).ok();
+    let read = |line: String| {
+        P::read_request(world.rules(), &line.split_whitespace().collect::<Vec<_>>(), world.roster()).ok()
+    };
     lines.filter_map(read).collect()
 }
 
 /// Actions of each kind; `picks` chooses among nodes, messages and timers, and `number` stands wherever one does.
-pub fn actions<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) -> Vec<Action<P>> {
+pub fn actions<P: Presentation>(world: &World<P>, picks: &[Index; 4], number: u64) -> Vec<Action<P>> {
     let ids: Vec<NodeId> = world.roster().ids().collect();
     let (node, other) = (*picks[0].get(&ids), *picks[1].get(&ids));
     let small = u32::try_from(number).unwrap_or(u32::MAX);
@@ -110,7 +117,7 @@ pub fn actions<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) ->
         Action::Leave { node },
         Action::Merge,
         Action::Partition { groups: ids.chunks(1 + picks[2].index(ids.len())).map(<[NodeId]>::to_vec).collect() },
-        Action::Switch { rule: picks[2].index(P::Rules::cards().len()), on: picks[3].index(2) == 0 },
+        Action::Switch { rule: picks[2].index(P::rule_count(world.rules())), on: picks[3].index(2) == 0 },
         Action::Crash { node, cause: CrashCause::LosingWrites(small) },
         Action::Crash { node, cause: CrashCause::LosingFlushes(1 + picks[3].index(16) as u32) },
         Action::Crash { node, cause: CrashCause::Tearing },
@@ -130,10 +137,12 @@ pub fn actions<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) ->
         Action::Start { node, contact: None, is_truncated: true },
     ];
     actions.extend(requests(world, picks, number).into_iter().map(|request| Action::Request { node, request }));
-    let params = settings(world.params(), number, picks);
+    let accepts = |id: &str, value: &str| P::set_param(&mut world.params().clone(), id, value).is_ok();
+    let params = settings(P::param_cards(world.params()), accepts, number, picks);
     actions.extend(params.iter().map(|(id, value)| Action::Param { id: id.clone(), value: value.clone() }));
     actions.extend(params.into_iter().map(|setting| Action::ParamAt { node, setting: Some(setting) }));
-    let options = settings(&Options::default(), number, picks);
+    let options =
+        settings(Options::default().cards(), |id, value| Options::default().set(id, value).is_ok(), number, picks);
     actions.extend(options.iter().map(|(id, value)| Action::Network { id: id.clone(), value: value.clone() }));
     let envelopes: Vec<_> = world.network().envelopes().map(|envelope| envelope.id).collect();
     if !envelopes.is_empty() {
@@ -147,10 +156,15 @@ pub fn actions<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) ->
     }
     let timers: Vec<_> = world.machine(node).unwrap().alarms().map(|(timer, _)| timer).collect();
     if !timers.is_empty() {
-        let timer = *picks[2].get(&timers);
-        actions.extend([Action::Fire { node, timer }, Action::Hold { node, timer }, Action::Release { node, timer }]);
+        let timer = picks[2].get(&timers).clone();
+        actions.extend([
+            Action::Fire { node, timer: timer.clone() },
+            Action::Hold { node, timer: timer.clone() },
+            Action::Release { node, timer },
+        ]);
     }
-    let kinds: Vec<&'static str> = P::kinds().iter().copied().chain(["dial", "accept", "refuse", "close"]).collect();
+    let kinds: Vec<&'static str> =
+        P::info(world.rules()).kinds.iter().copied().chain(["dial", "accept", "refuse", "close"]).collect();
     let kind = MessageKind { word: kinds[picks[3].index(kinds.len())], of: P::kind };
     let link = [(None, None), (Some(node), None), (None, Some(other)), (Some(node), Some(other))][picks[2].index(4)];
     for (what, nth) in [
@@ -179,34 +193,23 @@ pub fn actions<P: Exhibit>(world: &World<P>, picks: &[Index; 4], number: u64) ->
 }
 
 /// Writes all actions that can be taken at a frame of a protocol's first run, and reads them again.
-struct WriteAndRead<'a> {
-    scenario: &'a Scenario,
-    frame: Index,
-    picks: &'a [Index; 4],
-    number: u64,
-}
-
-impl Visitor for WriteAndRead<'_> {
-    type Out = Result<(), TestCaseError>;
-
-    fn visit<P: Exhibit>(self) -> Self::Out {
-        let mut timeline = play::<P>(self.scenario, 42).expect("the script plays").timeline;
-        timeline.seek(1 + self.frame.index(timeline.branch().last()));
-        let world = timeline.world();
-        for action in actions(world, self.picks, self.number) {
-            let line = write_action(world, &action);
-            let read = read_line(world, &line);
-            // What cannot be done now may be worded well or not; what can be done has a line.
-            if world.check(&action).is_ok() {
-                prop_assert_eq!(read, Ok(action), "{}", line);
-            } else if let Ok(read) = read {
-                prop_assert_eq!(read, action, "{}", line);
-            }
+fn write_and_read(scenario: &Scenario, frame: Index, picks: &[Index; 4], number: u64) -> Result<(), TestCaseError> {
+    let mut timeline = play::<Erased>(scenario, 42).expect("the script plays").timeline;
+    timeline.seek(1 + frame.index(timeline.branch().last()));
+    let world = timeline.world();
+    for action in actions(world, picks, number) {
+        let line = write_action(world, &action);
+        let read = read_line(world, &line);
+        // What cannot be done now may be worded well or not; what can be done has a line.
+        if world.check(&action).is_ok() {
+            prop_assert_eq!(read, Ok(action), "{}", line);
+        } else if let Ok(read) = read {
+            prop_assert_eq!(read, action, "{}", line);
         }
-        let spawn = read_line(world, "spawn z through b").or_else(|_| read_line(world, "spawn z")).expect("z is new");
-        prop_assert!(read_line(world, &write_action(world, &spawn)) == Ok(spawn));
-        Ok(())
     }
+    let spawn = read_line(world, "spawn z through b").or_else(|_| read_line(world, "spawn z")).expect("z is new");
+    prop_assert!(read_line(world, &write_action(world, &spawn)) == Ok(spawn));
+    Ok(())
 }
 
 proptest! {
@@ -216,8 +219,7 @@ proptest! {
     fn an_action_comes_back_from_its_line(frame in any::<Index>(), picks in any::<[Index; 4]>(), number in number()) {
         for card in protocol::cards() {
             let scenario = read(&card.script()).expect("the first script is right");
-            let visit = WriteAndRead { scenario: &scenario, frame, picks: &picks, number };
-            protocol::visit(card.module.key, visit).expect("the protocol is in the list")?;
+write_and_read(&scenario, frame, &picks, number)?;
         }
     }
 }
