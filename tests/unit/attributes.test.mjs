@@ -28,7 +28,14 @@ test('where there are no elements the import defines nothing and throws nothing'
 test('what the tables say of the element is there', () => {
   const there = Object.getOwnPropertyNames(ConsensusLab.prototype);
   for (const { name } of [...PROPERTIES, ...METHODS]) assert.ok(there.includes(name), name);
-  const code = ['element.js', 'element/actions.js', 'element/commands.js', 'element/reflect.js', 'element/stage.js'];
+  const code = [
+    'element.js',
+    'element/actions.js',
+    'element/commands.js',
+    'element/player.js',
+    'element/reflect.js',
+    'element/stage.js',
+  ];
   const told = code.flatMap((file) => read(`www/${file}`).match(/'lab-[a-z]+'/g) ?? []);
   const heard = [...new Set(told.map((name) => name.slice(1, -1)))].filter((name) => name !== 'lab-address').sort();
   assert.deepEqual(heard, EVENTS.map(({ name }) => name).sort());
