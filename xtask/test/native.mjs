@@ -69,5 +69,8 @@ export async function scenarioTests(names) {
   const all = path.join('tests', 'scenarios');
   const folders = names.map((name) => path.join(all, SCENARIO_FOLDERS[name] ?? name));
   const areProtocols = folders.length > 0 && folders.every((folder) => existsSync(path.join(ROOT, folder)));
-  return countExit(await run(await commandLine(), ['run', ...(areProtocols ? folders : [all])]));
+  const outcome = await run(await commandLine(), ['run', ...(areProtocols ? folders : [all])], { mode: 'quiet' });
+  process.stdout.write(outcome.output.replace(/^passed .*\n/gm, ''));
+  const [, passed = 0, failed = 0] = /^(\d+) passed, (\d+) failed/m.exec(outcome.output) ?? [];
+  return { passed: Number(passed), failed: Number(failed) || countExit(outcome).failed };
 }
