@@ -60,7 +60,7 @@ const SLOW = {
   sweep: {
     title: 'The job files for GNU parallel, Slurm and Kubernetes',
     needs: ['rust'],
-    run: () => run(process.execPath, [path.join(ROOT, 'xtask', 'sweep-jobs.mjs')]).then(countExit),
+    run: () => run(process.execPath, [path.join(ROOT, 'xtask', 'test', 'sweep-jobs.mjs')]).then(countExit),
   },
   audit: { title: 'Licences and known vulnerabilities', needs: ['rust'], run: audit },
   fuzz: { title: 'A minute of fuzzing', needs: ['rust'], run: () => fuzz() },

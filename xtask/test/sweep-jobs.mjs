@@ -10,8 +10,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { spawn } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
-import { targetFolder } from './build/index.mjs';
-import { ROOT, Stop, announced, command, must, run, say } from './shell.mjs';
+import { targetFolder } from '../build/index.mjs';
+import { ROOT, Stop, announced, command, must, run, say } from '../shell.mjs';
 
 const JOBS = path.join(ROOT, 'docs', 'jobs');
 /** So few runs that all of it takes a minute. */
