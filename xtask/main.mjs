@@ -77,6 +77,11 @@ const COMMANDS = {
     about: 'Build the handbook in pkg/handbook, and check its figures',
     load: () => import('./docs/handbook.mjs'),
   },
+  'docs rules': {
+    about: 'Regenerate docs/rules.md',
+    options: { 'program PATH': 'use this program instead of a debug build' },
+    load: () => import('./docs/rules.mjs'),
+  },
   release: {
     about: 'Record in tests/released/VERSION what this version promises',
     operands: 'VERSION',

@@ -153,11 +153,3 @@ export async function command(body) {
     process.exitCode = 1;
   }
 }
-
-/**
- * Whether a module was started by itself and not imported.
- * @param {string} moduleUrl  its `import.meta.url`
- */
-export function isMain(moduleUrl) {
-  return process.argv[1] !== undefined && fileURLToPath(moduleUrl) === path.resolve(process.argv[1]);
-}

@@ -1,19 +1,16 @@
 // What each rule is needed for: the rules of all protocols, scenarios, shortest schedules and random runs come in, and
 // docs/rules.md goes out.
-//
-//   node xtask/docs/rules.mjs [--program PATH]     with a command line that is compiled already
 
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
-import { ROOT, command, run, say } from '../shell.mjs';
+import { ROOT, run, say } from '../shell.mjs';
 import { commandLine } from '../build/index.mjs';
 import { SCENARIOS, protocolFolders } from '../build/scenario-folders.mjs';
 
 const PAPER = path.join(ROOT, 'docs', 'rules.md');
 const HEAD = `# What each rule is needed for
 
-Written by \`node xtask/docs/rules.mjs\`. A scenario breaks without the rule and holds with it; a variant that is off by itself may be what breaks
+Written by \`node xtask/main.mjs docs rules\`. A scenario breaks without the rule and holds with it; a variant that is off by itself may be what breaks
 it instead. A shortest schedule was found by the checker. The random run violates the listed expectation without the rule, and holds
 with it. Replay one from the profile \`mixed\` with \`consensus-lab swarm --protocol NAME --transport direct --seed N --rules=-RULE\`. The others
 are variations of a scenario: \`consensus-lab swarm FILE --seed N\`, with the rest of the scenario's fix in \`--rules\`.
@@ -55,11 +52,10 @@ async function tableOf(protocol, program) {
   return `## ${protocol}\n\n| rule | what it says | scenarios | shortest | random run |\n|---|---|---|---|---|\n${rows.join('\n')}\n`;
 }
 
-await command(async () => {
-  const { values } = parseArgs({ options: { program: { type: 'string' } } });
-  const program = values.program ?? (await commandLine());
+/** @param {import('../main.mjs').Arguments} args */
+export async function main({ values }) {
+  const program = values['program'] ?? (await commandLine());
   const tables = [];
   for (const protocol of protocolFolders()) tables.push(await tableOf(protocol, program));
   writeFileSync(PAPER, [HEAD, ...tables].join('\n'));
-  return 0;
-});
+}

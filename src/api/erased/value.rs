@@ -104,7 +104,7 @@ erased_value! {
 impl Value {
     /// The typed value, copied only if it is shared.
     pub(super) fn take<P: Exhibit, T: Data>(self) -> T {
-        let slot = (self.0 as Rc<dyn Any>).downcast::<Slot<P, T>>().ok().expect(OWN_VALUE);
+        let slot = (self.0 as Rc<dyn Any>).downcast::<Slot<P, T>>().expect(OWN_VALUE);
         Rc::try_unwrap(slot).map_or_else(|shared| shared.0.clone(), |slot| slot.0)
     }
 }
