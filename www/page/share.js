@@ -6,7 +6,6 @@
 import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
 import { showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
-import { render } from '../engine/typing.js';
 import { captureRun } from '../run/capture.js';
 import { linkAt } from '../run/link.js';
 import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
@@ -66,6 +65,12 @@ async function momentOf(element) {
     words: `${clock(frame.timeMs)}: ${frame.sentence}`,
   };
 }
+
+/**
+ * Imported on first use: tours and the checker are bundled with this file, and must not wait for the editor's module.
+ * @type {typeof import('../engine/typing.js').render}
+ */
+const render = async (use) => (await import('../engine/typing.js')).render(use);
 
 /** @param {ConsensusLab} element */
 async function markdown(element) {
