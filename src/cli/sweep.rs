@@ -67,11 +67,13 @@ impl Sweep {
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
         let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
         let weathers = Weather::ALL.into_iter().filter(|weather| self.weather.is_none_or(|only| only == *weather));
-        let mut rows: Vec<Count> = cx
-            .select(self.protocol.as_deref(), self.transport)?
-            .into_iter()
-            .flat_map(|module| weathers.clone().map(move |it| (module, it, [0; 2])))
-            .collect();
+        let modules = cx.select(self.protocol.as_deref(), self.transport)?;
+        let mut infos = modules.iter().filter_map(|module| cx.registry.info(module.key));
+        if let Some(info) = infos.find(|info| info.properties.is_empty() && info.proof.shows.is_empty()) {
+            return Err(CallError::Usage(format!("{} declares no properties, so a sweep checks nothing.", info.key)));
+        }
+        let mut rows: Vec<Count> =
+            modules.into_iter().flat_map(|module| weathers.clone().map(move |it| (module, it, [0; 2]))).collect();
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for (module, weather, counts) in &mut rows {
                 let trial = Trial { module, weather: *weather, seed };

@@ -109,9 +109,10 @@ impl Asked {
         let mut fitting = fitting.into_iter();
         let first = fitting.next().or(others.into_iter().next()).ok_or_else(|| {
             let ids: Vec<&str> = all.iter().map(|opening| opening.id).collect();
-            let expected =
-                if ids.is_empty() { "a script".to_owned() } else { format!("a script or {}", ids.join(", ")) };
-            Diagnostic::plain(format!("There is no such place to begin: expected {expected}."))
+            Diagnostic::plain(match ids.is_empty() {
+                true => "The protocol declares no start states (`Exhibit::openings`): give a script.".to_owned(),
+                false => format!("There is no such place to begin: expected a script or {}.", ids.join(", ")),
+            })
         })?;
         let is_about_rules = !first.inquiry.fix.is_empty() && self.reach.is_empty();
         let is_any = self.opening == "any" || (self.opening.is_empty() && self.steps.is_empty());

@@ -129,6 +129,9 @@ impl<P: Presentation> Site<P> {
         }
         let all = properties().filter(|property| may_be(property.kind) && !broken(property.id));
         let all: Vec<&'static str> = all.map(|property| property.id).collect();
+        if properties().next().is_none() {
+            return Err(Diagnostic::plain("The protocol declares no properties, so there is no violation to find."));
+        }
         if all.is_empty() {
             return Err(Diagnostic::plain("All that could break is broken already. Begin at an earlier moment."));
         }
