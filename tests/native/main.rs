@@ -19,5 +19,6 @@ mod random;
 mod same_everywhere;
 mod scenarios;
 mod script;
+mod swarm;
 mod sweep;
 mod told;

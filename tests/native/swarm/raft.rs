@@ -12,8 +12,8 @@ use consensus_lab::timeline::Cursor;
 use consensus_lab::view::Workload;
 use consensus_lab::world::{Action, CrashCause, Status, World};
 
-use crate::inspect::{Inspector, inspect, play, states};
-use crate::{assert_finds, assert_holds, shrunk, swarm};
+use super::inspect::{Inspector, inspect, play, states};
+use super::{assert_finds, assert_holds, shrunk, swarm};
 
 const EVENTS: u64 = 340_000;
 const PARAMS: &str = "heartbeat=40ms no_leader=120ms spread=120ms election=60ms stagger=50ms compact=20 chunk=2";

@@ -5,8 +5,8 @@ use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::view::Workload;
 use consensus_lab::world::World;
 
-use crate::inspect::{inspect, states};
-use crate::{assert_finds, assert_holds, swarm};
+use super::inspect::{inspect, states};
+use super::{assert_finds, assert_holds, swarm};
 
 const EVENTS: u64 = 150_000;
 const PROFILE: Profile = Profile {

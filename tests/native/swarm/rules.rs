@@ -9,7 +9,7 @@ use std::path::Path;
 use consensus_lab::lab::swarm::{Profile, vary};
 use consensus_lab::scenario::read;
 
-use crate::{REGISTRY, swarm, violation};
+use super::{REGISTRY, swarm, violation};
 
 const SEEDS: u64 = 200;
 

@@ -11,9 +11,9 @@ use consensus_lab::timeline::Cursor;
 use consensus_lab::view::Workload;
 use consensus_lab::world::World;
 
-use crate::caller::{Caller, State};
-use crate::inspect::{Inspector, inspect, states};
-use crate::{assert_finds, swarm};
+use super::caller::{Caller, State};
+use super::inspect::{Inspector, inspect, states};
+use super::{assert_finds, swarm};
 
 const EVENTS: u64 = 60_000;
 const PROFILE: Profile = Profile {

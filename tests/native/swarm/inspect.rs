@@ -7,7 +7,7 @@ use consensus_lab::timeline::{Cursor, Timeline};
 use consensus_lab::view::Exhibit;
 use consensus_lab::world::{Action, World};
 
-use crate::REGISTRY;
+use super::REGISTRY;
 
 /// Checks of one run, in addition to the script's expectations. A check returns what is wrong.
 pub trait Inspector<P: Protocol>: Clone {

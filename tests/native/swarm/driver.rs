@@ -8,7 +8,7 @@ use consensus_lab::protocol::MODULES;
 use consensus_lab::scenario::{measure, read};
 use consensus_lab::view::Workload;
 
-use crate::{REGISTRY, assert_finds, assert_holds, shrunk, swarm, violation};
+use super::{REGISTRY, assert_finds, assert_holds, shrunk, swarm, violation};
 
 #[test]
 fn every_profile_gives_valid_scripts_that_depend_on_the_seed_alone() {
