@@ -6,6 +6,7 @@ mod faults;
 mod timers;
 
 use super::*;
+use crate::network::{ENVELOPES_MAX, Payload, Treatment};
 use crate::schedule::earliest;
 use consensus_lab_testing::toy::{State, Toy};
 

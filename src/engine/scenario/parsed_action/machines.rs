@@ -1,0 +1,137 @@
+//! Parses actions on a machine: starts, crashes, disks, timers and parameters.
+
+use super::names::check_name;
+use super::values::{number, setting};
+use super::{Known, ParsedAction, TimerVerb};
+use crate::node::read_duration_ms;
+use crate::scenario::completion::List;
+use crate::scenario::diagnostic::{Diagnostic, quoted};
+use crate::scenario::lexer::Reader;
+use crate::world::{COUNTED_MAX, CrashCause, LOST_WRITES_MAX};
+
+impl Known<'_> {
+    pub(super) fn spawn<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+        let name = words.word("the new node's name")?;
+        check_name(words.line, name)?;
+        let contact = if words.peek().is_some() {
+            words.must("through")?;
+            Some(self.node(words)?)
+        } else {
+            None
+        };
+        Ok(ParsedAction::Spawn { name, contact })
+    }
+
+    /// Reads `b`, and what else is to be lost or when it happens.
+    pub(super) fn crash<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+        let node = self.node(words)?;
+        if words.peek().is_none() {
+            return Ok(ParsedAction::Crash(node, CrashCause::Ordered));
+        }
+        let line = words.line;
+        let how = words.word("losing, tearing or after")?;
+        match how.text {
+            "losing" => {
+                let count = number(words, 1, LOST_WRITES_MAX)?;
+                let what = words.word("writes or flushes")?;
+                let cause = match what.text {
+                    "write" | "writes" => CrashCause::LosingWrites(count),
+                    "flush" | "flushes" => CrashCause::LosingFlushes(count),
+                    other => {
+                        let message = format!("Expected writes or flushes and not {}.", quoted(other));
+                        return Err(line.wrong(what, message, ["writes", "flushes", "write", "flush"]));
+                    }
+                };
+                Ok(ParsedAction::Crash(node, cause))
+            }
+            "tearing" => {
+                words.must("a")?;
+                words.must("flush")?;
+                Ok(ParsedAction::Crash(node, CrashCause::Tearing))
+            }
+            "after" => {
+                let envelopes = number(words, 0, COUNTED_MAX)?;
+                if !words.take("message") {
+                    words.must("messages")?;
+                }
+                Ok(ParsedAction::CrashAfter { node, envelopes })
+            }
+            other => {
+                let message = format!("Expected losing, tearing or after and not {}.", quoted(other));
+                Err(line.wrong(how, message, ["losing", "tearing", "after"]))
+            }
+        }
+    }
+
+    /// Reads `b`, `b through c` or `b truncated`.
+    pub(super) fn restart<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+        let node = self.node(words)?;
+        let is_truncated = words.take("truncated");
+        let mut contact = None;
+        if words.peek().is_some() {
+            words.must("through")?;
+            let name = words.peek();
+            contact = Some(self.node(words)?);
+            if contact == Some(node) {
+                return Err(words.line.diagnose(name, "A node cannot join through itself."));
+            }
+        }
+        Ok(ParsedAction::Restart { node, contact, is_truncated })
+    }
+
+    /// Reads `latency=50ms` or `default`, and `at b` where it is about one node.
+    pub(super) fn disk<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+        let line = words.line;
+        let word = words.word("latency=TIME or default")?;
+        let latency_ms = match word.text.split_once('=') {
+            None if word.text == "default" => None,
+            Some(("latency", value)) => {
+                let bad = || {
+                    let message = format!("{} is no time for a disk: write one up to 10min, like 50ms.", quoted(value));
+                    line.diagnose(Some(word), message)
+                };
+                Some(read_duration_ms(value).filter(|ms| *ms <= crate::network::DELAY_MS_MAX).ok_or_else(bad)?)
+            }
+            _ => {
+                let message = format!("Expected latency=TIME or default and not {}.", quoted(word.text));
+                return Err(line.wrong(word, message, ["latency=50ms", "default"]));
+            }
+        };
+        Ok(ParsedAction::Disk { node: self.at_node(words)?, latency_ms })
+    }
+
+    pub(super) fn param<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+        if words.take("default") {
+            words.must("at")?;
+            return Ok(ParsedAction::ParamAt { node: self.node(words)?, setting: None });
+        }
+        let (id, value) = self.param_setting(words)?;
+        Ok(match self.at_node(words)? {
+            Some(node) => ParsedAction::ParamAt { node, setting: Some((id, value)) },
+            None => ParsedAction::Param { id, value },
+        })
+    }
+
+    /// Reads `id=value` for a parameter.
+    pub fn param_setting(self, words: &mut Reader<'_, '_>) -> Result<(String, String), Diagnostic> {
+        words.seek(List::Params);
+        setting(words, &self.vocabulary.params, self.vocabulary.try_param, "parameter")
+    }
+
+    pub(super) fn timer<'a>(self, words: &mut Reader<'_, 'a>, what: TimerVerb) -> Result<ParsedAction<'a>, Diagnostic> {
+        let timer = words.word("the word for a timer")?;
+        words.must("at")?;
+        Ok(ParsedAction::Timer { what, timer, node: self.node(words)? })
+    }
+
+    pub(super) fn switch<'a>(self, words: &mut Reader<'_, '_>) -> Result<ParsedAction<'a>, Diagnostic> {
+        let id = words.word("the id of a rule")?;
+        let rule = self.rule(words.line, id)?;
+        let to = words.word("on or off")?;
+        match to.text {
+            "on" => Ok(ParsedAction::Switch { rule, on: true }),
+            "off" => Ok(ParsedAction::Switch { rule, on: false }),
+            other => Err(words.line.wrong(to, format!("Expected on or off and not {}.", quoted(other)), ["on", "off"])),
+        }
+    }
+}

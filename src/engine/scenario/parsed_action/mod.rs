@@ -1,0 +1,260 @@
+//! Action lines without a world: what comes in is a line and the names that there are, what goes out is the action that
+//! it names. Everything is checked here that does not depend on what is under way or running.
+
+mod machines;
+mod names;
+mod network;
+mod requests;
+mod values;
+
+use super::diagnostic::{Diagnostic, nearest, quoted};
+use super::lexer::{Reader, Word};
+use super::vocabulary::Vocabulary;
+use crate::network::{Treatment, Who};
+use crate::node::{NodeId, Roster};
+use crate::world::{Chaos, CrashCause, LOST_WRITES_MAX};
+use values::{chaos, number, speed};
+
+pub(super) use names::check_name;
+pub(super) use values::{network_setting, time_ms};
+
+/// The longest time that a script can name, and the longest that a run lasts: a year.
+pub const TIME_MS_MAX: u64 = 365 * 24 * 60 * 60 * 1_000;
+
+/// Words that stand for nodes or follow them in `expect`; no node can have them for its name.
+pub(super) const RESERVED: [&str; 10] = ["everyone", "nobody", "some", "any", "is", "has", "lacks", "starts", ">", "<"];
+
+/// The verbs that every protocol has, each with what it does.
+pub(super) const VERBS: [(&str, &str); 30] = [
+    ("spawn", "Starts a new node"),
+    ("leave", "Leaves without telling anyone"),
+    ("crash", "Loses all but its disk"),
+    ("restart", "Starts from its disk"),
+    ("wipe", "Loses its disk, too"),
+    ("pause", "Stands still and keeps its memory"),
+    ("resume", "Goes on after a pause"),
+    ("cut", "Cuts a link, or all of a node"),
+    ("heal", "Mends what was cut"),
+    ("partition", "Cuts the network into groups"),
+    ("merge", "Makes all links whole"),
+    ("drop", "Loses a message"),
+    ("duplicate", "Delivers a message twice"),
+    ("deliver", "Delivers a message now"),
+    ("delay", "Holds a message back"),
+    ("pass", "Ends what is done to every message of a kind"),
+    ("force", "Ends a running timer now"),
+    ("hold", "Stops a timer"),
+    ("release", "Lets a held timer run on"),
+    ("rule", "Switches a rule while the cluster runs"),
+    ("param", "Changes a setting of the protocol"),
+    ("network", "Changes the options of all links"),
+    ("link", "Gives one link its own options"),
+    ("clock", "Runs a node’s timers at another speed"),
+    ("disk", "Makes disks slow, or quick again"),
+    ("corrupt", "Damages what a node wrote last"),
+    ("spare", "Takes back a planned crash"),
+    ("flush", "Makes the oldest waiting writes safe"),
+    ("chaos", "Draws faults from a seed for a time"),
+    ("calm", "Ends the faults at random"),
+];
+
+/// What is done to one machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MachineVerb {
+    Leave,
+    Wipe,
+    Pause,
+    Resume,
+    Flush,
+    Spare,
+}
+
+/// What is done to one message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum EnvelopeVerb {
+    Drop,
+    Duplicate,
+    Deliver,
+    Delay { by_ms: u64 },
+}
+
+/// What is done to one timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum TimerVerb {
+    Force,
+    Hold,
+    Release,
+}
+
+/// What an action line wants.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum ParsedAction<'a> {
+    Spawn {
+        name: Word<'a>,
+        contact: Option<NodeId>,
+    },
+    Machine(MachineVerb, NodeId),
+    Crash(NodeId, CrashCause),
+    CrashAfter {
+        node: NodeId,
+        envelopes: u32,
+    },
+    /// A start of a machine that was there before.
+    Restart {
+        node: NodeId,
+        contact: Option<NodeId>,
+        is_truncated: bool,
+    },
+    Corrupt {
+        node: NodeId,
+        nth: u32,
+    },
+    Disk {
+        node: Option<NodeId>,
+        latency_ms: Option<u64>,
+    },
+    Clock {
+        node: NodeId,
+        speed: u32,
+    },
+    /// Each message of this kind that is sent from now on, or the n-th of them alone.
+    Trap {
+        what: Treatment,
+        kind: Word<'a>,
+        link: (Who, Who),
+        nth: Option<u32>,
+    },
+    Untrap {
+        kind: Word<'a>,
+        link: (Who, Who),
+    },
+    Link {
+        links: Vec<(NodeId, NodeId)>,
+        settings: Vec<(String, String)>,
+    },
+    ParamAt {
+        node: NodeId,
+        setting: Option<(String, String)>,
+    },
+    Chaos {
+        chaos: Box<Chaos>,
+        seed: u64,
+        for_ms: u64,
+    },
+    Calm,
+    Cut(Vec<(NodeId, NodeId)>),
+    Heal(Vec<(NodeId, NodeId)>),
+    Partition(Vec<Vec<NodeId>>),
+    Merge,
+    /// The n-th message of this kind on this link, from 1.
+    Envelope {
+        what: EnvelopeVerb,
+        kind: Word<'a>,
+        link: (NodeId, NodeId),
+        nth: usize,
+    },
+    Timer {
+        what: TimerVerb,
+        timer: Word<'a>,
+        node: NodeId,
+    },
+    Switch {
+        rule: usize,
+        on: bool,
+    },
+    Param {
+        id: String,
+        value: String,
+    },
+    Network {
+        id: String,
+        value: String,
+    },
+    Request {
+        words: Vec<&'a str>,
+        node: NodeId,
+    },
+}
+
+/// What is known where a line is read.
+#[derive(Clone, Copy)]
+pub(super) struct Known<'k> {
+    pub vocabulary: &'k Vocabulary,
+    pub roster: &'k Roster,
+}
+
+impl<'k> Known<'k> {
+    /// Reads an action to its end.
+    pub fn parse_action<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+        let verb = words.peek().ok_or_else(|| Diagnostic::plain("Expected an action."))?;
+        if !is_verb(verb.text) {
+            return self.request(words);
+        }
+        words.word("an action")?;
+        let machine = |words: &mut Reader<'_, 'a>, what| Ok(ParsedAction::Machine(what, self.node(words)?));
+        let envelope = |words: &mut Reader<'_, 'a>, what| self.envelopes(words, what);
+        let timer = |words: &mut Reader<'_, 'a>, what| self.timer(words, what);
+        let parsed = match verb.text {
+            "spawn" => self.spawn(words)?,
+            "leave" => machine(words, MachineVerb::Leave)?,
+            "crash" => self.crash(words)?,
+            "restart" => self.restart(words)?,
+            "wipe" => machine(words, MachineVerb::Wipe)?,
+            "pause" => machine(words, MachineVerb::Pause)?,
+            "resume" => machine(words, MachineVerb::Resume)?,
+            "corrupt" => {
+                let node = self.node(words)?;
+                let nth = if words.take("nth") { number(words, 1, LOST_WRITES_MAX)? } else { 1 };
+                ParsedAction::Corrupt { node, nth }
+            }
+            "flush" => machine(words, MachineVerb::Flush)?,
+            "spare" => machine(words, MachineVerb::Spare)?,
+            "disk" => self.disk(words)?,
+            "clock" => ParsedAction::Clock { node: self.node(words)?, speed: speed(words)? },
+            "cut" => ParsedAction::Cut(self.links(words)?),
+            "heal" => ParsedAction::Heal(self.links(words)?),
+            "link" => self.link(words)?,
+            "partition" => self.partition(words)?,
+            "merge" => ParsedAction::Merge,
+            "drop" => envelope(words, EnvelopeVerb::Drop)?,
+            "duplicate" => envelope(words, EnvelopeVerb::Duplicate)?,
+            "deliver" => envelope(words, EnvelopeVerb::Deliver)?,
+            "delay" => envelope(words, EnvelopeVerb::Delay { by_ms: 0 })?,
+            "pass" => self.pass(words)?,
+            "force" => timer(words, TimerVerb::Force)?,
+            "hold" => timer(words, TimerVerb::Hold)?,
+            "release" => timer(words, TimerVerb::Release)?,
+            "rule" => self.switch(words)?,
+            "param" => self.param(words)?,
+            "chaos" => chaos(words)?,
+            "calm" => ParsedAction::Calm,
+            _ => {
+                let (id, value) = network_setting(words)?;
+                ParsedAction::Network { id, value }
+            }
+        };
+        words.end()?;
+        Ok(parsed)
+    }
+
+    /// What is told of a rule that stands where an action is wanted.
+    fn rule_as_action(self, words: &Reader<'_, '_>, id: Word<'_>) -> Diagnostic {
+        let is_on = self.vocabulary.rules.iter().any(|card| card.id == id.text && card.default);
+        let to = if is_on { "off" } else { "on" };
+        let line = format!("rule {} {to}", id.text);
+        let message = format!("{} is a rule and no action.", quoted(id.text));
+        let is_alone = words.rest().len() == 1;
+        let nearest = if is_alone { line } else { format!("rule {}", id.text) };
+        Diagnostic { nearest: Some(nearest), ..words.line.diagnose(Some(id), message) }
+    }
+}
+
+/// The verb that was probably meant.
+pub(super) fn nearest_verb(word: &str) -> Option<String> {
+    nearest(word, VERBS.iter().map(|(verb, _)| *verb))
+}
+
+/// Whether a word starts an action of every protocol.
+pub(super) fn is_verb(word: &str) -> bool {
+    VERBS.iter().any(|(verb, _)| *verb == word)
+}

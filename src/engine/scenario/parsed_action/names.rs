@@ -1,0 +1,85 @@
+//! Looks up the names in a line: nodes, message kinds, rules and presets.
+
+use super::{Known, RESERVED};
+use crate::node::{NodeId, RulePreset};
+use crate::scenario::completion::List;
+use crate::scenario::diagnostic::{Diagnostic, choices, quoted};
+use crate::scenario::lexer::{Line, Reader, Word};
+
+impl Known<'_> {
+    /// Reads the name of a node.
+    pub fn node(self, words: &mut Reader<'_, '_>) -> Result<NodeId, Diagnostic> {
+        let name = words.word("a node's name")?;
+        self.node_called(words.line, name)
+    }
+
+    /// The node with this name.
+    pub fn node_called(self, line: &Line<'_>, name: Word<'_>) -> Result<NodeId, Diagnostic> {
+        self.roster.find(name.text).ok_or_else(|| {
+            let names: Vec<&str> = self.roster.ids().map(|id| self.roster.name(id)).collect();
+            let message = if names.is_empty() {
+                format!("There is no node {}: there are no nodes yet.", quoted(name.text))
+            } else {
+                let nodes = choices(names.iter().copied());
+                format!("There is no node {}: expected {nodes}.", quoted(name.text))
+            };
+            line.wrong(name, message, names)
+        })
+    }
+
+    /// Reads the kind of a message.
+    pub fn kind<'a>(self, words: &mut Reader<'_, 'a>) -> Result<Word<'a>, Diagnostic> {
+        let kind = words.word("a kind of message")?;
+        if self.vocabulary.all_kinds().any(|known| known == kind.text) {
+            return Ok(kind);
+        }
+        let kinds = choices(self.vocabulary.all_kinds());
+        let message = format!("There is no message {}: expected {kinds}.", quoted(kind.text));
+        Err(words.line.wrong(kind, message, self.vocabulary.all_kinds()))
+    }
+
+    /// The rule with this id.
+    pub fn rule(self, line: &Line<'_>, id: Word<'_>) -> Result<usize, Diagnostic> {
+        let rules = self.vocabulary.rules;
+        line.seek(id, List::Rules);
+        rules.iter().position(|card| card.id == id.text).ok_or_else(|| {
+            let ids = || self.vocabulary.rule_ids();
+            line.wrong(id, format!("There is no rule {}: expected {}.", quoted(id.text), choices(ids())), ids())
+        })
+    }
+
+    /// Reads the id of a preset of rules.
+    pub fn preset(self, words: &mut Reader<'_, '_>) -> Result<&'static RulePreset, Diagnostic> {
+        let line = words.line;
+        let word = words.word("the name of a ladder")?;
+        let presets = self.vocabulary.presets;
+        line.seek(word, List::Ladders);
+        presets.iter().find(|preset| preset.id == word.text).ok_or_else(|| {
+            let ids = || self.vocabulary.preset_ids();
+            let message = match presets {
+                [] => "This protocol has no ladders: choose its rules with none, all, default, +rule and -rule."
+                    .to_owned(),
+                _ => format!("There is no ladder {}: expected {}.", quoted(word.text), choices(ids())),
+            };
+            line.wrong(word, message, ids())
+        })
+    }
+
+    /// Reads `at b`, if anything is left.
+    pub(super) fn at_node(self, words: &mut Reader<'_, '_>) -> Result<Option<NodeId>, Diagnostic> {
+        if words.peek().is_none() {
+            return Ok(None);
+        }
+        words.must("at")?;
+        self.node(words).map(Some)
+    }
+}
+
+/// A node cannot be called like a word of the script.
+pub fn check_name(line: &Line<'_>, name: Word<'_>) -> Result<(), Diagnostic> {
+    if !RESERVED.contains(&name.text) {
+        return Ok(());
+    }
+    let message = format!("{} cannot be a node's name: it is a word of the script.", quoted(name.text));
+    Err(line.diagnose(Some(name), message))
+}

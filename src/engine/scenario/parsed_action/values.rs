@@ -1,0 +1,128 @@
+//! Parses numbers, durations and `id=value` settings.
+
+use super::{ParsedAction, TIME_MS_MAX};
+use crate::network::Options;
+use crate::node::{ParamBook, ParamCard, ParamError, read_duration_ms};
+use crate::scenario::completion::List;
+use crate::scenario::diagnostic::{Diagnostic, choices, quoted};
+use crate::scenario::lexer::Reader;
+use crate::world::{CLOCK_RANGE, Chaos};
+
+/// Reads a whole number between two others.
+pub(super) fn number(words: &mut Reader<'_, '_>, least: u32, most: u32) -> Result<u32, Diagnostic> {
+    let word = words.word("a number")?;
+    let read = word.text.parse().ok().filter(|number| (least..=most).contains(number));
+    let message = || format!("{} is no whole number from {least} to {most}.", quoted(word.text));
+    read.ok_or_else(|| words.line.diagnose(Some(word), message()))
+}
+
+/// Reads the speed of a clock: `110%`, `99.5%`.
+pub(super) fn speed(words: &mut Reader<'_, '_>) -> Result<u32, Diagnostic> {
+    let word = words.word("a speed, like 110%")?;
+    let speed = crate::network::read_percent(word.text, *CLOCK_RANGE.end()).filter(|speed| CLOCK_RANGE.contains(speed));
+    let message = || format!("{} is no speed of a clock: write one from 10% to 1000%, like 110%.", quoted(word.text));
+    speed.ok_or_else(|| words.line.diagnose(Some(word), message()))
+}
+
+/// Reads `seed=7 crash=4 every=500ms for 10s`.
+pub(super) fn chaos<'a>(words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    let line = words.line;
+    let (mut seed, mut settings) = (None, Vec::new());
+    while let Some(word) = words.peek().filter(|word| word.text != "for") {
+        words.word("a setting")?;
+        let all = || Chaos::words().into_iter().chain(["seed"]);
+        line.seek(word, List::Faults);
+        let Some((id, value)) = word.text.split_once('=') else {
+            let message = format!("Expected id=value and not {}, with one of {}.", quoted(word.text), choices(all()));
+            return Err(line.wrong(word, message, all().chain(["for"])));
+        };
+        let attempt = match id {
+            "seed" => {
+                let digits = value.bytes().all(|byte| byte.is_ascii_digit());
+                seed = value.parse::<u64>().ok().filter(|_| digits);
+                let bad = || ParamError::bad_value("seed", value, "write a whole number, like 7");
+                seed.map(drop).ok_or_else(bad)
+            }
+            _ => Chaos::quiet().set(id, value),
+        };
+        match attempt {
+            Ok(()) => settings.push((id, value)),
+            Err(ParamError::Unknown(_)) => {
+                let message = format!("There is no fault {}: expected {}.", quoted(id), choices(all()));
+                return Err(line.wrong(word.part(0, id), message, all()));
+            }
+            Err(error) => return Err(line.diagnose(Some(word), error.to_string())),
+        }
+    }
+    words.must("for")?;
+    let for_ms = time_ms(words, "a length of time, like 10s")?;
+    let is_weight = |(id, _): &(&str, &str)| !["seed", "every", "aim", "down", "by", "buggify"].contains(id);
+    let mut chaos = if settings.iter().any(is_weight) { Chaos::quiet() } else { Chaos::default() };
+    for (id, value) in settings.into_iter().filter(|(id, _)| *id != "seed") {
+        chaos.set(id, value).map_err(|error| line.diagnose(None, error.to_string()))?;
+    }
+    Ok(ParsedAction::Chaos { chaos: Box::new(chaos), seed: seed.unwrap_or_default(), for_ms })
+}
+
+/// Reads a time or a length of time.
+pub fn time_ms(words: &mut Reader<'_, '_>, expected: &str) -> Result<u64, Diagnostic> {
+    let word = words.word(expected)?;
+    let diagnose = |message: String| words.line.diagnose(Some(word), message);
+    if let Some(unit) = words.peek().filter(|next| ["ms", "s", "min"].contains(&next.text)) {
+        let whole = format!("{}{}", word.text, unit.text);
+        if read_duration_ms(word.text).is_some() && read_duration_ms(&whole).is_some() {
+            let message = "A time is one word.".to_owned();
+            return Err(Diagnostic { to: Some(unit.end()), nearest: Some(whole), ..diagnose(message) });
+        }
+    }
+    if word.text.starts_with('-') {
+        return Err(diagnose(format!("{} is negative: expected {expected}.", quoted(word.text))));
+    }
+    let time_ms = read_duration_ms(word.text)
+        .ok_or_else(|| diagnose(format!("{} is no time: expected {expected}.", quoted(word.text))))?;
+    if time_ms > TIME_MS_MAX {
+        return Err(diagnose(format!("{} is too long: a run lasts at most a year.", quoted(word.text))));
+    }
+    words.line.warn_of_milliseconds(word);
+    Ok(time_ms)
+}
+
+/// Reads `id=value` and tries it.
+pub(super) fn setting(
+    words: &mut Reader<'_, '_>,
+    cards: &[ParamCard],
+    attempt: impl Fn(&str, &str) -> Result<(), ParamError>,
+    what: &str,
+) -> Result<(String, String), Diagnostic> {
+    let line = words.line;
+    let word = words.word(&format!("a {what}, like id=value"))?;
+    let ids = || cards.iter().map(|card| card.id);
+    let Some((id, value)) = word.text.split_once('=') else {
+        let message = format!("Expected id=value and not {}, with one of {}.", quoted(word.text), choices(ids()));
+        return Err(line.wrong(word, message, ids()));
+    };
+    match attempt(id, value) {
+        Ok(()) => {
+            if cards.iter().any(|card| card.id == id && card.unit == "ms") {
+                line.warn_of_milliseconds(word.part(id.chars().count() + 1, value));
+            }
+            Ok((id.to_owned(), value.to_owned()))
+        }
+        Err(ParamError::Unknown(_)) => {
+            let message = format!("There is no {what} {}: expected {}.", quoted(id), choices(ids()));
+            Err(line.wrong(word.part(0, id), message, ids()))
+        }
+        Err(error) => {
+            let choices = cards.iter().find(|card| card.id == id).map_or(&[][..], |card| card.choices);
+            let value = word.part(id.chars().count() + 1, value);
+            Err(line.wrong(value, error.to_string(), choices.iter().copied()))
+        }
+    }
+}
+
+/// Reads `id=value` for an option of the network.
+pub fn network_setting(words: &mut Reader<'_, '_>) -> Result<(String, String), Diagnostic> {
+    words.seek(List::NetworkOptions);
+    let attempt = |id: &str, value: &str| Options::default().set(id, value);
+    setting(words, &Options::default().cards(), attempt, "network option")
+}

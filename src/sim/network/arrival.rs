@@ -1,0 +1,95 @@
+//! What a message amounts to when it arrives, and what that does to its connection.
+
+use super::{Arrival, Cause, Dice, End, Envelope, Network, Payload, Posting};
+use std::hash::Hash;
+
+impl<M: Clone + Hash> Network<M> {
+    /// What this message would do now. Nothing changes.
+    pub fn arrival(&self, envelope: &Envelope<M>, is_receiver_up: bool) -> Arrival<M> {
+        let &Envelope { from, to, over, .. } = envelope;
+        let is_reachable = self.is_up(from, to);
+        let end = over.map(|over| self.end(to, from, over));
+        match (&envelope.content, over) {
+            _ if !is_receiver_up => Arrival::Lost(Cause::ReceiverDown),
+            (Payload::Refuse, Some(over)) => match end {
+                Some(Some(End::Pending)) => Arrival::Disconnected { peer: from, over },
+                // It accepted, and never hears from the dialler, to whom the connection was not made.
+                Some(Some(End::Open)) if self.end(from, to, over) != Some(End::Open) => {
+                    Arrival::Disconnected { peer: from, over }
+                }
+                _ => Arrival::Lost(Cause::Closed),
+            },
+            _ if !is_reachable => Arrival::Lost(Cause::Cut),
+            (Payload::Dial, Some(_)) if !self.is_up(to, from) => Arrival::Lost(Cause::Cut),
+            (Payload::Dial | Payload::Accept, Some(over)) => match end {
+                Some(Some(End::Pending)) => Arrival::Connected { peer: from, over },
+                _ => Arrival::Lost(Cause::Closed),
+            },
+            (Payload::Close, Some(over)) => match end {
+                Some(Some(End::Open)) => Arrival::Disconnected { peer: from, over },
+                // A dialler that still waits for its connection has its answer.
+                Some(Some(End::Pending)) if over.dialler == to => Arrival::Disconnected { peer: from, over },
+                Some(Some(End::Pending)) => Arrival::Lost(Cause::NotOpen),
+                _ => Arrival::Lost(Cause::Closed),
+            },
+            (Payload::Message(message), over) => match end {
+                None | Some(Some(End::Open)) => Arrival::Message { from, over, message: message.clone() },
+                Some(Some(End::Pending)) => Arrival::Lost(Cause::NotOpen),
+                Some(_) => Arrival::Lost(Cause::Closed),
+            },
+            (_, None) => Arrival::Lost(Cause::Closed),
+        }
+    }
+
+    /// What follows for the connections when a message, taken out before, has arrived or was lost.
+    pub fn settle(&mut self, moment: Posting, envelope: &Envelope<M>, arrival: &Arrival<M>, dice: &mut Dice) {
+        let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
+        match (&envelope.content, arrival) {
+            (Payload::Dial, Arrival::Connected { .. }) => {
+                self.set_end(to, from, over, End::Open);
+                self.post(moment, (to, from), Some(over), Payload::Accept, dice);
+            }
+            (Payload::Accept, Arrival::Connected { .. }) => self.set_end(to, from, over, End::Open),
+            (Payload::Refuse | Payload::Close, Arrival::Disconnected { .. }) => {
+                self.set_end(to, from, over, End::Closed);
+                self.forget_half(from, to, over);
+            }
+            // Whoever speaks over a connection that has ended at the other end is told, as by TCP.
+            (Payload::Message(_) | Payload::Accept, Arrival::Lost(Cause::Closed))
+                if self.end(to, from, over) == Some(End::Unheard) =>
+            {
+                self.tell_closed(moment, (to, from), over, dice);
+            }
+            (_, Arrival::Lost(cause)) => self.settle_lost(moment, envelope, *cause),
+            _ => {}
+        }
+    }
+
+    /// The same of a message that was lost.
+    pub(super) fn settle_lost(&mut self, moment: Posting, envelope: &Envelope<M>, cause: Cause) {
+        let &Envelope { from, to, over: Some(over), .. } = envelope else { return };
+        match (&envelope.content, cause) {
+            (Payload::Refuse, _) => self.forget_half(from, to, over),
+            (Payload::Close, Cause::NotOpen) => self.set_end(to, from, over, End::Closed),
+            // Where the other end is closed as well, the connection is gone, and nothing follows.
+            (Payload::Close, Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::ReceiverDown) => {
+                self.set_end(from, to, over, End::Unheard);
+                // A dialler that has no answer yet gets none any more.
+                if over.dialler == to && self.end(to, from, over) == Some(End::Pending) {
+                    self.refuse(moment, (from, to), over, cause);
+                }
+            }
+            (Payload::Dial, Cause::Closed) if self.end(to, from, over) == Some(End::Unheard) => {
+                self.refuse(moment, (to, from), over, cause);
+            }
+            // It is a second one, or nobody waits any more.
+            (Payload::Dial, Cause::Closed) => {}
+            (Payload::Dial, cause) => self.refuse(moment, (to, from), over, cause),
+            (Payload::Accept, Cause::Cut | Cause::ByHand | Cause::Trapped) => {
+                self.refuse(moment, (from, to), over, Cause::Cut);
+                self.refuse(moment, (to, from), over, Cause::Cut);
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! Connections: dialling, closing, and the state of each end.
+
+use super::{Cause, Dice, End, Ends, EnvelopeId, Line, Network, Payload, Posting, Put};
+use crate::node::{Connection, NodeId};
+use std::hash::Hash;
+use std::sync::Arc;
+
+impl<M: Clone + Hash> Network<M> {
+    /// Dials: the message that asks for the connection. Where it finds no room, the dialler soon hears that there is
+    /// none.
+    pub fn dial(&mut self, moment: Posting, from: NodeId, to: NodeId, dice: &mut Dice) -> Option<EnvelopeId> {
+        let dials = Arc::make_mut(&mut self.dials).get_or_insert_with((from, to), Default::default);
+        let over = Connection { dialler: from, attempt: *dials };
+        *dials = dials.wrapping_add(1);
+        Arc::make_mut(&mut self.connections).insert((to, over), Ends { dialler: End::Pending, acceptor: End::Pending });
+        let put = self.post(moment, (from, to), Some(over), Payload::Dial, dice);
+        if matches!(put, Put::Full) {
+            self.refuse(moment, (to, from), over, Cause::Full);
+        }
+        put.id()
+    }
+
+    /// Closes one end of a connection; the other end hears of it if it is open. Nothing happens if it is closed.
+    pub fn close(&mut self, moment: Posting, from: NodeId, peer: NodeId, over: Connection, dice: &mut Dice) {
+        if !matches!(self.end(from, peer, over), Some(End::Open | End::Pending)) {
+            return;
+        }
+        if matches!(self.end(peer, from, over), Some(End::Open | End::Pending)) {
+            self.tell_closed(moment, (from, peer), over, dice);
+        } else {
+            self.set_end(from, peer, over, End::Closed);
+        }
+    }
+
+    /// Closes one end and sends word of it to the other, if it can.
+    pub(super) fn tell_closed(
+        &mut self,
+        moment: Posting,
+        (from, to): (NodeId, NodeId),
+        over: Connection,
+        dice: &mut Dice,
+    ) {
+        if self.is_up(from, to) {
+            self.set_end(from, to, over, End::Closed);
+            if matches!(self.post(moment, (from, to), Some(over), Payload::Close, dice), Put::Full) {
+                self.set_end(from, to, over, End::Unheard);
+            }
+        } else {
+            self.set_end(from, to, over, End::Unheard);
+        }
+    }
+
+    /// A machine has stopped: all its ends close, and the other ends hear of it.
+    pub fn close_all(&mut self, moment: Posting, node: NodeId, dice: &mut Dice) {
+        let lines: Vec<Line> = self
+            .connections
+            .keys()
+            .filter(|(acceptor, over)| *acceptor == node || over.dialler == node)
+            .copied()
+            .collect();
+        for (acceptor, over) in lines {
+            let peer = if acceptor == node { over.dialler } else { acceptor };
+            self.close(moment, node, peer, over, dice);
+        }
+    }
+
+    /// Whether anybody has dialled anybody, and the connection is not closed at both ends.
+    pub fn has_connections(&self) -> bool {
+        !self.connections.is_empty()
+    }
+
+    /// Whether a node's end of a connection is open.
+    pub fn is_open(&self, node: NodeId, peer: NodeId, over: Connection) -> bool {
+        self.end(node, peer, over) == Some(End::Open)
+    }
+
+    /// The wait of one end is over without a connection: soon if the other side says no, late if nothing comes back.
+    pub(super) fn refuse(&mut self, moment: Posting, (from, to): (NodeId, NodeId), over: Connection, cause: Cause) {
+        let wait_ms = match cause {
+            Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::Chance => self.options_on((to, from)).dial_timeout_ms,
+            _ => self.options_on((from, to)).latency_ms,
+        };
+        let due_ms = moment.now_ms.saturating_add(wait_ms);
+        let envelope = self.envelope_of(moment, (from, to), Some(over), Payload::Refuse, due_ms);
+        self.put(moment, envelope);
+    }
+
+    /// A dial that came to nothing leaves no half of a connection behind at the other end. The dialler waits for word
+    /// of its own.
+    pub(super) fn forget_half(&mut self, node: NodeId, peer: NodeId, over: Connection) {
+        if node != over.dialler && self.end(node, peer, over) == Some(End::Pending) {
+            self.set_end(node, peer, over, End::Closed);
+        }
+    }
+
+    /// How a node's end of a connection with a peer stands; `None` if there is no such connection any more.
+    pub(super) fn end(&self, node: NodeId, peer: NodeId, over: Connection) -> Option<End> {
+        let acceptor = if over.dialler == node { peer } else { node };
+        let ends = self.connections.get(&(acceptor, over))?;
+        Some(if over.dialler == node { ends.dialler } else { ends.acceptor })
+    }
+
+    pub(super) fn set_end(&mut self, node: NodeId, peer: NodeId, over: Connection, end: End) {
+        let acceptor = if over.dialler == node { peer } else { node };
+        let connections = Arc::make_mut(&mut self.connections);
+        let Some(ends) = connections.get_mut(&(acceptor, over)) else { return };
+        let place = if over.dialler == node { &mut ends.dialler } else { &mut ends.acceptor };
+        *place = end;
+        if [ends.dialler, ends.acceptor].iter().all(|end| matches!(end, End::Closed | End::Unheard)) {
+            connections.remove(&(acceptor, over));
+        }
+    }
+}

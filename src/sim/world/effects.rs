@@ -1,0 +1,126 @@
+//! Carries out the effects of a node's step. Outward effects wait until the writes before them are durable.
+
+use super::{Begun, Flush, Machine, Status, Step, World};
+use crate::model::Model;
+use crate::network::{Cause, Payload, Posted};
+use crate::node::{Effect, Effects, NodeId};
+
+impl<P: Model> World<P> {
+    /// The second half of [`apply`](Self::apply): the node's new state and effects. `outcome` is there exactly if
+    /// `begun.input` was.
+    pub fn finish(&mut self, begun: Begun<P>, outcome: Option<(P::State, Effects<P>)>) -> Step<P> {
+        let mut step = begun.step;
+        if let (Some(node), Some((state, effects))) = (step.node, outcome) {
+            step.key_fields.1 = Some(P::key_fields(&state));
+            self.machine_mut(node).state = Some(state);
+            let (mut writes, mut others) = (Vec::new(), Vec::new());
+            for effect in effects {
+                match effect {
+                    Effect::Save(write) => writes.push(write),
+                    other => others.push(other),
+                }
+            }
+            if !writes.is_empty() {
+                self.save(node, writes);
+            }
+            // Whatever others hear of a node waits until all that it has written before is safe.
+            if let Some(mut flush) = self.machine_mut(node).flushes.pop_back() {
+                let (outward, inward): (Vec<_>, Vec<_>) = others.into_iter().partition(is_outward);
+                flush.effects.extend(outward);
+                self.machine_mut(node).flushes.push_back(flush);
+                others = inward;
+            }
+            self.carry_out_all(node, others, &mut step);
+        }
+        step.lost.extend(self.network.take_lost());
+        step
+    }
+
+    /// The writes of a step come to the disk.
+    fn save(&mut self, node: NodeId, writes: Vec<P::Write>) {
+        let (now_ms, all_ms) = (self.now_ms, self.disk_ms);
+        let machine = self.machine_mut(node);
+        let latency_ms = machine.own.disk_ms.unwrap_or(all_ms);
+        if latency_ms == 0 && machine.flushes.is_empty() {
+            return machine.write(writes);
+        }
+        // Writes become safe in their order, whatever becomes of the disk meanwhile.
+        let before_ms = machine.flushes.back().map_or(0, |flush| flush.due_ms);
+        let due_ms = now_ms.saturating_add(latency_ms).max(before_ms);
+        let number = self.network.number();
+        self.flushes.insert((due_ms, number), node);
+        self.machine_mut(node).flushes.push_back(Flush { due_ms, number, writes, effects: Vec::new() });
+    }
+
+    /// The oldest writes that were not safe are safe, and what waited for them is done.
+    pub(super) fn flush(&mut self, node: NodeId, step: &mut Step<P>) {
+        let machine = self.machine_mut(node);
+        let Some(flush) = machine.flushes.pop_front() else { return };
+        machine.write(flush.writes);
+        let key_fields = machine.state.as_ref().map(P::key_fields);
+        self.flushes.remove(&(flush.due_ms, flush.number));
+        step.node = Some(node);
+        step.key_fields = (key_fields, key_fields);
+        self.carry_out_all(node, flush.effects, step);
+    }
+
+    /// Carries out effects in their order, as far as the machine gets.
+    fn carry_out_all(&mut self, node: NodeId, effects: Vec<Effect<P>>, step: &mut Step<P>) {
+        let is_envelope = |effect: &Effect<P>| matches!(effect, Effect::Send { .. });
+        let envelopes = effects.iter().filter(|effect| is_envelope(effect)).count();
+        let crash_after = self.machine(node).and_then(Machine::crash_after);
+        let crash_after = crash_after.map(|after| usize::try_from(after).unwrap_or(usize::MAX));
+        let crash_after = crash_after.filter(|after| envelopes >= (*after).max(1));
+        let mut sent = 0;
+        for effect in effects {
+            let is_envelope = is_envelope(&effect);
+            if !(is_envelope && crash_after == Some(0)) {
+                self.carry_out(node, effect, step);
+                sent += usize::from(is_envelope);
+            }
+            if is_envelope && crash_after == Some(sent) {
+                self.stop(node, Status::Crashed);
+                self.disturbed_ms = self.now_ms;
+                step.is_cut_short = true;
+                return;
+            }
+        }
+    }
+
+    fn carry_out(&mut self, node: NodeId, effect: Effect<P>, step: &mut Step<P>) {
+        let moment = self.moment();
+        match effect {
+            Effect::Send { to, over, message } => {
+                let posted = if self.machine(to).is_some() {
+                    self.network.send(moment, (node, to), over, message, &mut self.dice)
+                } else {
+                    let envelope = self.network.undeliverable(moment, (node, to), over, Payload::Message(message));
+                    Posted::Lost(envelope, Cause::NoSuchNode)
+                };
+                match posted {
+                    Posted::UnderWay(id, twin) => step.posted.extend([Some(id), twin].into_iter().flatten()),
+                    Posted::Lost(envelope, cause) => step.lost.push((envelope, cause)),
+                    Posted::Refused => {}
+                }
+            }
+            Effect::Connect { to } => step.posted.extend(self.network.dial(moment, node, to, &mut self.dice)),
+            Effect::Disconnect { peer, over } => self.network.close(moment, node, peer, over, &mut self.dice),
+            Effect::SetTimer { timer, after } => self.set_alarm(node, timer, after),
+            Effect::CancelTimer(timer) => self.end_alarm(node, &timer),
+            Effect::Save(write) => self.save(node, vec![write]),
+            Effect::Reply { request, answer } => step.replies.push((request, answer)),
+            Effect::Note(note) => step.notes.push(note),
+            // The lab's nodes have no state machine beside them.
+            Effect::Apply(_) => {}
+        }
+    }
+}
+
+/// Whether others hear of an effect, or it tells the node of its disk: it waits until what was written before is safe.
+fn is_outward<P: Model>(effect: &Effect<P>) -> bool {
+    match effect {
+        Effect::Send { .. } | Effect::Connect { .. } | Effect::Disconnect { .. } | Effect::Reply { .. } => true,
+        Effect::SetTimer { timer, .. } => P::waits_for_disk(timer),
+        Effect::CancelTimer(_) | Effect::Save(_) | Effect::Apply(_) | Effect::Note(_) => false,
+    }
+}

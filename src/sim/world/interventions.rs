@@ -1,0 +1,204 @@
+//! Actions from outside the protocol: faults, repairs and changes of the configuration.
+
+use super::random_faults::Storm;
+use super::{Action, CrashCause, Flush, Machine, Status, Step, World};
+use crate::model::Model;
+use crate::network::{Arrival, Cause};
+use crate::node::{NodeId, ParamBook, ParamError};
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+impl<P: Model> World<P> {
+    /// What is no message's arrival, no timer's end and no request. A node that starts because of it.
+    pub(super) fn disturb(&mut self, action: Action<P>, step: &mut Step<P>) -> Option<NodeId> {
+        match action {
+            Action::Drop { envelope } => {
+                let envelope = self.network.take(envelope)?;
+                let lost = Arrival::Lost(Cause::ByHand);
+                self.network.settle(self.moment(), &envelope, &lost, &mut self.dice);
+                step.envelope = Some(envelope.clone());
+                step.lost.push((envelope, Cause::ByHand));
+            }
+            Action::Duplicate { envelope } => {
+                step.envelope = self.network.envelope(envelope).cloned();
+                step.posted.extend(self.network.duplicate(envelope));
+            }
+            Action::Delay { envelope, by_ms } => {
+                step.envelope = self.network.envelope(envelope).cloned();
+                let due_ms = step.envelope.as_ref()?.due_ms.max(self.now_ms).saturating_add(by_ms);
+                self.network.delay(envelope, due_ms);
+            }
+            Action::Hold { node, timer } => {
+                let now_ms = self.now_ms;
+                let alarm = self.machine_mut(node).alarms.get_mut(&timer)?;
+                alarm.held_ms = Some(alarm.rests_ms.unwrap_or_else(|| alarm.due_ms.saturating_sub(now_ms)));
+                let key = (alarm.due_ms, alarm.number);
+                self.alarms.remove(&key);
+            }
+            Action::Release { node, timer } => {
+                let now_ms = self.now_ms;
+                let alarm = self.machine_mut(node).alarms.get_mut(&timer)?;
+                let left_ms = alarm.held_ms.take()?;
+                alarm.due_ms = now_ms.saturating_add(left_ms);
+                alarm.rests_ms = alarm.rests_ms.map(|_| left_ms);
+                let (key, runs) = ((alarm.due_ms, alarm.number), alarm.runs());
+                if runs && self.is_running(node) {
+                    self.alarms.insert(key, (node, timer));
+                }
+            }
+            Action::Pause { node } => {
+                self.machine_mut(node).status = Status::Paused;
+                self.network.pause(node);
+                self.flushes.retain(|_, owner| *owner != node);
+                self.alarms.retain(|_, (owner, _)| *owner != node);
+            }
+            Action::Resume { node } => self.resume(node),
+            Action::Crash { node, cause } => {
+                self.lose(node, cause);
+                self.stop(node, Status::Crashed);
+            }
+            Action::Leave { node } => self.stop(node, Status::Left),
+            Action::Wipe { node } => {
+                let has_left = self.machine(node).is_some_and(|machine| machine.status == Status::Left);
+                self.stop(node, if has_left { Status::Left } else { Status::Crashed });
+                let empty = P::new_disk(&self.rules);
+                self.machine_mut(node).replace_disk(empty);
+            }
+            Action::Restart { node } => return self.restart(node, None),
+            Action::Start { node, contact, .. } => return self.restart(node, contact),
+            Action::CrashAfter { node, envelopes } => self.machine_mut(node).crash_after = Some(envelopes),
+            Action::Spare { node } => self.machine_mut(node).crash_after = None,
+            Action::Corrupt { node, nth } => {
+                let machine = self.machine_mut(node);
+                machine.sound = machine.journal.before(nth);
+            }
+            Action::Disk { node: None, latency_ms } => self.disk_ms = latency_ms.unwrap_or(0),
+            Action::Disk { node: Some(node), latency_ms } => self.machine_mut(node).own.disk_ms = latency_ms,
+            Action::Clock { node, speed } => self.set_clock(node, speed),
+            Action::ParamAt { node, setting } => self.machine_mut(node).own.set_param(setting),
+            Action::Link { links, settings } => {
+                links.into_iter().for_each(|link| set(self.network.set_own(link, &settings)));
+            }
+            Action::Trap { trap } => self.network.set_trap(trap),
+            Action::Untrap { kind, link } => self.network.take_traps(&kind, link),
+            Action::Chaos { chaos, seed, for_ms } => {
+                let number = self.network.number();
+                let storm = Storm::new(*chaos, seed, self.now_ms, for_ms, number).after(self.storm.as_deref());
+                self.storm = Some(Box::new(storm));
+            }
+            Action::Calm => self.storm = None,
+            Action::Spawn { name, contact, cluster } => return self.spawn(&name, contact, &cluster),
+            Action::Cut { links } => links.into_iter().for_each(|(from, to)| _ = self.network.cut(from, to)),
+            Action::Heal { links } => links.into_iter().for_each(|(from, to)| _ = self.network.heal(from, to)),
+            Action::Partition { groups } => self.partition(&groups),
+            Action::Merge => self.partition(&[self.roster.ids().collect()]),
+            Action::Switch { rule, on } => {
+                P::switch(&mut self.rules, rule, on);
+                self.rest_and_wake();
+            }
+            Action::Param { id, value } => set(P::set_param(&mut self.params, &id, &value)),
+            Action::Network { id, value } => set(self.network.options.set(&id, &value)),
+            Action::Deliver { .. }
+            | Action::Fire { .. }
+            | Action::Request { .. }
+            | Action::Flush { .. }
+            | Action::Befall => {}
+        }
+        None
+    }
+
+    fn spawn(&mut self, name: &str, contact: Option<NodeId>, cluster: &[NodeId]) -> Option<NodeId> {
+        let node = Arc::make_mut(&mut self.roster).add(name).ok()?;
+        self.machines.push(Arc::new(Machine::new(&self.rules, cluster.into(), contact)));
+        Some(node)
+    }
+
+    fn restart(&mut self, node: NodeId, contact: Option<NodeId>) -> Option<NodeId> {
+        let machine = self.machine_mut(node);
+        machine.status = Status::Running;
+        machine.contact = contact;
+        if let Some(sound) = machine.sound.take() {
+            machine.replace_disk(sound);
+        }
+        Some(node)
+    }
+
+    /// What a crash takes from the disk beside what was not safe yet.
+    fn lose(&mut self, node: NodeId, cause: CrashCause) {
+        let machine = self.machine_mut(node);
+        match cause {
+            CrashCause::LosingWrites(writes) => machine.lose(writes),
+            CrashCause::LosingFlushes(flushes) => {
+                let writes = machine.journal.writes_of(flushes).unwrap_or(0);
+                machine.lose(writes);
+            }
+            CrashCause::Tearing => machine.tear(),
+            CrashCause::Ordered | CrashCause::WorkerFailed => {}
+        }
+    }
+
+    /// The next of the faults at random; [`Action::Befall`] where there is nobody whom it could hit.
+    pub(super) fn befall(&mut self) -> Action<P> {
+        let Some(mut storm) = self.storm.take() else { return Action::Befall };
+        storm.number = self.network.number();
+        let what = storm.next(self, self.now_ms);
+        self.storm = Some(storm);
+        what.filter(|what| self.check(what).is_ok()).unwrap_or(Action::Befall)
+    }
+
+    pub(super) fn stop(&mut self, node: NodeId, status: Status) {
+        let moment = self.moment();
+        let machine = self.machine_mut(node);
+        machine.status = status;
+        machine.state = None;
+        machine.crash_after = None;
+        let flushes: VecDeque<Flush<P>> = std::mem::take(&mut machine.flushes);
+        flushes.iter().for_each(|flush| _ = self.flushes.remove(&(flush.due_ms, flush.number)));
+        let machine = self.machine_mut(node);
+        for alarm in std::mem::take(&mut machine.alarms).into_values() {
+            self.alarms.remove(&(alarm.due_ms, alarm.number));
+        }
+        self.network.resume(node, moment.now_ms);
+        self.network.close_all(moment, node, &mut self.dice);
+    }
+
+    fn resume(&mut self, node: NodeId) {
+        let now_ms = self.now_ms;
+        let machine = self.machine_mut(node);
+        machine.status = Status::Running;
+        let mut overdue = Vec::new();
+        for (timer, alarm) in machine.alarms.iter_mut().filter(|(_, alarm)| alarm.runs()) {
+            alarm.due_ms = alarm.due_ms.max(now_ms);
+            overdue.push(((alarm.due_ms, alarm.number), (node, timer.clone())));
+        }
+        let mut unsafe_yet = Vec::new();
+        for flush in &mut machine.flushes {
+            flush.due_ms = flush.due_ms.max(now_ms);
+            unsafe_yet.push(((flush.due_ms, flush.number), node));
+        }
+        self.flushes.extend(unsafe_yet);
+        self.alarms.extend(overdue);
+        self.network.resume(node, now_ms);
+    }
+
+    pub(super) fn partition(&mut self, groups: &[Vec<NodeId>]) {
+        let group_of = |node: NodeId| groups.iter().position(|group| group.contains(&node));
+        let group_by_node: Vec<(NodeId, Option<usize>)> = self.roster.ids().map(|id| (id, group_of(id))).collect();
+        for &(from, from_group) in &group_by_node {
+            for &(to, to_group) in group_by_node.iter().filter(|(to, _)| *to != from) {
+                if from_group.is_some() && from_group == to_group {
+                    self.network.heal(from, to);
+                } else {
+                    self.network.cut(from, to);
+                }
+            }
+        }
+    }
+}
+
+/// What was checked before can be set.
+pub(super) fn set(done: Result<(), ParamError>) {
+    if let Err(error) = done {
+        panic!("the action was checked: {error}");
+    }
+}

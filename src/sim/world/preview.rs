@@ -1,0 +1,53 @@
+//! What an action would hand to a node, without taking it. A worker can be sent its input ahead of time this way.
+
+use super::{Action, Machine, World, event_of};
+use crate::model::Model;
+use crate::node::{Context, Event, NodeId, Roster};
+use std::sync::Arc;
+
+impl<P: Model> World<P> {
+    /// The event that an action would bring to a node at a time, if it brings one. Nothing changes.
+    pub fn preview(&self, at_ms: u64, action: &Action<P>) -> Option<(NodeId, Event<P>)> {
+        match action {
+            Action::Deliver { envelope } => {
+                let envelope = self.network.envelope(*envelope)?;
+                let arrival = self.network.arrival(envelope, self.is_running(envelope.to));
+                Some((envelope.to, event_of(arrival)?))
+            }
+            Action::Fire { node, timer } if !self.is_too_early(*node, timer, at_ms.max(self.now_ms)) => {
+                Some((*node, Event::Timer(timer.clone())))
+            }
+            Action::Request { node, request } if self.is_running(*node) => {
+                Some((*node, Event::Request(request.clone())))
+            }
+            _ => None,
+        }
+    }
+
+    /// What [`Action::Befall`] would come to at a time; `None` where it hits nobody. Nothing changes.
+    pub fn preview_fault(&self, at_ms: u64) -> Option<Action<P>> {
+        let drawn = self.storm.clone()?.next(self, at_ms.max(self.now_ms))?;
+        self.check(&drawn).is_ok().then_some(drawn)
+    }
+
+    /// The disk of the node that an action would start, and what surrounds it then. Nothing changes.
+    pub fn preview_start(&self, action: &Action<P>) -> Option<(Context<P>, P::Durable)> {
+        self.check(action).ok()?;
+        let (node, contact) = match action {
+            Action::Spawn { name, contact, cluster } => {
+                let mut roster = Roster::clone(&self.roster);
+                let node = roster.add(name).ok()?;
+                let machine = Machine::new(&self.rules, cluster.as_slice().into(), *contact);
+                return Some((self.context_on(&machine, node, &Arc::new(roster)), machine.disk));
+            }
+            Action::Restart { node } => (*node, None),
+            Action::Start { node, contact, .. } => (*node, *contact),
+            _ => return None,
+        };
+        let machine = self.machine(node)?;
+        let disk = machine.sound.as_ref().unwrap_or(&machine.disk).clone();
+        let mut ctx = self.context(node)?;
+        ctx.contact = contact;
+        Some((ctx, disk))
+    }
+}
