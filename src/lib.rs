@@ -1,30 +1,16 @@
-//! The Consensus Lab: a cluster of nodes that runs for real, and every moment of it kept to be looked at again.
+//! The Consensus Lab runs consensus protocols in a deterministic simulator and keeps every frame for replay.
 //!
-//! ```text
-//!       person / script / seed
-//!             │ choice
-//!             ▼
-//!       schedule ──action──▶ world.begin ──event──▶  NODE STEP  ──effects──▶ world.finish ──step──▶ timeline
-//!             ▲                 ▲   │               (protocol)                │   │                   │
-//!             │                 │   └ takes a message, a timer                 │   └ timers, disks     ▼
-//!             │              network ◀──────────── messages ───────────────────┘                  lab::frame
-//!             └────────────────────────────── next round ◀─────────── the page draws tables ◀────────┘
-//! ```
+//! This crate re-exports the workspace's members and registers the built-in protocols.
 //!
-//! One loop, one direction. A node never calls anybody: it returns effects. The network never calls a node: it is
-//! asked. The rooms, in the order of the data's way:
-//!
-//! - [`node`]: the contract; all that a protocol and the lab know of each other
-//! - [`protocol`]: one folder a protocol; [`view`]: how a protocol shows itself
-//! - [`collections`]: maps and sets in the order of their keys, which all rooms use
-//! - [`network`], [`world`], [`schedule`], [`timeline`]: what happens, when, and the record of it
-//! - [`scenario`]: the script, its run and its measured verdict
-//! - `check` (the feature `search`): the shortest schedule that breaks a property, or that there is none
-//! - [`history`]: whether one order explains what clients were answered
-//! - `trace` (a feature): runs that others have recorded, as tables
-//! - [`lab`]: the whole without type parameters
-//!
-//! As WebAssembly, [`scenario::complete`] and the warnings of [`scenario::diagnose`] need the feature `editor`.
+//! - [`node`], [`view`]: the two traits that a protocol implements; [`collections`]: deterministic maps and sets
+//! - [`Registry`]: the protocols that scripts can name; [`protocol`]: the built-in ones
+//! - [`network`], [`world`], [`schedule`], [`timeline`]: the simulator and its record
+//! - [`scenario`]: scripts, their runs and their verdicts
+//! - [`check`]: searches for the shortest counterexample
+//! - [`history`]: the linearizability checker
+//! - [`trace`]: runs that other tools recorded
+//! - [`lab`]: a run as one object, for a page or a terminal
+//! - [`model`], [`erased`], [`info`]: how the engine is compiled once for all protocols
 //!
 //! ```
 //! use consensus_lab::lab::{Limits, open};

@@ -16,6 +16,7 @@ mod over_sockets;
 mod papers;
 mod raft_cold_start;
 mod random;
+mod registry;
 mod same_everywhere;
 mod scenarios;
 mod script;

@@ -1,0 +1,32 @@
+// Cargo rebuilds a crate only when something that it depends on changes, so these rules keep the edit loop short.
+
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { test } from 'node:test';
+import { workspace } from '../../xtask/build/cargo.mjs';
+
+const packages = new Map((await workspace()).packages.map((one) => [one.name, one]));
+const protocols = [...packages.values()]
+  .filter((one) => path.basename(path.join(one.manifest_path, '../..')) === 'protocol')
+  .map((one) => one.name);
+
+/** The members that a crate's library needs, directly or not. */
+function needs(name) {
+  const direct = packages.get(name).dependencies.filter((one) => one.kind === null && packages.has(one.name));
+  return direct.flatMap((one) => [one.name, ...needs(one.name)]);
+}
+
+test('the engine, the command line and the bindings depend on no protocol', () => {
+  assert.equal(protocols.length, 4);
+  for (const name of ['engine', 'cli', 'wasm']) {
+    const found = needs(`consensus-lab-${name}`).filter((one) => protocols.includes(one));
+    assert.deepEqual(found, [], name);
+  }
+});
+
+test('a protocol depends on the API and the history checker only', () => {
+  for (const name of protocols) {
+    const found = needs(name).filter((one) => !['consensus-lab-api', 'consensus-lab-history'].includes(one));
+    assert.deepEqual(found, [], name);
+  }
+});
