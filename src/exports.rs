@@ -23,7 +23,7 @@ pub mod wasm_editor {
 pub mod wasm {
     use consensus_lab_wasm::support::*;
 
-    consensus_lab_wasm::export_core!(crate::protocol::registry(), open);
+    consensus_lab_wasm::export_core!(crate::protocol::registry(), open, cfg!(feature = "runs"));
 
     #[cfg(feature = "runs")]
     fn open(

@@ -21,6 +21,7 @@
 //! assert_eq!(lab.status().outcome.words, "✅ holds");
 //! ```
 
+#![forbid(unsafe_code)]
 #![cfg_attr(not(target_arch = "wasm32"), deny(missing_docs))]
 
 pub mod lab;

@@ -44,7 +44,7 @@ macro_rules! export_wasm {
 
             use super::__consensus_lab_registry as registry;
 
-            $crate::export_core!(&registry(), lab::open_script);
+            $crate::export_core!(&registry(), lab::open_script, true);
             $crate::export_node!(&registry());
             $crate::export_checker!(&registry());
             $crate::export_editor!(&registry());

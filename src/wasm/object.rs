@@ -96,3 +96,8 @@ pub fn protocols_of(registry: &crate::Registry) -> Result<js_sys::Array, JsValue
     });
     entries.collect()
 }
+
+/// What the module for traces throws when it is given a script.
+pub fn only_traces() -> JsValue {
+    diagnostic(&Diagnostic::plain("This module reads traces, not scripts."))
+}

@@ -1,13 +1,14 @@
-//! The wall between the page and the core.
+//! A run, for the page.
 //!
-//! What comes in: words, numbers and bytes. What goes out: the shapes of `www/engine/messages.js`. Bad input throws an
-//! object with the fields of `Diagnostic`; nothing is changed then. An `Error` is thrown by a core that is broken.
+//! Bad input throws an object with the fields of `Diagnostic` and changes nothing. A thrown `Error` means that the core
+//! has panicked or is out of memory.
 
-/// Exports `Core` and the functions that need no run. `$open` has the signature of `lab::open_with`.
+/// Exports `Core` and the functions that need no run. `$open` has the signature of `lab::open_with`. Unless
+/// `$reads_scripts` is true, the scenario language is not linked.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! export_core {
-    ($registry:expr, $open:expr) => {
+    ($registry:expr, $open:expr, $reads_scripts:expr) => {
         /// A run: made from a script. Between two looks at the clock it does a slice.
         #[wasm_bindgen(js_name = Core, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub struct Core {
@@ -26,12 +27,19 @@ macro_rules! export_core {
         /// Every rule and parameter with which a script starts, for a link or a saved run to record.
         #[wasm_bindgen(js_name = settingsOf, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn settings_of(script: &str) -> Result<String, JsValue> {
+            if const { !$reads_scripts } {
+                return Err(only_traces());
+            }
             lab::stored::settings_with($registry, &composed(script)).map_err(|error| diagnostic(&error))
         }
 
-        /// Prepares the script of a link or a saved run for this version: `{script, warnings}`. Format 1 has no `settings`.
+        /// Prepares the script of a link or a saved run for this version: `{script, warnings}`. Format 1 has no
+        /// `settings`.
         #[wasm_bindgen(js_name = restoreScript, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn restore_script(script: &str, settings: Option<String>) -> Result<JsValue, JsValue> {
+            if const { !$reads_scripts } {
+                return Err(only_traces());
+            }
             shown(
                 &lab::stored::restore_script_with($registry, &composed(script), settings.as_deref())
                     .map_err(|error| diagnostic(&error))?,
@@ -52,8 +60,8 @@ macro_rules! export_core {
 
         #[wasm_bindgen(js_class = Core, wasm_bindgen = $crate::support::wasm_bindgen)]
         impl Core {
-            /// Opens a run. An empty script is the first protocol's own. `seed` counts if the script has none; without either
-            /// one is drawn. `is_remote`: the nodes live elsewhere.
+            /// Opens a run. An empty script is the first protocol's own. `seed` counts if the script has none;
+            /// without either one is drawn. `is_remote`: the nodes live elsewhere.
             #[wasm_bindgen(constructor)]
             pub fn new(script: &str, seed: Option<String>, is_remote: bool) -> Result<Core, JsValue> {
                 tell_of_panics();

@@ -17,7 +17,7 @@ const PACKAGE = installPackage(FOLDER);
 test('publint, npm and cargo warn of nothing', async () => {
   assert.deepEqual((await publint({ pkgDir: PACKAGE, pack: false })).messages, []);
   const npm = succeed('npm publish --dry-run --ignore-scripts', path.join(ROOT, 'pkg'));
-  const cargo = succeed('cargo publish --dry-run --allow-dirty', ROOT);
+  const cargo = succeed('cargo publish --workspace --dry-run --allow-dirty', ROOT);
   const warnings = `${npm.words}${cargo.words}`.match(/^(npm warn|warning).*/gm) ?? [];
   assert.deepEqual(
     warnings.filter((line) => !/dry.run/.test(line)),

@@ -3,6 +3,7 @@
 //!
 //! A trace has no clock, so each state lasts one second of playback.
 
+use std::sync::{Mutex, PoisonError};
 use std::task::Poll;
 
 use super::trace_search::TraceQuery;
@@ -67,11 +68,20 @@ enum Task {
     Done(Found),
 }
 
+/// The public shapes hold `&'static str`, so a trace's column names and message kinds must outlive it. Each distinct
+/// name is allocated once per process, however many traces are opened.
+fn intern(name: &str) -> &'static str {
+    static NAMES: Mutex<Vec<&'static str>> = Mutex::new(Vec::new());
+    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let index = names.binary_search(&name).unwrap_or_else(|index| {
+        names.insert(index, name.to_owned().leak());
+        index
+    });
+    names[index]
+}
+
 impl TraceLab {
     fn new(trace: Trace, text: &str) -> Self {
-        // The page's shapes have names that live as long as the program, as those of protocols do. A trace has at most
-        // some hundred short ones.
-        let word = |text: &str| -> &'static str { Box::leak(text.to_owned().into_boxed_str()) };
         let mut columns: Vec<ColumnCard> = Vec::new();
         for TraceColumn { title, help } in &trace.columns {
             let mut id = title.to_lowercase().replace(' ', "_");
@@ -79,13 +89,13 @@ impl TraceLab {
             while columns.iter().any(|column| column.id == id) {
                 id.push('_');
             }
-            let (id, title, help) = (word(&id), word(title), word(help));
+            let (id, title, help) = (intern(&id), intern(title), intern(help));
             columns.push(ColumnCard { id, title, help, is_durable: false, is_detail: false });
         }
         let mut kinds: Vec<&'static str> = Vec::new();
         for envelope in &trace.envelopes {
             if kinds.len() < KINDS_MAX && !kinds.contains(&&*envelope.kind) {
-                kinds.push(word(&envelope.kind));
+                kinds.push(intern(&envelope.kind));
             }
         }
         let is_key = |at: &usize| !trace.changed(*at).is_empty() || !trace.moments[*at].mark.is_empty();
@@ -479,6 +489,12 @@ mod tests {
 
     fn etcd() -> Box<dyn Lab> {
         opened(include_str!("../../../tests/traces/raft-election.ndjson"))
+    }
+
+    #[test]
+    fn opening_a_trace_again_allocates_no_new_names() {
+        let id = || opened(include_str!("../../../tests/traces/token-lock.itf.json")).setup().columns[0].id;
+        assert!(std::ptr::eq(id(), id()));
     }
 
     #[test]
