@@ -1,7 +1,7 @@
 //! The command line: runs scenarios, searches for counterexamples and renders figures.
 //!
 //! Each subcommand is a module with a clap `Args` struct and an `execute` method. No command names a protocol: they
-//! reach protocols only through the [`Context`].
+//! reach protocols only through the `Context`.
 
 mod args;
 mod context;

@@ -57,7 +57,7 @@ async function clippy() {
 
 /** @returns {Promise<Count>} */
 async function rustdoc() {
-  const args = ['doc', '--no-deps', '--features', 'cli', '--lib'];
+  const args = ['doc', '--no-deps', '--features', 'cli', '--lib', '--package', 'consensus-lab*'];
   return countExit(await run('cargo', args, { env: { RUSTDOCFLAGS: '-D warnings' } }));
 }
 

@@ -30,7 +30,7 @@ const MARKS: [&str; 2] = ["setting", "always"];
 ///   rule of the verdict.
 ///
 /// # Errors
-/// As [`read`] and [`measure`](super::measure).
+/// As [`read_with`] and [`measure`](super::measure).
 pub fn sift_with(registry: &Registry, script: &str, seed: u64) -> Result<Vec<Diagnostic>, Diagnostic> {
     let scenario = read_with(registry, script, None)?;
     let (seed, settings) = (scenario.seed.unwrap_or(seed), settings(script));

@@ -73,7 +73,7 @@ pub trait Knowers {
 /// Begins to find out who knows what at the moment that is asked about.
 ///
 /// # Errors
-/// As [`Hunt::new`](super::Hunt::new), too many nodes, and a fact that is not about what nodes show.
+/// As [`Hunt::new`](super::Hunt::with), too many nodes, and a fact that is not about what nodes show.
 pub fn knowers_with(registry: &Registry, asked: &Asked) -> Result<Box<dyn Knowers>, Diagnostic> {
     let (start, _) = asked.starts(registry)?;
     let inquiry = &start.inquiry;

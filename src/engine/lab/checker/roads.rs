@@ -63,7 +63,7 @@ impl Roads {
     /// Lists the roads.
     ///
     /// # Errors
-    /// As [`Hunt::new`](super::Hunt::new), and a frame at which too much can happen.
+    /// As [`Hunt::new`](super::Hunt::with), and a frame at which too much can happen.
     pub fn with(registry: &Registry, asked: &Asked) -> Result<Self, Diagnostic> {
         let (mut start, _) = asked.starts(registry)?;
         // A road that fails counts, whatever rule is at fault.

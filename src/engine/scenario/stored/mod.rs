@@ -41,7 +41,7 @@ pub fn settings_with(registry: &Registry, script: &str) -> Result<String, Diagno
     Ok(Settings::of(&read_with(registry, script, None)?)?.to_string())
 }
 
-/// Prepares the script of a link or a saved run. `settings` is what [`settings_of`] returned when it was stored, or
+/// Prepares the script of a link or a saved run. `settings` is what [`settings_with`] returned when it was stored, or
 /// `None` for format 1, which implies the defaults of release 0.1.0. See also [`DEEDS`].
 ///
 /// A rule that the settings do not list is newer than they are, and is switched off. An `expect` or `verdict` line

@@ -1,7 +1,7 @@
 //! The winner of the latest term is accepted, whoever voted for it.
 
-use crate::node::RuleCard;
 use crate::message::Leader;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,7 +1,7 @@
 //! A node without a leader asks for one.
 
-use crate::node::RuleCard;
 use crate::message::Leader;
+use crate::node::RuleCard;
 
 use super::Rules;
 
@@ -23,8 +23,8 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use consensus_lab_testing::bench::on_and_off;
     use crate::tests::samples::leader;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn who_has_no_leader_asks() {

@@ -1,7 +1,7 @@
 //! The leader asks those from whom it has heard nothing.
 
-use crate::node::{NodeId, RuleCard};
 use crate::message::Term;
+use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
 

@@ -1,7 +1,7 @@
 //! Who sees that it is behind fetches what it lacks.
 
-use crate::node::RuleCard;
 use crate::ledger::block::Height;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,8 +1,8 @@
 //! A block is checked before a node votes for it.
 
-use crate::node::RuleCard;
 use crate::ledger::block::{Block, BlockError};
 use crate::ledger::chain::Chain;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,8 +1,8 @@
 //! Votes of what is over make room for newer ones.
 
-use crate::node::RuleCard;
 use crate::ledger::block::Height;
 use crate::message::StateId;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,8 +1,8 @@
 //! The pool is kept on disk.
 
-use crate::node::RuleCard;
 use crate::ledger::disk::Durable;
 use crate::ledger::transaction::Transaction;
+use crate::node::RuleCard;
 
 use super::Rules;
 

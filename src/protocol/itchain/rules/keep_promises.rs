@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::node::RuleCard;
 use crate::ledger::disk::{Ballot, Durable, Promise};
+use crate::node::RuleCard;
 
 use super::Rules;
 

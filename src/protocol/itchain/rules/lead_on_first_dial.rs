@@ -1,7 +1,7 @@
 //! The first node leads once it is dialled.
 
-use crate::node::RuleCard;
 use crate::message::Leader;
+use crate::node::RuleCard;
 
 use super::Rules;
 
@@ -28,8 +28,8 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use consensus_lab_testing::bench::on_and_off;
     use crate::tests::samples::leader;
+    use consensus_lab_testing::bench::on_and_off;
 
     #[test]
     fn a_first_node_leads_at_its_start_or_when_it_is_dialled() {

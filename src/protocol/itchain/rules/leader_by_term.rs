@@ -1,7 +1,7 @@
 //! The leader of the later term counts, whoever's table is larger.
 
-use crate::node::{Roster, RuleCard};
 use crate::message::Leader;
+use crate::node::{Roster, RuleCard};
 
 use super::Rules;
 
@@ -36,8 +36,8 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use consensus_lab_testing::bench::roster;
     use crate::tests::samples::leader;
+    use consensus_lab_testing::bench::roster;
 
     #[test]
     fn a_later_term_wins_and_then_the_smaller_name() {

@@ -1,7 +1,7 @@
 //! What comes early is looked at when its time comes.
 
-use crate::node::RuleCard;
 use crate::message::Term;
+use crate::node::RuleCard;
 
 use super::Rules;
 

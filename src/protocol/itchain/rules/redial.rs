@@ -1,8 +1,8 @@
 //! Who does not answer is dialled again.
 
 use crate::collections::SortedSet;
-use crate::node::{Delay, NodeId, RuleCard};
 use crate::ledger::disk::Durable;
+use crate::node::{Delay, NodeId, RuleCard};
 use crate::params::Params;
 
 use super::Rules;

@@ -1,7 +1,7 @@
 //! A block's seal covers its height and its creator.
 
-use crate::node::RuleCard;
 use crate::ledger::block::Cover;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,8 +1,8 @@
 //! Blocks agreed on meanwhile wait for those before them.
 
-use crate::node::RuleCard;
 use crate::ledger::block::Height;
 use crate::message::Propose;
+use crate::node::RuleCard;
 use crate::state::{Round, STAGED_MAX};
 
 use super::Rules;

@@ -1,8 +1,8 @@
 //! Each election has a term, and a vote counts in its own.
 
-use crate::node::{NodeId, RuleCard};
 use crate::ledger::seal::Seal;
 use crate::message::{StateId, Term};
+use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
 

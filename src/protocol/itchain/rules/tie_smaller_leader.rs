@@ -1,7 +1,7 @@
 //! Between tables of one size the leader with the smaller id counts.
 
-use crate::node::{Roster, RuleCard};
 use crate::message::Leader;
+use crate::node::{Roster, RuleCard};
 
 use super::Rules;
 
@@ -23,8 +23,8 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use consensus_lab_testing::bench::roster;
     use crate::tests::samples::leader;
+    use consensus_lab_testing::bench::roster;
 
     #[test]
     fn the_smaller_id_wins_a_tie() {

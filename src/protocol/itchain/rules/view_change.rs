@@ -1,8 +1,8 @@
 //! Who waits in vain votes for the next in line.
 
-use crate::node::{Delay, RuleCard};
 use crate::ledger::block::Block;
 use crate::message::{Lock, StateId, Term};
+use crate::node::{Delay, RuleCard};
 use crate::params::Params;
 use crate::state::Round;
 

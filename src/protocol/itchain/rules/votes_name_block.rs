@@ -1,7 +1,7 @@
 //! A vote counts for the block that it names.
 
-use crate::node::RuleCard;
 use crate::ledger::seal::Seal;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,7 +1,7 @@
 //! A request that timed out is forgotten.
 
-use crate::node::RuleCard;
 use crate::error::StreamError;
+use crate::node::RuleCard;
 
 use super::Rules;
 

@@ -1,7 +1,7 @@
 //! The first error of a socket is the one that is kept.
 
-use crate::node::RuleCard;
 use crate::error::SocketError;
+use crate::node::RuleCard;
 
 use super::Rules;
 

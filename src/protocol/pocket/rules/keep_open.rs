@@ -1,7 +1,7 @@
 //! A bad chunk is skipped and the socket stays open.
 
-use crate::node::RuleCard;
 use crate::error::{Class, SocketError};
+use crate::node::RuleCard;
 
 use super::Rules;
 

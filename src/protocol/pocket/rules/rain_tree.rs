@@ -1,7 +1,7 @@
 //! A broadcast goes down a tree.
 
-use crate::node::{NodeId, RuleCard};
 use crate::broadcast::raintree::{levels, places};
+use crate::node::{NodeId, RuleCard};
 
 use super::Rules;
 
