@@ -30,6 +30,7 @@ impl Interrupt {
 // WASI has no signals, so the host catches them.
 #[cfg(target_arch = "wasm32")]
 #[link(wasm_import_module = "consensus_lab")]
+#[expect(unsafe_code, reason = "importing a function needs the keyword; both are safe to call")]
 unsafe extern "C" {
     safe fn catch_interrupt();
     safe fn is_interrupted() -> i32;
