@@ -3,11 +3,13 @@
 //! What crosses is bytes. To the node: one batch of calls. Back: a fingerprint of what each step came to. The state
 //! itself crosses only to load a node, never back.
 
+use std::hash::{Hash, Hasher};
+
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::model::Model;
-use crate::node::{Context, Effects, Event, Protocol, fingerprint_of, start, step};
+use crate::node::{Context, Effects, Event, Fingerprint, Protocol, start, step};
 
 /// The longest batch of calls that a host reads, in bytes.
 pub const BATCH_BYTES_MAX: usize = 16 << 20;
@@ -52,7 +54,10 @@ pub enum RemoteError {
 impl Reply {
     /// The reply to a step that gave this.
     pub fn new<P: Model>(state: &P::State, effects: &Effects<P>) -> Self {
-        Self(fingerprint_of(&(state, effects)))
+        // Erased values hash through `dyn Hasher`. Doing the same here keeps a second copy out of the wasm module.
+        let mut fingerprint = Fingerprint::default();
+        (state, effects).hash(&mut (&mut fingerprint as &mut dyn Hasher));
+        Self(fingerprint.finish())
     }
 }
 

@@ -111,7 +111,7 @@ impl Value {
 
 impl PartialEq for Value {
     fn eq(&self, other: &Self) -> bool {
-        self.0.equals(&*other.0)
+        Rc::ptr_eq(&self.0, &other.0) || self.0.equals(&*other.0)
     }
 }
 
@@ -131,7 +131,7 @@ impl Deref for Timer {
 
 impl Ord for Timer {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.protocol().compare_timers(self, other)
+        if Rc::ptr_eq(&self.0.0, &other.0.0) { Ordering::Equal } else { self.protocol().compare_timers(self, other) }
     }
 }
 

@@ -13,13 +13,11 @@ impl<P: Model> World<P> {
         if let (Some(node), Some((state, effects))) = (step.node, outcome) {
             step.key_fields.1 = Some(P::key_fields(&state));
             self.machine_mut(node).state = Some(state);
-            let (mut writes, mut others) = (Vec::new(), Vec::new());
-            for effect in effects {
-                match effect {
-                    Effect::Save(write) => writes.push(write),
-                    other => others.push(other),
-                }
-            }
+            // Collecting the whole iterator reuses the effects' allocation.
+            let mut others: Vec<_> = effects.into_iter().collect();
+            let saves = others.extract_if(.., |effect| matches!(effect, Effect::Save(_)));
+            let writes: Vec<_> =
+                saves.filter_map(|effect| if let Effect::Save(write) = effect { Some(write) } else { None }).collect();
             if !writes.is_empty() {
                 self.save(node, writes);
             }
