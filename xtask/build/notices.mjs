@@ -15,6 +15,7 @@ import { Stop, must } from '../shell.mjs';
  * @property {string | null} license  an SPDX expression
  * @property {string | null} license_file
  * @property {string | null} repository
+ * @property {string | null} source  null for a member of this workspace
  * @property {string} manifest_path
  * @property {{kind: string[]}[]} targets
  *
@@ -48,8 +49,8 @@ export async function thirdPartyNotices() {
 }
 
 /**
- * The crates that the root links, directly or not. Development and build dependencies and procedural macros run on
- * the build machine only.
+ * The other projects' crates that the root links, directly or not. Development and build dependencies and
+ * procedural macros run on the build machine only.
  * @param {Metadata} metadata
  * @returns {Crate[]}
  */
@@ -63,7 +64,7 @@ export function linkedCrates({ packages, resolve }) {
       if (isLibrary(pkg) && kinds.some(({ kind }) => kind === null)) linked.add(pkg);
     }
   }
-  return libraries.filter(({ id }) => id !== resolve.root && linked.has(id));
+  return libraries.filter(({ id, source }) => id !== resolve.root && source !== null && linked.has(id));
 }
 
 /**

@@ -48,7 +48,8 @@ async function clippy() {
   // The test runner has a few lines and more dependencies than all else.
   const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', '--features', 'cli'];
   // This run sees the bindings, and no tests: library code says with `expect` why a value must be there.
-  const wasm = ['--target', WASM_TARGET, '--lib', '--no-default-features', '--features', 'protocols'];
+  // It has the default features, with which wasm-pack builds.
+  const wasm = ['--target', WASM_TARGET, '--lib'];
   return sum([
     countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings'])),
     countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings', '-Dclippy::unwrap_used'])),

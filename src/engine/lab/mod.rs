@@ -24,7 +24,6 @@ mod shapes;
 pub mod slice;
 mod standing;
 pub mod stored;
-#[cfg(not(all(target_arch = "wasm32", target_os = "unknown")))]
 pub mod swarm;
 mod task;
 mod trace_lab;
