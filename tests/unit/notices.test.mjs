@@ -5,29 +5,25 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, test } from 'node:test';
-import { formatNotices, linkedCrates } from '../../xtask/build/notices.mjs';
+import { formatNotices, thirdPartyNotices } from '../../xtask/build/notices.mjs';
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'consensus-lab-notices-'));
 after(() => rmSync(scratch, { recursive: true }));
 
-function crate(name, files = {}, kind = 'lib') {
+function crate(name, files = {}) {
   mkdirSync(path.join(scratch, name));
   for (const [file, text] of Object.entries(files)) writeFileSync(path.join(scratch, name, file), text);
   const manifest = path.join(scratch, name, 'Cargo.toml');
-  return { id: name, name, version: '1.0.0', license: 'MIT', manifest_path: manifest, targets: [{ kind: [kind] }] };
+  return { id: name, name, version: '1.0.0', license: 'MIT', manifest_path: manifest };
 }
 
-test('linked crates are listed; those that only run on the build machine are not', () => {
-  const dep = (pkg, kind = null) => ({ pkg, dep_kinds: [{ kind }] });
-  const libraries = ['root', 'direct', 'indirect', 'tester', 'builder', 'parser'].map((name) => crate(name));
-  const nodes = [
-    { id: 'root', deps: [dep('direct'), dep('tester', 'dev'), dep('builder', 'build'), dep('derive')] },
-    { id: 'direct', deps: [dep('indirect')] },
-    { id: 'derive', deps: [dep('parser')] },
-  ];
-  const packages = [...libraries, crate('derive', {}, 'proc-macro')];
-  const names = linkedCrates({ packages, resolve: { root: 'root', nodes } }).map(({ name }) => name);
-  assert.deepEqual(names, ['direct', 'indirect']);
+test('linked crates are listed; those that only run on the build machine are not', async () => {
+  const notices = await thirdPartyNotices();
+  const isListed = (name) => new RegExp(`^${name} \\d`, 'm').test(notices);
+  // Direct, indirect, for WASI only and for the browser only.
+  for (const name of ['serde', 'curve25519-dalek', 'clap', 'wasm-bindgen']) assert.ok(isListed(name), name);
+  for (const name of ['proptest', 'ts-rs', 'serde_derive', 'syn', 'consensus-lab-api'])
+    assert.ok(!isListed(name), name);
 });
 
 test('each distinct licence text is quoted once, under every crate that ships it', () => {

@@ -17,10 +17,6 @@ import { Stop, must } from '../shell.mjs';
  * @property {string | null} repository
  * @property {string | null} source  null for a member of this workspace
  * @property {string} manifest_path
- * @property {{kind: string[]}[]} targets
- *
- * @typedef {{id: string, deps: {pkg: string, dep_kinds: {kind: string | null}[]}[]}} GraphNode
- * @typedef {{packages: Crate[], resolve: {root: string, nodes: GraphNode[]}}} Metadata
  */
 
 const LICENCE_FILE = /^(licen[cs]e|copying|copyright|notice|unlicense)/i;
@@ -39,32 +35,17 @@ are in page/ and fonts/.
 
 /** The notices for all modules: those for the browser and the command-line program. */
 export async function thirdPartyNotices() {
-  const crates = [];
-  for (const target of [WASM_TARGET, WASI_TARGET]) {
-    const args = ['metadata', '--quiet', '--format-version', '1', '--all-features', '--filter-platform', target];
-    const { output } = await must('Asking cargo for the dependencies', 'cargo', args, { mode: 'quiet' });
-    crates.push(...linkedCrates(JSON.parse(output)));
-  }
-  return formatNotices([...new Map(crates.map((crate) => [crate.id, crate])).values()]);
-}
-
-/**
- * The other projects' crates that the root links, directly or not. Development and build dependencies and
- * procedural macros run on the build machine only.
- * @param {Metadata} metadata
- * @returns {Crate[]}
- */
-export function linkedCrates({ packages, resolve }) {
-  const libraries = packages.filter(({ targets }) => !targets.some(({ kind }) => kind.includes('proc-macro')));
-  const isLibrary = (/** @type {string} */ id) => libraries.some((crate) => crate.id === id);
-  const linked = new Set([resolve.root]);
-  // Iterating over a set also visits what is added meanwhile.
-  for (const id of linked) {
-    for (const { pkg, dep_kinds: kinds } of resolve.nodes.find((node) => node.id === id)?.deps ?? []) {
-      if (isLibrary(pkg) && kinds.some(({ kind }) => kind === null)) linked.add(pkg);
-    }
-  }
-  return libraries.filter(({ id, source }) => id !== resolve.root && source !== null && linked.has(id));
+  const targets = [WASM_TARGET, WASI_TARGET];
+  const ask = async (/** @type {string[]} */ ...args) =>
+    (await must('Asking cargo for the dependencies', 'cargo', [...args, '--quiet'], { mode: 'quiet' })).output;
+  // Only `cargo tree` knows what is linked: the graph of `cargo metadata` has the features that tests enable too.
+  const edges = ['--edges', 'normal,no-proc-macro', '--prefix', 'none'];
+  const tree = await ask('tree', '--all-features', ...edges, ...targets.map((one) => `--target=${one}`));
+  const linked = new Set(tree.match(/^\S+ v\S+/gm));
+  const platforms = targets.map((one) => `--filter-platform=${one}`);
+  /** @type {{packages: Crate[]}} */
+  const { packages } = JSON.parse(await ask('metadata', '--format-version=1', '--all-features', ...platforms));
+  return formatNotices(packages.filter(({ name, version, source }) => source && linked.has(`${name} v${version}`)));
 }
 
 /**
