@@ -189,6 +189,7 @@ macro_rules! value_functions {
             fn timer_title(timer: &Timer, roster: &Roster) -> String;
             fn takes_effect_once(request: &Request) -> bool;
             fn is_read(request: &Request) -> bool;
+            fn is_failed_comparison(request: &Request, why: &str) -> bool;
             fn key_of(request: &Request) -> Option<Arc<str>>;
             fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
             fn write_request(request: &Request, roster: &Roster) -> String;

@@ -1046,9 +1046,10 @@ export type ClientCall = {
    */
   answer: string;
   /**
-   * `"unheard"`: the node was down.
+   * `"open"`: no answer yet. `"refused"`: definitely not done. `"unknown"`: answered, but it may or may not take
+   * effect. `"unheard"`: the node was down.
    */
-  standing: 'open' | 'done' | 'refused' | 'unheard';
+  standing: 'open' | 'done' | 'refused' | 'unknown' | 'unheard';
   /**
    * Its place in the longest order that explains the answers, from 1 on.
    */

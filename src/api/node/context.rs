@@ -43,6 +43,9 @@ pub struct Context<P: Model> {
     pub is_disk_slow: bool,
     /// How often marked places take their rare branch.
     pub buggify: Buggify,
+    /// How often this node's disk has been wiped or has lost saved writes. Identifiers that must never repeat can
+    /// include it, where a real node would use a random boot id. It is not meant for detecting the loss.
+    pub disk_generation: u32,
 }
 
 impl<P: Protocol> Context<P> {
@@ -62,14 +65,15 @@ impl<P: Model> Context<P> {
         rules: P::Rules,
         params: P::Params,
     ) -> Self {
-        Self { me, roster, cluster, contact: None, rules, params, is_disk_slow: false, buggify: Buggify::default() }
+        let buggify = Buggify::default();
+        Self { me, roster, cluster, contact: None, rules, params, is_disk_slow: false, buggify, disk_generation: 0 }
     }
 
     /// The same node's context for another protocol, such as one that this protocol wraps.
     pub fn for_protocol<Q: Model>(&self, rules: Q::Rules, params: Q::Params) -> Context<Q> {
-        let Self { me, contact, is_disk_slow, buggify, .. } = *self;
+        let Self { me, contact, is_disk_slow, buggify, disk_generation, .. } = *self;
         let (roster, cluster) = (Arc::clone(&self.roster), Arc::clone(&self.cluster));
-        Context { me, roster, cluster, contact, rules, params, is_disk_slow, buggify }
+        Context { me, roster, cluster, contact, rules, params, is_disk_slow, buggify, disk_generation }
     }
 
     /// The same, configured with these nodes alone.

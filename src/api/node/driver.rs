@@ -72,6 +72,7 @@ impl<P: Protocol> Driver<P> {
                 rules: rules.clone(),
                 params: params.clone(),
                 is_disk_slow: false,
+                disk_generation: 0,
                 buggify: Buggify::default(),
             };
             let (state, effects) = start(&ctx, &disk);

@@ -1,5 +1,7 @@
 //! What a step asks for: sends, connections, timers, writes, answers and notes, in order.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 use super::{Connection, NodeId};
@@ -27,12 +29,77 @@ impl Delay {
 }
 
 /// What a client gets for a request.
+///
+/// An answer has one of three [kinds](Self::kind): the request was carried out, it definitely was not, or the node
+/// cannot tell. The last is a refusal too, made with [`Answer::unknown`], so code that only asks whether a request
+/// succeeded needs no third case.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Answer {
-    /// The request was carried out; the text says with what result.
+    /// The request was carried out; the text is its result.
     Done(String),
-    /// The request was not carried out; the text says why.
+    /// There is no result; the text says why. Unless it comes from [`Answer::unknown`], this promises that the request
+    /// has had no effect and never will.
     Refused(String),
+}
+
+/// What an [`Answer`] says about the effect of its request. These are Jepsen's `:ok`, `:fail` and `:info`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AnswerKind {
+    /// It took effect.
+    Done,
+    /// It has had no effect and never will. This says nothing about other attempts of the same client.
+    Failed,
+    /// It may have taken effect, may do so later, or may never.
+    Unknown,
+}
+
+/// Starts the text of a refusal that leaves the outcome open.
+const UNKNOWN: &str = "unknown: ";
+
+impl Answer {
+    /// The result that stands for no value, such as that of reading a key that was never written.
+    pub const EMPTY: &'static str = "nothing";
+
+    /// The node gives up on a request that may still take effect.
+    ///
+    /// ```
+    /// # use consensus_lab_api::node::{Answer, AnswerKind};
+    /// let answer = Answer::unknown("the leader stepped down");
+    /// assert_eq!((answer.kind(), answer.text()), (AnswerKind::Unknown, "the leader stepped down"));
+    /// assert_eq!(Answer::Refused("the store is full".into()).kind(), AnswerKind::Failed);
+    /// ```
+    pub fn unknown(why: &str) -> Self {
+        Self::Refused([UNKNOWN, why].concat())
+    }
+
+    /// Whether the request took effect.
+    pub fn kind(&self) -> AnswerKind {
+        match self {
+            Self::Done(_) => AnswerKind::Done,
+            Self::Refused(why) if why.starts_with(UNKNOWN) => AnswerKind::Unknown,
+            Self::Refused(_) => AnswerKind::Failed,
+        }
+    }
+
+    /// The result, or the reason why there is none.
+    pub fn text(&self) -> &str {
+        match self {
+            Self::Done(result) => result,
+            Self::Refused(why) => why.strip_prefix(UNKNOWN).unwrap_or(why),
+        }
+    }
+}
+
+/// The result, `refused: REASON` or `unknown: REASON`.
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self.kind() {
+            AnswerKind::Done => "",
+            AnswerKind::Failed => "refused: ",
+            AnswerKind::Unknown => UNKNOWN,
+        })?;
+        f.write_str(self.text())
+    }
 }
 
 /// One thing that a step asks for.
@@ -154,7 +221,8 @@ impl<P: Model> Effects<P> {
         self.reply(request, Answer::Done(result.into()));
     }
 
-    /// Refuses a request.
+    /// Refuses a request that has had no effect and never will. If that is not certain, [`reply`](Self::reply) with
+    /// [`Answer::unknown`].
     pub fn refuse(&mut self, request: P::Request, why: impl Into<String>) {
         self.reply(request, Answer::Refused(why.into()));
     }

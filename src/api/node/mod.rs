@@ -27,7 +27,7 @@ use crate::model::Model;
 pub use buggify::Buggify;
 pub use context::{Context, NAME_CHARS_MAX, NODES_MAX, Roster, RosterError};
 pub use driver::Driver;
-pub use effect::{Answer, Delay, Effect, Effects};
+pub use effect::{Answer, AnswerKind, Delay, Effect, Effects};
 pub use fingerprint::{Fingerprint, fingerprint_of};
 pub use id::{Connection, NodeId};
 pub use params::{

@@ -162,14 +162,17 @@ impl RuleBook for () {
 ///
 /// `rule_book! { presets: PRESETS; groups: GROUPS; mod vote_once; … }` gives the book named presets and groups too. One
 /// that names a rule which is not in the book does not compile.
+///
+/// A new field in `Switches` breaks code that names all of them. So a rule that is added after a release is written
+/// after the one that it follows, as `mod vote_once + new_rule;`. It has no field there; [`RuleBook::switch`] sets it.
 #[macro_export]
 macro_rules! rule_book {
-    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(mod $rule:ident;)+) => {
-        $(mod $rule;)+
+    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(mod $rule:ident $(+ $added:ident)*;)+) => {
+        $(mod $rule; $(mod $added;)*)+
 
         /// The rules as they stand. A handler cannot test a switch: it asks one of the deciding functions.
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-        pub struct Rules { $($rule: bool,)+ }
+        pub struct Rules { $($rule: bool, $($added: bool,)*)+ }
 
         /// The rules by their names, for Rust: `Rules::from(Switches { …: false, ..Switches::default() })`. `Default`
         /// has each rule as its card says.
@@ -186,12 +189,12 @@ macro_rules! rule_book {
 
         impl From<Switches> for Rules {
             fn from(on: Switches) -> Self {
-                Self { $($rule: on.$rule,)+ }
+                Self { $($rule: on.$rule, $($added: $added::CARD.default,)*)+ }
             }
         }
 
         impl Rules {
-            const CARDS: &[$crate::node::RuleCard] = &[$($rule::CARD,)+];
+            const CARDS: &[$crate::node::RuleCard] = &[$($rule::CARD, $($added::CARD,)*)+];
         }
 
         const _: () = assert!(Rules::CARDS.len() <= $crate::node::RULES_MAX, "each rule crosses to a worker as a bit");
@@ -214,7 +217,7 @@ macro_rules! rule_book {
 
         impl Default for Rules {
             fn default() -> Self {
-                Self { $($rule: $rule::CARD.default,)+ }
+                Switches::default().into()
             }
         }
 
@@ -232,11 +235,11 @@ macro_rules! rule_book {
             })?
 
             fn is_on(&self, index: usize) -> bool {
-                [$(self.$rule,)+].get(index).copied().unwrap_or(false)
+                [$(self.$rule, $(self.$added,)*)+].get(index).copied().unwrap_or(false)
             }
 
             fn switch(&mut self, index: usize, on: bool) {
-                if let Some(switch) = [$(&mut self.$rule,)+].into_iter().nth(index) {
+                if let Some(switch) = [$(&mut self.$rule, $(&mut self.$added,)*)+].into_iter().nth(index) {
                     *switch = on;
                 }
             }

@@ -647,8 +647,9 @@ pub struct ClientCall {
     pub answered_ms: Option<f64>,
     /// The answer; empty as long as there is none.
     pub answer: String,
-    /// `"unheard"`: the node was down.
-    #[cfg_attr(feature = "typescript", ts(type = "'open' | 'done' | 'refused' | 'unheard'"))]
+    /// `"open"`: no answer yet. `"refused"`: definitely not done. `"unknown"`: answered, but it may or may not take
+    /// effect. `"unheard"`: the node was down.
+    #[cfg_attr(feature = "typescript", ts(type = "'open' | 'done' | 'refused' | 'unknown' | 'unheard'"))]
     pub standing: &'static str,
     /// Its place in the longest order that explains the answers, from 1 on.
     pub place: Option<usize>,

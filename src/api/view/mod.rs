@@ -400,6 +400,12 @@ pub trait Exhibit: Protocol {
         false
     }
 
+    /// Whether a refusal depends on what the key held, like that of a compare-and-set. The Clients view then orders it
+    /// as a read, and passes `why` to [`held_after`](Self::held_after) as the answer.
+    fn is_failed_comparison(_request: &Self::Request, _why: &str) -> bool {
+        false
+    }
+
     /// Whether a request that is sent again, to whichever node, is still one operation.
     fn takes_effect_once(_request: &Self::Request) -> bool {
         false

@@ -7,32 +7,34 @@ use std::mem;
 use std::sync::Arc;
 use std::task::Poll;
 
-use crate::history::{self, Judgement, Limits, Model, linearize};
+use crate::history::{self, Judgement, Limits, Linearization, Model, linearize};
 use crate::model::Presentation;
-use crate::node::{Answer, NodeId};
+use crate::node::{AnswerKind, NodeId};
 use crate::scenario::Diagnostic;
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::ClientCall;
 use crate::world::Action;
 
-/// The most requests that are told of.
+/// The most requests that are listed.
 pub const CALLS_MAX: usize = 500;
-/// The most operations on one key that are ordered.
-const ORDERED_MAX: usize = 64;
 /// The limits of a second search, for a key on which the first was inconclusive.
 const WIDE: Limits = Limits { steps_max: 8_192, candidates_max: 2_048, ..Limits::ONLINE };
 
-/// The requests of a branch, in the making.
+/// Collects the requests of a branch, a few frames at a time.
 pub struct Clients<P: Presentation> {
     cursor: Cursor<P>,
     last: usize,
     asked: Vec<(NodeId, P::Request)>,
     calls: Vec<ClientCall>,
+    /// The calls that can still be answered, oldest first: their node has been up since they were made.
+    waiting: Vec<usize>,
+    /// The frame of the first request beyond [`CALLS_MAX`]. Later answers may depend on it, so they are not checked.
+    unlisted_frame: usize,
 }
 
-/// What takes effect once: a request, with those that only send it again.
+/// A request together with its retries, which take effect once.
 struct Operation {
-    /// Which of them was answered first, or else asked first.
+    /// The call that got a result first, or else the first call.
     call: usize,
     /// When the first of them was asked.
     asked_frame: usize,
@@ -87,10 +89,11 @@ impl<P: Presentation> Clients<P> {
     pub fn begin(timeline: &Timeline<P>) -> Result<Self, Diagnostic> {
         let start = Position { frame: 0, ..timeline.position() };
         let cursor = timeline.cursor(start).map_err(|error| Diagnostic::plain(error.to_string()))?;
-        Ok(Self { cursor, last: timeline.branch().last(), asked: Vec::new(), calls: Vec::new() })
+        let last = timeline.branch().last();
+        Ok(Self { cursor, last, asked: Vec::new(), calls: Vec::new(), waiting: Vec::new(), unlisted_frame: usize::MAX })
     }
 
-    /// Goes on for at most so many frames; all requests, once it is through.
+    /// Reads at most `frames_max` more frames, and returns all requests once the branch has ended.
     pub fn go_on(&mut self, timeline: &Timeline<P>, frames_max: usize) -> Poll<Vec<ClientCall>> {
         for _ in 0..frames_max {
             let frame = self.cursor.position().frame + 1;
@@ -102,7 +105,7 @@ impl<P: Presentation> Clients<P> {
             let is_request =
                 |at: &usize| timeline.entry(*at).is_some_and(|entry| matches!(entry.action, Action::Request { .. }));
             let is_shown = timeline.position().branch == self.cursor.position().branch;
-            let may_skip = is_shown && self.calls.iter().rev().all(|call| call.standing != "open");
+            let may_skip = is_shown && self.waiting.is_empty();
             let frame = if may_skip { (frame..self.last).find(is_request).unwrap_or(self.last) } else { frame };
             timeline.lead(&mut self.cursor, frame);
             self.see(frame);
@@ -113,9 +116,10 @@ impl<P: Presentation> Clients<P> {
     fn see(&mut self, frame: usize) {
         let (Some(step), world) = (self.cursor.step(), self.cursor.world()) else { return };
         let (time_ms, roster) = (world.now_ms() as f64, world.roster());
-        if let Action::Request { node, request } = &step.action
-            && self.calls.len() < CALLS_MAX
-        {
+        if matches!(step.action, Action::Request { .. }) && self.calls.len() == CALLS_MAX {
+            self.unlisted_frame = self.unlisted_frame.min(frame);
+        } else if let Action::Request { node, request } = &step.action {
+            self.waiting.extend(step.node.map(|_| self.calls.len()));
             self.asked.push((*node, request.clone()));
             self.calls.push(ClientCall {
                 node: roster.name(*node).to_owned(),
@@ -128,19 +132,33 @@ impl<P: Presentation> Clients<P> {
             });
         }
         for (request, answer) in &step.replies {
-            let is_meant = |at: &usize| {
-                self.calls[*at].standing == "open"
-                    && step.node == Some(self.asked[*at].0)
-                    && self.asked[*at].1 == *request
+            let is_meant = |at: &usize| step.node == Some(self.asked[*at].0) && self.asked[*at].1 == *request;
+            // Of equal requests the oldest is answered first, unless the newest is rejected as it arrives.
+            let is_rejected = answer.kind() == AnswerKind::Failed && matches!(step.action, Action::Request { .. });
+            let mut waiting = self.waiting.iter();
+            let Some(index) = (if is_rejected { waiting.rposition(is_meant) } else { waiting.position(is_meant) }) else {
+                continue;
             };
-            let Some(at) = (0..self.calls.len()).find(is_meant) else { continue };
-            let call = &mut self.calls[at];
-            (call.standing, call.answer) = match answer {
-                Answer::Done(result) => ("done", result.clone()),
-                Answer::Refused(why) => ("refused", why.clone()),
+            let call = &mut self.calls[self.waiting.remove(index)];
+            call.standing = match answer.kind() {
+                AnswerKind::Done => "done",
+                AnswerKind::Failed => "refused",
+                AnswerKind::Unknown => "unknown",
             };
+            call.answer = answer.text().to_owned();
             (call.answered_frame, call.answered_ms) = (Some(frame), Some(time_ms));
         }
+        self.waiting.retain(|&at| world.machine(self.asked[at].0).is_some_and(|machine| machine.state().is_some()));
+    }
+
+    fn is_failed_comparison(&self, at: usize) -> bool {
+        self.calls[at].standing == "refused" && P::is_failed_comparison(&self.asked[at].1, &self.calls[at].answer)
+    }
+
+    /// The frame of a call's answer, if the order has to explain that answer.
+    fn result_frame(&self, at: usize) -> Option<usize> {
+        let has_result = self.calls[at].standing == "done" || self.is_failed_comparison(at);
+        self.calls[at].answered_frame.filter(|frame| has_result && *frame < self.unlisted_frame)
     }
 
     /// Numbers the requests in the longest order that explains the answers.
@@ -151,9 +169,11 @@ impl<P: Presentation> Clients<P> {
         let mut placed: Vec<(usize, usize, usize)> = Vec::new();
         for key in keys {
             let operations = self.operations(&key);
-            let order = self.longest(&operations);
+            let Linearization { judgement, order, .. } = self.longest(&operations);
+            // A search that gave up proves nothing about the answers that it left out.
+            let is_broken = matches!(judgement, Judgement::Broken(_));
             for (index, &Operation { call, .. }) in operations.iter().enumerate() {
-                self.calls[call].fits &= self.calls[call].standing != "done" || order.contains(&index);
+                self.calls[call].fits = !is_broken || self.result_frame(call).is_none() || order.contains(&index);
             }
             // Each takes effect as early as it can.
             let mut frame = 0;
@@ -171,40 +191,39 @@ impl<P: Presentation> Clients<P> {
     /// What may have taken effect on a key, in the order in which it was first asked.
     fn operations(&self, key: &str) -> Vec<Operation> {
         let mut operations: Vec<Operation> = Vec::new();
-        let returned = |at: usize| self.calls[at].answered_frame.unwrap_or(usize::MAX);
+        let returned = |at: usize| self.result_frame(at).unwrap_or(usize::MAX);
         for (at, ((_, request), call)) in self.asked.iter().zip(&self.calls).enumerate() {
-            if !["done", "open"].contains(&call.standing) || P::key_of(request).as_deref() != Some(key) {
+            let is_void = ["refused", "unheard"].contains(&call.standing) && !self.is_failed_comparison(at);
+            if is_void || P::key_of(request).as_deref() != Some(key) {
                 continue;
             }
             let is_repeated = |one: &Operation| P::takes_effect_once(request) && self.asked[one.call].1 == *request;
             match operations.iter().position(is_repeated) {
                 Some(index) if returned(at) < returned(operations[index].call) => operations[index].call = at,
-                None if operations.len() < ORDERED_MAX => {
-                    operations.push(Operation { call: at, asked_frame: call.asked_frame });
-                }
-                _ => {}
+                Some(_) => {}
+                None => operations.push(Operation { call: at, asked_frame: call.asked_frame }),
             }
         }
         operations
     }
 
-    /// Indices into `operations`, in the longest order that explains their answers.
-    fn longest(&self, operations: &[Operation]) -> Vec<usize> {
+    /// The longest order of `operations` that explains their answers.
+    fn longest(&self, operations: &[Operation]) -> Linearization {
         let held_after: HeldAfter<'_> = &|at, held, answer| P::held_after(&self.asked[at].1, held, answer);
         let recorded = |operation: &Operation| {
             let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
-            let is_read = P::is_read(request);
+            let is_read = P::is_read(request) || self.result_frame(operation.call).is_some() && call.standing == "refused";
             let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
             // Within a frame, the request comes before the answers.
             history::Operation::<Store<'_>> {
                 asked: Invocation { request, is_read, held_after },
                 called: 2 * operation.asked_frame,
-                returned: call.answered_frame.map(|frame| (&*call.answer, 2 * frame + 1)),
+                returned: self.result_frame(operation.call).map(|frame| (&*call.answer, 2 * frame + 1)),
             }
         };
         let history: Vec<_> = operations.iter().map(recorded).collect();
         let found = linearize(&history, &Limits::ONLINE);
-        if matches!(found.judgement, Judgement::Unchecked(_)) { linearize(&history, &WIDE) } else { found }.order
+        if matches!(found.judgement, Judgement::Unchecked(_)) { linearize(&history, &WIDE) } else { found }
     }
 }
 

@@ -5,7 +5,6 @@ use super::listing::{Filled, compare, fill_sheet};
 use super::words::{explain, mark_word};
 use crate::erased::Erased;
 use crate::model::Presentation;
-use crate::node::Answer;
 use crate::scenario::{Diagnostic, Scenario, play};
 use crate::view::{Listing, Row};
 
@@ -111,11 +110,7 @@ pub fn notes(scenario: &Scenario, seed: u64, limit: usize) -> Result<Vec<NoteLin
         let notes =
             step.notes.iter().map(|note| (Erased::note_kind(note).to_owned(), Erased::explain(note, node, roster)));
         let answers = step.replies.iter().map(|(request, answer)| {
-            let text = match answer {
-                Answer::Done(result) => result.clone(),
-                Answer::Refused(why) => format!("refused: {why}"),
-            };
-            (format!("answer {}", Erased::write_request(request, roster)), text)
+            (format!("answer {}", Erased::write_request(request, roster)), answer.to_string())
         });
         for (kind, text) in notes.chain(answers) {
             if lines.len() == limit {

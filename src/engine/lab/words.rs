@@ -7,7 +7,7 @@ use crate::info::ProtocolInfo;
 use crate::model::Model;
 use crate::model::Presentation;
 use crate::network::{Cause, Envelope, Payload, Trap, Treatment, Who, write_percent};
-use crate::node::{Answer, Event, NodeId, ParamBook, Roster};
+use crate::node::{AnswerKind, Event, NodeId, ParamBook, Roster};
 use crate::scenario::envelope_kind;
 use crate::timeline::{Key, KeyKind};
 use crate::view::{Exhibit, Reason};
@@ -103,10 +103,12 @@ pub fn explain<P: Presentation>(step: &Step<P>, world: &World<P>) -> (String, Ve
     let mut all = notes;
     all.append(&mut reasons);
     all.extend(step.replies.iter().map(|(_, answer)| {
-        plain(match answer {
-            Answer::Done(result) => format!("Answer: {result}"),
-            Answer::Refused(why) => format!("Refused: {why}"),
-        })
+        let label = match answer.kind() {
+            AnswerKind::Done => "Answer",
+            AnswerKind::Failed => "Refused",
+            AnswerKind::Unknown => "Outcome unknown",
+        };
+        plain(format!("{label}: {}", answer.text()))
     }));
     if let Some(envelope) = step.envelope.as_ref().filter(|_| matches!(step.action, Action::Deliver { .. })) {
         let text = format!("{} sent it (frame {}).", roster.name(envelope.from), envelope.sent_frame);

@@ -1,16 +1,13 @@
-//! What a client hears of one request: the frames of a run come in, its latest answer goes out.
+//! Follows one request through a run and compares its latest answer with an `expect answer` line.
 
 use super::diagnostic::shown_text;
 use super::evaluation::compares;
 use super::expectation::Operator;
 use crate::model::Presentation;
-use crate::node::{Answer, Event, Roster};
+use crate::node::{Answer, AnswerKind, Event, Roster};
 use crate::timeline::Cursor;
 use crate::view::Content;
 use crate::world::Step;
-
-/// The word for any answer that says no: `is refused`.
-const REFUSED: &str = "refused";
 
 /// What became of the request when it was made last.
 #[derive(Clone, Debug, Default)]
@@ -45,26 +42,73 @@ impl Heard {
 
     /// Whether the answer is the claimed one, and what it was in words; `None` if nobody asked.
     pub fn verdict(&self, request: &str, node: &str, relation: Operator, values: &[String]) -> (Option<bool>, String) {
+        let word = match (relation, values) {
+            (Operator::Is, [only]) => only.as_str(),
+            _ => "",
+        };
         let answer = match self {
             Heard::NeverAsked => return (None, format!("{node} was never asked “{request}”.")),
             Heard::Waits => {
-                return (Some(compares(relation, &Content::none(), values)), format!("{node} has not answered yet."));
+                let is_true = word == "pending" || compares(relation, &Content::none(), values);
+                return (Some(is_true), format!("{node} has not answered yet."));
             }
             Heard::Answered(answer) => answer,
         };
-        let (is_refused, text) = match answer {
-            Answer::Done(result) => (false, result.clone()),
-            Answer::Refused(why) => (true, format!("{REFUSED}: {why}")),
+        let (kind, text) = (answer.kind(), answer.to_string());
+        let is_empty = kind == AnswerKind::Done && (text.is_empty() || text == Answer::EMPTY);
+        let reads = |text: &str| {
+            let words = text.split_whitespace().map(str::to_owned).collect();
+            compares(relation, &Content::text(text.to_owned(), words), values)
         };
-        let words = format!("{node} answered {}.", shown_text(&text));
-        let is_true = match (relation, values) {
-            (Operator::Is, [only]) if only == REFUSED => is_refused,
-            _ => compares(
-                relation,
-                &Content::text(text.clone(), text.split_whitespace().map(str::to_owned).collect()),
-                values,
-            ),
+        let is_true = match (word, kind) {
+            ("refused", _) => kind != AnswerKind::Done,
+            ("done", AnswerKind::Done) | ("failed", AnswerKind::Failed) | ("unknown", AnswerKind::Unknown) => true,
+            ("empty", _) if is_empty => true,
+            // The parser reads `is nothing` as no values.
+            _ if is_empty && relation == Operator::Is && values.is_empty() => true,
+            // `refused: REASON` covers both kinds of refusals, as `refused` does.
+            (_, AnswerKind::Unknown) if values.first().is_some_and(|first| first == "refused:") => {
+                reads(&["refused: ", answer.text()].concat())
+            }
+            _ => reads(&text),
         };
-        (Some(is_true), words)
+        (Some(is_true), format!("{node} answered {}.", shown_text(&text)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const WORDS: [&str; 7] = ["pending", "nothing", "empty", "done", "refused", "failed", "unknown"];
+
+    fn is(heard: &Heard, claim: &str) -> bool {
+        let values: Vec<String> = claim.split(' ').filter(|_| claim != "nothing").map(str::to_owned).collect();
+        heard.verdict("read x", "a", Operator::Is, &values).0 == Some(true)
+    }
+
+    #[test]
+    fn each_word_holds_for_its_outcomes_only() {
+        let done = |result: &str| Heard::Answered(Answer::Done(result.to_owned()));
+        for (heard, words) in [
+            (Heard::NeverAsked, ""),
+            (Heard::Waits, "pending nothing"),
+            (done("1"), "done"),
+            (done(Answer::EMPTY), "nothing empty done"),
+            (done(""), "nothing empty done"),
+            (done("unknown"), "done unknown"),
+            (Heard::Answered(Answer::Refused("no".to_owned())), "refused failed"),
+            (Heard::Answered(Answer::unknown("timeout")), "refused unknown"),
+        ] {
+            let holding: Vec<&str> = WORDS.into_iter().filter(|word| is(&heard, word)).collect();
+            assert_eq!(holding.join(" "), words, "{heard:?}");
+        }
+    }
+
+    #[test]
+    fn the_reason_of_an_unknown_outcome_follows_either_word() {
+        let heard = Heard::Answered(Answer::unknown("too late"));
+        assert!(is(&heard, "unknown: too late") && is(&heard, "refused: too late") && !is(&heard, "refused: no"));
+        assert!(!is(&Heard::Answered(Answer::Refused("too late".to_owned())), "unknown: too late"));
     }
 }

@@ -4,6 +4,7 @@ mod cells;
 mod notes;
 
 use super::adapter::null_sink::TextNote;
+use super::error::SocketError;
 use super::limits::ConfigField;
 use super::net::{NetTimer, Reply};
 use super::params::Params;
@@ -55,6 +56,7 @@ pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
         Reply::WillFail(fault) => done(format!("{} will fail", fault_word(*fault))),
         Reply::Stalled => done("stalled".to_owned()),
         Reply::Drained => done("drained".to_owned()),
+        Reply::Refused(error @ SocketError::RequestTimedOut { .. }) => Answer::unknown(&error.to_string()),
         Reply::Refused(error) => Answer::Refused(error.to_string()),
         Reply::NotConfigured(field) => Answer::Refused(missing(*field)),
         Reply::IsStopped => refused("The network module was stopped."),

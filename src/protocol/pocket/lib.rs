@@ -214,6 +214,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         matches!(request, Request::Inner(request) if P::is_read(request))
     }
 
+    fn is_failed_comparison(request: &Request<P>, why: &str) -> bool {
+        matches!(request, Request::Inner(request) if P::is_failed_comparison(request, why))
+    }
+
     fn takes_effect_once(request: &Request<P>) -> bool {
         matches!(request, Request::Inner(request) if P::takes_effect_once(request))
     }

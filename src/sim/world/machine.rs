@@ -33,6 +33,8 @@ pub struct Machine<P: Model> {
     pub(super) state: Option<P::State>,
     pub(super) disk: P::Durable,
     pub(super) journal: Journal<P::Durable, P::Write>,
+    /// How often the disk was replaced or lost safe writes.
+    pub(super) disk_generation: u32,
     pub(super) cluster: Arc<[NodeId]>,
     pub(super) contact: Option<NodeId>,
     pub(super) alarms: SortedMap<P::Timer, Alarm>,
@@ -155,6 +157,7 @@ impl<P: Model> Machine<P> {
             state: None,
             disk: P::new_disk(rules),
             journal: Journal::new(P::new_disk(rules), P::write),
+            disk_generation: 0,
             cluster,
             contact,
             alarms: SortedMap::new(),
@@ -243,6 +246,7 @@ impl<P: Model> Machine<P> {
         if let Some(before) = self.journal.before(writes) {
             self.disk = before;
             self.journal.forget(writes);
+            self.disk_generation += u32::from(writes > 0);
         }
     }
 
@@ -261,6 +265,7 @@ impl<P: Model> Machine<P> {
     pub(super) fn replace_disk(&mut self, disk: P::Durable) {
         self.journal = Journal::new(disk.clone(), P::write);
         self.disk = disk;
+        self.disk_generation += 1;
         self.sound = None;
     }
 }

@@ -251,6 +251,7 @@ impl<P: Model> World<P> {
         let (cluster, params) = (Arc::clone(&machine.cluster), machine.own.params::<P>(&self.params));
         let mut ctx = Context::from_settings(node, cluster, Arc::clone(roster), self.rules.clone(), params);
         ctx.contact = machine.contact;
+        ctx.disk_generation = machine.disk_generation;
         ctx.is_disk_slow = machine.own.disk_ms.unwrap_or(self.disk_ms) > 0 || !machine.flushes.is_empty();
         ctx.buggify = self.storm.as_ref().map(|storm| storm.buggify()).unwrap_or_default();
         ctx

@@ -48,6 +48,7 @@ impl<P: Model> World<P> {
         let disk = machine.sound.as_ref().unwrap_or(&machine.disk).clone();
         let mut ctx = self.context(node)?;
         ctx.contact = contact;
+        ctx.disk_generation += u32::from(machine.sound.is_some());
         Some((ctx, disk))
     }
 }
