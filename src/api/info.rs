@@ -4,7 +4,8 @@ use crate::node::{
     Demand, ParamBook, ParamCard, ParamError, Property, Protocol, Roster, RuleBook, RuleCard, RulePreset,
 };
 use crate::view::{
-    Card3, Column, ColumnCard, Exhibit, FactForm, Opening, Proof, RequestForm, Sheet, SheetCard, SheetColumn, Workload,
+    Appearance, Card3, Column, ColumnCard, Exhibit, FactForm, Opening, Proof, RequestForm, Sheet, SheetCard,
+    SheetColumn, Workload,
 };
 
 /// When a property must hold: a [`Demand`] without its timeout.
@@ -57,6 +58,7 @@ pub struct ProtocolInfo {
     /// The convergence timeout with the default parameters.
     pub patience_ms: u64,
     pub columns: Vec<ColumnCard>,
+    pub appearance: Appearance,
     pub relations: Vec<Card3>,
     pub sheets: Vec<SheetCard>,
     pub properties: Vec<PropertyInfo>,
@@ -86,6 +88,7 @@ impl ProtocolInfo {
                 .iter()
                 .map(|one| Card3 { id: one.id, title: one.title, help: one.help })
                 .collect(),
+            appearance: P::appearance(),
             sheets: P::sheets().iter().map(sheet_card).collect(),
             openings: P::openings(),
             facts: P::facts(),
@@ -104,6 +107,7 @@ impl ProtocolInfo {
             proof: P::PROOF,
             patience_ms: P::patience_ms(&params),
             columns: P::columns().iter().map(column_card).collect(),
+            appearance: Appearance::new(&[]),
             relations: Vec::new(),
             sheets: Vec::new(),
             properties: P::properties().iter().map(PropertyInfo::from).collect(),

@@ -15,7 +15,7 @@ use crate::node::{
     ParamCard, ParamError, Protocol, Roster, RuleBook,
 };
 use crate::registry::Registry;
-use crate::view::{Content, Exhibit, Pace, Pair, SheetRows, Showing};
+use crate::view::{Content, Diagram, Drawing, Exhibit, MessageStyle, Pace, Pair, RunView, SheetRows, Showing};
 
 pub(crate) mod sealed {
     pub trait Sealed {}
@@ -184,6 +184,8 @@ macro_rules! value_functions {
             fn note_kind(note: &Note) -> &'static str;
             fn kind(message: &Message) -> &'static str;
             fn label(message: &Message) -> String;
+            fn message_style(message: &Message) -> MessageStyle;
+            fn is_timeout(timer: &Timer) -> bool;
             fn describe(message: &Message, roster: &Roster) -> String;
             fn timer_word(timer: &Timer, roster: &Roster) -> String;
             fn timer_title(timer: &Timer, roster: &Roster) -> String;
@@ -223,6 +225,10 @@ pub trait Presentation: Model {
     fn info(rules: &Self::Rules) -> Arc<ProtocolInfo>;
     /// What a node shows in a column.
     fn cell(node: &Showing<'_, Self>, column: usize) -> Content;
+    /// See [`Exhibit::drawing`].
+    fn drawing(node: &Showing<'_, Self>, column: &str) -> Option<Drawing>;
+    /// See [`Exhibit::diagrams`].
+    fn diagrams(rules: &Self::Rules, run: &RunView<'_, Self>) -> Vec<Diagram>;
     /// What a node shows about another in a relation.
     fn pair(node: &Showing<'_, Self>, relation: usize, other: NodeId) -> Pair;
     /// Adds a node's rows of a sheet.
@@ -250,6 +256,12 @@ impl<P: Exhibit> Presentation for P {
     }
     fn cell(node: &Showing<'_, P>, column: usize) -> Content {
         (P::columns()[column].cell)(node)
+    }
+    fn drawing(node: &Showing<'_, P>, column: &str) -> Option<Drawing> {
+        P::drawing(node, column)
+    }
+    fn diagrams(_: &P::Rules, run: &RunView<'_, P>) -> Vec<Diagram> {
+        P::diagrams(run)
     }
     fn pair(node: &Showing<'_, P>, relation: usize, other: NodeId) -> Pair {
         (P::relations()[relation].pair)(node, other)

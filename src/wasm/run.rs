@@ -118,6 +118,27 @@ macro_rules! export_core {
                 shown(&self.lab.messages(position(count)))
             }
 
+            /// `[message, style]` for each of `messages`.
+            #[wasm_bindgen(js_name = styledMessages)]
+            pub fn styled_messages(&mut self, count: f64) -> Result<JsValue, JsValue> {
+                shown(&self.lab.styled_messages(position(count)))
+            }
+
+            /// How the protocol is drawn.
+            pub fn appearance(&self) -> Result<JsValue, JsValue> {
+                shown(&self.lab.appearance())
+            }
+
+            /// The typed cells and timeouts of the shown frame, compared with frame `since`.
+            pub fn drawings(&mut self, since: f64) -> Result<JsValue, JsValue> {
+                shown(&self.lab.drawings(position(since)))
+            }
+
+            /// The protocol's diagrams of the shown frame.
+            pub fn diagrams(&mut self) -> Result<JsValue, JsValue> {
+                shown(&self.lab.diagrams())
+            }
+
             pub fn choices(&mut self, count: f64) -> Result<JsValue, JsValue> {
                 shown(&self.lab.choices(position(count)))
             }

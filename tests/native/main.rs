@@ -8,6 +8,7 @@ mod trace;
 
 #[cfg(feature = "check")]
 mod check;
+mod drawings;
 mod golden;
 mod histories;
 mod itchain_latency;

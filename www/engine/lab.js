@@ -3,6 +3,7 @@
  * What comes in: a script, lines, limits. What goes out: the shapes of messages.js. It knows no protocol.
  */
 
+import { drawnFrame, styledMessages, styledSetup } from './appearance.js';
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
 import {
   cards,
@@ -134,7 +135,7 @@ async function openWith(script, options) {
   const restored = isStored ? guarded(() => loaded.glue.restoreScript(text, settings)) : { script: text, warnings: [] };
   const core = guarded(() => watched(() => new loaded.glue.Core(restored.script, options.seed, true), onBreak));
   const protocols = custom ? cardsWith(custom) : cards;
-  const setup = /** @type {import('./messages.js').Setup} */ ({ ...core.setup(), protocols });
+  const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core), protocols });
   if (own) setup.core = own.url;
   const { columns } = setup;
   drive = createDrive(core);
@@ -165,7 +166,8 @@ async function openWith(script, options) {
 
 /** @param {string} condition @returns {import('./messages.js').Setup['columns'][number]} */
 function computedColumn(condition) {
-  return { id: condition, title: condition, help: 'Whether it is so at each node.', isDurable: false, isDetail: false };
+  const column = { id: condition, title: condition, help: 'Whether the condition holds at each node.' };
+  return { ...column, isDurable: false, isDetail: false, kind: 'text', rank: 0, chars: 1, place: -1 };
 }
 
 /** To start more workers than this takes a browser many seconds. */
@@ -202,12 +204,13 @@ async function reachNodes(drive, { glue, module, url: core }, { module: key, scr
 function queries(core) {
   return {
     status: () => core.status(),
-    frame({ since, frame } = {}) {
-      if (frame === undefined) return core.frame(since);
+    frame({ since, frame, isTextOnly = false } = {}) {
+      const read = () => (isTextOnly ? core.frame(since) : drawnFrame(core, since));
+      if (frame === undefined) return read();
       // To look elsewhere is not to go there: a run that goes on is not ended by it.
       const here = core.neighbour(0, 'all');
       core.seek(frame, undefined);
-      const found = core.frame(since);
+      const found = read();
       core.seek(here, undefined);
       return found;
     },
@@ -215,7 +218,8 @@ function queries(core) {
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),
     overTime: (from, count) => core.overTime(from, count),
     story: (from, count) => core.story(from, count),
-    messages: (count) => core.messages(count),
+    messages: (count) => styledMessages(core, count),
+    diagrams: () => core.diagrams?.() ?? [],
     choices: (count) => core.choices(count),
     marks: (from) => core.marks(from),
     neighbour: (by, unit) => core.neighbour(by, unit),

@@ -6,15 +6,15 @@
  */
 
 /** @typedef {import('./shapes.js').Branch} Branch */
-/** @typedef {import('./shapes.js').Cell} Cell */
 /** @typedef {import('./shapes.js').Choice} Choice */
 /** @typedef {import('./shapes.js').ClientCall} ClientCall */
 /** @typedef {import('./shapes.js').Diagnostic} Diagnostic */
 /** @typedef {import('./shapes.js').Completion} Completion */
 /** @typedef {import('./shapes.js').Difference} Difference */
-/** @typedef {import('./shapes.js').Frame} Frame */
+/** @typedef {import('./shapes.js').Diagram} Diagram */
+/** @typedef {import('./shapes.js').Drawing} Drawing */
 /** @typedef {import('./shapes.js').Grid} Grid */
-/** @typedef {import('./shapes.js').Message} Message */
+/** @typedef {import('./shapes.js').Message & import('./shapes.js').MessageStyle} Message */
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
@@ -32,23 +32,34 @@
 /** @typedef {import('./shapes.js').Pair} Pair */
 /** @typedef {import('./shapes.js').Param} Param */
 /** @typedef {import('./shapes.js').Reason} Reason */
-/** @typedef {import('./shapes.js').Row} Row */
 /** @typedef {import('./shapes.js').RuleCard} RuleCard */
 /** @typedef {import('./shapes.js').SheetCard} SheetCard */
 /** @typedef {import('./shapes.js').Standing} Standing */
 /** @typedef {import('./shapes.js').StandingFault} StandingFault */
 /** @typedef {import('./shapes.js').Status} Status */
-/** @typedef {import('./shapes.js').Timer} Timer */
 /** @typedef {import('./shapes.js').StoryLine} StoryLine */
 /** @typedef {import('./shapes.js').Content['tone']} Tone */
 /** @typedef {import('./shapes.js').MomentCell} OverTimeCell */
+
+/**
+ * The core's shapes with what appearance.js merges into them. `place` orders the columns from left to right.
+ * `drawingWas` is the drawing at the frame that is compared with, if it differs. At most one timer of a row
+ * `isTimeout`.
+ * @typedef {import('./shapes.js').ColumnCard & import('./shapes.js').ColumnStyle & {place: number}} Column
+ * @typedef {import('./shapes.js').Cell & {drawing?: Drawing | null, drawingWas?: Drawing | null}} Cell
+ * @typedef {import('./shapes.js').Timer & {isTimeout?: boolean}} Timer
+ * @typedef {Omit<import('./shapes.js').Row, 'cells' | 'timers'> & {cells: Cell[], timers: Timer[]}} Row
+ * @typedef {Omit<import('./shapes.js').Frame, 'rows'> & {rows: Row[]}} Frame
+ */
 
 /**
  * What is fixed when a lab opens. `protocols`: all that there are, and what each can run over, the usual transport
  * first; the page's own to say, because a core knows its own. `live`: the lines that make a live cluster of it slow
  * enough to watch, with `{node}` for its first node.
  * `core`: the absolute URL of the custom core that runs it, if one does.
- * @typedef {import('./shapes.js').Setup & {protocols: ProtocolCard[], core?: string}} Setup
+ * `linkRelation`: the id of the relation whose pairs are connections.
+ * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolCard[],
+ *   core?: string, appearance: import('./shapes.js').Appearance, linkRelation: string | null}} Setup
  * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
  */
 
@@ -59,8 +70,9 @@
  * @property {Setup} setup
  * @property {'workers' | 'in-page'} engine
  * @property {() => Status} status
- * @property {(options?: {since?: number, frame?: number}) => Frame} frame - the shown frame, or another of the branch;
- *   `since` defaults to the frame before it
+ * @property {(options?: {since?: number, frame?: number, isTextOnly?: boolean}) => Frame} frame - the shown frame, or
+ *   another of the branch; `since` defaults to the frame before it; `isTextOnly` leaves out drawings and `isTimeout`
+ * @property {() => Diagram[]} diagrams - the protocol's diagrams of the shown frame
  * @property {(conditions: string[]) => void} compute - columns that are conditions: from here on they stand behind the
  *   others in `setup`, and each row of a frame says whether they are so; a mistake changes nothing
  * @property {(relation: string, options?: {frame?: number, since?: number}) => Grid} grid

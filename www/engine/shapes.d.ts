@@ -142,6 +142,354 @@ export type ColumnCard = {
 };
 
 /**
+ * What a page needs to know to draw a protocol. Start from [`Appearance::new`] and set the fields that apply.
+ */
+export type Appearance = {
+  /**
+   * The styled columns, from left to right. Other columns follow them as text.
+   */
+  columns: Array<ColumnStyle>;
+  /**
+   * The heading of the timer column; see [`Exhibit::is_timeout`](super::Exhibit::is_timeout).
+   */
+  timeoutTitle: string;
+  /**
+   * The rank of the timer column; with 0 the table has none.
+   */
+  timeoutRank: number;
+  /**
+   * The id of the relation whose pairs are connections. A pair's tone is `"joining"` while the connection opens and
+   * `"bad"` when it is faulty.
+   */
+  linkRelation: string | null;
+  /**
+   * What precedes an index in the heading of a sequence: `"#"`, `"Block "`.
+   */
+  indexPrefix: string;
+  /**
+   * The legend's word for a committed entry.
+   */
+  committedLabel: string;
+  /**
+   * The legend's word for any other entry.
+   */
+  pendingLabel: string;
+  /**
+   * Whether [`Exhibit::diagrams`](super::Exhibit::diagrams) returns any.
+   */
+  hasDiagrams: boolean;
+  /**
+   * How many past frames the diagrams need the notes and delivered messages of. These frames are replayed.
+   */
+  historyFrames: number;
+};
+
+/**
+ * The kind, importance and width of a column.
+ */
+export type ColumnStyle = {
+  /**
+   * The column's id.
+   */
+  id: string;
+  /**
+   * How its cells are drawn.
+   */
+  kind: CellKind;
+  /**
+   * A column with a rank is shown from the first frame, and rank 1 is the last to be dropped from a narrow table.
+   * With 0 it is shown once it holds something.
+   */
+  rank: number;
+  /**
+   * The usual length of its text in characters, to reserve its width; 0 if unknown.
+   */
+  chars: number;
+};
+
+/**
+ * How the cells of a column are drawn.
+ */
+export type CellKind = 'text' | 'role' | 'term' | 'node' | 'nodes' | 'tally' | 'sequence' | 'bytes';
+
+/**
+ * What a frame's row needs for drawing, beyond its texts.
+ */
+export type RowDrawings = {
+  /**
+   * The node's number.
+   */
+  node: number;
+  /**
+   * The word of the timeout that ends first.
+   */
+  timeout: string | null;
+  /**
+   * For each column that has a drawing now or had one: its index, the drawing, and the earlier drawing if that
+   * differs.
+   */
+  cells: Array<[number, Drawing | null, Drawing | null]>;
+};
+
+/**
+ * The data of a cell whose kind needs more than its text.
+ */
+export type Drawing =
+  | {
+      kind: 'tally';
+      /**
+       * The nodes whose votes count.
+       */
+      granted: Array<string>;
+      /**
+       * The nodes that refused, or voted for something else.
+       */
+      refused: Array<string>;
+      /**
+       * How many nodes may vote.
+       */
+      voters: number;
+      /**
+       * How many votes are needed.
+       */
+      quorum: number;
+    }
+  | {
+      kind: 'sequence';
+      /**
+       * The index of the first of `entries`.
+       */
+      first: number;
+      /**
+       * The last index that a snapshot has replaced; 0 if none has.
+       */
+      compacted: number;
+      /**
+       * The last entries, in order. Two dozen are enough.
+       */
+      entries: Array<SequenceEntry>;
+    }
+  | {
+      kind: 'bytes';
+      /**
+       * The node that writes the stream.
+       */
+      peer: string;
+      /**
+       * The progress as text: `"body 5 of 11"`.
+       */
+      label: string;
+      /**
+       * The length of each field, in bytes.
+       */
+      fields: Array<number>;
+      /**
+       * How many bytes have been read.
+       */
+      read: number;
+    };
+
+/**
+ * An entry of a [`Drawing::Sequence`].
+ */
+export type SequenceEntry = {
+  /**
+   * A few characters: `"x=1"`, or the start of a hash.
+   */
+  label: string;
+  /**
+   * The term in which it was written, if entries have one.
+   */
+  term: number | null;
+  /**
+   * Whether this node knows it to be committed.
+   */
+  isCommitted: boolean;
+};
+
+/**
+ * The shape and colour of a message.
+ */
+export type MessageStyle = {
+  /**
+   * Its shape.
+   */
+  shape: MessageShape;
+  /**
+   * The term that it belongs to, which gives it its colour.
+   */
+  term: number | null;
+};
+
+/**
+ * How a message is drawn in the picture.
+ */
+export type MessageShape = 'request' | 'reply' | 'payload' | 'heartbeat';
+
+/**
+ * A titled diagram.
+ */
+export type Diagram = {
+  /**
+   * Its heading.
+   */
+  title: string;
+  /**
+   * A short remark beside the heading.
+   */
+  note: string;
+  /**
+   * What it shows.
+   */
+  body: DiagramBody;
+};
+
+/**
+ * The content of a [`Diagram`].
+ */
+export type DiagramBody =
+  | {
+      kind: 'blocks';
+      /**
+       * Oldest first.
+       */
+      blocks: Array<DiagramBlock>;
+    }
+  | {
+      kind: 'phases';
+      /**
+       * The names of these nodes.
+       */
+      nodes: Array<string>;
+      /**
+       * The states, in order.
+       */
+      phases: Array<DiagramPhase>;
+    }
+  | {
+      kind: 'wire';
+      /**
+       * The sender's name and state.
+       */
+      from: [string, string];
+      /**
+       * The receiver's name and state.
+       */
+      to: [string, string];
+      /**
+       * How many bytes of the record have arrived.
+       */
+      received: number;
+      /**
+       * The record's fields.
+       */
+      fields: Array<ByteSpan>;
+      /**
+       * The pieces in which it travels. Those from `received` on are in flight.
+       */
+      pieces: Array<ByteSpan>;
+    }
+  | {
+      kind: 'tree';
+      /**
+       * The root first, and each node after its parent.
+       */
+      nodes: Array<TreeNode>;
+    };
+
+/**
+ * A record of [`DiagramBody::Blocks`].
+ */
+export type DiagramBlock = {
+  /**
+   * Its index in the sequence.
+   */
+  index: number;
+  /**
+   * Its label, as in the table's sequence.
+   */
+  label: string;
+  /**
+   * The names and values of its fields.
+   */
+  fields: Array<[string, string]>;
+  /**
+   * What is wrong with it; empty if nothing is.
+   */
+  error: string;
+};
+
+/**
+ * A state of [`DiagramBody::Phases`].
+ */
+export type DiagramPhase = {
+  /**
+   * Its name.
+   */
+  title: string;
+  /**
+   * What it means; may be empty.
+   */
+  help: string;
+  /**
+   * The nodes that are in it.
+   */
+  here: Array<string>;
+  /**
+   * Whether any node has been in it.
+   */
+  isReached: boolean;
+  /**
+   * When each node entered it, in milliseconds; empty if the diagram shows no times.
+   */
+  enteredMs: Array<number | null>;
+};
+
+/**
+ * A range of bytes in the record of [`DiagramBody::Wire`].
+ */
+export type ByteSpan = {
+  /**
+   * Its name.
+   */
+  label: string;
+  /**
+   * Its offset in the record.
+   */
+  start: number;
+  /**
+   * Its length.
+   */
+  length: number;
+  /**
+   * Its first bytes, as far as they are known.
+   */
+  bytes: Array<number>;
+  /**
+   * Whether it starts in the body of the record rather than in the header.
+   */
+  isBody: boolean;
+};
+
+/**
+ * A node of [`DiagramBody::Tree`].
+ */
+export type TreeNode = {
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * The node that reached it or is about to; `None` for the root and for a node that nothing is on its way to.
+   */
+  parent: string | null;
+  /**
+   * Whether it has been reached.
+   */
+  isReached: boolean;
+};
+
+/**
  * A further table of each node, a row a thing that the node has.
  */
 export type SheetCard = {

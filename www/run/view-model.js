@@ -73,7 +73,7 @@ export function createViewModel() {
     const { frame, narrated } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };
-    else if (end.at !== at) end = { at, properties: lab.frame({ frame: status.frames }).properties };
+    else if (end.at !== at) end = { at, properties: lab.frame({ frame: status.frames, isTextOnly: true }).properties };
     return Object.freeze({
       status,
       marks,

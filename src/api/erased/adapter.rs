@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use super::convert::{context, erase_effects, erase_finding, event, finding, rules, showing};
+use super::convert::{context, erase_effects, erase_finding, event, finding, rules, run_view, showing};
 use super::{DynProtocol, Erased, Memory, Rules, Timer, Value};
 use crate::info::ProtocolInfo;
 use crate::model::{Model, Presentation, Since, value_functions};
@@ -12,7 +12,7 @@ use crate::node::{
     ClusterView, Context, Disk, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamBook, ParamCard,
     ParamError, Roster, RuleBook,
 };
-use crate::view::{Content, Exhibit, Pace, Pair, SheetRows, Showing};
+use crate::view::{Content, Diagram, Drawing, Exhibit, MessageStyle, Pace, Pair, RunView, SheetRows, Showing};
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
 
@@ -117,6 +117,12 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn cell(&self, node: &Showing<'_, Erased>, column: usize) -> Content {
         <P as Presentation>::cell(&showing(node), column)
+    }
+    fn drawing(&self, node: &Showing<'_, Erased>, column: &str) -> Option<Drawing> {
+        P::drawing(&showing(node), column)
+    }
+    fn diagrams(&self, run: &RunView<'_, Erased>) -> Vec<Diagram> {
+        P::diagrams(&run_view(run))
     }
     fn pair(&self, node: &Showing<'_, Erased>, relation: usize, other: NodeId) -> Pair {
         <P as Presentation>::pair(&showing(node), relation, other)

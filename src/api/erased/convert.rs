@@ -3,7 +3,7 @@
 use super::{Erased, Rules, Timer, Value};
 use crate::node::{Context, Effect, Effects, Event, Finding};
 use crate::remote::{self, RemoteCall};
-use crate::view::{Exhibit, Showing};
+use crate::view::{Exhibit, RunView, Showing};
 
 pub(super) fn rules<P: Exhibit>(rules: &Rules) -> &P::Rules {
     rules.switches.get::<P, _>()
@@ -31,6 +31,15 @@ pub(super) fn showing<'a, P: Exhibit>(node: &Showing<'a, Erased>) -> Showing<'a,
         roster: node.roster,
         rules: rules::<P>(node.rules),
         params: node.params.get::<P, _>(),
+    }
+}
+
+pub(super) fn run_view<'a, P: Exhibit>(run: &RunView<'a, Erased>) -> RunView<'a, P> {
+    RunView {
+        roster: run.roster,
+        nodes: run.nodes.iter().map(showing).collect(),
+        messages: run.messages.iter().map(|transit| transit.with(transit.message.get::<P, _>())).collect(),
+        notes: run.notes.iter().map(|&(at_ms, node, note)| (at_ms, node, note.get::<P, _>())).collect(),
     }
 }
 

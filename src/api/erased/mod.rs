@@ -20,7 +20,7 @@ use crate::node::{
     Roster,
 };
 use crate::registry::Registry;
-use crate::view::{Content, Exhibit, Pace, Pair, SheetRows, Showing};
+use crate::view::{Content, Diagram, Drawing, Exhibit, MessageStyle, Pace, Pair, RunView, SheetRows, Showing};
 
 pub(crate) use convert::write_call;
 pub use value::{Memory, Rules, Timer, Value};
@@ -63,6 +63,8 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
         is_asked: &dyn Fn(usize) -> bool,
     ) -> (Vec<Finding<Erased>>, Option<Groups>);
     fn cell(&self, node: &Showing<'_, Erased>, column: usize) -> Content;
+    fn drawing(&self, node: &Showing<'_, Erased>, column: &str) -> Option<Drawing>;
+    fn diagrams(&self, run: &RunView<'_, Erased>) -> Vec<Diagram>;
     fn pair(&self, node: &Showing<'_, Erased>, relation: usize, other: NodeId) -> Pair;
     fn rows(&self, node: &Showing<'_, Erased>, sheet: usize, rows: &mut SheetRows);
     fn hindrances(&self, rules: &Rules, params: &Value, pace: Pace) -> Vec<String>;
@@ -176,6 +178,12 @@ impl Presentation for Erased {
     }
     fn cell(node: &Showing<'_, Self>, column: usize) -> Content {
         node.state.protocol().cell(node, column)
+    }
+    fn drawing(node: &Showing<'_, Self>, column: &str) -> Option<Drawing> {
+        node.state.protocol().drawing(node, column)
+    }
+    fn diagrams(rules: &Rules, run: &RunView<'_, Self>) -> Vec<Diagram> {
+        rules.switches.protocol().diagrams(run)
     }
     fn pair(node: &Showing<'_, Self>, relation: usize, other: NodeId) -> Pair {
         node.state.protocol().pair(node, relation, other)

@@ -1,7 +1,9 @@
 //! What a page or a terminal shows: frames, tables, rows, cells. Plain data, no behaviour; and [`Exhibit`], how a
 //! protocol shows itself. Everything here is made for reading: texts are finished, nodes have their names.
 
+mod appearance;
 mod compat;
+mod diagram;
 mod frame;
 mod sheet;
 mod workload;
@@ -15,6 +17,10 @@ use serde::Serialize;
 use crate::model::Model;
 use crate::node::{NodeId, Protocol, Roster};
 
+pub use appearance::{
+    Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, RowDrawings, SequenceEntry,
+};
+pub use diagram::{ByteSpan, Diagram, DiagramBlock, DiagramBody, DiagramPhase, RunView, Transit, TreeNode};
 pub use frame::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, CutLink, EnvelopeCard, Expected, Frame,
     Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome, Param,
@@ -289,6 +295,33 @@ pub trait Exhibit: Protocol {
     /// looked at.
     fn detail_columns() -> &'static [&'static str] {
         &[]
+    }
+
+    /// How a page draws the columns and connections. By default it guesses from their ids: `role`, `term`, `leader`
+    /// and `voted_for` get their kinds, and the relation `connection` becomes the links of the picture.
+    fn appearance() -> Appearance {
+        Appearance::new(&[])
+    }
+
+    /// The data of a node's cell in a column of the kind tally, sequence or bytes; `None` for an empty cell.
+    fn drawing(_node: &Showing<'_, Self>, _column: &str) -> Option<Drawing> {
+        None
+    }
+
+    /// How a message is drawn in the picture.
+    fn message_style(_message: &Self::Message) -> MessageStyle {
+        MessageStyle::default()
+    }
+
+    /// Whether a timer is a timeout that a reader should watch, like an election timeout, rather than a routine tick.
+    /// A node's first timeout is drawn in the table and as a ring around the node.
+    fn is_timeout(_timer: &Self::Timer) -> bool {
+        true
+    }
+
+    /// The diagrams of a frame. They are asked for only if [`Appearance::has_diagrams`] is set.
+    fn diagrams(_run: &RunView<'_, Self>) -> Vec<Diagram> {
+        Vec::new()
     }
 
     /// The relations between nodes that can be shown as a grid.

@@ -67,7 +67,11 @@ pub fn rows<P: Presentation>(
             let (status_was, contents_were) = was.get(node).unwrap_or(&absent);
             let is_new = *status_was == "absent";
             let cells = contents.iter().enumerate().map(|(column, content)| {
-                let cell = compared(content, contents_were.get(column));
+                // The text of a durable cell may also show volatile state, such as how much of a log is committed.
+                let is_intact = |before: &&Content| *status == "crashed" && before.values == content.values;
+                let before = contents_were.get(column);
+                let is_durable = columns.get(column).is_some_and(|column| column.is_durable);
+                let cell = compared(content, before.filter(|before| !(is_durable && is_intact(before))));
                 Cell {
                     is_changed: cell.is_changed || (is_new && !content.text.is_empty()),
                     is_failed: is_proof(standings, *node, columns.get(column).map(|column| column.id)),

@@ -7,19 +7,21 @@ use crate::network::{Envelope, EnvelopeId, Payload};
 use crate::node::Roster;
 use crate::scenario::{envelope_kind, write_envelope};
 use crate::timeline::Timeline;
-use crate::view::EnvelopeCard;
+use crate::view::{EnvelopeCard, MessageShape, MessageStyle};
 use crate::world::{Action, World};
 
 /// The most frames that are played again to find messages.
 const FRAMES_BACK_MAX: usize = 4_096;
 
+type Styled = (EnvelopeCard, MessageStyle);
+
 /// The last messages up to the frame where the history stands, oldest first. The history stands where it stood
 /// afterwards.
-pub fn messages<P: Presentation>(timeline: &mut Timeline<P>, count: usize) -> Vec<EnvelopeCard> {
+pub fn messages<P: Presentation>(timeline: &mut Timeline<P>, count: usize) -> Vec<Styled> {
     let shown = timeline.position().frame;
     // A frame posts a message or two on average, so that many frames are enough more often than not.
     let back = count.saturating_mul(2).min(FRAMES_BACK_MAX);
-    let mut cards: SortedMap<EnvelopeId, EnvelopeCard> = SortedMap::new();
+    let mut cards: SortedMap<EnvelopeId, Styled> = SortedMap::new();
     timeline.seek(shown.saturating_sub(back));
     for envelope in timeline.world().network().envelopes() {
         cards.insert(envelope.id, card::<P>(envelope, timeline.world().roster()));
@@ -29,12 +31,12 @@ pub fn messages<P: Presentation>(timeline: &mut Timeline<P>, count: usize) -> Ve
         see_step(timeline, &mut cards);
     }
     let excess = cards.len().saturating_sub(count);
-    let mut last: Vec<EnvelopeCard> = cards.into_values().skip(excess).collect();
+    let mut last: Vec<Styled> = cards.into_values().skip(excess).collect();
     name_all(timeline.world(), &mut last);
     last
 }
 
-fn see_step<P: Presentation>(timeline: &Timeline<P>, cards: &mut SortedMap<EnvelopeId, EnvelopeCard>) {
+fn see_step<P: Presentation>(timeline: &Timeline<P>, cards: &mut SortedMap<EnvelopeId, Styled>) {
     let (Some(step), world) = (timeline.step(), timeline.world()) else { return };
     let roster = world.roster();
     let frame = timeline.position().frame;
@@ -46,13 +48,13 @@ fn see_step<P: Presentation>(timeline: &Timeline<P>, cards: &mut SortedMap<Envel
         cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
     }
     if let (Action::Deliver { .. }, Some(envelope), Some(_)) = (&step.action, &step.envelope, step.node) {
-        let delivered = cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
+        let (delivered, _) = cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
         delivered.fate = "delivered";
         delivered.fate_frame = Some(frame);
         delivered.due_ms = None;
     }
     for (envelope, cause) in &step.lost {
-        let lost = cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
+        let (lost, _) = cards.get_or_insert_with(envelope.id, || card::<P>(envelope, roster));
         lost.fate = "lost";
         lost.cause = cause.to_string();
         lost.fate_frame = Some(frame);
@@ -61,9 +63,9 @@ fn see_step<P: Presentation>(timeline: &Timeline<P>, cards: &mut SortedMap<Envel
 }
 
 /// Messages that are still under way get their due time and their name in scripts as they are now.
-fn name_all<P: Presentation>(world: &World<P>, cards: &mut [EnvelopeCard]) {
+fn name_all<P: Presentation>(world: &World<P>, cards: &mut [Styled]) {
     let network = world.network();
-    for card in cards.iter_mut().filter(|card| card.fate == "in flight") {
+    for (card, _) in cards.iter_mut().filter(|(card, _)| card.fate == "in flight") {
         let Some(envelope) = network.envelope(EnvelopeId(card.id as u64)) else { continue };
         card.name = write_envelope(world, envelope);
         card.due_ms = Some(envelope.due_ms as f64);
@@ -73,8 +75,13 @@ fn name_all<P: Presentation>(world: &World<P>, cards: &mut [EnvelopeCard]) {
     }
 }
 
-fn card<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> EnvelopeCard {
-    EnvelopeCard {
+fn card<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> Styled {
+    let style = match &envelope.content {
+        Payload::Message(message) => P::message_style(message),
+        Payload::Accept | Payload::Refuse => MessageStyle::new(MessageShape::Reply, None),
+        Payload::Dial | Payload::Close => MessageStyle::default(),
+    };
+    let card = EnvelopeCard {
         id: envelope.id.0 as f64,
         kind: envelope_kind::<P>(envelope).to_owned(),
         label: match &envelope.content {
@@ -91,5 +98,6 @@ fn card<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> En
         fate_frame: None,
         cause: String::new(),
         name: String::new(),
-    }
+    };
+    (card, style)
 }

@@ -7,6 +7,7 @@ mod branch_progress;
 pub mod checker;
 mod clients;
 mod compat;
+mod drawings;
 pub mod figure;
 pub mod frame;
 pub mod itf;
@@ -37,6 +38,7 @@ use crate::module::ProtocolCard;
 use crate::node::NodeId;
 use crate::registry::Registry;
 use crate::scenario;
+use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, StoryLine};
 
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
@@ -198,6 +200,28 @@ pub trait Lab {
         _since: Option<usize>,
     ) -> Result<Listing, Diagnostic> {
         Err(Diagnostic::plain("A trace has one table alone."))
+    }
+
+    // ---- Drawing (optional) ----
+
+    /// How the protocol is drawn.
+    fn appearance(&self) -> Appearance {
+        Appearance::new(&[])
+    }
+
+    /// The typed cells and timeouts of the shown frame, compared with frame `since`.
+    fn drawings(&mut self, _since: usize) -> Vec<RowDrawings> {
+        Vec::new()
+    }
+
+    /// As [`messages`](Self::messages), each with its style.
+    fn styled_messages(&mut self, count: usize) -> Vec<(EnvelopeCard, MessageStyle)> {
+        self.messages(count).into_iter().map(|card| (card, MessageStyle::default())).collect()
+    }
+
+    /// The protocol's diagrams of the shown frame.
+    fn diagrams(&mut self) -> Vec<Diagram> {
+        Vec::new()
     }
 
     // ---- Changing the run (optional) ----

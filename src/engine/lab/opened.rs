@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::task::Poll;
 
+use super::drawings::Drawings;
 use super::frame;
 use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
@@ -17,6 +18,7 @@ use crate::node::{RuleCard, RulePreset};
 use crate::scenario::{Diagnostic, EachNode, Fix, Scenario, opening, write_action, write_script};
 use crate::schedule::upcoming;
 use crate::timeline::{Position, Timeline};
+use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{
     BranchCard, Card, Card3, Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Outcome, Preset,
     Reason, Rule, Setup, StoryLine, VerdictCard,
@@ -52,6 +54,7 @@ impl Open {
             seed,
             seed_was_drawn,
             contents_kept: VecDeque::new(),
+            drawings: Drawings::default(),
             computed: Vec::new(),
         }))
     }
@@ -64,6 +67,7 @@ struct Opened {
     seed: u64,
     seed_was_drawn: bool,
     contents_kept: VecDeque<(Position, Arc<frame::Contents>)>,
+    drawings: Drawings,
     /// The columns that a reader has added.
     computed: Vec<EachNode>,
 }
@@ -300,7 +304,23 @@ impl Lab for Opened {
     }
 
     fn messages(&mut self, count: usize) -> Vec<EnvelopeCard> {
+        self.styled_messages(count).into_iter().map(|(card, _)| card).collect()
+    }
+
+    fn styled_messages(&mut self, count: usize) -> Vec<(EnvelopeCard, MessageStyle)> {
         messages::messages(&mut self.session.timeline, count.min(ROWS_MAX))
+    }
+
+    fn appearance(&self) -> Appearance {
+        self.info.appearance.clone()
+    }
+
+    fn drawings(&mut self, since: usize) -> Vec<RowDrawings> {
+        self.drawings.rows(&self.session.timeline, &self.info, since)
+    }
+
+    fn diagrams(&mut self) -> Vec<Diagram> {
+        self.drawings.diagrams(&self.session.timeline, &self.info)
     }
 
     fn choices(&mut self, count: usize) -> Vec<Choice> {

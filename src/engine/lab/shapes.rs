@@ -12,6 +12,10 @@ use super::checker::{
 use super::{Completion, Diagnostic, Difference, Hit};
 use crate::check::{Doubt, Met};
 use crate::view::{
+    Appearance, ByteSpan, CellKind, ColumnStyle, Diagram, DiagramBlock, DiagramBody, DiagramPhase, Drawing,
+    MessageShape, MessageStyle, RowDrawings, SequenceEntry, TreeNode,
+};
+use crate::view::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, Content, CutLink, EnvelopeCard, Expected,
     Frame, Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome,
     Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer,
@@ -40,6 +44,20 @@ fn written() -> String {
         Card,
         Card3,
         ColumnCard,
+        Appearance,
+        ColumnStyle,
+        CellKind,
+        RowDrawings,
+        Drawing,
+        SequenceEntry,
+        MessageStyle,
+        MessageShape,
+        Diagram,
+        DiagramBody,
+        DiagramBlock,
+        DiagramPhase,
+        ByteSpan,
+        TreeNode,
         SheetCard,
         Rule,
         Preset,

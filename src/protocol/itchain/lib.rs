@@ -13,9 +13,11 @@ use consensus_lab_api::{collections, node, view};
 
 mod agreement;
 mod api;
+mod appearance;
 mod bus;
 mod byzantine;
 mod compat;
+mod diagrams;
 mod explain;
 mod ledger;
 mod message;
@@ -38,7 +40,10 @@ use strum::VariantNames;
 
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
-use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Workload};
+use crate::view::{
+    Appearance, Column, Diagram, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
+    RunView, Sheet, Showing, Workload,
+};
 use consensus_lab_api::registry::Registration;
 
 use agreement::{consensus, standing};
@@ -246,6 +251,26 @@ impl Exhibit for ItChain {
 
     fn detail_columns() -> &'static [&'static str] {
         table::DETAILS
+    }
+
+    fn appearance() -> Appearance {
+        appearance::appearance()
+    }
+
+    fn message_style(message: &Message) -> MessageStyle {
+        appearance::message_style(message)
+    }
+
+    fn drawing(node: &Showing<'_, Self>, column: &str) -> Option<Drawing> {
+        appearance::drawing(node, column)
+    }
+
+    fn is_timeout(timer: &Timer) -> bool {
+        matches!(timer, Timer::Election | Timer::View)
+    }
+
+    fn diagrams(run: &RunView<'_, Self>) -> Vec<Diagram> {
+        diagrams::diagrams(run)
     }
 
     fn relations() -> &'static [Relation<Self>] {

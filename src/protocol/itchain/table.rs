@@ -18,7 +18,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "role",
         title: "Role",
-        help: "Peer component: what the node is in its own eyes.",
+        help: "Peer component: leader, peer, or its part in an election.",
         is_durable: false,
         cell: &|node| match (node.state.peers.phase, node.state.leader()) {
             (_, Some(leader)) if leader == node.me => Content::word("leader").toned("leader"),
@@ -68,7 +68,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     },
     Column {
         id: "dials",
-        title: "Dials",
+        title: "Dialling",
         help: "Gateway: whom it dials at the moment, or will dial again.",
         is_durable: false,
         cell: &|node| {
@@ -86,7 +86,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     },
     Column {
         id: "stage",
-        title: "Stage",
+        title: "Phase",
         help: "Consensus: how far the node is in agreeing on a block.",
         is_durable: false,
         cell: &|node| match &node.state.consensus.round {
@@ -136,7 +136,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     },
     Column {
         id: "bound",
-        title: "Bound to",
+        title: "Locked on",
         help: "Consensus: the block for which it saw a quorum of Prevotes, and votes for no other.",
         is_durable: false,
         cell: &|node| match &node.state.consensus.promise.lock {
@@ -198,7 +198,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     },
     Column {
         id: "errors",
-        title: "Flaws",
+        title: "Chain errors",
         help: "Blockchain: what a check of its whole chain finds, by height.",
         is_durable: false,
         cell: &|node| {
@@ -248,7 +248,20 @@ pub static COLUMNS: &[Column<ItChain>] = &[
 ];
 
 /// Columns that most who look do not need.
-pub const DETAILS: &[&str] = &["connected", "dials", "early", "bound", "seal", "merkle", "staged", "stored"];
+pub const DETAILS: &[&str] = &[
+    "term",
+    "votes",
+    "connected",
+    "dials",
+    "proposal",
+    "early",
+    "bound",
+    "height",
+    "seal",
+    "merkle",
+    "staged",
+    "stored",
+];
 
 /// The node × node grids.
 pub static RELATIONS: &[Relation<ItChain>] = &[
@@ -267,7 +280,7 @@ pub static RELATIONS: &[Relation<ItChain>] = &[
             let leads = node.state.leader() == Some(other);
             match node.state.peers.table().contains(&other) {
                 true if leads => Pair::marked("L", format!("{me} lists {them}, its leader"), "leader"),
-                true if other != node.me => Pair::marked("X", format!("{me} lists {them}"), ""),
+                true if other != node.me => Pair::marked("✓", format!("{me} lists {them}"), ""),
                 _ => Pair::unmarked(format!("{me} does not list {them}")),
             }
         },

@@ -10,8 +10,10 @@
 use consensus_lab_api::{collections, node, view};
 
 mod adapter;
+mod appearance;
 mod broadcast;
 mod compat;
+mod diagrams;
 #[doc(hidden)]
 pub mod error;
 mod explain;
@@ -40,7 +42,8 @@ use strum::VariantNames;
 
 use crate::node::{NodeId, Roster};
 use crate::view::{
-    Column, Content, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Sheet, Showing, Workload,
+    Appearance, Column, Content, Diagram, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening, Pace, Proof,
+    Relation, RequestForm, RunView, Sheet, Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -98,6 +101,32 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn detail_columns() -> &'static [&'static str] {
         table::detail_columns::<P>()
+    }
+
+    fn appearance() -> Appearance {
+        appearance::appearance::<P>()
+    }
+
+    fn drawing(node: &Showing<'_, Self>, column: &str) -> Option<Drawing> {
+        appearance::drawing(node, column)
+    }
+
+    fn message_style(message: &Wire) -> MessageStyle {
+        appearance::message_style::<P>(message)
+    }
+
+    fn is_timeout(timer: &Timer<P>) -> bool {
+        match timer {
+            Timer::Inner(timer) => P::is_timeout(timer),
+            Timer::Net(timer) => {
+                let is_reply_awaited = matches!(timer, net::NetTimer::Socket(_, socket::SocketTimer::Request(_)));
+                P::KEY == NullSink::KEY && is_reply_awaited
+            }
+        }
+    }
+
+    fn diagrams(run: &RunView<'_, Self>) -> Vec<Diagram> {
+        appearance::diagrams(run)
     }
 
     fn relations() -> &'static [Relation<Self>] {
@@ -342,6 +371,10 @@ impl Exhibit for NullSink {
 
     fn label(_: &domain_message::Text) -> String {
         "text".to_owned()
+    }
+
+    fn message_style(_: &domain_message::Text) -> MessageStyle {
+        MessageStyle::new(MessageShape::Payload, None)
     }
 
     fn kind(_: &domain_message::Text) -> &'static str {

@@ -17,7 +17,7 @@ use crate::view::{Column, Content, Exhibit, Pair, Relation, RequestForm, Sheet, 
 pub(super) type Node<'a, P> = Showing<'a, Socketed<P>>;
 
 /// The node as its consensus shows it.
-fn inner<'a, P: Exhibit>(node: &'a Node<'_, P>) -> Showing<'a, P> {
+pub(super) fn inner<'a, P: Exhibit>(node: &'a Node<'_, P>) -> Showing<'a, P> {
     Showing {
         me: node.me,
         state: &node.state.inner,

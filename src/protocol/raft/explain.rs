@@ -288,21 +288,25 @@ fn followers_word(count: usize) -> String {
 
 /// A word or two for a message's arrow.
 pub fn label(message: &Message) -> String {
+    const LABEL_BYTES_MAX: usize = 10;
     let word = match message {
-        Message::RequestVote(request) if request.is_pre_vote => "would you?",
+        Message::RequestVote(request) if request.is_pre_vote => "pre-vote?",
         Message::RequestVote(_) => "vote?",
-        Message::RequestVoteResponse(response) if response.vote_granted => "yes",
-        Message::RequestVoteResponse(_) => "no",
+        Message::RequestVoteResponse(response) if response.vote_granted => "✓ yes",
+        Message::RequestVoteResponse(_) => "✕ no",
         Message::AppendEntries(message) => {
             let index = |count: usize| message.prev_log_index.saturating_add(count as u64);
             match message.entries.len() {
                 0 => "heartbeat",
-                1 => return format!("entry {}", index(1)),
+                1 => {
+                    let label = crate::appearance::entry_label(&message.entries[0].command);
+                    return if label.len() <= LABEL_BYTES_MAX { label } else { format!("entry {}", index(1)) };
+                }
                 count => return format!("entries {}–{}", index(1), index(count)),
             }
         }
-        Message::AppendEntriesResponse(response) if !response.success => "refused",
-        Message::AppendEntriesResponse(_) | Message::InstallSnapshotResponse(_) => "ok",
+        Message::AppendEntriesResponse(response) if !response.success => "✕ rejected",
+        Message::AppendEntriesResponse(_) | Message::InstallSnapshotResponse(_) => "✓ ok",
         Message::InstallSnapshot(_) => "snapshot",
         Message::TimeoutNow { .. } => "take over",
         Message::ClientRequest { .. } => "request",

@@ -31,6 +31,7 @@
 use consensus_lab_api::{collections, node, view};
 use consensus_lab_history as history;
 
+mod appearance;
 mod clients;
 mod compat;
 mod elections;
@@ -59,7 +60,10 @@ use strum::VariantNames;
 use crate::node::{
     Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
-use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Workload};
+use crate::view::{
+    Appearance, Column, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, Showing,
+    Workload,
+};
 use consensus_lab_api::registry::Registration;
 
 use clients::{client, reads};
@@ -238,6 +242,22 @@ impl Exhibit for Raft {
         table::DETAILS
     }
 
+    fn appearance() -> Appearance {
+        appearance::appearance()
+    }
+
+    fn message_style(message: &Message) -> MessageStyle {
+        appearance::message_style(message)
+    }
+
+    fn drawing(node: &Showing<'_, Self>, column: &str) -> Option<Drawing> {
+        appearance::drawing(node, column)
+    }
+
+    fn is_timeout(timer: &Timer) -> bool {
+        matches!(timer, Timer::ElectionTimeout | Timer::Candidacy)
+    }
+
     fn relations() -> &'static [Relation<Self>] {
         table::RELATIONS
     }
@@ -327,14 +347,13 @@ impl Exhibit for Raft {
     fn timer_title(timer: &Timer, _: &Roster) -> String {
         match timer {
             Timer::Replicate => "next heartbeat".to_owned(),
-            Timer::ElectionTimeout => "runs for leader".to_owned(),
-            Timer::Candidacy => "election timeout".to_owned(),
-            Timer::Quorum => "steps down".to_owned(),
-            Timer::Sticky => "may vote".to_owned(),
+            Timer::ElectionTimeout | Timer::Candidacy => "election timeout".to_owned(),
+            Timer::Quorum => "quorum check".to_owned(),
+            Timer::Sticky => "leader stickiness".to_owned(),
             Timer::Lease(round) => format!("lease of round {round}"),
-            Timer::Transfer => "handing over".to_owned(),
-            Timer::Answer(ticket) => format!("answer to request {ticket}"),
-            Timer::Saved(index) => format!("entry {index} is on its disk"),
+            Timer::Transfer => "transfer timeout".to_owned(),
+            Timer::Answer(ticket) => format!("timeout of request {ticket}"),
+            Timer::Saved(index) => format!("disk write of entry {index}"),
         }
     }
 

@@ -12,7 +12,7 @@ use super::state::{Progress, Role};
 type Node<'a> = Showing<'a, Raft>;
 
 /// The most entries that a cell shows: the last ones.
-const ENTRIES_SHOWN: u64 = 24;
+pub const ENTRIES_SHOWN: u64 = 24;
 /// Room for a usual name with an index.
 const PROGRESS_BYTES: usize = 24;
 
@@ -21,7 +21,7 @@ pub static COLUMNS: &[Column<Raft>] = &[
     Column {
         id: "role",
         title: "Role",
-        help: "○ follower, ◔ pre-candidate (asks whether it would be elected), ◑ candidate or ♛ leader.",
+        help: "Follower, pre-candidate (asks whether it would be elected), candidate or leader.",
         is_durable: false,
         cell: &|node| {
             let (icon, word, tone) = match node.state.role {
@@ -36,21 +36,20 @@ pub static COLUMNS: &[Column<Raft>] = &[
     Column {
         id: "term",
         title: "Term",
-        help: "The latest election of which the node knows.",
+        help: "The latest term that the node has seen.",
         is_durable: true,
         cell: &|node| Content::number(node.state.current_term),
     },
     Column {
         id: "log",
         title: "Log",
-        help: "The entries with their terms as small numbers, ∅ being an empty one; what stands before the bar ┃ is committed. \
-               …9: the first nine are left out.",
+        help: "The entries and their terms. In text, ∅ is a no-op, ┃ follows the committed entries, and …9 omits nine.",
         is_durable: true,
         cell: &log,
     },
     Column {
         id: "commit",
-        title: "Commit",
+        title: "Commit index",
         help: "The last index that the node knows to be committed.",
         is_durable: false,
         cell: &|node| Content::number(node.state.commit_index),
@@ -67,7 +66,7 @@ pub static COLUMNS: &[Column<Raft>] = &[
     Column {
         id: "leader",
         title: "Leader",
-        help: "Whom the node takes for the leader of its term.",
+        help: "The leader of the node’s term, if it knows one.",
         is_durable: false,
         cell: &|node| node.named(node.state.leader),
     },
@@ -81,7 +80,7 @@ pub static COLUMNS: &[Column<Raft>] = &[
     Column {
         id: "votes",
         title: "Votes",
-        help: "Who answered the candidate: ✓ yes or ✗ no, its own vote included.",
+        help: "The votes that a candidate was granted or refused, including its own.",
         is_durable: false,
         cell: &|node| {
             let votes = || node.state.votes.iter();
@@ -93,7 +92,7 @@ pub static COLUMNS: &[Column<Raft>] = &[
     },
     Column {
         id: "length",
-        title: "Length",
+        title: "Last index",
         help: "The index of the last entry.",
         is_durable: true,
         cell: &|node| Content::number(node.state.log.last_index()),
@@ -101,7 +100,7 @@ pub static COLUMNS: &[Column<Raft>] = &[
     Column {
         id: "members",
         title: "Members",
-        help: "Who votes by the node’s log; while members are replaced both the old and the new; in brackets who learns.",
+        help: "The voters according to the node’s log: old → new during a joint change, with learners in brackets.",
         is_durable: true,
         cell: &members,
     },
@@ -114,7 +113,7 @@ pub static COLUMNS: &[Column<Raft>] = &[
     },
     Column {
         id: "applied",
-        title: "Applied",
+        title: "Last applied",
         help: "The last index that the store has applied.",
         is_durable: false,
         cell: &|node| Content::number(node.state.store.applied_index()),
@@ -122,35 +121,35 @@ pub static COLUMNS: &[Column<Raft>] = &[
     Column {
         id: "next",
         title: "Next index",
-        help: "A leader: the next entry that it sends to each.",
+        help: "On a leader: the next entry to send to each follower.",
         is_durable: false,
         cell: &|node| progress(node, |progress| progress.next_index),
     },
     Column {
         id: "match",
         title: "Match index",
-        help: "A leader: up to where it knows each one’s log to be its own.",
+        help: "On a leader: the last entry known to be replicated on each follower.",
         is_durable: false,
         cell: &|node| progress(node, |progress| progress.match_index),
     },
     Column {
         id: "carried",
-        title: "Carried",
-        help: "A leader: how many entries its latest message to each carried.",
+        title: "Entries sent",
+        help: "On a leader: how many entries its latest message to each follower carried.",
         is_durable: false,
         cell: &|node| progress(node, |progress| progress.carried.into()),
     },
     Column {
         id: "waits",
-        title: "Waits",
-        help: "What clients asked here, or handed on to here, and have no answer to yet.",
+        title: "Pending requests",
+        help: "Client requests that this node has not answered yet.",
         is_durable: false,
         cell: &waits,
     },
 ];
 
-/// What follows from the log and the commit index, and what a leader alone keeps.
-pub const DETAILS: &[&str] = &["commit", "members", "length", "applied", "next", "match", "carried", "waits"];
+/// Columns that follow from others, or that only a leader has.
+pub const DETAILS: &[&str] = &["commit", "leader", "members", "length", "applied", "next", "match", "carried", "waits"];
 
 /// The node × node grids.
 pub static RELATIONS: &[Relation<Raft>] = &[

@@ -13,6 +13,7 @@
 use consensus_lab_api::{collections, node, view};
 
 mod addresses;
+mod appearance;
 mod compat;
 mod explain;
 mod hear;
@@ -36,7 +37,9 @@ mod tests;
 use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
-use crate::view::{Column, Exhibit, FactForm, Opening, Pace, Proof, Relation, RequestForm, Workload};
+use crate::view::{
+    Appearance, Column, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, Workload,
+};
 use consensus_lab_api::registry::Registration;
 
 pub use message::{Message, Request, Timer, Write};
@@ -153,6 +156,18 @@ impl Exhibit for WaterCraft {
 
     fn detail_columns() -> &'static [&'static str] {
         table::DETAILS
+    }
+
+    fn appearance() -> Appearance {
+        appearance::appearance()
+    }
+
+    fn message_style(message: &Message) -> MessageStyle {
+        appearance::message_style(message)
+    }
+
+    fn is_timeout(timer: &Timer) -> bool {
+        matches!(timer, Timer::Silent(_))
     }
 
     fn relations() -> &'static [Relation<Self>] {

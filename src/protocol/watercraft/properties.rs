@@ -194,7 +194,11 @@ fn no_deaf_pair(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
         None => Finding::Holds,
         Some((one, other)) => {
             let why = Note::DeafPair { one, other };
-            Finding::Broken { why, cells: vec![(one, "knows"), (other, "knows")] }
+            let cell = |node, peer| {
+                let has_second = cluster.state(node).and_then(|state| state.peer(peer)?.second).is_some();
+                (node, if has_second && !cluster.rules.hears_both() { "deaf" } else { "knows" })
+            };
+            Finding::Broken { why, cells: vec![cell(one, other), cell(other, one)] }
         }
     }
 }

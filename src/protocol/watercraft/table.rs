@@ -13,7 +13,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "role",
         title: "Role",
-        help: "What the node is in its own eyes: joining, member or host.",
+        help: "Joining, member or host.",
         is_durable: false,
         cell: &|node| match node.state.role(node.me) {
             Role::Joining => Content::word("joining").toned("joining"),
@@ -24,34 +24,34 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "host",
         title: "Host",
-        help: "Whom the node takes for the host.",
+        help: "The node that this one accepts as host.",
         is_durable: false,
         cell: &|node| node.named(node.state.settled_host()),
     },
     Column {
         id: "knows",
         title: "Knows",
-        help: "The peers that the node counts, itself left out.",
+        help: "The other members in this node’s peer list.",
         is_durable: false,
         cell: &|node| node.listed(node.state.peers().map(|(peer, _)| peer)),
     },
     Column {
         id: "size",
-        title: "Size",
-        help: "How many nodes the network has in the node's eyes, itself included.",
+        title: "Group size",
+        help: "The size of the group according to this node, including itself.",
         is_durable: false,
         cell: &|node| Content::word((node.state.peers_len() + 1).to_string()),
     },
     Column {
         id: "silent",
         title: "Silent",
-        help: "Watched peers that were silent for longer than the patience.",
+        help: "Peers whose ping timeout has expired.",
         is_durable: false,
         cell: &|node| node.listed(node.state.silent.iter().copied()).bad_if_any(),
     },
     Column {
         id: "closed",
-        title: "Closed",
+        title: "Disconnected",
         help: "Known peers with whom the node has no open connection.",
         is_durable: false,
         cell: &|node| {
@@ -72,7 +72,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     },
     Column {
         id: "dials",
-        title: "Dials",
+        title: "Dialling",
         help: "Whom the node dials at the moment.",
         is_durable: false,
         cell: &|node| node.listed(node.state.dialling.iter().copied()),
@@ -106,8 +106,8 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     },
 ];
 
-/// What stands there for moments only.
-pub const DETAILS: &[&str] = &["dials"];
+/// Columns that follow from others, or are filled only briefly.
+pub const DETAILS: &[&str] = &["size", "silent", "closed", "dials", "addresses"];
 
 /// The node × node grids.
 pub static RELATIONS: &[Relation<WaterCraft>] = &[
@@ -122,7 +122,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
                 (true, _) if is_host => Pair::marked("H", format!("{me} is host"), "leader"),
                 (true, _) => Pair::default(),
                 (_, true) if is_host => Pair::marked("H", format!("{me} knows {them}, its host"), "leader"),
-                (_, true) => Pair::marked("X", format!("{me} knows {them}"), ""),
+                (_, true) => Pair::marked("✓", format!("{me} knows {them}"), ""),
                 _ => Pair::unmarked(format!("{me} does not know {them}")),
             }
         },

@@ -11,6 +11,8 @@ use crate::view::{Column, Content, Exhibit};
 
 /// What one seldom looks at where the sockets are what one looks at.
 pub const DETAILS: &[&str] = &[
+    "routines",
+    "writing",
     "net",
     "inbound",
     "outbound",
@@ -117,7 +119,7 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             &ignored,
         ),
         column("errors", "Errors", "The first error of each socket that failed, open or closed.", &errors),
-        column("heard", "Heard", "Raw packets that came, the youngest last.", &|node| {
+        column("heard", "Delivered", "Raw packets that came, the youngest last.", &|node| {
             let heard = node.state.net.heard();
             let text = |heard: &ReceivedPacket| match heard.is_whole() {
                 true => heard.text.clone(),
