@@ -10,7 +10,6 @@ const DATA = {
   down: ['d'],
   kinds: ['PING'],
   params: ['step'],
-  isInteractive: true,
 };
 const form = (/** @type {string} */ title, data = DATA) => formsOf(data).find((one) => one.title === title);
 const filled = (/** @type {string} */ title, /** @type {string[]} */ ...values) =>
@@ -20,24 +19,24 @@ test('each form makes a line of the script of its blanks', () => {
   assert.equal(filled('One link', 'b', '->', 'c', 'loss', '20%'), 'link b -> c loss=20%');
   assert.equal(filled('Messages', 'drop', 'every', 'PING', 'any', 'c'), 'drop every PING any -> c');
   assert.equal(filled('Messages', 'drop', 'next', 'PING', 'b', 'c', '3'), 'drop next PING b -> c nth 3');
-  assert.equal(filled('Late messages', 'next', 'PING', 'b', 'any', ' 2s '), 'delay next PING b -> any by 2s');
+  assert.equal(filled('Delay messages', 'next', 'PING', 'b', 'any', ' 2s '), 'delay next PING b -> any by 2s');
   assert.equal(filled('Crash', 'b', 'losing 1 flush'), 'crash b losing 1 flush');
   assert.equal(filled('Crash in a step', 'b', '2'), 'crash b after 2 messages');
   assert.equal(filled('Slow disk', '100ms', 'at b'), 'disk latency=100ms at b');
   assert.equal(filled('Slow disk', '100ms', ''), 'disk latency=100ms');
-  assert.equal(filled('Damaged disk', 'c', ''), 'corrupt c');
-  assert.equal(filled('Start again', 'd', 'b'), 'restart d through b');
+  assert.equal(filled('Corrupt disk', 'c', ''), 'corrupt c');
+  assert.equal(filled('Rejoin', 'd', 'b'), 'restart d through b');
   assert.equal(filled('Clock', 'c', '150%'), 'clock c 150%');
   assert.equal(filled('Parameter', 'step', '2s', 'b'), 'param step=2s at b');
-  assert.equal(filled('Faults at random', '7', 'crash=4  cut=2', '10s'), 'chaos seed=7 crash=4 cut=2 for 10s');
-  assert.equal(filled('Faults at random', '7', '', '10s'), 'chaos seed=7 for 10s');
+  assert.equal(filled('Chaos', '7', 'crash=4  cut=2', '10s'), 'chaos seed=7 crash=4 cut=2 for 10s');
+  assert.equal(filled('Chaos', '7', '', '10s'), 'chaos seed=7 for 10s');
 });
 
 test('a form with a choice of nothing is not offered', () => {
   assert.equal(form('Parameter', { ...DATA, params: [] }), undefined);
   assert.ok(form('Clock', { ...DATA, params: [] }));
   assert.equal(form('Clock', { ...DATA, names: [] }), undefined);
-  assert.equal(form('Start again', { ...DATA, down: [] }), undefined);
+  assert.equal(form('Rejoin', { ...DATA, down: [] }), undefined);
 });
 
 /**

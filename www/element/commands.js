@@ -53,9 +53,9 @@ export function createCommands(needs) {
 function seeking({ lab, shown, walk, drawing }) {
   return /** @satisfies {Partial<Handlers>} */ ({
     seek: ({ frame, branch }) => walk.seek(frame, branch),
-    'seek-time': ({ timeMs, isFinal }) => {
+    'seek-time': ({ timeMs, frame, isFinal }) => {
       drawing.sliderMoved(!isFinal);
-      return walk.seekTime(timeMs, isFinal);
+      return frame === undefined ? walk.seekTime(timeMs, isFinal) : walk.seek(frame);
     },
     'seek-time-of': ({ branch }) => walk.seekTime(lab.status().timeMs, true, branch),
     'seek-share': ({ share }) => walk.seekShare(share),
@@ -131,6 +131,10 @@ function viewing({ lab, alone, shown, layout }) {
       layout.viewMenu.hidePopover();
       shown.tab = tab;
     },
+    tool: ({ tool }) => {
+      if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
+      shown.tool = tool;
+    },
     relation: ({ relation }) => set({ relation }),
     sheet: ({ sheet }) => set({ sheet }),
     'sheet-node': ({ node }) => set({ sheetNode: node }),
@@ -171,14 +175,13 @@ function popups({ host, layout, menus, send }) {
     'column-menu': menus.openColumnMenu,
     'pause-menu': menus.openPauseMenu,
     'more-views': menus.openViewMenu,
-    panel: ({ panel }) => {
-      layout.panels[panel].details.open = true;
-    },
+    panel: ({ panel }) => menus.openPanel(panel),
     'node-menu': ({ node }) => menus.openMenu(node),
     ask: ({ name }) => menus.ask(name),
     'compare-close': () => show(layout.compare, false),
     help: () => {
       drawHelp({ layout, send });
+      layout.pauseMenu.hidePopover();
       layout.help.togglePopover();
     },
     escape: () => {

@@ -4,7 +4,7 @@
  */
 
 /** The parts of the element, from the inside out. */
-const PARTS = '.menu, .panel-body, .about, .notices, .compare, .story, .pane, .bar, .main';
+const PARTS = '.menu, .panel-body, .invariants, .history, .about, .notices, .compare, .story, .pane, .bar, .main';
 
 /** What cannot hold the focus. To ask for styles instead would make the browser compute them in every picture. */
 const UNSEEN = '[hidden], [data-skimmed] :is(.state .timers, .others, .reasons)';

@@ -1,219 +1,179 @@
 /**
- * The fixed parts of the element, empty: nothing comes in, the hosts for the views go out.
+ * The frame of the element: empty hosts for the header, the views, the tool panel, the player and the popovers.
+ * style/frame.css arranges them.
  */
 
-import { button, checkbox, h, icon, show } from '../view/dom.js';
+import { button, h, icon } from '../view/dom.js';
 
 /** @typedef {import('../view/dom.js').Send} Send */
-
-/** `label`: what its region is called. @type {{id: import('../view/dom.js').Tab, title: string, label: string}[]} */
-export const TABS = [
-  { id: 'state', title: 'Table', label: 'State of the nodes' },
-  { id: 'over-time', title: 'Over time', label: 'Changes over time' },
-  { id: 'relations', title: 'Who sees whom', label: 'Who sees whom' },
-  { id: 'inside', title: 'Inside a node', label: 'Inside the nodes' },
-  { id: 'messages', title: 'Messages', label: 'Messages' },
-  { id: 'picture', title: 'Picture', label: 'Picture of the cluster' },
-  { id: 'space-time', title: 'Space-time', label: 'Space-time diagram' },
-  { id: 'clients', title: 'Clients', label: 'Requests of clients' },
-  { id: 'logs', title: 'Logs', label: 'Logs' },
-];
-
-/** The panels that unfold, in this order; `open` where the room is wide. */
-const PANELS = /** @type {const} */ ([
-  { id: 'checks', title: 'Must stay true' },
-  { id: 'choices', title: 'What can happen next' },
-  { id: 'requests', title: 'Send a request' },
-  { id: 'links', title: 'Links and partitions' },
-  { id: 'faults', title: 'More faults' },
-  { id: 'shake', title: 'Shake it' },
-  { id: 'rules', title: 'Rules' },
-  { id: 'network', title: 'Network delay and loss' },
-  { id: 'params', title: 'Times and sizes' },
-]);
-
-/** What playing can pause on. */
-const PAUSES = /** @type {const} */ ([
-  ['leader', 'Somebody leads'],
-  ['commit', 'A commit'],
-  ['failure', 'A failure'],
-]);
-
-/** @typedef {(typeof PANELS)[number]['id']} PanelId */
+/** @typedef {import('../view/dom.js').Tab} Tab */
 
 /**
- * @param {Send} send
+ * `label` names the view's region. A main view has a tab of its own; the others are in the view menu.
+ * @type {{id: Tab, title: string, label: string, isMain?: boolean}[]}
  */
+export const TABS = [
+  { id: 'state', title: 'Now', label: 'State of the nodes', isMain: true },
+  { id: 'over-time', title: 'Over time', label: 'Changes over time', isMain: true },
+  { id: 'messages', title: 'Messages', label: 'Messages', isMain: true },
+  { id: 'space-time', title: 'Space-time', label: 'Space-time diagram', isMain: true },
+  { id: 'picture', title: 'Picture', label: 'Picture of the cluster' },
+  { id: 'relations', title: 'Who sees whom', label: 'Who sees whom' },
+  { id: 'inside', title: 'Inside a node', label: 'Inside the nodes' },
+  { id: 'clients', title: 'Client history', label: 'Client requests' },
+  { id: 'logs', title: 'Event log', label: 'Event log' },
+];
+
+export const TOOLS = { faults: 'Faults', clients: 'Clients', rules: 'Rules', check: 'Check' };
+
+/** The sections of the tool tabs, in order. A fold is closed until the user opens it. */
+export const PANELS = /** @type {const} */ ([
+  { id: 'partition', tool: 'faults', title: 'Partition' },
+  { id: 'links', tool: 'faults', title: 'Edit links', isFold: true },
+  { id: 'node', tool: 'faults', title: 'Node' },
+  { id: 'delays', tool: 'faults', title: 'Network' },
+  { id: 'network', tool: 'faults', title: 'All network options', isFold: true },
+  { id: 'shake', tool: 'faults', title: 'Random faults', isFold: true },
+  { id: 'faults', tool: 'faults', title: 'More faults', isFold: true },
+  { id: 'requests', tool: 'clients', title: 'Send a request' },
+  { id: 'ladder', tool: 'rules', title: 'Rule sets' },
+  { id: 'params', tool: 'rules', title: 'Parameters', isFold: true },
+  { id: 'rules', tool: 'rules', title: 'Rules' },
+  { id: 'checks', tool: 'check', title: 'Assertions' },
+  { id: 'choices', tool: 'check', title: 'Next events' },
+]);
+
+/** @typedef {keyof typeof TOOLS} Tool */
+/** @typedef {(typeof PANELS)[number]['id']} PanelId */
+/** @typedef {{section: HTMLElement, body: HTMLElement, note: HTMLElement}} Panel */
+/** @typedef {ReturnType<typeof createLayout>} Layout */
+
+/** @param {Send} send */
 export function createLayout(send) {
   const head = headOf(send);
-  const about = h('section', { class: 'about', 'aria-label': 'What this run shows' });
-  // A page may put words of its own beside the run: a guide, say.
-  const guide = h('div', { class: 'guide-room' }, h('slot', { name: 'guide' }));
   const compare = h('section', { class: 'compare', hidden: true, 'aria-label': 'Comparison of two branches' });
-  const story = h('section', { class: 'story', 'aria-label': 'What happened' });
   const main = mainOf();
-  const panels = panelsOf();
+  const tools = toolsOf(send);
   const bar = barOf();
   const menus = menusOf(send);
   const spoken = h('p', { class: 'visually-hidden', 'aria-live': 'polite' });
-  // What happened and what to try comes before the table for whoever goes by Tab; the style puts the table on top.
-  const order = [head.head, compare, guide, about, story, main.main, panels.panelRoom, bar.bar];
+  const order = [head.head, compare, main.main, tools.panelRoom, bar.bar];
   const body = h('section', { class: 'lab', tabindex: -1 }, ...order, ...Object.values(menus), spoken);
-  const ladder = h('div', { class: 'ladder' });
-  const chip = h('label', { class: 'network-chip' });
-  return { body, ...head, about, ladder, chip, guide, compare, story, ...main, ...panels, ...bar, ...menus, spoken };
+  return { body, ...head, compare, ...main, ...tools, ...bar, ...menus, spoken };
 }
 
 /** @param {Send} send */
 function headOf(send) {
   const title = h('h2', { class: 'title', part: 'title' });
-  const protocol = h('span', { class: 'protocol' });
   const outcome = h('div', { class: 'outcome-room' });
-  const help = { class: 'quiet help-button', 'aria-label': 'keys and marks', title: 'keys and marks', text: '?' };
-  const helpButton = button(send, { do: 'help' }, help);
-  const findLook = {
-    class: 'quiet find-button',
-    'aria-label': 'search this run',
-    title: 'Search this run (/)',
-  };
-  const findButton = button(send, { do: 'find' }, findLook, icon('lens'));
-  const labLook = { class: 'lab-link', target: '_blank', title: 'Open in the lab', hidden: true };
-  const labLink = h('a', labLook, h('span', { text: 'Open in the lab' }), icon('out'));
-  const titles = h('div', { class: 'titles' }, title, protocol);
-  const moreLook = { class: 'tab more-tabs', 'aria-haspopup': 'dialog', hidden: true };
-  const moreTabs = button(send, { do: 'more-views' }, moreLook, 'More', icon('down'));
+  const rulesOff = button(send, { do: 'panel', panel: 'rules' }, { class: 'badge off rules-off', hidden: true });
+  const findLook = { class: 'button quiet square find-button', 'aria-label': 'Search this run', title: 'Search (/)' };
+  const moreLook = { class: 'tab more-tabs', 'aria-haspopup': 'dialog', title: 'More views' };
+  const moreTabs = button(send, { do: 'more-views' }, moreLook, h('span'), icon('down'));
   const tabs = h(
     'div',
-    { class: 'tabs', role: 'group', 'aria-label': 'View' },
-    ...TABS.map(({ id, title }) => button(send, { do: 'tab', tab: id }, { class: 'tab', 'data-tab': id, text: title })),
+    { class: 'tabs view-tabs', role: 'group', 'aria-label': 'View' },
+    ...TABS.filter(({ isMain }) => isMain).map(({ id, title: text }) =>
+      button(send, { do: 'tab', tab: id }, { class: 'tab', 'data-tab': id, text }),
+    ),
     moreTabs,
   );
-  const head = h(
-    'header',
-    { class: 'head' },
-    titles,
-    tabs,
-    h('div', { class: 'head-end' }, outcome, labLink, findButton, helpButton),
-  );
-  return { head, title, protocol, tabs, moreTabs, outcome, labLink, helpButton };
+  const end = h('div', { class: 'head-end' }, outcome, rulesOff, button(send, { do: 'find' }, findLook, icon('lens')));
+  return { head: h('header', { class: 'head' }, title, tabs, end), title, tabs, moreTabs, outcome, rulesOff };
 }
 
-/** What the tabs lead to. */
+/** Two columns: the guide, the table's card, diagrams and history; and the picture. */
 function mainOf() {
-  const panes = /** @type {Record<import('../view/dom.js').Tab, HTMLElement>} */ ({});
+  const panes = /** @type {Record<Tab, HTMLElement>} */ ({});
   for (const { id, label } of TABS) panes[id] = pane(id, label);
-  const frames = Object.values(panes).map((one) => h('div', { class: 'pane-frame' }, one));
-  return { panes, main: h('div', { class: 'main' }, ...frames) };
+  const framed = (/** @type {Tab} */ id) => h('div', { class: 'pane-frame' }, panes[id]);
+  const guide = h('div', { class: 'guide-room' }, h('slot', { name: 'guide' }));
+  const about = h('section', { class: 'about', 'aria-label': 'About this run' });
+  const story = h('section', { class: 'story', 'aria-label': 'What happened' });
+  const inCard = TABS.filter(({ id }) => id !== 'picture').map(({ id }) => framed(id));
+  const card = h('div', { class: 'card table-card' }, ...inCard, story);
+  const diagrams = h('div', { class: 'diagrams' });
+  const history = h('section', { class: 'card history', 'aria-label': 'History', hidden: true });
+  const side = h('div', { class: 'stack side-column' }, framed('picture'));
+  const column = h('div', { class: 'stack main-column' }, guide, about, card, diagrams, history);
+  return { panes, guide, about, story, diagrams, history, side, main: h('div', { class: 'main' }, column, side) };
 }
 
-function panelsOf() {
-  const panels =
-    /** @type {Record<PanelId, {details: HTMLDetailsElement, body: HTMLElement, note: HTMLElement}>} */ ({});
-  for (const { id, title } of PANELS) {
-    const body = h('div', { class: 'panel-body' });
-    const note = h('span', { class: 'panel-note' });
-    const summary = h('summary', {}, icon('forward'), h('span', { text: title }), note);
-    panels[id] = { details: h('details', { class: `panel panel-${id}` }, summary, body), body, note };
+/** @param {Send} send */
+function toolsOf(send) {
+  const panels = /** @type {Record<PanelId, Panel>} */ ({});
+  for (const one of PANELS) {
+    const [body, note] = [h('div', { class: 'panel-body' }), h('span', { class: 'panel-note' })];
+    const look = { class: `panel panel-${one.id}`, 'data-tool': one.tool };
+    const title = h('span', { text: one.title });
+    const section =
+      'isFold' in one
+        ? h('details', look, h('summary', {}, icon('down'), title, note), body)
+        : h('section', look, h('h3', {}, title, note), body);
+    panels[one.id] = { section, body, note };
   }
-  const keysHint = h('p', { class: 'keys-hint' }, 'Press ', h('kbd', { text: '?' }), ' for shortcuts');
-  const all = Object.values(panels).map(({ details }) => details);
-  const heading = h('h3', { class: 'visually-hidden', text: 'Checks and controls' });
-  return { panels, panelRoom: h('div', { class: 'panels' }, heading, ...all, keysHint) };
+  const toolTabs = h(
+    'div',
+    { class: 'tabs tool-tabs', role: 'group', 'aria-label': 'Tools' },
+    ...Object.entries(TOOLS).map(([tool, text]) =>
+      button(send, { do: 'tool', tool: /** @type {Tool} */ (tool) }, { 'data-tool': tool, text }),
+    ),
+  );
+  // The page puts its button for the model checker here.
+  const checker = h('slot', { name: 'check', 'data-tool': 'check' });
+  const toolBody = h('div', { class: 'tool-body' }, checker, ...Object.values(panels).map(({ section }) => section));
+  const invariants = h('section', { class: 'invariants', 'aria-label': 'Invariants', tabindex: 0 });
+  const panelRoom = h('div', { class: 'panels' }, toolTabs, toolBody, invariants);
+  return { panels, toolTabs, toolBody, invariants, panelRoom };
 }
 
 function barOf() {
   const player = h('div', { class: 'player' });
   const timeline = h('div', { class: 'timeline' });
   const notices = h('div', { class: 'notices' });
-  return { notices, player, timeline, bar: h('footer', { class: 'bar' }, notices, player, timeline) };
+  const labLook = { class: 'button quiet lab-link', target: '_blank', title: 'Open in the lab', hidden: true };
+  const labLink = h('a', labLook, h('span', { text: 'Open in the lab' }), icon('out'));
+  return { notices, player, timeline, labLink, bar: h('footer', { class: 'bar' }, notices, player, timeline, labLink) };
 }
 
-/** What opens above the rest. @param {Send} send */
+/** @param {Send} send */
 function menusOf(send) {
   /** @param {string} name @param {string} [label] */
-  const above = (name, label) => h('div', { class: name, popover: 'auto', role: 'dialog', 'aria-label': label });
-  const viewMenu = above('menu view-menu', 'More views');
+  const popover = (name, label) => h('div', { class: name, popover: 'auto', role: 'dialog', 'aria-label': label });
+  const viewMenu = popover('menu view-menu', 'Views');
   viewMenu.append(
     ...TABS.map(({ id, title }) =>
       button(send, { do: 'tab', tab: id }, { class: 'offer', 'data-view': id, text: title }),
     ),
   );
-  const pauseMenu = above('menu pause-menu', 'Pause on');
-  pauseMenu.append(
-    h('h3', { text: 'Pause on' }),
-    ...PAUSES.map(([pause, words]) =>
-      checkbox(send, (isOn) => ({ do: 'pause-on', pause, isOn }), { name: pause }, words),
-    ),
-    button(send, { do: 'find' }, { class: 'link', text: 'Something else …' }),
-  );
   return {
-    menu: above('menu'),
+    menu: popover('menu'),
     viewMenu,
-    pauseMenu,
-    columnMenu: above('menu column-menu', 'Columns and symbols'),
-    help: above('menu help-panel', 'Keys and marks'),
+    pauseMenu: popover('menu pause-menu', 'Playback options'),
+    columnMenu: popover('menu column-menu', 'Columns and symbols'),
+    help: popover('menu help-panel', 'Keyboard shortcuts'),
     find: h('div', { class: 'menu find', popover: 'manual', role: 'search', 'aria-label': 'Search this run' }),
   };
 }
 
-/** @typedef {ReturnType<typeof createLayout>} Layout */
-
 /**
- * Where the room is narrow, what happened and what to try stand on the bar, which stays in sight wherever one has
- * scrolled to.
- * @param {Pick<Layout, 'story' | 'bar' | 'main' | 'guide' | 'about'>} layout
- * @param {boolean} isOnBar
+ * Moves the view tabs to the player in an embed and on a phone, and the verdict to the tool panel where that is shown.
+ * @param {Layout} layout
+ * @param {{hasTabsOnBar: boolean, hasTools: boolean}} state
  */
-export function placeStory({ story, bar, main, guide, about }, isOnBar) {
-  if ((story.parentElement === bar) === isOnBar) return;
-  if (isOnBar) {
-    bar.prepend(guide, story);
-  } else {
-    about.before(guide);
-    main.before(story);
+export function arrange({ tabs, bar, title, labLink, outcome, invariants, rulesOff }, { hasTabsOnBar, hasTools }) {
+  if ((tabs.parentElement === bar) !== hasTabsOnBar) {
+    if (hasTabsOnBar) labLink.before(tabs);
+    else title.after(tabs);
+  }
+  if ((outcome.parentElement === invariants) !== hasTools) {
+    if (hasTools) invariants.prepend(outcome);
+    else rulesOff.before(outcome);
   }
 }
 
 /**
- * A small element has its views beside the buttons that walk, a whole lab at its head.
- * @param {Pick<Layout, 'tabs' | 'bar' | 'head'>} layout
- * @param {boolean} isOnBar
- */
-export function placeTabs({ tabs, bar, head }, isOnBar) {
-  if ((tabs.parentElement === bar) === isOnBar) return;
-  if (isOnBar) bar.append(tabs);
-  else head.firstElementChild?.after(tabs);
-}
-
-/**
- * Keeps the views in one row: those for which there is no room stand behind “More”. The shown one is always in the row.
- * @param {Pick<Layout, 'tabs' | 'moreTabs' | 'viewMenu'>} layout
- */
-export function fitTabs({ tabs, moreTabs, viewMenu }) {
-  const all = /** @type {HTMLElement[]} */ ([...tabs.children]).filter((tab) => tab !== moreTabs && !tab.hidden);
-  for (const tab of all) tab.classList.remove('is-out');
-  const isTooWide = () => {
-    const last = moreTabs.hidden ? all.findLast((tab) => !tab.classList.contains('is-out')) : moreTabs;
-    return last !== undefined && last.offsetLeft + last.offsetWidth > tabs.offsetLeft + tabs.clientWidth + 1;
-  };
-  show(moreTabs, false);
-  tabs.classList.remove('is-tight');
-  if (isTooWide()) {
-    show(moreTabs, true);
-    for (const tab of all.toReversed()) {
-      if (!isTooWide()) break;
-      if (tab.getAttribute('aria-pressed') !== 'true') tab.classList.add('is-out');
-    }
-    tabs.classList.toggle('is-tight', isTooWide());
-  }
-  for (const offer of /** @type {HTMLElement[]} */ ([...viewMenu.children])) {
-    const tab = all.find((one) => one.dataset['tab'] === offer.dataset['view']);
-    show(offer, tab?.classList.contains('is-out') ?? false);
-  }
-}
-
-/**
- * A part that scrolls by itself can be reached and scrolled with the keyboard.
+ * A region that scrolls by itself, and so must be reachable with the keyboard.
  * @param {string} name
  * @param {string} label
  */

@@ -2,12 +2,12 @@
  * What the browser tells an open element: keys, sizes, a hidden tab. Each becomes a command or asks for a picture.
  */
 
+import { followBackdrop } from './backdrop.js';
 import { keepClear } from './focus.js';
 import { drawHandout } from './handout.js';
 import { commandFor, controlOf, keepKeys } from './keys.js';
 import { watchEdges } from './edges.js';
 import { note } from './shown.js';
-import { isOffered } from './scene.js';
 
 /** @import { Needs } from './needs.js' */
 
@@ -16,14 +16,10 @@ import { isOffered } from './scene.js';
  * @typedef {{command: import('../view/dom.js').Command, done?: Promise<void>}} Asked
  */
 
-/** An element narrower than this has what happened on its bar. */
+/** Widths at which style/responsive.css changes the layout. */
 const NARROW_PX = 480;
-/** One as wide as this, in the size of its letters, has the picture beside the table. */
-const WIDE_EM = 78;
-/** On a wall no words stand beside them, and less is enough. */
-const WALL_EM = 54;
-/** In a window as high as this there is room below both. */
-const TALL_EM = 55;
+const PHONE_PX = 760;
+const WIDE_PX = 1100;
 
 /** What a clicker sends, where frames are shown like slides. @type {Record<string, string>} */
 const CLICKER = { PageUp: 'ArrowLeft', PageDown: 'ArrowRight' };
@@ -33,9 +29,8 @@ export function listen({ host, root, signal, lab, shown, layout, playback, drawi
   const onOwnKey = (/** @type {Event} */ event) => onKey({ root, shown, send }, /** @type {KeyboardEvent} */ (event));
   root.addEventListener('keydown', onOwnKey, { signal });
   keepKeys(root, signal);
-  for (const { details } of Object.values(layout.panels)) {
-    details.addEventListener('toggle', () => drawing.request(), { signal });
-  }
+  layout.toolBody.addEventListener('toggle', () => drawing.request(), { capture: true, signal });
+  followBackdrop(host, layout.body, signal);
   const onHidden = () => {
     if (!document.hidden || !playback.isPlaying()) return;
     playback.pause('hidden');
@@ -52,10 +47,10 @@ export function listen({ host, root, signal, lab, shown, layout, playback, drawi
   };
   window.addEventListener('beforeprint', onPrint, { signal });
   const sizes = new ResizeObserver(() => {
-    if (measure({ host, lab, layout, shown })) drawing.request();
+    if (measure({ host, layout, shown })) drawing.request();
   });
   const rail = layout.timeline.querySelector('.rail');
-  for (const part of [layout.body, layout.tabs, layout.tabs.firstElementChild, rail]) if (part) sizes.observe(part);
+  for (const part of [layout.body, rail]) if (part) sizes.observe(part);
   const onGuide = () => {
     lookForGuide({ layout, shown });
     drawing.request();
@@ -85,20 +80,21 @@ export function listenToPage({ host, root, signal, shown, send }) {
 
 /**
  * Notes how much room there is.
- * @param {Needs<'host' | 'lab' | 'layout' | 'shown'>} needs
- * @returns {boolean} whether it is another than before
+ * @param {Needs<'host' | 'layout' | 'shown'>} needs
+ * @returns {boolean} whether it has changed
  */
-export function measure({ host, lab, layout, shown }) {
-  if (layout.body.clientWidth === 0) return false; // put aside: it looks as before when it is shown again
-  const { body, tabs, timeline } = layout;
-  const em = Number.parseFloat(getComputedStyle(body).fontSize);
+export function measure({ host, layout: { body, timeline }, shown }) {
+  const { clientWidth: width } = body;
+  if (width === 0) return false; // hidden: it keeps its layout until it is shown again
+  const style = getComputedStyle(body);
+  // An element that grows with its content has space for anything.
+  const isGrowing = shown.controls === 'full' || style.getPropertyValue('--lab-height').trim() === 'auto';
   const found = {
-    isNarrow: body.clientWidth < NARROW_PX,
-    isWide:
-      body.clientWidth >= (host.hasAttribute('data-present') ? WALL_EM : WIDE_EM) * em && isOffered(lab, 'picture'),
-    isTall: window.innerHeight >= TALL_EM * em,
-    tabsRoom: `${tabs.clientWidth} ${/** @type {HTMLElement} */ (tabs.firstElementChild).offsetHeight}`,
-    timelineWidth: Math.floor(timeline.querySelector('.rail')?.clientWidth ?? 600),
+    isNarrow: width < NARROW_PX,
+    isPhone: width < PHONE_PX,
+    isWide: width >= WIDE_PX,
+    heightEm: isGrowing ? Infinity : host.clientHeight / Number.parseFloat(style.fontSize),
+    timelineWidth: Math.floor(timeline.querySelector('.rail')?.clientWidth || 600),
   };
   const names = /** @type {(keyof typeof found)[]} */ (Object.keys(found));
   const isNew = names.some((name) => shown[name] !== found[name]);
@@ -111,6 +107,7 @@ export function lookForGuide({ layout, shown }) {
   const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
   const isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
   shown.isExplored ||= shown.isGuided && !isGuided;
+  shown.isToolWanted &&= shown.isGuided === isGuided;
   shown.isGuided = isGuided;
   layout.body.toggleAttribute('data-guided', shown.isGuided);
 }

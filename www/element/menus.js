@@ -1,7 +1,8 @@
 /**
- * What opens above the page: a node's menu beside its name, the choice of columns, the help, and the form that asks a
- * node.
+ * Opens and places the popovers, and reveals sections of the tool panel.
  */
+
+import { PANELS } from './layout.js';
 
 /**
  * @param {import('./needs.js').Needs<'root' | 'layout' | 'shown' | 'drawing' | 'signal'>} needs
@@ -15,8 +16,8 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   /** @param {number} node */
   function openMenu(node) {
     shown.menuNode = node;
-    // Beside the table the picture has a button for each node, too.
-    const pressed = /** @type {HTMLElement | null} */ (layout.main.querySelector(`[data-node="${node}"]:focus`));
+    // The picture and the tool panel have buttons for nodes too.
+    const pressed = /** @type {HTMLElement | null} */ (layout.body.querySelector(`[data-node="${node}"]:focus`));
     const anchor = pressed ?? nodeButton(String(node));
     drawing.draw();
     layout.menu.showPopover();
@@ -49,25 +50,28 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     const anchor = /** @type {HTMLElement} */ (layout.player.querySelector('.pauses'));
     layout.pauseMenu.showPopover();
     placeBeside(layout.pauseMenu, anchor);
-    // The player stays in sight below it.
-    const top = anchor.getBoundingClientRect().top - layout.pauseMenu.offsetHeight - 6;
-    layout.pauseMenu.style.top = `${Math.max(8, top)}px`;
-    layout.pauseMenu.querySelector('input')?.focus();
+    layout.pauseMenu.querySelector('select')?.focus();
   }
 
-  /**
-   * Opens the requests with a node already chosen.
-   * @param {string} name
-   */
+  /** Selects the tab that has this section, and scrolls the tool panel to it. @param {import('./layout.js').PanelId} id */
+  function openPanel(id) {
+    const { section } = layout.panels[id];
+    Object.assign(shown, { tool: PANELS.find((panel) => panel.id === id)?.tool, isToolWanted: true });
+    if (section instanceof HTMLDetailsElement) section.open = true;
+    drawing.draw();
+    layout.toolBody.scrollTop = section.offsetTop;
+    // Below the table, the panel may be out of sight. A guide must stay in view.
+    if (!shown.isWide && !shown.isGuided) layout.panelRoom.scrollIntoView({ block: 'start' });
+  }
+
+  /** Opens the request forms with a node selected. @param {string} name */
   function ask(name) {
     hideMenu();
-    const { details, body } = layout.panels.requests;
-    details.open = true;
-    drawing.draw();
+    openPanel('requests');
+    const { body } = layout.panels.requests;
     for (const field of body.querySelectorAll('select')) {
       if (field.getAttribute('aria-label')?.endsWith(': at')) field.value = name;
     }
-    details.scrollIntoView({ block: 'center' });
     /** @type {HTMLElement | null} */ (body.querySelector('input, select'))?.focus();
   }
 
@@ -83,11 +87,11 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     { signal },
   );
 
-  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPauseMenu, ask };
+  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPauseMenu, openPanel, ask };
 }
 
 /**
- * Puts a panel below the thing it belongs to, inside the window.
+ * Puts a popover below its anchor, or else above it, and inside the window.
  * @param {HTMLElement} panel
  * @param {HTMLElement} anchor
  */
@@ -95,7 +99,7 @@ function placeBeside(panel, anchor) {
   const at = anchor.getBoundingClientRect();
   const size = panel.getBoundingClientRect();
   const room = { width: document.documentElement.clientWidth, height: window.innerHeight };
-  const top = at.bottom + 6 + size.height <= room.height ? at.bottom + 6 : Math.max(8, room.height - size.height - 8);
+  const top = at.bottom + 6 + size.height <= room.height ? at.bottom + 6 : Math.max(8, at.top - size.height - 6);
   panel.style.left = `${Math.max(8, Math.min(at.left, room.width - size.width - 8))}px`;
   panel.style.top = `${top}px`;
 }

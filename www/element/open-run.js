@@ -3,6 +3,7 @@
  * stands in the element as soon as one is known.
  */
 
+import { loadWorkbench } from './load-workbench.js';
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadWritten } from '../engine/catalogue.js';
@@ -30,6 +31,9 @@ const PAINT_MAX_MS = 1000;
  * @param {AbortSignal} signal
  */
 export async function openRun(host, given, show, signal) {
+  const workbench = host.getAttribute('controls') === 'full' ? loadWorkbench() : null;
+  // A failure is reported below, where it is awaited.
+  workbench?.catch(() => {});
   const extras = given.tour ? await inTime(import('./extras.js'), 'The tour could not be loaded.') : null;
   const chapter = await extras?.openChapter(host, given, signal);
   const { wanted, frames: chosen } = chapter?.options ?? given;
@@ -42,6 +46,10 @@ export async function openRun(host, given, show, signal) {
   signal.throwIfAborted();
   const stops = await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
+  await workbench?.catch((error) => {
+    opened.lab.dispose();
+    throw error;
+  });
   if (stops.length < frames.length && !watcher.isEnough())
     opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };

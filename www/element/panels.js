@@ -1,149 +1,175 @@
 /**
- * The panels that unfold: a scene comes in, those that are open are rendered, and all say in a word what is in them.
+ * Draws the tool panel: the status of the invariants, and the visible sections of the selected tab.
  */
 
-import { rulesOf } from '../text/about.js';
+import { ladderData } from './ladder.js';
+import { PANELS } from './layout.js';
+import { showsTrace, titleOf } from './scene.js';
+import { baselineOf, rulesOf } from '../text/about.js';
 import { plainly } from '../text/expectations.js';
 import { harmWords } from '../text/harm.js';
-import { count, left } from '../text/words.js';
-import { setText, show } from '../view/dom.js';
-import { renderChecks } from '../view/outcome.js';
+import { clock, count, left } from '../text/words.js';
+import { renderAssertions, renderInvariants } from '../view/checks.js';
 import { renderChoices } from '../view/choices.js';
+import { setAttribute, setText, show } from '../view/dom.js';
 import { renderFaults } from '../view/faults.js';
+import { renderLadder } from '../view/ladder.js';
 import { linkOptions, renderLinks } from '../view/links.js';
-import { renderParams } from '../view/params.js';
+import { renderNodeTools } from '../view/node-tools.js';
+import { renderNetworkSliders, renderParams } from '../view/params.js';
+import { renderPartition } from '../view/partition.js';
 import { renderRequests } from '../view/requests.js';
 import { renderRules } from '../view/rules.js';
 
-import { showsTrace, titleOf } from './scene.js';
-
 /** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('./layout.js').PanelId} PanelId */
 
-/** How many of the next events are listed. */
-const CHOICES = 12;
+const CHOICES_MAX = 12;
+
+/**
+ * `isOffered` is false where the run has nothing for the section. `note` is shown beside its title, even when closed.
+ * @type {Record<PanelId, {draw: (body: HTMLElement, scene: Scene) => void, isOffered?: (scene: Scene) => boolean,
+ *   note?: (scene: Scene) => string}>}
+ */
+const SECTIONS = {
+  partition: {
+    isOffered: (scene) => present(scene).length > 1,
+    note: ({ model: { frame, marks } }) => {
+      if (frame.cuts.length === 0) return '';
+      const cut = marks.findLast((mark) => mark.frame <= frame.frame && /^(partition|cut) /.test(mark.words));
+      return cut ? `since ${clock(cut.timeMs)}` : 'active';
+    },
+    draw: (body, scene) => renderPartition(body, { names: present(scene), cuts: scene.model.frame.cuts }, scene.send),
+  },
+  links: {
+    isOffered: (scene) => present(scene).length > 1,
+    draw: (body, scene) => {
+      const { cuts, standing, network } = scene.model.frame;
+      renderLinks(body, { names: present(scene), cuts, ...linkOptions(standing, network) }, scene.send);
+    },
+  },
+  node: {
+    isOffered: ({ model }) => model.frame.rows.length > 0,
+    draw: (body, { model, send }) => renderNodeTools(body, model.frame.rows, send),
+  },
+  delays: {
+    isOffered: ({ model }) => model.frame.network.length > 0,
+    draw: (body, { model, send }) => renderNetworkSliders(body, model.frame.network, send),
+  },
+  network: {
+    isOffered: ({ model }) => model.frame.network.length > 0,
+    draw: (body, { model, send }) => renderParams(body, { params: model.frame.network, word: 'network' }, send),
+  },
+  // It fills itself once its code has loaded.
+  shake: { draw: (body, { send }) => body.firstChild || send({ do: 'shake' }) },
+  faults: {
+    note: ({ model: { frame } }) => (frame.standing.length === 0 ? '' : `${frame.standing.length} active`),
+    draw: (body, scene) => {
+      const { standing, params } = scene.model.frame;
+      const names = { names: present(scene), up: named(scene, 'running'), down: named(scene, 'crashed', 'left') };
+      const { kinds } = scene.lab.setup;
+      renderFaults(body, { standing, ...names, kinds, params: params.map(({ id }) => id) }, scene.send);
+    },
+  },
+  requests: {
+    draw: (body, scene) => {
+      const { lab, model, send } = scene;
+      const [names, all] = [named(scene, 'running'), model.frame.rows.map((row) => row.name)];
+      renderRequests(body, { requests: lab.setup.requests, names, all, isInteractive: true }, send);
+    },
+  },
+  ladder: {
+    isOffered: (scene) => ladderData(scene).cards.length > 0,
+    draw: (body, scene) => renderLadder(body, ladderData(scene), scene.send),
+  },
+  params: {
+    isOffered: ({ model }) => model.frame.params.length > 0,
+    draw: (body, { model, send }) => renderParams(body, { params: model.frame.params, word: 'param' }, send),
+  },
+  rules: { isOffered: ({ lab }) => lab.setup.rules.length > 0, draw: drawRules },
+  checks: {
+    isOffered: ({ model, shown }) => !shown.isFree && model.status.outcome.expectations.length > 0,
+    note: ({ model }) => {
+      const failed = model.status.outcome.expectations.filter(({ standing }) => standing === 'broken');
+      return failed.length === 0 ? '' : count(failed.length, 'failure');
+    },
+    draw: (body, { lab, model, send }) =>
+      renderAssertions(body, model.status.outcome.expectations, (text) => plainly(text, lab.setup), send),
+  },
+  choices: { draw: drawChoices },
+};
 
 /** @param {Scene} scene */
 export function drawPanels(scene) {
   const { layout, lab, model, send, shown } = scene;
-  const outcome = shown.isFree ? { ...model.status.outcome, expectations: [] } : model.status.outcome;
-  const { panels } = layout;
-  const { frame } = model;
-  const broken =
-    frame.properties.filter((property) => property.standing === 'broken').length +
-    outcome.expectations.filter((one) => one.standing === 'broken').length;
-  const total = lab.setup.properties.length + outcome.expectations.length;
-  show(panels.checks.details, total > 0);
-  setText(panels.checks.note, broken > 0 ? `${broken} broken` : `${total}`);
-  panels.checks.note.classList.toggle('bad', broken > 0);
-  if (panels.checks.details.open)
-    renderChecks(
-      panels.checks.body,
-      {
-        cards: lab.setup.properties,
-        standings: frame.properties,
-        outcome,
-        plainly: (text) => plainly(text, lab.setup),
-      },
-      send,
-    );
-  for (const id of /** @type {const} */ (['choices', 'requests', 'links', 'faults', 'shake'])) {
-    show(panels[id].details, !showsTrace(lab));
+  renderInvariants(layout.invariants, lab.setup.properties, model.frame.properties, send);
+  // A trace cannot be changed.
+  const isFixed = showsTrace(lab);
+  show(layout.toolTabs, !isFixed);
+  show(layout.toolBody, !isFixed);
+  if (isFixed) return;
+  for (const tab of layout.toolTabs.children)
+    setAttribute(tab, 'aria-pressed', String(tab.getAttribute('data-tool') === shown.tool));
+  show(/** @type {HTMLElement} */ (layout.toolBody.firstElementChild), shown.tool === 'check');
+  for (const { id, tool } of PANELS) {
+    const { section, body, note } = layout.panels[id];
+    const { draw, isOffered, note: noteOf } = SECTIONS[id];
+    show(section, tool === shown.tool && (isOffered?.(scene) ?? true));
+    if (section.hidden || shown.isSkimmed) continue;
+    setText(note, noteOf?.(scene) ?? '');
+    if (!(section instanceof HTMLDetailsElement) || section.open) draw(body, scene);
   }
-  if (showsTrace(lab)) {
-    for (const id of /** @type {const} */ (['rules', 'network', 'params'])) show(panels[id].details, false);
-    return;
-  }
-  if (panels.choices.details.open && !model.isPlaying) {
-    const choices = lab.choices(CHOICES + 1);
-    renderChoices(
-      panels.choices.body,
-      {
-        choices: choices.slice(0, CHOICES),
-        more: choices.length > CHOICES,
-        timeMs: frame.timeMs,
-        titleOf: (choice) => choiceTitle(choice, frame.rows),
-        left,
-      },
-      send,
-    );
-  }
-  const up = frame.rows.filter((row) => row.status === 'running').map((row) => row.name);
-  if (panels.requests.details.open)
-    renderRequests(
-      panels.requests.body,
-      { requests: lab.setup.requests, names: up, all: frame.rows.map((row) => row.name), isInteractive: true },
-      send,
-    );
-  const there = frame.rows.filter((row) => row.status !== 'left').map((row) => row.name);
-  drawLinks(scene, there);
-  setText(panels.faults.note, frame.standing.length === 0 ? '' : `${frame.standing.length}`);
-  panels.faults.note.classList.toggle('bad', frame.standing.length > 0);
-  if (panels.faults.details.open)
-    renderFaults(
-      panels.faults.body,
-      {
-        standing: frame.standing,
-        names: there,
-        up,
-        down: frame.rows.filter((row) => row.status === 'crashed' || row.status === 'left').map((row) => row.name),
-        kinds: lab.setup.kinds,
-        params: frame.params.map((param) => param.id),
-        isInteractive: true,
-      },
-      send,
-    );
-  // It fills itself, once it is loaded, and nothing of it is drawn anew.
-  if (panels.shake.details.open && !panels.shake.body.firstChild) send({ do: 'shake' });
-  drawRules(scene);
-  show(panels.network.details, frame.network.length > 0);
-  if (panels.network.details.open)
-    renderParams(panels.network.body, { params: frame.network, word: 'network', isInteractive: true }, send);
-  show(panels.params.details, frame.params.length > 0);
-  if (panels.params.details.open)
-    renderParams(panels.params.body, { params: frame.params, word: 'param', isInteractive: true }, send);
 }
 
-/** @param {Scene} scene */
-function drawRules({ layout: { panels }, lab, model: { frame }, send, shown }) {
-  const unusual = frame.rules.filter((isOn, index) => isOn !== lab.setup.rules[index]?.default).length;
-  show(panels.rules.details, lab.setup.rules.length > 0);
-  setText(
-    panels.rules.note,
-    unusual === 0 ? `${lab.setup.rules.length}` : `${unusual} of ${lab.setup.rules.length} changed`,
+/** @param {Scene} scene @param {...import('../engine/messages.js').Row['status']} statuses */
+function named({ model }, ...statuses) {
+  return model.frame.rows.filter(({ status }) => statuses.includes(status)).map(({ name }) => name);
+}
+
+/** The names of the nodes that have not left. @param {Scene} scene */
+function present(scene) {
+  return named(scene, 'running', 'paused', 'crashed');
+}
+
+/** @param {HTMLElement} body @param {Scene} scene */
+function drawRules(body, { lab, model: { frame }, send, shown }) {
+  if (shown.harms === null) send({ do: 'harms' });
+  renderRules(
+    body,
+    {
+      rules: lab.setup.rules,
+      standing: frame.rules,
+      baseline: baselineOf(lab.setup),
+      words: rulesOf(lab.setup, frame.rules),
+      fixedBy: lab.setup.verdict?.fixedBy ?? [],
+      fixedWithout: lab.setup.verdict?.fixedWithout ?? [],
+      harms: shown.harms ?? {},
+      tours: shown.tours,
+      harmWords: (harm) => harmWords(harm, (id) => titleOf(lab, id)),
+    },
+    send,
   );
-  if (panels.rules.details.open && shown.harms === null) send({ do: 'harms' });
-  if (panels.rules.details.open)
-    renderRules(
-      panels.rules.body,
-      {
-        rules: lab.setup.rules,
-        standing: frame.rules,
-        words: rulesOf(lab.setup, frame.rules),
-        isInteractive: true,
-        fixedBy: lab.setup.verdict?.fixedBy ?? [],
-        fixedWithout: lab.setup.verdict?.fixedWithout ?? [],
-        harms: shown.harms ?? {},
-        tours: shown.tours,
-        harmWords: (harm) => harmWords(harm, (id) => titleOf(lab, id)),
-      },
-      send,
-    );
 }
 
-/** @param {Scene} scene @param {string[]} names - of the nodes that are there */
-function drawLinks({ layout: { panels }, model: { frame }, send }, names) {
-  setText(panels.links.note, frame.cuts.length === 0 ? '' : `${count(frame.cuts.length, 'direction')} cut`);
-  panels.links.note.classList.toggle('bad', frame.cuts.length > 0);
-  if (panels.links.details.open)
-    renderLinks(
-      panels.links.body,
-      { names, cuts: frame.cuts, ...linkOptions(frame.standing, frame.network), isInteractive: true },
-      send,
-    );
+/** @param {HTMLElement} body @param {Scene} scene */
+function drawChoices(body, { lab, model: { frame, isPlaying }, send }) {
+  if (isPlaying && body.firstChild) return;
+  const choices = lab.choices(CHOICES_MAX + 1);
+  renderChoices(
+    body,
+    {
+      choices: choices.slice(0, CHOICES_MAX),
+      more: choices.length > CHOICES_MAX,
+      timeMs: frame.timeMs,
+      titleOf: (choice) => choiceTitle(choice, frame.rows),
+      left,
+    },
+    send,
+  );
 }
 
 /**
- * What can happen next, a timer by the name that the State table gives it.
+ * Calls a timer by the name that the table gives it.
  * @param {import('../engine/messages.js').Choice} choice
  * @param {import('../engine/messages.js').Row[]} rows
  */

@@ -3,7 +3,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { isInteractive, showsTrace, isSplit, isStacked, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { isInteractive, showsTrace, isSplit, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { keysUpTo } from '../run/marks.js';
 import { clock, count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
@@ -71,7 +71,6 @@ export const PANES = {
   'over-time': (scene) => {
     const { layout, shown, model, send } = scene;
     const { status, marks } = model;
-    if (isStacked(shown) && !isWorthIt(scene)) return;
     const from = windowStart(scene);
     const moments = momentsOf(scene, from);
     renderOverTime(
@@ -296,7 +295,6 @@ function momentsOf({ lab, layout, model: { status, marks } }, from) {
  * @param {number} from - index of the first among all key frames
  */
 function betweenOf({ shown, model: { status }, storyLog }, moments, from) {
-  if (isStacked(shown)) return [];
   const end = from + moments.length < status.keys ? [] : [{ frame: status.frames + 1, timeMs: status.endMs }];
   return stretchesBetween([...moments, ...end], shown.momentParts, shown.unfolded, (first, behind) =>
     storyLog(status.branch, first, behind),
@@ -323,25 +321,6 @@ function signsOf({ lab, layout, model: { status, frame } }, moments) {
   const rows = known?.at === at ? known.rows : lab.frame({ frame: first.frame }).rows;
   firstRows.set(pane, { at, rows });
   return signsOverTime(moments, { rows, shown: frame.rows }, lab.setup.columns);
-}
-
-/**
- * Whether the list below table and picture is drawn now: while the run plays now and then, and when it stands still
- * once nobody moves any more. To drag the slider must cost no more for it.
- * @param {Scene} scene
- */
-function isWorthIt({ layout, shown, model: { isPlaying, status }, send }) {
-  const pane = layout.panes['over-time'];
-  if (isPlaying) return !isTooSoon(pane, true);
-  const moment = `${status.branch}.${status.frame}.${status.frames}.${shown.momentsFrom}`;
-  if (pane.dataset['settled'] === moment) return true;
-  clearTimeout(Number(pane.dataset['timer']));
-  const again = () => {
-    pane.dataset['settled'] = moment;
-    send({ do: 'moments', from: shown.momentsFrom });
-  };
-  pane.dataset['timer'] = String(window.setTimeout(again, COSTLY_EVERY_MS));
-  return false;
 }
 
 /**

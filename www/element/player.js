@@ -11,7 +11,7 @@ import { verdictOf } from '../run/verdict.js';
 
 /** @import { Needs } from './needs.js' */
 
-const QUIET = 'Nothing more will happen on its own. Do something, or go back.';
+const QUIET = 'No events are pending. Inject a fault, send a request, or go back.';
 
 /** @param {Needs<'lab' | 'alone' | 'shown' | 'playback' | 'walk' | 'reflection' | 'emit'>} needs */
 export function createPlayer({ lab, alone, shown, playback, walk, reflection, emit }) {

@@ -3,6 +3,7 @@
  * place.
  */
 
+import { isOnDarkPage } from './backdrop.js';
 import { fetchCss, lazySheet } from '../view/css.js';
 
 /** @typedef {import('../text/tables.js').Cells & {title: string, sentence: string}} Preview */
@@ -70,6 +71,7 @@ async function show(host, preview, className, caption, signal) {
   );
   const body = make('div', make('strong', preview.title), table, make('p', preview.sentence));
   body.className = className;
+  body.toggleAttribute('data-dark', isOnDarkPage(host));
   root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
   root.replaceChildren(body);
 }

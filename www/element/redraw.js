@@ -49,6 +49,7 @@ export function createDrawing(needs) {
     const model = takeModel(lab, eyeOf({ shown, playback }), marksOf);
     const isCrowd = model.frame.rows.length > NODES_MAX;
     shown.isCrowd ||= isCrowd;
+    shown.rowsMax = Math.max(shown.rowsMax, model.frame.rows.length);
     const { status } = model;
     for (const words of status.notices.slice(noticesSeen)) noteFromEngine(shown, words);
     noticesSeen = status.notices.length;

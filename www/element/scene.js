@@ -32,9 +32,13 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {number | null} menuNode
  * @property {boolean} isFollowing
  * @property {boolean} isNarrow
- * @property {boolean} isWide - there is room for the picture beside the table
- * @property {boolean} isTall - there is room for what happened over time below them
- * @property {string} tabsRoom - the room of the row of views and the size of its letters, as a short text
+ * @property {boolean} isWide - the header has space for the view tabs
+ * @property {boolean} isPhone - the frame is a single column
+ * @property {number} heightEm - the height of the element
+ * @property {number} rowsMax - the most nodes that the run has shown
+ * @property {boolean} canPicture - the run has a picture
+ * @property {import('./layout.js').Tool} tool - the selected tab of the tool panel
+ * @property {boolean} isToolWanted - a guide or the user has asked for a tool, so the panel shows beside a guide too
  * @property {boolean} isSkimmed - the slider is dragged fast, or a crowd plays at top speed: timers, reasons and
  *   arrows are left out
  * @property {boolean} isCrowd - there are, or once were, more nodes than the picture draws
@@ -110,9 +114,13 @@ export function isInteractive({ lab, shown }) {
   return shown.controls === 'full' && !showsTrace(lab);
 }
 
-/** Whether the picture stands beside the table. @param {Shown} shown */
-export function isSplit({ isWide, isCrowd, tab, controls }) {
-  return isWide && !isCrowd && tab === 'state' && controls === 'full';
+/** The height in em that an embed needs for a row of the table, and for the picture, caption and player. */
+const EMBED_EM = { row: 2.7, rest: 23 };
+
+/** Whether the picture is shown together with the table. @param {Shown} shown */
+export function isSplit({ canPicture, isCrowd, tab, controls, heightEm, rowsMax }) {
+  const fits = controls === 'full' || (controls === 'mini' && heightEm >= EMBED_EM.rest + rowsMax * EMBED_EM.row);
+  return canPicture && !isCrowd && tab === 'state' && fits;
 }
 
 /** Whether the picture is shown, alone or beside the table. @param {Shown} shown */
@@ -120,9 +128,30 @@ export function isPictured(shown) {
   return (shown.tab === 'picture' && !shown.isCrowd) || isSplit(shown);
 }
 
-/** Whether what happened over time stands below table and picture. @param {Shown} shown */
-export function isStacked(shown) {
-  return isSplit(shown) && shown.isTall && !shown.isOpening;
+/** @param {Shown} shown */
+export function hasTools({ controls, isGuided, isToolWanted }) {
+  return controls === 'full' && (!isGuided || isToolWanted);
+}
+
+/** @param {Shown} shown */
+export function hasHistory({ controls, tab, isGuided, isPhone }) {
+  return controls === 'full' && tab === 'state' && !isGuided && !isPhone;
+}
+
+/** The index of the column that holds each node's term; -1 if there is none. @param {Lab['setup']} setup */
+export function termColumn({ columns }) {
+  return columns.findIndex((column) => ('kind' in column ? column.kind : column.id) === 'term');
+}
+
+/**
+ * Whether the run is counted in steps because its times mean nothing: no time passes in it, or it is a trace without
+ * times, whose states the engine spaces a second apart.
+ * @param {Pick<Scene, 'lab' | 'model'>} scene
+ */
+export function isTimeless({ lab, model: { status, nowMs, frame } }) {
+  if (showsTrace(lab)) return status.endMs === status.frames * 1000;
+  const hasStarted = status.frames > frame.rows.length;
+  return hasStarted && nowMs === 0 && (lab.setup.endMs ?? 0) <= 1 && status.branches.every(({ endMs }) => endMs === 0);
 }
 
 /** @type {MediaQueryList | undefined} */
@@ -151,10 +180,9 @@ export function placeOf(scene) {
   return `${frameOf(scene)}${status.branches.length > 1 ? ` · ${nameOf(status, status.branch)}` : ''}`;
 }
 
-/** The shown frame of the shown branch. @param {Pick<Scene, 'shown' | 'model'>} scene */
-export function frameOf({ shown, model: { status, frame } }) {
-  const key = shown.unit === 'key' && frame.isKey ? ' (key)' : '';
-  return `frame ${grouped(status.frame)} of ${grouped(status.frames)}${key}`;
+/** "step 37 of 112". The total is left out while it is not known. @param {Pick<Scene, 'model'>} scene */
+export function frameOf({ model: { status, isToRun } }) {
+  return `step ${grouped(status.frame)}${isToRun ? '' : ` of ${grouped(status.frames)}`}`;
 }
 
 /**

@@ -10,6 +10,7 @@ import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
+import { loadWorkbench, loadedWorkbench } from './load-workbench.js';
 import { readLook, readPart } from './look.js';
 import { createMenus } from './menus.js';
 import { createPlayer } from './player.js';
@@ -86,16 +87,27 @@ export function createStage(host, root, given, opened, signal) {
   const apply = (/** @type {Partial<Look>} */ look) => configure({ host, lab, shown, layout, playback }, look);
   shown.stops = opened.stops;
   apply({ speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
+  const adoptWorkbench = () => {
+    const sheet = loadedWorkbench()?.sheet;
+    const [base, ...others] = root.adoptedStyleSheets;
+    if (!signal.aborted && base && sheet) root.adoptedStyleSheets = [...new Set([base, sheet, ...others])];
+  };
+  const needWorkbench = () => {
+    if (shown.controls === 'full') loadWorkbench().then(adoptWorkbench).then(drawing.request, showError);
+  };
+  adoptWorkbench();
   root.replaceChildren(layout.body);
   opened.chapter?.showCard({ root, layout });
   lookForGuide({ layout, shown });
-  measure({ host, lab, layout, shown });
+  measure({ host, layout, shown });
   drawing.draw();
   // The width of the timeline is known only after the first draw.
-  if (measure({ host, lab, layout, shown })) drawing.draw();
+  if (measure({ host, layout, shown })) drawing.draw();
   listen({ host, root, signal, lab, shown, layout, playback, drawing, send });
   followMoment({ layout, playback, showError, signal }, link);
   if (options.hasPageKeys) listenToPage({ host, root, signal, shown, send });
+  // `controls` may have been set while the run was opening.
+  if (!loadedWorkbench()) needWorkbench();
   if (host.autoplay && !opened.isPlaced && !isStill()) player.play();
   return {
     lab,
@@ -106,6 +118,7 @@ export function createStage(host, root, given, opened, signal) {
     link,
     configure: (attribute) => {
       apply(readPart(host, attribute));
+      if (attribute === 'controls') needWorkbench();
       drawing.request();
     },
     shownView: () => ({ tab: shown.tab, unit: shown.unit, removed: [...shown.removed] }),
@@ -241,8 +254,8 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
     else if (shown.notice?.words.startsWith('There is no column')) shown.notice = null;
   }
   if (labPage !== undefined) pointAtLab(layout, labPage);
-  // In a small element what happened scrolls by itself.
-  layout.story.tabIndex = shown.controls === 'full' ? -1 : 0;
+  // A long caption scrolls.
+  layout.story.tabIndex = 0;
   layout.body.dataset['controls'] = shown.controls;
   layout.body.dataset['keys'] = String(shown.hasKeys);
 }

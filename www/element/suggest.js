@@ -11,9 +11,10 @@ const SUGGESTIONS_MAX = 4;
 /**
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  * @param {Pick<import('../engine/messages.js').Setup, 'requests'>['requests']} [requests]
+ * @param {string[]} [lines] - the script and the actions so far
  * @returns {Suggestion[]}
  */
-export function suggest({ rows, cuts }, requests = []) {
+export function suggest({ rows, cuts }, requests = [], lines = []) {
   const running = rows.filter((row) => row.status === 'running');
   const leads = (/** @type {import('../engine/messages.js').Row} */ row) =>
     row.cells.find((cell) => cell.tone === 'leader');
@@ -37,15 +38,17 @@ export function suggest({ rows, cuts }, requests = []) {
   }
   const example = requests.find((request) => request.example !== '');
   const asked = leader ?? running[0];
-  if (example && asked)
+  if (example && asked) {
+    const request = withNewValue(example.example, lines);
     all.push({
-      command: `${example.example} at ${asked.name}`,
-      title: `${example.example.replace(/^./, (first) => first.toUpperCase())} through ${asked.name}`,
+      command: `${request} at ${asked.name}`,
+      title: `${request.replace(/^./, (first) => first.toUpperCase())} through ${asked.name}`,
       help: example.help,
     });
+  }
   const sides = sidesOf(rows, leader?.name);
   if (cuts.length > 0) {
-    all.push({ command: 'merge', title: 'Reconnect everything', help: 'All links work again.' });
+    all.push({ command: 'merge', title: 'Heal the network', help: 'All links work again.' });
   } else if (sides) {
     const { one, other, hasMajority } = sides;
     const where = `${one.join(', ')} on one side, ${other.join(', ')} on the other`;
@@ -56,6 +59,18 @@ export function suggest({ rows, cuts }, requests = []) {
     });
   }
   return all.slice(0, SUGGESTIONS_MAX);
+}
+
+/**
+ * Replaces the value of a request like `write x=1` by one that no line has used, so that two writes can be told apart.
+ * @param {string} request
+ * @param {string[]} lines
+ */
+function withNewValue(request, lines) {
+  const key = /(\w+)=\d+$/.exec(request)?.[1];
+  if (key === undefined) return request;
+  const used = [...lines.join('\n').matchAll(new RegExp(`\\b${key}=(\\d{1,9})\\b`, 'g'))];
+  return request.replace(/\d+$/, String(used.reduce((most, [, value]) => Math.max(most, Number(value)), 0) + 1));
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The lab page around one element: the menu of scenarios, the seed, the script's editor and the link. All it knows of
- * the lab it has from the element.
+ * The lab's page: the header, the scenario picker, the settings, the editor and the open runs. It reaches the lab only
+ * through the element.
  */
 
 import '../element.js';
@@ -15,7 +15,7 @@ import { CATALOGUE_SEED } from '../run/open.js';
 import { isLink } from '../run/link.js';
 import { isSavedRun, readRecord } from '../run/record.js';
 import { guideFirstSteps, startHere, takeMission, takeTour } from './guides.js';
-import { createLooks, createSheet } from './looks.js';
+import { createLooks, createSheet, reserveHeader } from './looks.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createPicker } from './picker.js';
 import { createRuns } from './runs.js';
@@ -23,7 +23,7 @@ import { nodesOf, withTransport } from '../engine/script-head.js';
 import { createSharing } from './sharing.js';
 import { AGAIN, FILE, emptyShelves, fetchScenarios, fetchTours, groupsOf } from './shelves.js';
 import { STORY } from '../text/first-steps.js';
-import { count } from '../text/words.js';
+import { handOver } from '../view/guide.js';
 
 /** @typedef {import('../run/open.js').Scenario} Scenario */
 
@@ -78,7 +78,6 @@ fetchScenarios(shelves, say);
 const guided = { shelves, shown, run, library: () => scenarioMenu.open('tours'), onDone: () => void listScenarios() };
 const sharing = createSharing(
   {
-    link: byId('share'),
     more: byId('share-more'),
     menu: byId('share-menu'),
     setUp: byId('set-up'),
@@ -86,9 +85,13 @@ const sharing = createSharing(
   },
   { shown, scenario: plainScenario, say },
 );
+/** Moves into the Check tab of whichever run is shown. */
+const findButton = /** @type {HTMLElement} */ (
+  /** @type {HTMLTemplateElement} */ (byId('for-checking')).content.firstElementChild
+);
 const checking = createChecking({
   room: byId('checker'),
-  opener: byId('find'),
+  opener: findButton,
   shown,
   run: (script) => run(script, { isEdited: true, scenario: OWN }),
   takeMission: (find) => takeMission(guided, find),
@@ -169,12 +172,12 @@ async function showRun() {
   await listScenarios();
   // Tours come first, but for whoever is browsing the scenarios.
   const isBrowsed = id !== STORY && !element.hasAttribute('data-guided') && scenarios.some((one) => one.id === id);
-  scenarioMenu.show(id, setup.title, isBrowsed ? 'scenarios' : 'tours');
+  scenarioMenu.show(id, id === '' ? 'Live cluster' : setup.title, isBrowsed ? 'scenarios' : 'tours');
   const isOurs = !showsTrace({ setup });
-  const size = isOurs ? count(clusterNames().length, 'node') : count((element.status?.frames ?? 0) + 1, 'state');
-  byId('set-up-words').textContent = `${setup.protocol.title} · ${size}`;
+  byId('protocol-name').textContent = whatRuns(setup);
+  element.append(findButton);
   showSeed(setup, id);
-  for (const tool of ['edit', 'find', 'nodes-tool', 'seed-tool']) byId(tool).hidden = !isOurs;
+  for (const tool of ['edit', 'nodes-tool', 'seed-tool']) byId(tool).hidden = !isOurs;
   if (!isOurs) closePanels();
   editor.show(isOurs && setup.script.trim() === '' ? element.script : setup.script, draft, isEdited);
   if (isOurs && restoredDraft?.isShown && restoredDraft.isOpen) editor.open(true);
@@ -190,22 +193,27 @@ async function showRun() {
   byId('transport-tool').hidden = transports.length < 2;
   transportMenu.replaceChildren(...transports.map((word) => new Option(word, word, false, word === setup.transport)));
   document.title = `${setup.title} – Consensus Lab`;
-  sharing.nameLink();
   enable();
   checking.fill();
   if (id === STORY) guideFirstSteps(guided);
   if (await fetchTours(shelves)) await listScenarios();
 }
 
+/** The protocol, and its transport unless that is the default. @param {import('../engine/messages.js').Setup} setup */
+function whatRuns(setup) {
+  const [usual = setup.transport] = transportsOf(setup);
+  return setup.transport === usual ? setup.protocol.title : `${setup.protocol.title} over ${setup.transport}`;
+}
+
 /** @param {import('../engine/messages.js').Setup} setup @param {string} id - of the scenario */
 function showSeed({ seed, seedWasDrawn, script }, id) {
   const seedOutput = byId('seed');
   seedOutput.textContent = seed;
-  if (seedWasDrawn) seedOutput.title = 'Drawn for this run';
-  else if (/^[ \t]*seed\b/m.test(script)) seedOutput.title = 'The script says so';
+  if (seedWasDrawn) seedOutput.title = 'Chosen at random for this run';
+  else if (/^[ \t]*seed\b/m.test(script)) seedOutput.title = 'Set by the script';
   else
     seedOutput.title =
-      id === '' || id === OWN ? 'Given' : 'The same for whoever opens this scenario; “New seed” draws another';
+      id === '' || id === OWN ? 'Set by the link' : 'The same for everyone who opens this scenario';
 }
 
 /**
@@ -351,7 +359,7 @@ async function setNodes() {
   const wanted = Number(nodesField.value);
   if (!Number.isInteger(wanted) || wanted < 1) {
     editor.showError({
-      message: `The number of nodes is a whole number from 1 on, not “${nodesField.value}”.`,
+      message: `Invalid number of nodes “${nodesField.value}”: expected a whole number of at least 1.`,
       detail: null,
     });
     return;
@@ -489,7 +497,17 @@ protocolMenu.addEventListener('change', () => {
 });
 transportMenu.addEventListener('change', () => void setTransport());
 byId('reroll').addEventListener('click', reroll);
-byId('start-here').addEventListener('click', () => void startHere(guided));
+byId('start-here').addEventListener('click', () => {
+  byId('more-tools').hidePopover();
+  void startHere(guided);
+});
+byId('explore').addEventListener('click', async () => {
+  const element = shown();
+  await element.pause();
+  const card = /** @type {HTMLElement | null} */ (element.querySelector(':scope > [slot="guide"]'));
+  if (card) handOver(element, card);
+});
+byId('protocol-name').addEventListener('click', () => byId('scenario').click());
 for (const [id, by] of /** @type {const} */ ([
   ['previous', -1],
   ['next', 1],
@@ -524,7 +542,16 @@ document.addEventListener('lab-open', (event) => {
   else if (scenario === null) checking.play(script);
   else void choose(scenario);
 });
-byId('edit').addEventListener('click', () => editor.open(!editor.isOpen()));
+// The editor and the checker share one drawer.
+byId('edit').addEventListener('click', () => {
+  checking.open(false);
+  editor.open(!editor.isOpen());
+});
+findButton.addEventListener('click', () => editor.open(false));
+byId('close-checker').addEventListener('click', () => {
+  checking.open(false);
+  findButton.focus();
+});
 for (const change of ['lab-ready', 'lab-framechange', 'lab-branch', 'lab-pause'])
   document.addEventListener(change, ({ target }) => target === shown() && editor.follow());
 byId('close').addEventListener('click', () => {
@@ -538,4 +565,5 @@ byId('editor').addEventListener('keydown', (event) => {
   void tryRun(editor.text(), { isEdited: true, isUpToCaret: event.shiftKey });
 });
 createLooks({ theme: byId('theme'), size: byId('size') }, shown);
+reserveHeader(byId('starts'), byId('page-end'));
 createSheet({ opener: byId('set-up'), sheet: byId('more-tools'), ends: byId('ends') });

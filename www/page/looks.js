@@ -1,13 +1,12 @@
 /**
- * How the page looks, and its sheet of settings: menus and buttons come in; theme and size go to the page and to the
- * shown element, and the sheet opens below its button.
+ * The page's theme and size, its settings sheet, and the space that its controls take in the element's header.
  */
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 
 const THEME = 'consensus-lab.theme';
-/** A page narrower than this has all its buttons in the sheet. */
-const NARROW = '(max-width: 700px)';
+/** On a narrow page the header's buttons move into the sheet. */
+const NARROW = '(max-width: 759px)';
 
 /**
  * @param {{theme: HTMLSelectElement, size: HTMLSelectElement}} menus
@@ -26,7 +25,7 @@ export function createLooks({ theme, size }, shown) {
     try {
       localStorage.setItem(THEME, theme.value);
     } catch {
-      // Where nothing may be remembered, the next visit begins as the first.
+      // Without storage the theme lasts for this visit only.
     }
   });
   size.addEventListener('change', draw);
@@ -40,16 +39,29 @@ export function createLooks({ theme, size }, shown) {
 export function createSheet({ opener, sheet, ends }) {
   const head = /** @type {HTMLElement} */ (ends.parentElement);
   const narrow = matchMedia(NARROW);
-  const arrange = () => (narrow.matches ? sheet.prepend(ends) : head.append(ends));
+  const arrange = () => (narrow.matches ? sheet.prepend(ends) : head.prepend(ends));
   const place = () => placeSheet(sheet, opener);
   sheet.addEventListener('beforetoggle', place);
-  // What is done with a button of the sheet is seen behind it.
+  // The sheet would cover the effect of the button.
   ends.addEventListener('click', () => sheet.hidePopover());
   narrow.addEventListener('change', arrange);
   window.addEventListener('resize', () => {
     if (sheet.matches(':popover-open')) place();
   });
   arrange();
+}
+
+/**
+ * The page's controls lie over both ends of the element's header. This keeps the element's own controls between them.
+ * @param {HTMLElement} start
+ * @param {HTMLElement} end
+ */
+export function reserveHeader(start, end) {
+  const sizes = new ResizeObserver(() => {
+    document.body.style.setProperty('--head-start', `${start.offsetWidth}px`);
+    document.body.style.setProperty('--head-end', `${end.offsetWidth}px`);
+  });
+  for (const part of [start, end]) sizes.observe(part, { box: 'border-box' });
 }
 
 /**

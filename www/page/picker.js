@@ -1,7 +1,6 @@
 /**
- * The menu of scenarios: a field that shows the chosen one, and under it, while it is open, the list of those that fit
- * what is written; while nothing is, those of one tab. A combobox as WAI-ARIA has it: the focus stays in the field,
- * and the arrows to the left and right choose the tab. Groups of entries come in, the id of what is chosen goes out.
+ * The scenario picker, a WAI-ARIA combobox. Its list shows the entries of one tab, or those that match the typed text.
+ * The focus stays in the field, and the left and right arrow keys change the tab.
  */
 
 import { plain, search } from './library.js';
@@ -103,7 +102,7 @@ export function createPicker({ field, room, onChoose, onDiscard }) {
     else choose(picker, option);
   });
   window.addEventListener('resize', () => {
-    if (isOpen(picker)) placeSheet(room, field);
+    if (isOpen(picker)) placeSheet(room, field.parentElement ?? field);
   });
   return {
     /** @param {Group[]} groups */
@@ -125,16 +124,16 @@ export function createPicker({ field, room, onChoose, onDiscard }) {
     },
     /**
      * @param {string} id
-     * @param {string} words - for one that is not in the list
+     * @param {string} words - its title, without the marks that it has in the list
      * @param {Shelf} [home]
      */
     show(id, words, home = picker.home) {
       picker.home = home;
       if (!isOpen(picker)) picker.shelf = home;
-      const entry = picker.groups.flatMap(({ entries }) => entries).find((one) => one.id === id);
-      picker.chosen = { id, words: entry?.words ?? words };
+      picker.chosen = { id, words };
       field.dataset['id'] = id;
-      if (!isOpen(picker)) field.value = picker.chosen.words;
+      if (!isOpen(picker)) field.value = words;
+      field.parentElement?.style.setProperty('--letters', String(words.length));
     },
   };
 }
@@ -177,7 +176,7 @@ function countWords(groups, left, shelf) {
     (one) =>
       one.flatMap(({ entries }) => entries).filter(({ id, isOpen }) => id.includes('/') || (shelf && isOpen)).length,
   );
-  const signs = '✗: breaks on purpose, ✓: holds.';
+  const signs = '✗ fails on purpose, ✓ passes.';
   if (shelf === null) return `${some} of ${all} scenarios, tours and missions. ${signs}`;
   const words = {
     tours: `${some} tours and missions.`,
@@ -205,7 +204,7 @@ function open(picker, wanted) {
   setText(count, countWords(groups, left, shelf));
   show(list, found.length > 0);
   show(room, true);
-  placeSheet(room, field);
+  placeSheet(room, field.parentElement ?? field);
   field.setAttribute('aria-expanded', 'true');
   const first = wanted === '' ? found.find((option) => option.dataset['id'] === chosen.id) : found[0];
   activate(picker, first ?? null);

@@ -36,6 +36,7 @@ const LOG = { frames: 2_000, messages: 1_000 };
  * @property {() => ConsensusLab} shown
  * @property {() => string} scenario - the id of the shown one; '' where the run is not just that
  * @property {(text: string) => Promise<boolean>} copy
+ * @property {() => Promise<void>} copyLink
  * @property {(words: string) => void} say
  * @property {() => string} address - of the run, short enough to be typed from paper
  * @property {() => void} present
@@ -167,7 +168,8 @@ async function savedRun(element) {
 /** @param {Page} page */
 async function embed({ shown, scenario, copy }) {
   const element = shown();
-  const lab = await recordAhead(element);
+  await element.pause();
+  const lab = await element.ready;
   const link = await element.toURL();
   const source = new URL('../element.js', location.href).href;
   const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script };
@@ -303,7 +305,7 @@ function slidesEntry(room, { shown, say }) {
       try {
         const text = await slides(element, frames);
         save(fileName(element, 'html'), new Blob([text], { type: 'text/html' }));
-        say('Saved. Arrow keys walk through the slides, n shows the notes.');
+        say('Saved. Arrow keys change the slide, and n shows the notes.');
       } catch (error) {
         say(error instanceof Error ? error.message : String(error));
       }
@@ -336,7 +338,7 @@ export function fillShare(room, page) {
     return button;
   };
   const copied = (/** @type {string} */ what, /** @type {() => Promise<string>} */ make) => async () =>
-    say((await copy(await make())) ? `Copied: ${what}.` : 'Not copied: the browser does not allow it.');
+    say((await copy(await make())) ? `Copied ${what}.` : 'Not copied: the browser denied access to the clipboard.');
   const svg = (/** @type {Draw} */ draw) => async () =>
     save(fileName(shown(), 'svg'), new Blob([await draw(shown(), page.address())], { type: 'image/svg+xml' }));
   const png = (/** @type {Draw} */ draw) => async () =>
@@ -348,11 +350,8 @@ export function fillShare(room, page) {
     h('div', { role: 'group', 'aria-label': title }, h('h2', { text: title }), ...buttons);
   room.replaceChildren(
     group(
-      'Copy this moment',
-      entry(
-        'Link',
-        copied('the link to this moment', () => shown().toURL()),
-      ),
+      'Share this moment',
+      Object.assign(entry('Copy link', page.copyLink), { id: 'share', className: 'main-button' }),
       entry('Embed …', () => embed(page)),
       entry(
         'Markdown table',
@@ -364,7 +363,7 @@ export function fillShare(room, page) {
       ),
     ),
     group(
-      'Show it',
+      'Present',
       slidesEntry(room, page),
       entry('Print', () => window.print()),
       entry('Present (p)', page.present),
@@ -388,7 +387,7 @@ export function fillShare(room, page) {
       ),
     ),
     group(
-      'Save what was sent',
+      'Save the messages',
       entry('Log for ShiViz', text('shiviz.log', shiViz)),
       entry('Sequence diagram (Mermaid)', text('mmd', mermaid)),
     ),

@@ -1,6 +1,5 @@
 /**
- * The buttons that share a run: the shown run comes in, its link goes to the clipboard; the menu of all else, and the
- * presenter, are loaded when they are wanted.
+ * The Share and Present buttons. The share menu and the presenter are loaded on first use.
  */
 
 import { controlOf } from '../element/keys.js';
@@ -10,38 +9,27 @@ import { placeSheet } from './looks.js';
 const PORTRAIT_COLUMNS_MAX = 6;
 
 /**
- * @param {Record<'link' | 'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - `setUp`: the menu opens below
- *   it where the head has no room for `more`
+ * @param {Record<'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - the menu opens below `more`, or below
+ *   `setUp` where the header has no space for `more`
  * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'say'>} page
  */
-export function createSharing({ link, more, menu, setUp, presenter }, { shown, scenario, say }) {
-  /** What the link will carry is said before it is copied. */
-  function nameLink() {
-    const isOneOfMany = (shown().status?.branches.length ?? 1) > 1;
-    link.textContent = isOneOfMany ? 'Copy link to this branch' : 'Copy link';
-    link.title = isOneOfMany
-      ? 'The link carries the shown branch, as it was played; the others stay here'
-      : 'The link leads to this moment';
-  }
-
+export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, say }) {
   async function copyLink() {
     const url = await shown().toURL();
     const others = (shown().status?.branches.length ?? 1) - 1;
-    const staying = others === 1 ? 'the other branch stays' : `the other ${others} branches stay`;
-    const rest = others === 0 ? '' : ` It carries the shown branch only: ${staying} here.`;
+    const rest = others === 0 ? '' : ' It contains only the shown branch.';
     if (await copy(url)) {
-      say(`Copied: the link to this moment is in the clipboard.${rest}`);
+      say(`Copied the link to this moment.${rest}`);
     } else {
       history.replaceState(history.state, '', url);
-      say(`Not copied, the browser does not allow it: the link to this moment stands in the address bar.${rest}`);
+      say(`Not copied: the browser denied access to the clipboard. The link is in the address bar.${rest}`);
     }
   }
 
-  /** Opens the menu of all else that can be carried away; it is loaded when it is first wanted. */
   async function shareMore() {
     if (menu.matches(':popover-open')) return menu.hidePopover();
     const { fillShare } = await import('./share.js');
-    fillShare(menu, { shown, scenario, address, copy, say, present: () => void presentRun() });
+    fillShare(menu, { shown, scenario, address, copy, copyLink, say, present: () => void presentRun() });
     menu.showPopover();
     placeSheet(menu, more.checkVisibility() ? more : setUp);
     menu.querySelector('button')?.focus();
@@ -55,13 +43,9 @@ export function createSharing({ link, more, menu, setUp, presenter }, { shown, s
 
   async function presentRun() {
     const { present } = await import('./present.js');
-    if (present(shown(), say)) say('Page Down goes on, Esc ends, b blanks the screen, n opens your notes.');
+    if (present(shown(), say)) say('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
   }
 
-  document.addEventListener('lab-branch', (event) => {
-    if (event.target === shown()) nameLink();
-  });
-  link.addEventListener('click', () => void copyLink().catch((error) => say(error.message)));
   presenter.addEventListener('click', () => void presentRun());
   more.addEventListener('click', () => void shareMore());
   document.addEventListener('keydown', (event) => {
@@ -76,7 +60,7 @@ export function createSharing({ link, more, menu, setUp, presenter }, { shown, s
     const columns = (table?.querySelectorAll('thead th').length ?? 0) - 1;
     document.documentElement.toggleAttribute('data-landscape', columns > PORTRAIT_COLUMNS_MAX);
   });
-  return { nameLink, copyLink };
+  return { copyLink };
 }
 
 /**

@@ -67,6 +67,7 @@ export function withinStops({ do: move, by = 0, unit, frame, branch, timeMs = 0,
   if (move === 'seek' && frame === 0) return first.frame;
   if (move === 'finish' || (move === 'seek' && frame === Number.MAX_SAFE_INTEGER)) return last.frame;
   if (move !== 'seek-time' || !isFinal) return null;
-  const away = (/** @type {Stop} */ stop) => Math.abs(stop.timeMs - timeMs);
+  const away = (/** @type {Stop} */ stop) =>
+    frame === undefined ? Math.abs(stop.timeMs - timeMs) : Math.abs(stop.frame - frame);
   return stops.reduce((best, stop) => (away(stop) < away(best) ? stop : best)).frame;
 }

@@ -110,6 +110,26 @@ export function rulesOf({ rules, presets, script }, standing) {
   return `${parts.join(' ')}.`;
 }
 
+/**
+ * Which rules are on in the rule set that the script names, or else by default.
+ * @param {Pick<Setup, 'rules' | 'presets' | 'script'>} setup
+ */
+export function baselineOf({ rules, presets, script }) {
+  const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(script)?.[1];
+  const preset = presets.find(({ id }) => id === named);
+  return rules.map((rule, index) => preset?.rules.includes(index) ?? rule.default);
+}
+
+/**
+ * The rules that the script or the user has turned off, relative to `baselineOf`.
+ * @param {Pick<Setup, 'rules' | 'presets' | 'script'>} setup
+ * @param {readonly boolean[]} standing
+ */
+export function rulesOff(setup, standing) {
+  const baseline = baselineOf(setup);
+  return setup.rules.filter((_, index) => baseline[index] && !standing[index]);
+}
+
 /** @param {readonly number[]} choice @param {readonly boolean[]} standing */
 function distance(choice, standing) {
   const chosen = new Set(choice);

@@ -88,21 +88,20 @@ export function nextSpeed(speed, by) {
   return SPEEDS[Math.min(SPEEDS.length - 1, Math.max(0, index + by))] ?? 1;
 }
 
-/** The look and the word of each kind of mark; `side` says whether it stands above or below the line. */
 /**
- * @type {Record<import('../engine/messages.js').Mark['kind'], {shape: string, word: string, side: 'above' | 'below',
- *   weight: number}>}
+ * The icon and the name of each kind of mark. Where marks compete for space, the greater weight wins.
+ * @type {Record<import('../engine/messages.js').Mark['kind'], {shape: string, word: string, weight: number}>}
  */
 export const MARKS = {
-  failure: { shape: 'cross', word: 'failure', side: 'above', weight: 9 },
-  recovered: { shape: 'tick', word: 'recovered', side: 'above', weight: 5 },
-  leader: { shape: 'triangle', word: 'leader', side: 'above', weight: 7 },
-  membership: { shape: 'diamond', word: 'membership', side: 'above', weight: 4 },
-  commit: { shape: 'square', word: 'commit', side: 'above', weight: 3 },
-  news: { shape: 'dot', word: 'news', side: 'above', weight: 1 },
-  fault: { shape: 'bolt', word: 'fault', side: 'below', weight: 8 },
-  repair: { shape: 'ring', word: 'repair', side: 'below', weight: 6 },
-  action: { shape: 'bar', word: 'action', side: 'below', weight: 2 },
+  failure: { shape: 'cross', word: 'failure', weight: 9 },
+  recovered: { shape: 'tick', word: 'recovered', weight: 5 },
+  leader: { shape: 'crown', word: 'leader', weight: 7 },
+  membership: { shape: 'diamond', word: 'membership', weight: 4 },
+  commit: { shape: 'tick', word: 'commit', weight: 3 },
+  news: { shape: 'dot', word: 'event', weight: 1 },
+  fault: { shape: 'bolt', word: 'fault', weight: 8 },
+  repair: { shape: 'heal', word: 'repair', weight: 6 },
+  action: { shape: 'plus', word: 'action', weight: 2 },
 };
 
 /**

@@ -1,6 +1,5 @@
 /**
- * What a scenario shows, and what came of it: sentences and measured verdicts come in, a few lines under the title go
- * out.
+ * The description of a scenario. Its expected and actual results and its rule set unfold on request.
  */
 
 import { button, h, icon, keep, setText, show, unfolds } from './dom.js';
@@ -8,16 +7,13 @@ import { button, h, icon, keep, setText, show, unfolds } from './dom.js';
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {{branch: number, standing: 'holds' | 'broken', words: string}} Measured */
 
-/** A description of so many characters stands on a narrow screen without being folded. */
-const SHORT_MAX = 90;
-
 /**
  * @typedef {object} AboutData
- * @property {string} description - in its author's words
- * @property {string} claim - what should come of it
+ * @property {string} description - by the scenario's author
+ * @property {string} claim - the expected result
  * @property {string} rules
- * @property {Measured[]} measured - what came of it, a branch each
- * @property {boolean} isToRun - there is something left to play
+ * @property {Measured[]} measured - the actual result of each branch
+ * @property {boolean} isToRun - the scenario has not been run to its end
  */
 
 /**
@@ -39,16 +35,15 @@ export function renderAbout(host, { description, claim, rules, measured, isToRun
         h('span', { class: 'measured' }),
         ' ',
         button(send, { do: 'finish' }, { class: 'link finish-now', text: 'Skip to the end' }),
-        ' ',
-        unfolds(host, 'More'),
       ),
+      unfolds(host, 'More'),
     );
   }
   const [words, line] = /** @type {HTMLElement[]} */ ([...host.children]);
-  const [expected, standing, verdicts, finish, more] = /** @type {HTMLElement[]} */ ([...(line?.children ?? [])]);
-  if (!words || !line || !expected || !standing || !verdicts || !finish || !more) return;
+  const [expected, standing, verdicts, finish] = /** @type {HTMLElement[]} */ ([...(line?.children ?? [])]);
+  if (!words || !line || !expected || !standing || !verdicts || !finish) return;
   setText(words, description);
-  show(words, description !== '');
+  show(host, description !== '');
   setText(expected, claim);
   setText(standing, rules);
   keep(
@@ -66,7 +61,4 @@ export function renderAbout(host, { description, claim, rules, measured, isToRun
   );
   show(verdicts, measured.length > 0);
   show(finish, isToRun);
-  const isLong = rules !== '' || description.length > SHORT_MAX;
-  show(more, isLong);
-  show(line, claim !== '' || isLong || isToRun);
 }

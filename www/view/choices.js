@@ -1,5 +1,5 @@
 /**
- * What can happen next: choices come in, a list of buttons goes out; a press makes that one happen now.
+ * The events that can happen next. Clicking one makes it happen now.
  */
 
 import { button, h, keep, once, setText, show } from './dom.js';
@@ -20,8 +20,8 @@ export function renderChoices(host, { choices, more, timeMs, titleOf, left }, se
   setText(
     help,
     choices.length === 0
-      ? 'Nothing more will happen on its own.'
-      : `Click one to make it happen now. Soonest first${more ? '; there are more' : ''}.`,
+      ? 'No events are pending.'
+      : `Click an event to make it happen now.${more ? ' Only the earliest are listed.' : ''}`,
   );
   show(list, choices.length > 0);
   keep(

@@ -5,7 +5,7 @@
 
 /**
  * @typedef {{do: 'seek', frame: number, branch?: number}
- *   | {do: 'seek-time', timeMs: number, isFinal: boolean}
+ *   | {do: 'seek-time', timeMs: number, frame?: number, isFinal: boolean}
  *   | {do: 'seek-share', share: number}
  *   | {do: 'seek-by', share: number}
  *   | {do: 'switch-unit'}
@@ -44,7 +44,8 @@
  *   | {do: 'columns', isAll: boolean}
  *   | {do: 'add-column', condition: string}
  *   | {do: 'remove-column', condition: string}
- *   | {do: 'panel', panel: 'choices' | 'links' | 'requests'}
+ *   | {do: 'panel', panel: 'choices' | 'links' | 'requests' | 'rules'}
+ *   | {do: 'tool', tool: 'faults' | 'clients' | 'rules' | 'check'}
  *   | {do: 'node-menu', node: number}
  *   | {do: 'ask', name: string}
  *   | {do: 'strike', frame: number, line: string}
@@ -309,6 +310,14 @@ const PATHS = {
   arrow: 'M2 8h11M9 4l4 4-4 4',
   out: 'M6.5 3.5h-4v10h10v-4M9.5 2.5h4v4M13.5 2.5l-6 6',
   alert: 'M8 2.4 14.4 13.5H1.6zM8 6.6v3M8 11.6v.1',
+  split: 'm9 1.5-2.5 4 3 2.5-3 2.5L8 14.5',
+  heal: 'M2 8h12M5 5 2 8l3 3m6-6 3 3-3 3',
+  off: 'M5 4h6a4 4 0 0 1 0 8H5a4 4 0 0 1 0-8zm0 3a1 1 0 1 0 0 2 1 1 0 0 0 0-2z',
+  tune: 'M2 5h12M2 11h12M10.5 3v4M5.5 9v4',
+  pen: 'm3 13 .7-3.2L11 2.5 13.5 5l-7.3 7.3z',
+  bin: 'M3 4.5h10M6.5 2.5h3M4.5 4.5l.5 9h6l.5-9',
+  differs: 'M3 6h10M3 10h10M10.5 2.5l-5 11',
+  plus: 'M8 3.5v9M3.5 8h9',
   branch: 'M4.5 2v12M4.5 8.5c0-3 6.5-1.5 6.5-5M9 5l2-2.2L13 5',
 };
 
@@ -402,6 +411,6 @@ export function statusIcon(status) {
  * @param {string} [title]
  */
 export function menuHead(send, title = '') {
-  const close = button(send, { do: 'escape' }, { class: 'quiet', 'aria-label': 'close' }, icon('cross'));
+  const close = button(send, { do: 'escape' }, { class: 'quiet', 'aria-label': 'Close' }, icon('cross'));
   return h('div', { class: 'menu-head' }, h('h3', { text: title }), close);
 }

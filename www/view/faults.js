@@ -1,6 +1,5 @@
 /**
- * Faults that stand until somebody takes them back, and small forms that set more of them: what stands and the names
- * come in, lines of a script go out.
+ * The list of active faults, and forms that inject the less common ones. Each form fills in a script line.
  */
 
 import { button, h, keep, onPress, setText, show } from './dom.js';
@@ -16,25 +15,23 @@ import { button, h, keep, onPress, setText, show } from './dom.js';
  * @property {string[]} down - of those that have crashed or left
  * @property {string[]} kinds - of messages
  * @property {string[]} params - ids of the protocol's parameters
- * @property {boolean} isInteractive
  */
 
 /**
- * A blank of a form: one of some words, or a text that stands there to begin with. `label` tells what it is. `none` is
- * what is shown for the word that adds nothing to the line. A text with a `hint` may stay empty; what is typed follows
- * `before`.
+ * A field of a form: a choice of words, or a text with an initial value. `none` labels the choice that adds nothing to
+ * the line. A text with a `hint` is optional; if it is filled in, `before` precedes it.
  * @typedef {{label: string, words: string[], none?: string}} Choice
  * @typedef {{label: string, text: string, size?: number, hint?: string, before?: string}} Text
  * @typedef {Choice | Text} Blank
  */
 /** @typedef {{title: string, help: string, parts: (string | Blank)[]}} Form */
 
-/** How a crash can take more than what is in memory. */
+/** The ways in which a crash can also damage the disk. */
 const CRASHES = ['losing 1 write', 'losing 2 writes', 'losing 1 flush', 'losing 2 flushes', 'tearing a flush'];
 const LINK_OPTIONS = ['latency', 'loss', 'jitter', 'duplication', 'reordering', 'connect', 'dial-timeout'];
 
 /** A number behind “nth”, or nothing. */
-const NTH = { label: 'which of them, like 3', text: '', size: 2, hint: '1', before: 'nth ' };
+const NTH = { label: 'which one, such as 3', text: '', size: 2, hint: '1', before: 'nth ' };
 
 /** @param {string} label @param {string[]} words */
 const blank = (label, words) => ({ label, words });
@@ -60,12 +57,12 @@ function formsOfLinks({ names, kinds }) {
   return [
     {
       title: 'One link',
-      help: 'One way (->) or both (-): how late, how lossy it is from now on.',
+      help: 'Sets an option of one direction (->) or both (-).',
       parts: [
         'link ',
         blank('from', names),
         ' ',
-        { label: 'way', words: ['->', '-'] },
+        { label: 'direction', words: ['->', '-'] },
         ' ',
         blank('to', names),
         ' ',
@@ -76,9 +73,7 @@ function formsOfLinks({ names, kinds }) {
     },
     {
       title: 'Messages',
-      help:
-        'Each that is sent from now on, or the next alone, is lost or arrives twice. ' +
-        'With a 3 behind it, “next” is the third.',
+      help: 'Drops or duplicates every matching message, or only the next or nth one.',
       parts: [
         { label: 'what', words: ['drop', 'duplicate'] },
         ' ',
@@ -94,10 +89,8 @@ function formsOfLinks({ names, kinds }) {
       ],
     },
     {
-      title: 'Late messages',
-      help:
-        'Each that is sent from now on, or the next alone, arrives so much later. ' +
-        'With a 3 behind it, “next” is the third.',
+      title: 'Delay messages',
+      help: 'Delays every matching message, or only the next or nth one.',
       parts: [
         'delay ',
         which,
@@ -125,42 +118,42 @@ function formsOfMachines({ names, up, down, params }) {
   return [
     {
       title: 'Crash',
-      help: 'A disk that lied: its last writes, or whole steps, or half a step are gone.',
+      help: 'The node crashes, and its disk loses writes that it had acknowledged.',
       parts: ['crash ', node, ' ', { label: 'how', words: CRASHES }],
     },
     {
       title: 'Crash in a step',
-      help: 'In the middle of the next step that sends so many messages; 0 is before the first.',
+      help: 'The node crashes in its next step, after sending this many messages.',
       parts: ['crash ', node, ' after ', { label: 'how many', text: '1', size: 2 }, ' messages'],
     },
     {
       title: 'Slow disk',
-      help: 'What a node says waits until what it wrote is safe; a crash takes the rest.',
+      help: 'Messages wait until the writes before them are durable. A crash loses pending writes.',
       parts: [
         'disk latency=',
         { label: 'time', text: '100ms', size: 6 },
         ' ',
-        { label: 'whose', words: [...names.map((name) => `at ${name}`), ''], none: 'of all nodes' },
+        { label: 'node', words: [...names.map((name) => `at ${name}`), ''], none: 'at all nodes' },
       ],
     },
     {
-      title: 'Damaged disk',
-      help: 'A write turns out bad; a checksum finds it at the next start.',
-      parts: ['corrupt ', node, ' ', { ...NTH, label: 'which from the last, like 2' }],
+      title: 'Corrupt disk',
+      help: 'Corrupts a write. A checksum detects it at the next restart.',
+      parts: ['corrupt ', node, ' ', { ...NTH, label: 'which write from the end, such as 2' }],
     },
     {
-      title: 'Start again',
-      help: 'From its disk, through a member: so a node that has left or lost its disk joins again.',
+      title: 'Rejoin',
+      help: 'Restarts a node that has left or lost its disk, and joins it through a member.',
       parts: ['restart ', { label: 'node', words: down }, ' through ', { label: 'member', words: up }],
     },
     {
       title: 'Clock',
-      help: 'How fast the node’s timers run; 100% is right.',
+      help: 'The rate of the node’s clock; 100% is accurate.',
       parts: ['clock ', node, ' ', { label: 'speed', text: '150%', size: 5 }],
     },
     {
       title: 'Parameter',
-      help: 'A value for one node alone.',
+      help: 'Overrides a parameter at one node.',
       parts: [
         'param ',
         { label: 'parameter', words: params },
@@ -171,15 +164,13 @@ function formsOfMachines({ names, up, down, params }) {
       ],
     },
     {
-      title: 'Faults at random',
-      help:
-        'From a seed, for a time; then all is mended. ' +
-        'Without more words crashes, cuts, pauses and lost messages take turns.',
+      title: 'Chaos',
+      help: 'Injects random faults for a while, then heals them. By default: crashes, cuts, pauses and message loss.',
       parts: [
         'chaos seed=',
         { label: 'seed', text: '7', size: 4 },
         ' ',
-        { label: 'how often what, like crash=4 cut=2', text: '', size: 14, hint: 'crash=4 cut=2' },
+        { label: 'weights, such as crash=4 cut=2', text: '', size: 14, hint: 'crash=4 cut=2' },
         ' for ',
         { label: 'for', text: '10s', size: 5 },
       ],
@@ -213,7 +204,7 @@ export function lineOf(parts, values) {
 export function renderFaults(host, data, send) {
   if (!host.firstChild)
     host.replaceChildren(
-      h('p', { class: 'help', text: 'No fault stands.' }),
+      h('p', { class: 'help', text: 'No active faults.' }),
       h('ul', { class: 'standing-faults' }),
       h('div', { class: 'fault-forms' }),
     );
@@ -229,16 +220,16 @@ export function renderFaults(host, data, send) {
       const [words, back] = /** @type {HTMLElement[]} */ ([...item.children]);
       if (!words || !back) return;
       setText(words, fault.words);
-      setText(back, fault.undo.startsWith('flush ') ? 'now' : 'take back');
+      setText(back, fault.undo.startsWith('flush ') ? 'Flush now' : 'Undo');
       back.title = fault.undo;
-      show(back, data.isInteractive && fault.undo !== '');
+      show(back, fault.undo !== '');
       if (fault.undo !== '') onPress(back, send, fault.undo);
     },
   );
-  const signature = [data.names, data.up, data.down, data.kinds, data.params, data.isInteractive].join('|');
+  const signature = [data.names, data.up, data.down, data.kinds, data.params].join('|');
   if (forms.dataset['drawn'] === signature) return;
   forms.dataset['drawn'] = signature;
-  forms.replaceChildren(...(data.isInteractive ? formsOf(data).map((form) => drawForm(form, send)) : []));
+  forms.replaceChildren(...formsOf(data).map((form) => drawForm(form, send)));
 }
 
 /**
@@ -274,14 +265,14 @@ function drawForm({ title, help, parts }, send) {
     fields.push(field);
     drawn.append(field);
   }
-  // Two nodes of a link that differ to begin with.
+  // The two ends of a link start out different.
   const ends = fields.filter(
     (field) => field instanceof HTMLSelectElement && /: to$/.test(field.getAttribute('aria-label') ?? ''),
   );
   for (const end of ends)
     if (end instanceof HTMLSelectElement && end.options[0]?.value !== 'any' && end.options.length > 1)
       end.selectedIndex = 1;
-  drawn.append(h('button', { type: 'submit', class: 'quiet', text: 'Send', 'aria-label': `${title}: send` }));
+  drawn.append(h('button', { type: 'submit', class: 'button', text: 'Apply', 'aria-label': `${title}: apply` }));
   drawn.addEventListener('submit', (event) => {
     event.preventDefault();
     send(

@@ -1,5 +1,5 @@
 /**
- * The list of keys and marks: what each does comes in, the content of the help panel goes out.
+ * The help panel: keyboard shortcuts, and the icons of key moments.
  */
 
 import { h, icon, menuHead } from './dom.js';
@@ -11,8 +11,8 @@ import { h, icon, menuHead } from './dom.js';
  */
 export function renderHelp(host, { keys, marks }, send) {
   host.replaceChildren(
-    menuHead(send, 'Keys'),
-    h('p', { class: 'help', text: 'They work while the focus is inside the lab.' }),
+    menuHead(send, 'Keyboard shortcuts'),
+    h('p', { class: 'help', text: 'Shortcuts work while the lab has the focus.' }),
     h(
       'dl',
       { class: 'keys' },
@@ -25,7 +25,7 @@ export function renderHelp(host, { keys, marks }, send) {
         h('dd', { text: words }),
       ]),
     ),
-    h('h3', { text: 'Marks' }),
+    h('h3', { text: 'Key moments' }),
     h(
       'ul',
       { class: 'mark-list' },

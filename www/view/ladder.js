@@ -28,12 +28,10 @@ import { button, h, icon, keep, onPress, setAttribute, setText, show } from './d
 export function renderLadder(host, { cards, shown, next: after }, send) {
   if (!host.firstChild)
     host.replaceChildren(
-      h('span', { class: 'help', text: 'Cards' }),
-      h('span', { class: 'ladder-cards', role: 'group', 'aria-label': 'Play the same run with another card' }),
-      button(send, { do: 'help' }, { class: 'quiet ladder-next' }),
+      h('span', { class: 'ladder-cards', role: 'group', 'aria-label': 'Replay with another rule set' }),
+      button(send, { do: 'help' }, { class: 'button ladder-next' }),
     );
-  const [, list, next] = /** @type {HTMLElement[]} */ ([...host.children]);
-  show(host, cards.length > 0);
+  const [list, next] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!list || !next || cards.length === 0) return;
   keep(
     list,
@@ -41,8 +39,8 @@ export function renderLadder(host, { cards, shown, next: after }, send) {
     ({ id, standing }) => `${id}.${standing}`,
     ({ id, standing, command }) => {
       const sign = standing === 'holds' ? icon('tick') : standing === 'broken' ? icon('cross') : null;
-      const said = standing === 'open' ? null : h('span', { class: 'visually-hidden', text: `, ${standing}` });
-      return button(send, command, { class: `tiny card standing-${standing}` }, sign, id, said);
+      const said = standing === 'open' ? null : h('span', { class: 'visually-hidden', text: standing === 'holds' ? ', passes' : ', fails' });
+      return button(send, command, { class: `tiny rung standing-${standing}` }, sign, id, said);
     },
     (element, { id, title, command }) => {
       setAttribute(element, 'aria-pressed', String(id === shown));
@@ -52,7 +50,7 @@ export function renderLadder(host, { cards, shown, next: after }, send) {
   );
   show(next, after !== null);
   if (!after) return;
-  setText(next, `Next card: “${after.title}”`);
+  setText(next, `Next rule set: “${after.title}”`);
   setAttribute(next, 'title', after.help);
   onPress(next, send, after.command);
 }

@@ -1,9 +1,8 @@
 /**
- * The links between the nodes: who is cut from whom, and how late and lossy each way is, come in; a table to change
- * each way while the run goes on, and a builder for partitions, go out.
+ * A matrix of the links between the nodes, in which each direction can be cut or given its own latency and loss.
  */
 
-import { button, h, onPress, setAttribute, setText, show } from './dom.js';
+import { h, setAttribute, setText, show } from './dom.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 
@@ -13,12 +12,11 @@ import { button, h, onPress, setAttribute, setText, show } from './dom.js';
  * @property {{from: string, to: string}[]} cuts
  * @property {Map<string, LinkOptions>} own - of the links that have options of their own, by "a -> b"
  * @property {LinkOptions} usual - of all others
- * @property {boolean} isInteractive
  */
 
 /** As a script writes them: "20ms", "5%". @typedef {{latency: string, loss: string}} LinkOptions */
 
-/** Beyond so many nodes a table of checkboxes helps nobody; the partition builder remains. */
+/** A larger matrix would be unusable. */
 const LINK_NODES_MAX = 12;
 
 /**
@@ -31,26 +29,18 @@ export function renderLinks(host, data, send) {
   const signature = names.join('|');
   if (host.dataset['names'] !== signature) {
     host.dataset['names'] = signature;
-    host.replaceChildren(
-      ...partitionForm(names, send),
-      h('p', { class: 'help merge' }, button(send, 'merge', { class: 'quiet', text: 'Reconnect everything' })),
-      linkTable(names, send),
-      linkForm(host, send),
-    );
+    host.replaceChildren(linkTable(names, send), linkForm(host, send));
   }
-  const merge = /** @type {HTMLElement} */ (host.querySelector('.merge'));
-  show(merge, cuts.length > 0);
   for (const field of /** @type {NodeListOf<HTMLInputElement>} */ (host.querySelectorAll('td input'))) {
     const isUp = !cuts.some((cut) => cut.from === field.dataset['from'] && cut.to === field.dataset['to']);
     if (field.checked !== isUp) field.checked = isUp;
-    field.disabled = !data.isInteractive;
   }
   for (const way of /** @type {NodeListOf<HTMLElement>} */ (host.querySelectorAll('td .way'))) drawWay(way, data);
 }
 
 /**
- * The options of the links as the lab tells them.
- * @param {{words: string}[]} standing - the faults that stand, as lines of a script
+ * Reads the per-link options from the active faults.
+ * @param {{words: string}[]} standing - the active faults, as script lines
  * @param {{id: string, value: string}[]} network - the options of all links
  * @returns {Pick<LinksData, 'own' | 'usual'>}
  */
@@ -69,7 +59,7 @@ export function linkOptions(standing, network) {
 }
 
 /**
- * What one way shows: how late it is, and its loss where there is any.
+ * Shows the latency of one direction, and its loss if there is any.
  * @param {HTMLElement} way
  * @param {LinksData} data
  */
@@ -84,7 +74,7 @@ function drawWay(way, { own, usual }) {
 }
 
 /**
- * Changes one way, or both; it is filled by a press on a way in the table.
+ * The form that changes one direction or both. A click in the matrix fills it.
  * @param {HTMLElement} host
  * @param {Send} send
  */
@@ -92,7 +82,7 @@ function linkForm(host, send) {
   const field = (/** @type {string} */ name) => h('input', { type: 'text', name, size: 6, autocomplete: 'off' });
   const [latency, loss, both] = [field('latency'), field('loss'), h('input', { type: 'checkbox' })];
   const legend = h('legend');
-  const reset = h('button', { type: 'button', class: 'link', text: 'as all others' });
+  const reset = h('button', { type: 'button', class: 'link', text: 'Reset' });
   const form = h(
     'form',
     { class: 'link-form', hidden: true },
@@ -103,7 +93,7 @@ function linkForm(host, send) {
       h('label', {}, 'Latency ', latency),
       h('label', {}, 'Loss ', loss),
       h('label', {}, both, ' both ways'),
-      h('button', { class: 'quiet', text: 'Change' }),
+      h('button', { class: 'button', text: 'Apply' }),
       reset,
     ),
   );
@@ -135,13 +125,13 @@ function linkTable(names, send) {
     return h('p', {
       class: 'help',
       text:
-        `A table of single links is offered up to ${LINK_NODES_MAX} nodes; ` +
-        `the lines “cut a -> b” and “heal a -> b” work with any number.`,
+        `The link matrix is limited to ${LINK_NODES_MAX} nodes. ` +
+        'In a script, “cut a -> b” and “heal a -> b” work for any number.',
     });
   const head = h(
     'tr',
     {},
-    h('th', { scope: 'col', text: 'from, to' }),
+    h('th', { scope: 'col', text: 'From / to' }),
     ...names.map((name) => h('th', { scope: 'col' }, h('span', { class: 'turned-name', text: name }))),
   );
   const rows = names.map((from) =>
@@ -171,47 +161,9 @@ function linkTable(names, send) {
     h(
       'table',
       { class: 'pairs links' },
-      h('caption', { text: 'Working links. Click a time to change it.' }),
+      h('caption', { text: 'Untick a link to cut it. Click a latency to change it.' }),
       h('thead', {}, head),
       h('tbody', {}, ...rows),
     ),
   );
-}
-
-/**
- * Each node is put on one of two sides; "Part" cuts all links between them.
- * @param {string[]} names
- * @param {Send} send
- */
-function partitionForm(names, send) {
-  const sides = new Map(names.map((name, index) => [name, index < Math.floor(names.length / 2) ? 0 : 1]));
-  const line = () => [0, 1].map((side) => names.filter((name) => sides.get(name) === side).join(' '));
-  const part = button(send, '', { class: 'quiet' });
-  const update = () => {
-    const groups = line();
-    const isPossible = groups.every((group) => group !== '');
-    setAttribute(part, 'disabled', !isPossible);
-    setText(part, isPossible ? `Split ${groups.join(' | ')}` : 'Each side needs a node');
-    if (isPossible) onPress(part, send, `partition ${groups.join(' | ')}`);
-    for (const toggle of toggles)
-      setAttribute(toggle, 'aria-pressed', String(sides.get(toggle.textContent ?? '') === 1));
-  };
-  const toggles = names.map((name) => {
-    const toggle = h('button', { type: 'button', class: 'side', text: name });
-    toggle.addEventListener('click', () => {
-      sides.set(name, sides.get(name) === 1 ? 0 : 1);
-      update();
-    });
-    return toggle;
-  });
-  update();
-  return [
-    h(
-      'fieldset',
-      { class: 'parter' },
-      h('legend', { text: 'Click a node to move it across' }),
-      h('div', { class: 'sides' }, ...toggles),
-    ),
-    h('p', {}, part),
-  ];
 }

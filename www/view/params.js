@@ -1,78 +1,37 @@
 /**
- * Parameters of the protocol or options of the network: values come in, a small form goes out; a changed value is a
- * script's line.
+ * Forms for the protocol's parameters and the network's options. A change is sent as a script line.
  */
 
-import { button, h, keep, once, setAttribute, setText, show } from './dom.js';
+import { h, keep, once, setAttribute, setText } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Param} Param */
 /** @typedef {import('./dom.js').Send} Send */
 
-/** Networks that one press sets, and their latencies. */
-const NETWORKS = { LAN: '1ms', city: '20ms', world: '150ms', slow: '400ms' };
+/** The network options that have a slider. */
+const SLIDERS = ['latency', 'jitter', 'loss'];
+/** The values at which a slider stops. */
+const TIMES_MS = [0, 1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 400, 500, 750, 1000, 2000];
+const PERCENTS = [0, 1, 2, 5, 10, 20, 30, 50, 75, 100];
 
 /**
  * @param {HTMLElement} host
- * @param {{params: Param[], word: 'param' | 'network', isInteractive: boolean}} data
+ * @param {{params: Param[], word: 'param' | 'network'}} data
  * @param {Send} send
  */
-export function renderParams(host, { params, word, isInteractive }, send) {
-  if (!host.firstChild)
-    host.replaceChildren(
-      h('p', { class: 'help', text: 'None.' }),
-      h('p', { class: 'buttons networks' }),
-      h('div', { class: 'params' }),
-    );
-  const [none, networks, list] = /** @type {HTMLElement[]} */ ([...host.children]);
-  if (!none || !networks || !list) return;
-  show(none, params.length === 0);
-  const latency = word === 'network' && isInteractive ? params.find(({ id }) => id === 'latency') : undefined;
-  show(networks, latency !== undefined);
+export function renderParams(host, { params, word }, send) {
   keep(
-    networks,
-    latency ? Object.entries(NETWORKS) : [],
-    ([name]) => name,
-    ([name, value]) => button(send, `network latency=${value}`, { class: 'tiny', text: `${name} ${value}` }),
-    (item, [, value]) => setAttribute(item, 'aria-pressed', String(value === latency?.value)),
-  );
-  keep(
-    list,
+    host,
     params,
     (param) => param.id,
     (param) => makeParam(param, word, send),
     (item, param) => {
-      once(item, `${param.value}${isInteractive}`, () => {
-        const field = /** @type {HTMLInputElement | HTMLSelectElement} */ (item.querySelector('input, select'));
-        field.value = param.value;
-        field.disabled = !isInteractive;
-        // Most values carry their unit.
-        setText(/** @type {Element} */ (item.querySelector('.unit')), /^[\d.]+$/.test(param.value) ? param.unit : '');
+      once(item, param.value, () => {
+        /** @type {HTMLInputElement | HTMLSelectElement} */ (item.querySelector('input, select')).value = param.value;
+        // Most values include their unit.
+        setText(/** @type {Element} */ (item.lastElementChild), /^[\d.]+$/.test(param.value) ? param.unit : '');
       });
     },
   );
-}
-
-/**
- * How slow the network is, and the others that can be chosen.
- * @param {HTMLElement} host - a label
- * @param {Param[]} network - its options
- * @param {Send} send
- */
-export function renderNetworkChip(host, network, send) {
-  const latency = network.find(({ id }) => id === 'latency')?.value ?? '';
-  show(host, latency !== '');
-  once(host, latency, () => {
-    const select = host.querySelector('select') ?? h('select');
-    if (!host.firstChild) {
-      select.addEventListener('change', () => send(`network latency=${select.value}`));
-      host.append('Network ', select);
-    }
-    const all = Object.values(NETWORKS).includes(latency) ? NETWORKS : { ...NETWORKS, custom: latency };
-    select.replaceChildren(
-      ...Object.entries(all).map(([name, value]) => h('option', { value, text: `${name} ${value}` })),
-    );
-    select.value = latency;
-  });
 }
 
 /**
@@ -94,6 +53,56 @@ function makeParam(param, word, send) {
     { class: 'param', title: param.help },
     h('span', { text: param.title }),
     field,
-    h('span', { class: 'unit' }),
+    h('span', { class: 'param-unit' }),
   );
+}
+
+/**
+ * @param {HTMLElement} host
+ * @param {Param[]} network - all its options
+ * @param {Send} send
+ */
+export function renderNetworkSliders(host, network, send) {
+  keep(
+    host,
+    network.filter(({ id }) => SLIDERS.includes(id)),
+    ({ id }) => id,
+    (param) => makeSlider(param, send),
+    (item, param) =>
+      once(item, param.value, () => {
+        const slider = /** @type {HTMLInputElement} */ (item.querySelector('input'));
+        const [, number = '', unit = ''] = /^([\d.]+)(.*)$/.exec(param.value) ?? [];
+        const amount = Number(number) * ({ s: 1000, min: 60_000, h: 3_600_000 }[unit] ?? 1);
+        slider.value = String(stopsOf(param).findLastIndex((stop) => stop <= amount));
+        showValue(item, amount === 0 ? `0 ${param.unit}` : `${number} ${unit}`);
+      }),
+  );
+}
+
+/** @param {Param} param */
+function stopsOf({ unit }) {
+  return unit === '%' ? PERCENTS : TIMES_MS;
+}
+
+/** @param {HTMLElement} item @param {string} text */
+function showValue(item, text) {
+  setText(/** @type {Element} */ (item.lastElementChild), text);
+  setAttribute(/** @type {Element} */ (item.querySelector('input')), 'aria-valuetext', text);
+}
+
+/** @param {Param} param @param {Send} send */
+function makeSlider(param, send) {
+  const { id, title, help, unit } = param;
+  const stops = stopsOf(param);
+  const slider = h('input', { type: 'range', name: id, max: stops.length - 1, 'aria-label': title });
+  const item = h('div', { class: 'range', title: help }, h('span', { text: title }), slider, h('span'));
+  slider.addEventListener('input', () => showValue(item, `${stops[slider.valueAsNumber]} ${unit}`));
+  slider.addEventListener('change', () => {
+    // If the change is refused, the next draw must restore the old value.
+    delete item.dataset['drawn'];
+    send(`network ${id}=${stops[slider.valueAsNumber]}${unit}`);
+  });
+  // Elsewhere in the lab these keys step through the run.
+  slider.addEventListener('keydown', (event) => /^(Arrow|Home|End)/.test(event.key) && event.stopPropagation());
+  return item;
 }

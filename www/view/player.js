@@ -1,32 +1,39 @@
 /**
- * The buttons that walk through a run: where one stands comes in; first, back, play, forward, last, speed, the way to
- * what it pauses on, and the key | all switch go out.
+ * The playback controls: previous, play and next, the clock, and a menu with the speed, the step size and the pause
+ * conditions.
  */
 
-import { button, h, icon, onPress, once, setAttribute, setText, show } from './dom.js';
+import { button, checkbox, h, icon, keep, onPress, once, setAttribute, setText, show } from './dom.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
  * @typedef {object} PlayerData
  * @property {boolean} isPlaying
- * @property {boolean} isLive - it plays at the end of what is recorded
- * @property {number} frame
- * @property {number} first - the frame to which the first button leads
- * @property {number} frames
+ * @property {boolean} isAtStart
+ * @property {'key' | 'all'} unit
+ * @property {string} pace - "slow motion 1/45"; '' at a constant speed
+ * @property {string} time - the clock's first line: "4.12 s"
+ * @property {string} place - its second line: "step 37 of 112"
+ * @property {boolean} hasPauses - a pause condition is set
+ * @property {boolean} isInvited - Play is the main action on the screen
+ * @property {boolean} isStill - the user prefers reduced motion, so Play goes to the next key moment
+ */
+
+/**
+ * @typedef {object} OptionsData
  * @property {'key' | 'all'} unit
  * @property {number} speed
  * @property {{value: number, words: string}[]} speeds
- * @property {string} pace - "slow motion 1/45"; '' where the speed says it all
- * @property {string} place - "frame 37 of 112"
- * @property {string} time - "4.12 s"
- * @property {boolean} isFull - with speed and unit
- * @property {boolean} canPause - by itself, on what the reader chooses
- * @property {boolean} hasPauses - something is chosen
- * @property {boolean} isToRun - the scenario is not at its end: what is left can be played at once
- * @property {boolean} isInvited - nothing has been played yet: the play button may draw the eye
- * @property {boolean} isStill - the reader wants no motion: the run goes from event to event
+ * @property {boolean} canPause - pause conditions are offered
+ * @property {boolean} isToRun - the scenario has not been run to its end
  */
+
+const PAUSES = /** @type {const} */ ([
+  ['leader', 'A new leader'],
+  ['commit', 'A commit'],
+  ['failure', 'A failure'],
+]);
 
 /**
  * @param {HTMLElement} host
@@ -34,49 +41,40 @@ import { button, h, icon, onPress, once, setAttribute, setText, show } from './d
  * @param {Send} send
  */
 export function renderPlayer(host, data, send) {
-  if (!host.firstChild) build(host, data, send);
-  const [buttons, speed, unit, place, pace] = /** @type {HTMLElement[]} */ ([...host.children]);
-  if (!buttons || !speed || !unit || !place || !pace) return;
+  if (!host.firstChild) build(host, send);
+  const [buttons, place, options, pace] = /** @type {HTMLElement[]} */ ([...host.children]);
+  const [back, play, forward] = /** @type {HTMLElement[]} */ ([...(buttons?.children ?? [])]);
+  const [when, where] = /** @type {HTMLElement[]} */ ([...(place?.children ?? [])]);
+  if (!options || !pace || !back || !play || !forward || !when || !where) return;
   setText(pace, data.pace);
-  const [first, back, play, forward, last] = /** @type {HTMLButtonElement[]} */ ([...buttons.children]);
-  if (!first || !back || !play || !forward || !last) return;
-  const noun = data.unit === 'key' ? 'key moment' : 'frame';
-  setAttribute(back, 'aria-label', `previous ${noun}`);
-  setAttribute(forward, 'aria-label', `next ${noun}`);
-  for (const element of [first, back]) setAttribute(element, 'aria-disabled', data.frame <= data.first ? 'true' : null);
-  // Where the scenario's end is not reached, that is what lies at the end.
-  setAttribute(last, 'aria-disabled', data.frame === data.frames && !data.isToRun ? 'true' : null);
-  last.classList.toggle('finish', data.isToRun);
-  const end = data.isToRun ? 'skip to the end' : 'last frame';
-  setAttribute(last, 'aria-label', end);
-  setAttribute(last, 'title', end);
-  onPress(last, send, data.isToRun ? { do: 'finish' } : { do: 'seek', frame: Number.MAX_SAFE_INTEGER });
+  const noun = data.unit === 'key' ? 'key moment' : 'step';
+  name(back, `Previous ${noun}`);
+  name(forward, `Next ${noun}`);
+  setAttribute(back, 'aria-disabled', data.isAtStart);
   const word = data.isPlaying ? 'Pause' : data.isStill ? 'Next event' : 'Play';
-  once(play, word, () => play.replaceChildren(icon(data.isPlaying ? 'pause' : 'play'), h('span', { text: word })));
-  play.classList.toggle('invited', data.isInvited && !data.isPlaying);
+  once(play, word, () => {
+    play.title = word;
+    play.replaceChildren(icon(data.isPlaying ? 'pause' : 'play'), h('span', { class: 'visually-hidden', text: word }));
+  });
+  play.classList.toggle('primary', data.isInvited);
   onPress(play, send, data.isStill && !data.isPlaying ? { do: 'step', by: 1, unit: 'key' } : { do: 'toggle' });
-  show(speed, data.isFull);
-  show(unit, data.isFull);
-  const pauses = /** @type {HTMLElement} */ (speed.lastElementChild);
-  show(pauses, data.canPause);
-  pauses.classList.toggle('is-set', data.hasPauses);
-  setAttribute(pauses, 'aria-label', data.hasPauses ? 'Pause on … (set)' : 'Pause on …');
-  const select = /** @type {HTMLSelectElement} */ (speed.querySelector('select'));
-  if (select.value !== String(data.speed)) select.value = String(data.speed);
-  for (const segment of /** @type {HTMLElement[]} */ ([...unit.querySelectorAll('button')])) {
-    setAttribute(segment, 'aria-pressed', String(segment.dataset['unit'] === data.unit));
-  }
-  const [where, when, live] = /** @type {HTMLElement[]} */ ([...place.children]);
-  if (where) setSteadyText(where, data.place, 0.54);
-  if (when) setSteadyText(when, data.time, 0.6);
-  if (live) show(live, data.isLive);
+  options.classList.toggle('is-set', data.hasPauses);
+  name(options, data.hasPauses ? 'Playback options (a pause condition is set)' : 'Playback options');
+  setSteadyText(when, data.time, 0.6);
+  setSteadyText(where, data.place, 0.54);
+}
+
+/** @param {HTMLElement} element @param {string} text */
+function name(element, text) {
+  setAttribute(element, 'aria-label', text);
+  setAttribute(element, 'title', text);
 }
 
 /**
- * A text keeps the room of its longest form, so that the slider beside it keeps its width under the pointer.
+ * Keeps the width of the longest text so far, so that the slider does not change its width under the pointer.
  * @param {HTMLElement} element
  * @param {string} text
- * @param {number} charEm - about the width of its characters
+ * @param {number} charEm - the approximate width of a character
  */
 function setSteadyText(element, text, charEm) {
   setText(element, text);
@@ -85,66 +83,74 @@ function setSteadyText(element, text, charEm) {
   element.style.minWidth = `${(text.length * charEm).toFixed(2)}em`;
 }
 
-/**
- * @param {HTMLElement} host
- * @param {PlayerData} data
- * @param {Send} send
- */
-function build(host, data, send) {
-  const walk = (
-    /** @type {import('./dom.js').Command} */ command,
-    /** @type {import('./dom.js').IconName} */ name,
-    /** @type {string} */ words,
-  ) => button(send, command, { class: 'walk', 'aria-label': words, title: words, part: 'button' }, icon(name));
-  const select = h(
-    'select',
-    { 'aria-label': 'Speed' },
-    ...data.speeds.map(({ value, words }) => h('option', { value: String(value), text: words })),
-  );
-  select.addEventListener('change', () => send({ do: 'speed', speed: Number(select.value) }));
-  const segment = (/** @type {'key' | 'all'} */ unit, /** @type {string} */ title) =>
-    button(
-      send,
-      { do: 'unit', unit },
-      { class: 'segment', 'data-unit': unit, title },
-      unit,
-      h('span', { class: 'unit-noun', text: unit === 'key' ? ' moments' : ' steps' }),
-    );
+/** @param {HTMLElement} host @param {Send} send */
+function build(host, send) {
+  const walk = { class: 'button quiet square walk', part: 'button' };
   host.replaceChildren(
     h(
       'span',
-      { class: 'walks', role: 'group', 'aria-label': 'Walk through the run' },
-      walk({ do: 'seek', frame: 0 }, 'first', 'first frame'),
-      walk({ do: 'step', by: -1 }, 'back', 'previous key moment'),
-      button(send, { do: 'toggle' }, { class: 'play', part: 'button' }),
-      walk({ do: 'step', by: 1 }, 'forward', 'next key moment'),
-      walk({ do: 'seek', frame: Number.MAX_SAFE_INTEGER }, 'last', 'last frame'),
+      { class: 'walks', role: 'group', 'aria-label': 'Playback' },
+      button(send, { do: 'step', by: -1 }, walk, icon('first')),
+      button(send, { do: 'toggle' }, { class: 'button round play', part: 'button' }),
+      button(send, { do: 'step', by: 1 }, walk, icon('last')),
+    ),
+    h('span', { class: 'place' }, h('span', { class: 'clock' }), h('span', { class: 'where' })),
+    button(send, { do: 'pause-menu' }, { class: 'button quiet square pauses', 'aria-haspopup': 'dialog' }, icon('tune')),
+    h('span', { class: 'pace' }),
+  );
+}
+
+/**
+ * @param {HTMLElement} host - the options menu
+ * @param {OptionsData} data
+ * @param {Send} send
+ */
+export function renderPlayerOptions(host, data, send) {
+  if (!host.firstChild) buildOptions(host, send);
+  const select = /** @type {HTMLSelectElement} */ (host.querySelector('select'));
+  keep(
+    select,
+    data.speeds,
+    ({ value }) => value,
+    ({ value, words }) => h('option', { value: String(value), text: words }),
+  );
+  if (select.value !== String(data.speed)) select.value = String(data.speed);
+  for (const segment of host.querySelectorAll('[data-unit]'))
+    setAttribute(segment, 'aria-pressed', String(segment.getAttribute('data-unit') === data.unit));
+  show(/** @type {HTMLElement} */ (host.querySelector('fieldset')), data.canPause);
+  const last = /** @type {HTMLElement} */ (host.querySelector('.finish'));
+  onPress(last, send, data.isToRun ? { do: 'finish' } : { do: 'seek', frame: Number.MAX_SAFE_INTEGER });
+}
+
+/** @param {HTMLElement} host @param {Send} send */
+function buildOptions(host, send) {
+  const select = h('select');
+  select.addEventListener('change', () => send({ do: 'speed', speed: Number(select.value) }));
+  const segment = (/** @type {'key' | 'all'} */ unit, /** @type {string} */ text) =>
+    button(send, { do: 'unit', unit }, { 'data-unit': unit, text });
+  host.replaceChildren(
+    h('label', { class: 'speed' }, 'Speed ', select),
+    h(
+      'div',
+      { class: 'tabs unit', role: 'group', 'aria-label': 'Step through' },
+      segment('key', 'Key moments'),
+      segment('all', 'All steps'),
     ),
     h(
-      'span',
-      { class: 'speed' },
-      select,
-      button(
-        send,
-        { do: 'pause-menu' },
-        { class: 'quiet pauses', title: 'Pause on …', 'aria-haspopup': 'dialog' },
-        icon('pause'),
-        icon('down'),
+      'fieldset',
+      {},
+      h('legend', { class: 'label', text: 'Pause on' }),
+      ...PAUSES.map(([pause, words]) =>
+        checkbox(send, (isOn) => ({ do: 'pause-on', pause, isOn }), { name: pause }, words),
       ),
     ),
     h(
-      'span',
-      { class: 'unit choice', role: 'group', 'aria-label': 'Which frames to walk' },
-      segment('key', 'Key moments: a role, a leader, a log or a link changes'),
-      segment('all', 'Every step'),
+      'div',
+      { class: 'offers' },
+      button(send, { do: 'seek', frame: 0 }, { class: 'offer rewind', text: 'Go to the start' }),
+      button(send, { do: 'finish' }, { class: 'offer finish', text: 'Skip to the end' }),
+      button(send, { do: 'find' }, { class: 'offer', text: 'Search, or pause on a condition' }),
+      button(send, { do: 'help' }, { class: 'offer help-button', text: 'Keyboard shortcuts' }),
     ),
-    h(
-      'span',
-      { class: 'place' },
-      h('span', { class: 'where' }),
-      h('span', { class: 'clock' }),
-      h('span', { class: 'live', text: 'live' }),
-    ),
-    h('span', { class: 'pace' }),
   );
 }

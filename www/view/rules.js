@@ -1,6 +1,5 @@
 /**
- * The rules of a protocol: cards and how they stand come in, a switch each goes out, those that are not as usual on
- * top. A switch is an action like any other.
+ * A switch for each rule of the protocol. Rules that differ from the scenario's rule set are listed first.
  */
 
 import { button, h, keep, onPress, setAttribute, setText, show } from './dom.js';
@@ -13,8 +12,8 @@ import { button, h, keep, onPress, setAttribute, setText, show } from './dom.js'
  * @typedef {object} RulesData
  * @property {RuleCard[]} rules
  * @property {boolean[]} standing
- * @property {string} words - how they stand, in a sentence
- * @property {boolean} isInteractive
+ * @property {string} words - the enabled rules, in a sentence
+ * @property {boolean[]} baseline - the scenario's rule set
  * @property {string[]} fixedBy - rules that repair the scenario once they are on
  * @property {string[]} fixedWithout - rules that repair it once they are off
  * @property {Record<string, Harm>} harms - what the checker has found without each rule
@@ -22,9 +21,9 @@ import { button, h, keep, onPress, setAttribute, setText, show } from './dom.js'
  * @property {(harm: Harm) => string} harmWords
  */
 
-/** With fewer rules than this one finds without a filter. */
+/** Fewer rules need no filter. */
 const FILTER_FROM = 12;
-/** When more than this are not as usual, they are counted and unfold. */
+/** A longer list of changed rules starts folded. */
 const UNUSUAL_MAX = 6;
 
 /**
@@ -88,30 +87,30 @@ function build(host) {
 }
 
 /**
- * What is not as usual, in short: what it is called and the way back.
+ * Lists the changed rules, each with a button that restores it.
  * @param {HTMLDetailsElement} host
  * @param {RulesData} data
  * @param {Send} send
  * @returns {number} how many there are
  */
-function drawUnusual(host, { rules, standing, isInteractive }, send) {
-  const found = rules.filter((rule, index) => (standing[index] ?? rule.default) !== rule.default);
+function drawUnusual(host, { rules, standing, baseline }, send) {
+  const found = rules.filter((_, index) => standing[index] !== baseline[index]);
   show(host, found.length > 0);
   if (host.dataset['count'] !== String(found.length)) {
     host.dataset['count'] = String(found.length);
     host.open = found.length <= UNUSUAL_MAX;
   }
-  setText(/** @type {Element} */ (host.querySelector('summary span')), `Changed: ${found.length}`);
+  setText(/** @type {Element} */ (host.querySelector('summary span')), `Differences from the rule set: ${found.length}`);
   keep(
     /** @type {Element} */ (host.querySelector('ul')),
     found,
     (rule) => rule.id,
     (rule) => {
-      const way = rule.default ? 'on' : 'off';
+      const way = baseline[rules.indexOf(rule)] ? 'on' : 'off';
       return h(
         'li',
         {},
-        h('span', { text: `${rule.title}: ${rule.default ? 'off' : 'on'} ` }),
+        h('span', { text: `${rule.title}: ${way === 'on' ? 'off' : 'on'} ` }),
         button(send, `rule ${rule.id} ${way}`, {
           class: 'link',
           'aria-label': `turn ${way}: ${rule.title}`,
@@ -119,7 +118,6 @@ function drawUnusual(host, { rules, standing, isInteractive }, send) {
         }),
       );
     },
-    (item) => show(/** @type {HTMLElement} */ (item.lastElementChild), isInteractive),
   );
   return found.length;
 }
@@ -150,13 +148,11 @@ function filterRules(host) {
  * @param {RuleCard} rule
  * @param {RulesData} data
  */
-function drawRule(item, rule, { rules, standing, isInteractive, fixedBy, fixedWithout }) {
+function drawRule(item, rule, { rules, standing, baseline, fixedBy, fixedWithout }) {
   const isOn = standing[rules.indexOf(rule)] ?? rule.default;
   const box = /** @type {HTMLInputElement} */ (item.querySelector('input'));
   if (box.checked !== isOn) box.checked = isOn;
-  box.disabled = !isInteractive;
-  // A rule that is off unless somebody wants it is not missing.
-  const isMissing = !isOn && rule.default;
+  const isMissing = !isOn && baseline[rules.indexOf(rule)] === true;
   item.classList.toggle('off', isMissing);
   const note = /** @type {HTMLElement} */ (item.querySelector('.breaks'));
   const fixesOff = isOn && fixedWithout.includes(rule.id);
@@ -241,7 +237,7 @@ function makeRule(rule, send) {
       h('button', {
         type: 'button',
         class: 'link',
-        'aria-label': `See it: what breaks without “${rule.title}”`,
+        'aria-label': `See it: the failure without “${rule.title}”`,
         text: 'See it',
       }),
     ),

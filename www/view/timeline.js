@@ -1,36 +1,47 @@
 /**
- * The timeline: the run's length, marks and branches come in; a slider with the marks on it and a lane for each branch
- * go out.
+ * The timeline: a slider over bands coloured by term, with labelled key moments, and a fork for each other branch.
  */
 
-import { button, h, icon, iconPath, keep, onPress, once, setAttribute, show } from './dom.js';
+import { button, h, icon, keep, onPress, once, setAttribute, show } from './dom.js';
+import { placePins } from './parts/pins.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
-/** @typedef {import('../engine/messages.js').Branch} Branch */
 /** @typedef {import('./dom.js').Send} Send */
-/** @typedef {import('./dom.js').IconName} IconName */
-/** @typedef {{shape: string, word: string, side: 'above' | 'below', weight: number}} Look */
+/** @typedef {{frame: number, timeMs: number}} Moment */
+/**
+ * `fork`: where the branch diverges from the shown one.
+ * @typedef {{id: number, name: string, isRoot: boolean, standing: 'open' | 'holds' | 'broken', fork: Moment,
+ *   end: Moment}} Lane
+ */
 
 /**
  * @typedef {object} TimelineData
- * @property {number} positionMs - what the slider shows
- * @property {number} spanMs - what its full width stands for
- * @property {number} recordedMs - up to where it has been recorded
- * @property {string} words - for the screen reader: "frame 37 of 112, 4.12 s: n2 becomes leader"
- * @property {Mark[]} marks
- * @property {import('../engine/messages.js').Hit[]} hits - what was looked for
- * @property {Record<Mark['kind'], Look>} looks
- * @property {number} width - of the slider in px
- * @property {Branch[]} branches
+ * @property {string} scale - changes whenever `place` or the marks do
+ * @property {(moment: Moment) => number} place - its position, from 0 to 1
+ * @property {(at: number) => {timeMs: number, frame?: number}} momentAt - the inverse
+ * @property {Moment} now
+ * @property {string} words - for screen readers: "step 37 of 112, 4.12 s: n2 becomes leader"
+ * @property {(Mark & {label?: string})[]} marks
+ * @property {() => {terms: (Moment & {term: number})[], cuts: (Moment & {isCut: boolean})[]}} eras
+ * @property {Moment[]} hits - search results or slides
+ * @property {Record<Mark['kind'], {word: string, weight: number}>} looks
+ * @property {number} width - of the rail, in px
+ * @property {Lane[]} branches
  * @property {number} branch - the shown one
- * @property {(branch: Branch) => number} forkMs
  * @property {boolean} isInteractive
  */
 
-/** At most one mark in so many px, so that they stay apart; the weightiest wins. */
-const MARK_EVERY_PX = 13;
-/** Half of the slider's thumb: its middle does not reach the ends. */
-const THUMB_PX = 8;
+/** The slider's number of positions. */
+const POSITIONS = 10_000;
+/** Releasing the slider within this many px of a pin goes to that pin. */
+const SNAP_PX = 7;
+/** Of more marks, only every second, fourth, … is considered, and every failure. */
+const MARKS_MAX = 1000;
+
+/** @type {WeakMap<HTMLElement, {data: TimelineData, pins: {x: number, mark: Mark}[]}>} */
+const memories = new WeakMap();
+
+const percent = (/** @type {number} */ share) => `${(share * 100).toFixed(2)}%`;
 
 /**
  * @param {HTMLElement} host
@@ -39,107 +50,103 @@ const THUMB_PX = 8;
  */
 export function renderTimeline(host, data, send) {
   if (!host.firstChild) build(host, send);
+  const memory = Object.assign(memories.get(host) ?? { pins: [] }, { data });
+  memories.set(host, memory);
   const [rail, lanes] = /** @type {HTMLElement[]} */ ([...host.children]);
-  if (!rail || !lanes) return;
-  const slider = /** @type {HTMLInputElement} */ (rail.querySelector('input'));
-  const span = Math.max(1, data.spanMs);
-  setAttribute(slider, 'max', String(Math.ceil(span)));
-  const value = String(Math.round(data.positionMs));
+  const [future, past, marks, slider] = /** @type {HTMLInputElement[]} */ ([...(rail?.children ?? [])]);
+  if (!lanes || !future || !past || !marks || !slider) return;
+  const at = data.place(data.now);
+  const value = String(Math.round(at * POSITIONS));
   if (slider.value !== value) slider.value = value;
   setAttribute(slider, 'aria-valuetext', data.words);
-  const [recorded, played] = /** @type {NodeListOf<HTMLElement>} */ (rail.querySelectorAll('.track i'));
-  if (recorded) recorded.style.scale = `${Math.min(1, data.recordedMs / span).toFixed(4)} 1`;
-  if (played) played.style.scale = `${Math.min(1, data.positionMs / span).toFixed(4)} 1`;
-  const marks = /** @type {HTMLElement} */ (rail.querySelector('.marks'));
-  once(
-    marks,
-    `${data.branch}.${data.marks.length}.${Math.round(span)}.${data.width}.${data.hits.length}.${data.hits[0]?.frame}`,
-    () => drawMarks(marks, data, span),
-  );
-  drawLanes(lanes, data, span, send);
+  past.style.clipPath = `inset(0 ${percent(1 - at)} 0 0)`;
+  once(marks, `${data.scale}.${data.width}.${data.hits.length}.${data.hits[0]?.frame}`, () => {
+    const { terms, cuts } = data.eras();
+    for (const track of [future, past]) track.replaceChildren(...bandsOf(terms, data));
+    memory.pins = drawMarks(marks, cuts, data);
+  });
+  const [before, now] = ['.now', `[data-frame="${data.now.frame}"]`].map((part) => marks.querySelector(part));
+  if (before !== now) for (const label of [before, now]) label?.classList.toggle('now');
+  drawLanes(lanes, data, send);
 }
 
-/**
- * @param {HTMLElement} host
- * @param {Send} send
- */
+/** @param {HTMLElement} host @param {Send} send */
 function build(host, send) {
-  const slider = h('input', {
-    type: 'range',
-    min: 0,
-    max: 1,
-    step: 1,
-    value: 0,
-    'aria-label': 'Position in the run',
-    part: 'timeline',
-  });
-  slider.addEventListener('input', () => send({ do: 'seek-time', timeMs: Number(slider.value), isFinal: false }));
-  slider.addEventListener('change', () => send({ do: 'seek-time', timeMs: Number(slider.value), isFinal: true }));
-  const track = h('div', { class: 'track' }, h('i'), h('i'));
+  const slider = h('input', { type: 'range', max: POSITIONS, 'aria-label': 'Position in the run', part: 'timeline' });
+  const seek = (/** @type {boolean} */ isFinal) => {
+    const { data, pins = [] } = memories.get(host) ?? {};
+    if (!data) return;
+    // While it is dragged the slider is set to the shown frame, so `change` must use the last position asked for.
+    if (!isFinal) slider.dataset['wanted'] = slider.value;
+    const at = Number(slider.dataset['wanted'] ?? slider.value) / POSITIONS;
+    if (isFinal) delete slider.dataset['wanted'];
+    const pin = isFinal ? pins.find(({ x }) => Math.abs(x - at * data.width) < SNAP_PX)?.mark : undefined;
+    send({ do: 'seek-time', ...(pin ? { timeMs: pin.timeMs, frame: pin.frame } : data.momentAt(at)), isFinal });
+  };
+  slider.addEventListener('input', () => seek(false));
+  slider.addEventListener('change', () => seek(true));
+  const layer = (/** @type {string} */ name) => h('div', { class: name, 'aria-hidden': true });
   host.replaceChildren(
-    h('div', { class: 'rail' }, track, h('div', { class: 'marks', 'aria-hidden': true }), slider),
+    h('div', { class: 'rail' }, layer('track future'), layer('track'), layer('marks'), slider),
     h('div', { class: 'lanes', role: 'group', 'aria-label': 'Branches' }),
   );
 }
 
-/**
- * @param {HTMLElement} host
- * @param {TimelineData} data
- * @param {number} span
- */
-function drawMarks(host, { marks, hits, looks, width }, span) {
-  const room = Math.max(1, width - THUMB_PX * 2);
-  /** @type {Map<string, Mark>} */
-  const best = new Map();
-  for (const mark of marks) {
-    const look = looks[mark.kind];
-    if (!look) continue;
-    const slot = `${look.side}${Math.floor(((mark.timeMs / span) * room) / MARK_EVERY_PX)}`;
-    const other = best.get(slot);
-    if (!other || looks[other.kind].weight < look.weight) best.set(slot, mark);
-  }
-  const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
-  svg.setAttribute('width', String(Math.max(1, width)));
-  svg.setAttribute('height', '44');
-  // One line for all that lie on one pixel.
-  const places = new Set(hits.map(({ timeMs }) => Math.round(THUMB_PX + (timeMs / span) * room)));
-  for (const x of places) svg.append(hitAt(x));
-  for (const mark of best.values()) {
-    const look = looks[mark.kind];
-    const x = THUMB_PX + (mark.timeMs / span) * room;
-    const group = document.createElementNS('http://www.w3.org/2000/svg', 'g');
-    group.setAttribute('transform', `translate(${(x - 5).toFixed(1)} ${look.side === 'above' ? 1 : 33}) scale(0.65)`);
-    group.setAttribute('class', `mark mark-${mark.kind}`);
-    group.setAttribute('part', 'marker');
-    const title = document.createElementNS('http://www.w3.org/2000/svg', 'title');
-    title.textContent = `${look.word}: ${mark.words}`;
-    group.append(title, iconPath(/** @type {IconName} */ (look.shape)));
-    if (mark.kind === 'failure') {
-      const line = document.createElementNS('http://www.w3.org/2000/svg', 'path');
-      line.setAttribute('d', 'M8 16v34');
-      line.setAttribute('class', 'stroke thin');
-      group.append(line);
-    }
-    svg.append(group);
-  }
-  host.replaceChildren(svg);
+/** @param {string} name @param {number} from @param {number} to */
+function stretch(name, from, to) {
+  const element = h('i', { class: name });
+  Object.assign(element.style, { left: percent(from), width: percent(to - from) });
+  return element;
 }
 
-/** @param {number} x */
-function hitAt(x) {
-  const line = document.createElementNS('http://www.w3.org/2000/svg', 'path');
-  line.setAttribute('class', 'hit-line');
-  line.setAttribute('d', `M${x} 13v18`);
-  return line;
+/** Later bands cover earlier ones. Without terms, what follows the first failure is red. */
+function bandsOf(/** @type {(Moment & {term: number})[]} */ terms, /** @type {TimelineData} */ { place, marks }) {
+  const failure = terms.length === 0 ? marks.find(({ kind }) => kind === 'failure') : undefined;
+  return [
+    stretch('t0', 0, 1),
+    ...terms.map((era) => stretch(`t${((era.term - 1) % 5) + 1}`, place(era), 1)),
+    ...(failure ? [stretch('bad', place(failure), 1)] : []),
+  ];
 }
 
 /**
  * @param {HTMLElement} host
+ * @param {(Moment & {isCut: boolean})[]} cuts
  * @param {TimelineData} data
- * @param {number} span
- * @param {Send} send
  */
-function drawLanes(host, data, span, send) {
+function drawMarks(host, cuts, { marks, hits, looks, width, place }) {
+  const stride = 2 ** Math.ceil(Math.log2(Math.max(1, marks.length / MARKS_MAX)));
+  const candidates = marks
+    .filter(({ kind }, index) => index % stride === 0 || kind === 'failure')
+    .map((mark) => ({
+      mark,
+      x: place(mark) * width,
+      weight: looks[mark.kind].weight,
+      label: place(mark) === 0 && mark.kind !== 'failure' ? 'Start' : (mark.label ?? mark.words),
+    }));
+  const pins = placePins(candidates, width);
+  const spans = cuts.flatMap((cut, index) => {
+    const healed = cuts[index + 1];
+    return cut.isCut ? [stretch('parted-span', place(cut), healed ? place(healed) : 1)] : [];
+  });
+  // One line for all hits on one pixel.
+  const lines = [...new Set(hits.map((hit) => Math.round(place(hit) * width) / width))];
+  host.replaceChildren(...spans, ...lines.map((at) => stretch('hit-line', at, at)));
+  for (const { mark, x, label, box } of pins) {
+    const pin = h('i', { class: `timeline-pin mark-${mark.kind}`, part: 'marker' });
+    pin.append(h('span', { class: 'visually-hidden', text: `${looks[mark.kind].word}: ${mark.words}` }));
+    pin.style.left = percent(x / width);
+    host.append(pin);
+    if (!box) continue;
+    const text = h('span', { class: 'tick', 'data-kind': mark.kind, 'data-frame': mark.frame, text: label });
+    Object.assign(text.style, { left: `${box.left}px`, width: `${box.width}px` });
+    host.append(text);
+  }
+  return pins;
+}
+
+/** @param {HTMLElement} host @param {TimelineData} data @param {Send} send */
+function drawLanes(host, data, send) {
   const isShown = data.branches.length > 1;
   show(host, isShown);
   host.parentElement?.classList.toggle('has-lanes', isShown);
@@ -147,97 +154,78 @@ function drawLanes(host, data, span, send) {
   keep(
     host,
     data.branches,
-    (branch) => branch.id,
-    (branch) => {
-      const name = button(send, { do: 'seek', branch: branch.id, frame: branch.frames }, { class: 'lane-name' });
-      return h(
+    ({ id }) => id,
+    () =>
+      h(
         'div',
         { class: 'lane' },
-        name,
-        h('span', { class: 'lane-track', 'aria-hidden': true }, h('i')),
+        button(send, '', { class: 'lane-name' }),
         h('span', { class: 'lane-actions' }),
-      );
-    },
-    (lane, branch) => drawLane(lane, branch, data, span, send),
+        h('span', { class: 'lane-track', 'aria-hidden': true }, h('i')),
+      ),
+    (lane, branch) => drawLane(lane, branch, data, send),
   );
 }
 
-/**
- * @param {HTMLElement} lane
- * @param {Branch} branch
- * @param {TimelineData} data
- * @param {number} span
- * @param {Send} send
- */
-function drawLane(lane, branch, data, span, send) {
-  const [name, track, actions] = /** @type {HTMLElement[]} */ ([...lane.children]);
+/** @param {HTMLElement} lane @param {Lane} branch @param {TimelineData} data @param {Send} send */
+function drawLane(lane, branch, data, send) {
+  const [name, actions, track] = /** @type {HTMLElement[]} */ ([...lane.children]);
   if (!name || !track || !actions) return;
-  const isCurrent = branch.id === data.branch;
+  const { id, standing } = branch;
+  const isCurrent = id === data.branch;
   lane.classList.toggle('is-shown', isCurrent);
-  const standing = branch.outcome.standing;
   once(name, `${branch.name}${standing}`, () => {
     name.replaceChildren(
-      standing === 'broken' ? icon('cross') : standing === 'holds' ? icon('tick') : icon('branch'),
+      icon(standing === 'broken' ? 'cross' : standing === 'holds' ? 'tick' : 'branch'),
       h('span', { text: branch.name }),
-      h('span', { class: 'visually-hidden', text: standing === 'open' ? '' : `, ${standing}` }),
+      h('span', { class: 'visually-hidden', text: { open: '', holds: ', passes', broken: ', fails' }[standing] }),
     );
     name.title = `Show the branch “${branch.name}”`;
   });
   setAttribute(name, 'aria-pressed', String(isCurrent));
-  onPress(name, send, { do: 'seek', branch: branch.id, frame: branch.frames });
-  const from = branch.parent === null ? 0 : Math.min(1, data.forkMs(branch) / span);
-  const to = Math.min(1, Math.max(from, branch.endMs / span));
-  const line = /** @type {HTMLElement} */ (track.firstElementChild);
-  line.style.left = `${(from * 100).toFixed(2)}%`;
-  line.style.width = `${((to - from) * 100).toFixed(2)}%`;
-  line.className = `standing-${standing}`;
-  once(actions, `${isCurrent}${data.isInteractive}${data.branch}`, () => {
-    actions.replaceChildren();
-    if (!data.isInteractive) return;
-    if (isCurrent) actions.append(renameButton(branch, send));
-    else
-      actions.append(
-        button(
-          send,
-          { do: 'compare', a: branch.id, b: data.branch },
-          { class: 'link', 'aria-label': `compare “${branch.name}” with the shown branch`, text: 'compare' },
-        ),
-      );
-    // The run as it was opened stays.
-    if (!isCurrent && branch.parent !== null)
-      actions.append(
-        ' ',
-        button(
-          send,
-          { do: 'remove-branch', branch: branch.id, isGone: true },
-          { class: 'link', 'aria-label': `delete “${branch.name}”`, text: 'delete' },
-        ),
-      );
+  onPress(name, send, { do: 'seek', branch: id, frame: branch.end.frame });
+  const from = data.place(branch.fork);
+  const to = Math.max(from, data.place(branch.end));
+  once(track, `${from}.${to}.${standing}`, () => track.replaceChildren(stretch(`standing-${standing}`, from, to)));
+  once(actions, `${data.isInteractive}${data.branch}${branch.name}`, () => {
+    actions.replaceChildren(...(data.isInteractive ? actionsOf(branch, data.branch, send) : []));
   });
 }
 
-/**
- * A button that turns into a field for the new name.
- * @param {Branch} branch
- * @param {Send} send
- */
-function renameButton(branch, send) {
-  const start = h('button', { type: 'button', class: 'link', 'aria-label': `rename “${branch.name}”`, text: 'rename' });
-  start.addEventListener('click', () => {
-    const field = h('input', { type: 'text', value: branch.name, maxlength: 60, 'aria-label': 'Name of the branch' });
-    const done = (/** @type {boolean} */ isKept) => {
-      const name = field.value.trim();
-      field.replaceWith(start);
-      if (isKept && name !== '') send({ do: 'rename', branch: branch.id, name });
-      start.focus();
-    };
-    field.addEventListener('keydown', (event) => {
-      if (event.key !== 'Enter' && event.key !== 'Escape') return;
-      event.stopPropagation();
-      done(event.key === 'Enter');
-    });
-    start.replaceWith(field);
-    field.select();
+/** @param {Lane} branch @param {number} shown @param {Send} send */
+function actionsOf({ id, name, isRoot }, shown, send) {
+  const look = (/** @type {string} */ title) => ({ type: 'button', 'aria-label': title, title });
+  if (id === shown) {
+    const start = h('button', look(`Rename “${name}”`), icon('pen'));
+    start.addEventListener('click', () => rename(start, id, name, send));
+    return [start];
+  }
+  const compare = look(`Compare “${name}” with the shown branch`);
+  return [
+    button(send, { do: 'compare', a: id, b: shown }, compare, icon('differs')),
+    ...(isRoot
+      ? []
+      : [button(send, { do: 'remove-branch', branch: id, isGone: true }, look(`Delete “${name}”`), icon('bin'))]),
+  ];
+}
+
+/** Replaces the button by a field for the new name, until Enter or Escape. */
+function rename(
+  /** @type {HTMLElement} */ start,
+  /** @type {number} */ branch,
+  /** @type {string} */ value,
+  /** @type {Send} */ send,
+) {
+  const field = h('input', { type: 'text', value, maxlength: 60, 'aria-label': 'Name of the branch' });
+  field.addEventListener('keydown', (event) => {
+    if (event.key !== 'Enter' && event.key !== 'Escape') return;
+    event.stopPropagation();
+    event.preventDefault();
+    const name = field.value.trim();
+    field.replaceWith(start);
+    start.focus();
+    if (event.key === 'Enter' && name !== '') send({ do: 'rename', branch, name });
   });
-  return start;
+  start.replaceWith(field);
+  field.select();
 }

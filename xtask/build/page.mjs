@@ -37,6 +37,7 @@ const GATHERED = {
     'engine/lab.js',
     'element/open-run.js',
     'element/stage.js',
+    'element/workbench.js',
     'view/guide.js',
     'text/missions.js',
     'page/core-query.js',

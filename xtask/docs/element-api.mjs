@@ -115,7 +115,7 @@ export const STYLES = [
   {
     name: '--lab-height',
     words:
-      'The height, whatever is shown: 34em, or 28em with `controls="none"`. What is longer scrolls inside; with `auto` the element grows.',
+      'The height, whatever is shown: 40em, or 28em with `controls="none"`. What is longer scrolls inside; with `auto` the element grows.',
   },
   { name: '--lab-min-height', words: 'The minimum height. It takes precedence over `--lab-height`.' },
 ];

@@ -1,0 +1,137 @@
+/**
+ * Draws the bar at the bottom of the element: the player, its menu and the timeline.
+ */
+
+import { frameOf, isInteractive, isStill, isTimeless, placeOf, termColumn } from './scene.js';
+import { axisOf, momentAt, positionOf } from '../run/axis.js';
+import { createEras } from '../run/eras.js';
+import { FOLLOW } from '../run/playback.js';
+import { stopsOf } from '../run/stops.js';
+import { MARKS, SPEEDS, clock, grouped, rateWords, speedWords } from '../text/words.js';
+import { show } from '../view/dom.js';
+import { renderPlayer, renderPlayerOptions } from '../view/player.js';
+import { renderTimeline } from '../view/timeline.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../engine/messages.js').Branch} Branch */
+
+/** The shortest story of a run without an end, so that its first moments do not race across the timeline. */
+const STORY_MIN_MS = 10_000;
+
+/** @type {WeakMap<object, ReturnType<typeof createEras>>} */
+const erasOfLabs = new WeakMap();
+
+/** @param {Scene} scene */
+export function drawBar(scene) {
+  const { layout, shown, send, model } = scene;
+  const { status, nowMs, speed } = model;
+  show(layout.bar, shown.controls !== 'none' || shown.notice !== null || !layout.labLink.hidden);
+  if (shown.controls === 'none') return;
+  const stops = stopsOf(shown, status);
+  const slide = stops.findIndex(({ frame }) => frame === status.frame) + 1;
+  const [time, place] = isTimeless(scene)
+    ? [`Step ${grouped(status.frame)}`, `of ${grouped(status.frames)}`]
+    : [clock(nowMs), frameOf(scene)];
+  renderPlayer(
+    layout.player,
+    {
+      isPlaying: model.isPlaying,
+      isAtStart: status.frame <= (stops[0]?.frame ?? 0),
+      unit: shown.unit,
+      pace: speed === FOLLOW && model.isPlaying ? rateWords(model.rate) : '',
+      time,
+      place: slide > 0 ? `slide ${slide} of ${stops.length}` : place,
+      hasPauses: shown.pauses.size > 0 || shown.pauseOn !== '',
+      isInvited: shown.controls === 'full' && !shown.isGuided,
+      isStill: isStill(),
+    },
+    send,
+  );
+  const speeds = SPEEDS.includes(speed) ? SPEEDS : [...SPEEDS, speed].sort((a, b) => a - b);
+  renderPlayerOptions(
+    layout.pauseMenu,
+    {
+      unit: shown.unit,
+      speed,
+      speeds: speeds.map((value) => ({ value, words: speedWords(value) })),
+      canPause: isInteractive(scene),
+      isToRun: model.isToRun && !shown.isFree && stops.length === 0,
+    },
+    send,
+  );
+  drawTimeline(scene, stops);
+}
+
+/** @param {Scene} scene @param {import('../run/stops.js').Stop[]} stops */
+function drawTimeline(scene, stops) {
+  const { layout, lab, shown, send, model } = scene;
+  const { status, marks, nowMs } = model;
+  const storyMs = lab.setup.endMs ?? STORY_MIN_MS;
+  const spanMs = isTimeless(scene) ? 0 : spanOf(storyMs, Math.max(nowMs, ...status.branches.map((one) => one.endMs)));
+  const frames = spanMs === 0 ? Math.max(...status.branches.map((one) => one.frames)) : status.frames;
+  const axis = axisOf({ marks, keys: status.keys, frames, storyMs, spanMs });
+  const erasOf = erasOfLabs.get(lab) ?? createEras(lab, termColumn(lab.setup));
+  erasOfLabs.set(lab, erasOf);
+  const place = (/** @type {import('../run/axis.js').Moment} */ { frame, timeMs }) =>
+    positionOf(axis, { frame, timeMs: spanMs === 0 ? 0 : timeMs });
+  renderTimeline(
+    layout.timeline,
+    {
+      scale: `${status.branch}.${marks.length}.${spanMs}.${spanMs === 0 ? frames : axis.length}`,
+      place,
+      momentAt: (at) => momentAt(axis, at),
+      now: { frame: status.frame, timeMs: nowMs },
+      words: `${placeOf(scene)}, ${clock(nowMs)}: ${model.narrated.sentence}`,
+      marks,
+      eras: () => erasOf(status, marks),
+      hits: shown.found?.branch === status.branch ? shown.found.hits : stops,
+      looks: MARKS,
+      width: shown.timelineWidth,
+      branches: branchesOf(scene),
+      branch: status.branch,
+      isInteractive: isInteractive(scene) && !shown.isGuided,
+    },
+    send,
+  );
+}
+
+/**
+ * The time at the right end. Beyond the story it grows in round steps, so that the marks seldom move.
+ * @param {number} storyMs
+ * @param {number} recordedMs
+ */
+function spanOf(storyMs, recordedMs) {
+  if (recordedMs <= storyMs) return storyMs;
+  const wanted = recordedMs * 1.08;
+  const size = 10 ** Math.floor(Math.log10(wanted));
+  return (Math.ceil((wanted / size) * 2) / 2) * size;
+}
+
+/**
+ * The branches that were not deleted, each with the moment at which it diverges from the shown one.
+ * @param {Scene} scene
+ * @returns {import('../view/timeline.js').Lane[]}
+ */
+function branchesOf({ model: { status }, shown, forks }) {
+  /** @param {number | null} id @returns {Branch[]} the branch and its ancestors */
+  const lineOf = (id) => {
+    const branch = status.branches.find((one) => one.id === id);
+    return branch ? [branch, ...lineOf(branch.parent)] : [];
+  };
+  const own = lineOf(status.branch);
+  return status.branches
+    .filter(({ id }) => !shown.removed.has(id) || id === status.branch)
+    .map((branch) => {
+      const other = lineOf(branch.id);
+      const apart = [...own, ...other].filter((one) => own.includes(one) !== other.includes(one));
+      const [first] = apart.sort((a, b) => a.fork - b.fork);
+      return {
+        id: branch.id,
+        name: branch.name,
+        isRoot: branch.parent === null,
+        standing: shown.isFree ? 'open' : (shown.verdicts.get(branch.id) ?? branch.outcome.standing),
+        fork: { frame: first?.fork ?? 0, timeMs: forks.get(first?.id ?? -1) ?? 0 },
+        end: { frame: branch.frames, timeMs: branch.endMs },
+      };
+    });
+}

@@ -1,0 +1,106 @@
+/**
+ * Feeds the history card with a window of key moments around the shown frame. Moments are fetched once and cached,
+ * and not at all during a fast drag, so the history costs dragging nothing.
+ */
+
+import { hasHistory, isTimeless, lookOf, termColumn } from './scene.js';
+import { keysUpTo } from '../run/marks.js';
+import { clock } from '../text/words.js';
+import { show } from '../view/dom.js';
+import { renderHistory } from '../view/history.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../view/history.js').Entry} Entry */
+
+const WINDOW = 32;
+/** The window moves when the current moment comes this close to one of its ends. */
+const MARGIN = 6;
+/** Lanes for more nodes would leave no space for the text. */
+const LANES_MAX = 12;
+/** While the run plays, the window moves at most this often. */
+const PLAYING_EVERY_MS = 200;
+
+/** @type {WeakMap<object, {branch: number, from: number, fetchedAt: number, entries: Map<number, Entry>}>} */
+const caches = new WeakMap();
+
+/** @param {Scene} scene */
+export function drawHistory(scene) {
+  const { lab, layout, shown, model, send } = scene;
+  const { status, marks, frame } = model;
+  show(layout.history, hasHistory(shown));
+  if (layout.history.hidden || shown.isSkimmed) return;
+  const known = caches.get(layout);
+  const cache =
+    known?.branch === status.branch ? known : { branch: status.branch, from: 0, fetchedAt: 0, entries: new Map() };
+  const from = windowStart(cache.from, keysUpTo(model, status.frame) - 1, status.keys);
+  const frames = marks.slice(from, Math.min(status.keys, from + WINDOW)).map((mark) => mark.frame);
+  const isMissing = (/** @type {number} */ at) => !cache.entries.has(at);
+  const [first, last] = [frames.findIndex(isMissing), frames.findLastIndex(isMissing)];
+  if (first >= 0) {
+    if (model.isPlaying && last - first > 2 && performance.now() - cache.fetchedAt < PLAYING_EVERY_MS) return;
+    for (const moment of lab.overTime(from + first, last - first + 1))
+      cache.entries.set(moment.frame, entryOf(scene, moment));
+    cache.fetchedAt = performance.now();
+  }
+  /** @type {Entry[]} */
+  const entries = frames.flatMap((at) => cache.entries.get(at) ?? []);
+  caches.set(layout, { ...cache, from, entries: new Map(entries.map((entry) => [entry.frame, entry])) });
+  renderHistory(
+    layout.history,
+    {
+      branch: status.branch,
+      entries: withFailures(entries, marks.slice(status.keys), from === 0, from + WINDOW >= status.keys),
+      frame: status.frame,
+      nodes: frame.rows.length > LANES_MAX ? [] : frame.rows.map(({ node, name }) => ({ node, name })),
+      hasTerms: termColumn(lab.setup) >= 0,
+      earlier: from > 0 ? (marks[from - 1]?.frame ?? null) : null,
+      later: from + WINDOW < status.keys ? (marks[from + WINDOW]?.frame ?? null) : null,
+      when: isTimeless(scene) ? (entry) => `step ${entry.frame}` : (entry) => clock(entry.timeMs),
+      look: lookOf,
+    },
+    send,
+  );
+}
+
+/**
+ * The first index of a window that holds the current moment. It stays where it is for as long as possible.
+ * @param {number} from - where the window starts now
+ * @param {number} current - the index of the current moment
+ * @param {number} total
+ */
+export function windowStart(from, current, total) {
+  const isInside = current >= from + MARGIN && current < from + WINDOW - MARGIN;
+  return Math.max(0, Math.min(total - WINDOW, isInside ? from : current - WINDOW / 2));
+}
+
+/** @param {Scene} scene @param {import('../engine/messages.js').Moment} moment @returns {Entry} */
+function entryOf({ lab, model }, { frame, timeMs, sentence, mark }) {
+  const rows = model.frame.rows.length > LANES_MAX ? [] : lab.frame({ frame }).rows;
+  const column = termColumn(lab.setup);
+  const lanes = rows.map(({ node, status, cells }) => ({
+    node,
+    term: Number.parseInt(cells[column]?.text ?? '', 10) || 0,
+    isLeader: cells.some(({ tone }) => tone === 'leader'),
+    isDown: status === 'crashed' || status === 'left',
+  }));
+  return { frame, timeMs, sentence, mark, lanes };
+}
+
+/**
+ * Adds the failures that are not key moments themselves, such as a failed assertion, if they fall inside the window.
+ * @param {Entry[]} entries
+ * @param {import('../engine/messages.js').Mark[]} failures
+ * @param {boolean} isFirst - no moment precedes the window
+ * @param {boolean} isLast - none follows it
+ */
+export function withFailures(entries, failures, isFirst, isLast) {
+  const all = [...entries];
+  for (const { frame, timeMs, words } of failures) {
+    const at = all.findLastIndex((entry) => entry.frame <= frame);
+    const before = all[at];
+    if (before?.frame === frame) all[at] = { ...before, mark: 'failure' };
+    else if ((before || isFirst) && (at < all.length - 1 || isLast))
+      all.splice(at + 1, 0, { frame, timeMs, sentence: words, mark: 'failure', lanes: before?.lanes ?? [] });
+  }
+  return all;
+}

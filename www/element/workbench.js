@@ -1,0 +1,103 @@
+/**
+ * Draws what only `controls="full"` shows: the run's description, the badge of disabled rules, the history, the tool
+ * panel and the node menu.
+ */
+
+import { drawHistory } from './history.js';
+import { drawPanels } from './panels.js';
+import { hasTools } from './scene.js';
+import { isScriptsRun } from '../run/marks.js';
+import { ofOriginal, rulesOf, rulesOff } from '../text/about.js';
+import { count } from '../text/words.js';
+import { renderAbout } from '../view/about.js';
+import { fetchCss, lazySheet } from '../view/css.js';
+import { h, icon, once, show } from '../view/dom.js';
+import { renderNodeMenu } from '../view/node-menu.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+
+export const loadWorkbenchStyle = lazySheet(() => fetchCss(import.meta.url, 'style/panels.css', 'style/history.css'));
+
+/** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */
+const ruleWords = new WeakMap();
+
+/** @param {Scene} scene */
+export function drawWorkbench(scene) {
+  drawRulesOff(scene);
+  if (!scene.shown.isGuided) drawAbout(scene);
+  drawHistory(scene);
+  if (hasTools(scene.shown)) drawPanels(scene);
+  drawNodeMenu(scene);
+}
+
+/** @param {Scene} scene */
+function drawRulesOff({ lab, layout: { rulesOff: badge }, model: { frame } }) {
+  once(badge, frame.rules.map(Number).join(''), () => {
+    const off = rulesOff(lab.setup, frame.rules);
+    show(badge, off.length > 0);
+    badge.title = off.map(({ title }) => `Off: ${title}`).join('\n');
+    badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }));
+  });
+}
+
+/** The description is of the script's own run; the rules are those of the shown frame. @param {Scene} scene */
+function drawAbout({ lab, layout, shown, model, send }) {
+  const { status, frame, marks } = model;
+  const { about, isFree } = shown;
+  const isToRun = model.isToRun && !isFree;
+  const isScript = isFree || isScriptsRun(status, shown.hasActions, marks);
+  const of = frame.rules.join();
+  if (ruleWords.get(lab)?.of !== of)
+    ruleWords.set(lab, { of, words: isFree || of === '' ? '' : rulesOf(lab.setup, frame.rules) });
+  renderAbout(
+    layout.about,
+    {
+      description: isScript ? about.description : ofOriginal(about.description),
+      claim: about.claim,
+      rules: ruleWords.get(lab)?.words ?? '',
+      measured: isToRun || isFree ? [] : resultsOf(status, shown),
+      isToRun,
+    },
+    send,
+  );
+}
+
+/**
+ * The result of each branch that has one, once the shown branch does.
+ * @param {import('../engine/messages.js').Status} status
+ * @param {import('./scene.js').Shown} shown
+ * @returns {import('../view/about.js').Measured[]}
+ */
+function resultsOf({ branch, branches }, { verdicts }) {
+  if (verdicts.get(branch) === 'open') return [];
+  return branches.flatMap(({ id, name }) => {
+    const standing = verdicts.get(id) ?? 'open';
+    if (standing === 'open') return [];
+    const verb = standing === 'holds' ? 'passes' : 'fails';
+    return [{ branch: id, standing, words: branches.length > 1 ? `${verb} in “${name}”` : verb }];
+  });
+}
+
+/** @param {Scene} scene */
+function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
+  const { frame } = model;
+  const row = shown.menuNode === null ? undefined : frame.rows.find((one) => one.node === shown.menuNode);
+  if (!row) return;
+  const others = frame.rows.filter((one) => one.name !== row.name && one.status !== 'left');
+  const isCutOff =
+    others.length > 0 &&
+    others.every((other) => frame.cuts.some((cut) => cut.from === row.name && cut.to === other.name));
+  menu.dataset['node'] = String(row.node);
+  menu.setAttribute('aria-label', row.name);
+  renderNodeMenu(
+    menu,
+    {
+      row,
+      isCutOff,
+      hasPeers: others.length > 0,
+      hasRequests: lab.setup.requests.length > 0,
+      aheadMs: model.nowMs - frame.timeMs,
+    },
+    send,
+  );
+}

@@ -1,0 +1,60 @@
+/**
+ * The partition editor: two sides, between which the user moves nodes, and buttons to partition and to heal.
+ */
+
+import { button, h, icon, onPress, once, setText, show } from './dom.js';
+import { initialsOf } from './parts/initials.js';
+
+/** @typedef {{names: string[], cuts: {from: string, to: string}[]}} PartitionData */
+
+/**
+ * The nodes of the second side, if the cuts are exactly a partition in two; otherwise null.
+ * @param {PartitionData} data
+ */
+export function secondSideOf({ names, cuts }) {
+  const among = cuts.filter(({ from, to }) => names.includes(from) && names.includes(to));
+  const second = new Set(among.filter(({ from }) => from === names[0]).map(({ to }) => to));
+  const isComplete = second.size > 0 && among.length === 2 * second.size * (names.length - second.size);
+  return isComplete && among.every(({ from, to }) => second.has(from) !== second.has(to)) ? second : null;
+}
+
+/**
+ * @param {HTMLElement} host
+ * @param {PartitionData} data
+ * @param {import('./dom.js').Send} send
+ */
+export function renderPartition(host, data, send) {
+  const { names, cuts } = data;
+  once(host, `${names}|${cuts.map(({ from, to }) => `${from}>${to}`)}`, () => {
+    const actual = secondSideOf(data);
+    const second = new Set(actual ?? names.slice(Math.floor(names.length / 2)));
+    const boxes = ['First side', 'Second side'].map((label) =>
+      h('div', { class: 'side', role: 'group', 'aria-label': label }),
+    );
+    const split = button(send, '', { class: 'button split' });
+    const heal = button(send, 'merge', { class: 'button primary heal' }, icon('heal'), 'Heal');
+    const initials = initialsOf(names);
+    const chips = names.map((name, at) => {
+      const label = `Move ${name} to the other side`;
+      const chip = h('button', { type: 'button', 'aria-label': label, title: label, text: initials[at] });
+      chip.addEventListener('click', () => {
+        if (!second.delete(name)) second.add(name);
+        update();
+        chip.focus();
+      });
+      return chip;
+    });
+    function update() {
+      for (const [at, chip] of chips.entries()) boxes[Number(second.has(names[at] ?? ''))]?.append(chip);
+      const sides = [false, true].map((isSecond) => names.filter((name) => second.has(name) === isSecond));
+      split.disabled = sides.some(({ length }) => length === 0);
+      setText(split, split.disabled ? 'Each side needs a node' : `Partition ${sides.map((s) => s.length).join(' | ')}`);
+      onPress(split, send, `partition ${sides.map((side) => side.join(' ')).join(' | ')}`);
+      show(split, !actual || names.some((name) => actual.has(name) !== second.has(name)));
+    }
+    update();
+    show(heal, cuts.length > 0);
+    const sides = h('div', { class: 'sides' }, boxes[0], icon('split'), boxes[1]);
+    host.replaceChildren(sides, h('div', { class: 'tool-row' }, heal, split));
+  });
+}

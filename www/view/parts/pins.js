@@ -1,0 +1,35 @@
+/**
+ * Chooses the marks that the timeline draws and labels, so that neither pins nor labels overlap. The more important
+ * mark wins, and of two equally important ones the earlier.
+ */
+
+/** The least distance between two pins, in px. */
+const PIN_GAP = 13;
+/** The least space between two labels, in px. */
+const LABEL_GAP = 12;
+/** A generous estimate of a character's width, in px. The style clips a label that is wider. */
+const CHARACTER = 6.5;
+const LABEL_MAX = 30;
+/** A label may overhang the ends of the timeline by this many px. */
+const OVERHANG = 8;
+
+/**
+ * @template {{x: number, weight: number, label: string}} M
+ * @param {M[]} marks - `x` in px
+ * @param {number} width - of the timeline, in px
+ * @returns {(M & {box: {left: number, width: number} | null})[]} `box`: where the label goes, if it fits
+ */
+export function placePins(marks, width) {
+  /** @type {ReturnType<typeof placePins<M>>} */
+  const pins = [];
+  for (const mark of marks.toSorted((a, b) => b.weight - a.weight || a.x - b.x)) {
+    if (pins.some(({ x }) => Math.abs(x - mark.x) < PIN_GAP)) continue;
+    const size = Math.min(LABEL_MAX, mark.label.length + 1) * CHARACTER;
+    const left = Math.max(-OVERHANG, Math.min(width + OVERHANG - size, mark.x - size / 2));
+    const isTaken = pins.some(
+      ({ box }) => box && left < box.left + box.width + LABEL_GAP && box.left < left + size + LABEL_GAP,
+    );
+    pins.push({ ...mark, box: isTaken || mark.label === '' || size > width ? null : { left, width: size } });
+  }
+  return pins;
+}
