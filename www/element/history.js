@@ -75,7 +75,7 @@ export function windowStart(from, current, total) {
 
 /** @param {Scene} scene @param {import('../engine/messages.js').Moment} moment @returns {Entry} */
 function entryOf({ lab, model }, { frame, timeMs, sentence, mark }) {
-  const rows = model.frame.rows.length > LANES_MAX ? [] : lab.frame({ frame }).rows;
+  const rows = model.frame.rows.length > LANES_MAX ? [] : lab.frame({ frame, isTextOnly: true }).rows;
   const column = termColumn(lab.setup);
   const lanes = rows.map(({ node, status, cells }) => ({
     node,

@@ -140,7 +140,7 @@ export function hasHistory({ controls, tab, isGuided, isPhone }) {
 
 /** The index of the column that holds each node's term; -1 if there is none. @param {Lab['setup']} setup */
 export function termColumn({ columns }) {
-  return columns.findIndex((column) => ('kind' in column ? column.kind : column.id) === 'term');
+  return columns.findIndex(({ kind }) => kind === 'term');
 }
 
 /**
@@ -182,7 +182,7 @@ export function placeOf(scene) {
 
 /** "step 37 of 112". The total is left out while it is not known. @param {Pick<Scene, 'model'>} scene */
 export function frameOf({ model: { status, isToRun } }) {
-  return `step ${grouped(status.frame)}${isToRun ? '' : ` of ${grouped(status.frames)}`}`;
+  return `step ${grouped(status.frame)}${isToRun && status.frame === status.frames ? '' : ` of ${grouped(status.frames)}`}`;
 }
 
 /**

@@ -211,9 +211,7 @@ function showSeed({ seed, seedWasDrawn, script }, id) {
   seedOutput.textContent = seed;
   if (seedWasDrawn) seedOutput.title = 'Chosen at random for this run';
   else if (/^[ \t]*seed\b/m.test(script)) seedOutput.title = 'Set by the script';
-  else
-    seedOutput.title =
-      id === '' || id === OWN ? 'Set by the link' : 'The same for everyone who opens this scenario';
+  else seedOutput.title = id === '' || id === OWN ? 'Set by the link' : 'The same for everyone who opens this scenario';
 }
 
 /**

@@ -27,7 +27,7 @@ export function createEras(lab, column) {
     const markAt = (/** @type {number} */ index) => /** @type {Mark} */ (marks[index]);
     const latest = () => eras.terms.at(-1)?.term ?? 0;
     const termAt = (/** @type {number} */ index) => {
-      const { rows } = lab.frame({ frame: markAt(index).frame });
+      const { rows } = lab.frame({ frame: markAt(index).frame, isTextOnly: true });
       return Math.max(0, ...rows.map(({ cells }) => Number.parseInt(cells[column]?.text ?? '', 10) || 0));
     };
     /** @param {number} low - already searched @param {number} high @param {number} term - at `high` */
@@ -44,7 +44,7 @@ export function createEras(lab, column) {
     if (column >= 0) bisect(eras.keys - 1, keys - 1, termAt(keys - 1));
     const faults = marks.slice(eras.keys, keys).filter(({ kind }) => kind === 'fault' || kind === 'repair');
     for (const { frame, timeMs } of faults.length > FAULTS_MAX ? faults.slice(-1) : faults) {
-      const isCut = lab.frame({ frame }).cuts.length > 0;
+      const isCut = lab.frame({ frame, isTextOnly: true }).cuts.length > 0;
       if (isCut !== (eras.cuts.at(-1)?.isCut ?? false)) eras.cuts.push({ frame, timeMs, isCut });
     }
     eras.keys = keys;

@@ -60,8 +60,7 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
       frame,
     };
   }
-  if (isMeasured && outcome.standing === 'open')
-    return { standing: 'open', words: 'no failure so far', frame: null };
+  if (isMeasured && outcome.standing === 'open') return { standing: 'open', words: 'no failure so far', frame: null };
   if (isMeasured)
     return {
       standing: outcome.standing,

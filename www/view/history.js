@@ -4,7 +4,7 @@
  */
 
 import { button, h, icon, keep, onPress, once, setAttribute, show } from './dom.js';
-import { initialsOf } from './parts/initials.js';
+import { chipLabels, termClass } from './parts/chip.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {import('../engine/messages.js').Moment['mark']} MarkKind */
@@ -82,7 +82,7 @@ function drawPager(pager, frame, send) {
 
 /** @param {HTMLElement} host @param {HTMLElement} head @param {string[]} names @param {boolean} hasTerms */
 function drawHead(host, head, names, hasTerms) {
-  const initials = initialsOf(names);
+  const initials = [...chipLabels(names).values()];
   const longest = Math.max(1, ...initials.map(({ length }) => length));
   host.style.setProperty('--lane-width', `${Math.min(3.2, Math.max(1.65, longest * 0.62 + 0.4))}em`);
   const legend = hasTerms ? 'colour = term, thick = leader' : 'thick = leader';
@@ -99,7 +99,7 @@ function rowOf(entry, { nodes, when, look }, send) {
   const lanes = nodes.map(({ node }) => {
     const lane = entry.lanes.find((one) => one.node === node);
     if (!lane || lane.isDown) return h('i', { class: lane ? 'down' : '' });
-    return h('i', { class: `t${lane.term === 0 ? 0 : ((lane.term - 1) % 5) + 1}${lane.isLeader ? ' lead' : ''}` });
+    return h('i', { class: `${termClass(lane.term)}${lane.isLeader ? ' lead' : ''}` });
   });
   const go = button(
     send,

@@ -39,7 +39,10 @@ export function renderLadder(host, { cards, shown, next: after }, send) {
     ({ id, standing }) => `${id}.${standing}`,
     ({ id, standing, command }) => {
       const sign = standing === 'holds' ? icon('tick') : standing === 'broken' ? icon('cross') : null;
-      const said = standing === 'open' ? null : h('span', { class: 'visually-hidden', text: standing === 'holds' ? ', passes' : ', fails' });
+      const said =
+        standing === 'open'
+          ? null
+          : h('span', { class: 'visually-hidden', text: standing === 'holds' ? ', passes' : ', fails' });
       return button(send, command, { class: `tiny rung standing-${standing}` }, sign, id, said);
     },
     (element, { id, title, command }) => {

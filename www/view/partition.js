@@ -3,7 +3,7 @@
  */
 
 import { button, h, icon, onPress, once, setText, show } from './dom.js';
-import { initialsOf } from './parts/initials.js';
+import { chipLabels } from './parts/chip.js';
 
 /** @typedef {{names: string[], cuts: {from: string, to: string}[]}} PartitionData */
 
@@ -33,10 +33,10 @@ export function renderPartition(host, data, send) {
     );
     const split = button(send, '', { class: 'button split' });
     const heal = button(send, 'merge', { class: 'button primary heal' }, icon('heal'), 'Heal');
-    const initials = initialsOf(names);
-    const chips = names.map((name, at) => {
+    const labels = chipLabels(names);
+    const chips = names.map((name) => {
       const label = `Move ${name} to the other side`;
-      const chip = h('button', { type: 'button', 'aria-label': label, title: label, text: initials[at] });
+      const chip = h('button', { type: 'button', 'aria-label': label, title: label, text: labels.get(name) });
       chip.addEventListener('click', () => {
         if (!second.delete(name)) second.add(name);
         update();

@@ -95,7 +95,12 @@ function build(host, send) {
       button(send, { do: 'step', by: 1 }, walk, icon('last')),
     ),
     h('span', { class: 'place' }, h('span', { class: 'clock' }), h('span', { class: 'where' })),
-    button(send, { do: 'pause-menu' }, { class: 'button quiet square pauses', 'aria-haspopup': 'dialog' }, icon('tune')),
+    button(
+      send,
+      { do: 'pause-menu' },
+      { class: 'button quiet square pauses', 'aria-haspopup': 'dialog' },
+      icon('tune'),
+    ),
     h('span', { class: 'pace' }),
   );
 }

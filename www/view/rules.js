@@ -100,7 +100,10 @@ function drawUnusual(host, { rules, standing, baseline }, send) {
     host.dataset['count'] = String(found.length);
     host.open = found.length <= UNUSUAL_MAX;
   }
-  setText(/** @type {Element} */ (host.querySelector('summary span')), `Differences from the rule set: ${found.length}`);
+  setText(
+    /** @type {Element} */ (host.querySelector('summary span')),
+    `Differences from the rule set: ${found.length}`,
+  );
   keep(
     /** @type {Element} */ (host.querySelector('ul')),
     found,

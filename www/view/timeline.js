@@ -3,6 +3,7 @@
  */
 
 import { button, h, icon, keep, onPress, once, setAttribute, show } from './dom.js';
+import { termClass } from './parts/chip.js';
 import { placePins } from './parts/pins.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -104,7 +105,7 @@ function bandsOf(/** @type {(Moment & {term: number})[]} */ terms, /** @type {Ti
   const failure = terms.length === 0 ? marks.find(({ kind }) => kind === 'failure') : undefined;
   return [
     stretch('t0', 0, 1),
-    ...terms.map((era) => stretch(`t${((era.term - 1) % 5) + 1}`, place(era), 1)),
+    ...terms.map((era) => stretch(termClass(era.term), place(era), 1)),
     ...(failure ? [stretch('bad', place(failure), 1)] : []),
   ];
 }

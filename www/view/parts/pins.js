@@ -4,7 +4,7 @@
  */
 
 /** The least distance between two pins, in px. */
-const PIN_GAP = 13;
+const PIN_GAP = 22;
 /** The least space between two labels, in px. */
 const LABEL_GAP = 12;
 /** A generous estimate of a character's width, in px. The style clips a label that is wider. */
