@@ -1,132 +1,101 @@
-//! The log of etcd's raft, as its builds with the tag `with_tla` write it: lines of JSON come in, a table of the nodes
-//! goes out, with their messages and what Raft says of them.
+//! Reads the trace that etcd's raft logs when it is built with the tag `with_tla`, into a table with a row per node.
 //!
-//! Source: `state_trace.go` of go.etcd.io/raft. Each line is a state here, after one in which nothing has happened yet;
-//! so the number of a state is that of its line, unless others stand between. Ids are texts: they have up to 64 bits.
+//! State 0 is empty, and each event adds one state. Node ids are kept as text, because they have up to 64 bits.
 
 use std::collections::VecDeque;
 
 use super::event::{COMMIT, EtcdEvent, LENGTH, MEMBERS, Message, ROLE, Role, TERM, VOTE};
-use super::json::{Json, Reader, Value};
-use super::laws::Laws;
+use super::laws::Checker;
 use super::table::{Shown, Trace, TraceColumn, TraceEnvelope, TraceState};
-use super::{ROWS_MAX, TraceError};
+use super::{NOT_A_TRACE, ROWS_MAX, TraceError, log_lines};
 use crate::collections::SortedMap;
 
-/// The columns, in this order.
+/// The title and help text of each column.
 const COLUMNS: [(&str, &str); 6] = [
     ("Role", "○ follower, ◔ pre-candidate, ◑ candidate or ♛ leader."),
-    ("Term", "The latest election of which the node knows."),
-    ("Voted for", "Whom the node voted for in its term."),
-    ("Commit", "The last index that the node knows to be committed."),
-    ("Length", "The index of the last entry of its log."),
-    ("Members", "Who votes by the node’s configuration; while members are replaced both the new and the old."),
+    ("Term", "The node’s current term."),
+    ("Voted for", "The candidate that the node voted for in its current term."),
+    ("Commit", "The highest index that the node knows to be committed."),
+    ("Length", "The index of the last entry in the node’s log."),
+    ("Members", "The voters in the node’s configuration; in a joint configuration, the new and the old ones."),
 ];
 
-/// Whether a text begins like this log: with a record in one line that has no variables.
-pub fn is_log(text: &str) -> bool {
-    let first = text.trim_start_matches('\u{feff}').lines().find(|line| !line.trim().is_empty());
-    let mut reader = Reader::new(first.unwrap_or_default());
-    let record = reader.value().and_then(|json| reader.end().map(|()| json));
-    record.is_ok_and(|json| matches!(json.value, Value::Record(_)) && json.field("vars").is_none())
-}
-
-/// Reads a log.
 pub fn read(text: &str) -> Result<Trace, TraceError> {
     let columns = COLUMNS.map(|(title, help)| TraceColumn { title: title.to_owned(), help: help.to_owned() });
-    let about = "What the nodes of etcd’s raft have logged, line by line.".to_owned();
+    let about = "The events that the nodes of etcd’s raft have logged.".to_owned();
     let mut table = Trace::new("Trace of etcd’s raft".to_owned(), about, columns.into(), Vec::new());
-    let begin = TraceState { sentence: "Nothing has happened yet.".to_owned(), ..TraceState::default() };
-    table.moments.push(begin);
-    let mut reader = Reader::new(text);
-    let mut log = Log::default();
-    let mut laws = Laws::default();
-    while reader.peek().1.is_some() {
-        let json = reader.value()?;
-        let Some(event) = log.event(text, &json, &mut table)? else { continue };
-        let mistake = |message| TraceError::at(text, json.at, message);
-        let was = log.last.insert(event.node, event.clone());
-        let moment = TraceState {
-            sentence: sentence(&event, was.as_ref(), &table.rows),
-            reasons: vec![format!("Line {}: {}.", event.line, event.name)],
-            row: Some(event.node),
-            mark: mark(&event, was.as_ref()),
-        };
-        table.add_moment(moment).map_err(mistake)?;
-        for (column, shown) in cells(&event) {
-            table.put(event.node.into(), column.into(), shown).map_err(mistake)?;
-        }
-        log.post(&event, &mut table);
-        laws.see(&event, table.moments.len() - 1, &table.rows);
-    }
+    table.moments.push(TraceState { sentence: "Nothing has happened yet.".to_owned(), ..TraceState::default() });
+    let (mut log, mut checker) = (Log::default(), Checker::default());
+    table.notices = log_lines::read(text, &mut |text, json, line| {
+        let mut row_of = |id: &str, at: usize| log.row_of(id, &mut table).map_err(|why| TraceError::at(text, at, why));
+        let mut event = EtcdEvent::read(text, json, line, &mut row_of)?;
+        event.follow(log.last.get(&event.node));
+        log.add(&event, &mut table).map_err(|why| TraceError::at(text, json.at, why))?;
+        checker.see(&event, &table);
+        Ok(())
+    })?;
     if table.moments.len() == 1 {
-        let message = "This is neither ITF, which has “vars”, nor a log of etcd’s raft, which has an “event” a line.";
-        return Err(TraceError::at(text, 0, message));
+        return Err(TraceError::at(text, 0, NOT_A_TRACE));
     }
-    table.laws = laws.judged();
-    for law in &table.laws {
-        if let Some(breach) = &law.breach {
-            table.moments[breach.moment].mark = "failure";
-        }
-    }
+    checker.finish(&mut table);
     Ok(table)
 }
 
-/// What is known while the log is read.
 #[derive(Default)]
 struct Log {
     /// The last event of each node.
     last: SortedMap<u16, EtcdEvent>,
-    /// The rows of the nodes, by their ids.
+    /// The row of each node id.
     nodes: SortedMap<String, u16>,
-    /// The messages that have not arrived, by all that their sender and their receiver say of them.
-    under_way: SortedMap<String, VecDeque<usize>>,
-    /// Up to where line breaks were counted, and how many there were.
-    counted: (usize, u32),
+    /// The indices of the messages in flight, by all their logged fields.
+    in_flight: SortedMap<String, VecDeque<usize>>,
 }
 
 impl Log {
-    /// A line as an event; `None` for one that tells of something else.
-    fn event(&mut self, text: &str, json: &Json<'_>, table: &mut Trace) -> Result<Option<EtcdEvent>, TraceError> {
-        let (counted, breaks) = self.counted;
-        let breaks = breaks + text[counted..json.at].matches('\n').count() as u32;
-        self.counted = (json.at, breaks);
-        if !matches!(json.value, Value::Record(_)) {
-            return Err(TraceError::at(text, json.at, "Each line of this log is a record in braces."));
+    /// Appends the state after an event.
+    fn add(&mut self, event: &EtcdEvent, table: &mut Trace) -> Result<(), String> {
+        let was = self.last.insert(event.node, event.clone());
+        table.add_moment(TraceState {
+            sentence: sentence(event, was.as_ref(), &table.rows),
+            reasons: vec![format!("Line {}: {}.", event.line, event.name)],
+            row: Some(event.node),
+            mark: mark(event, was.as_ref()),
+        })?;
+        for (column, shown) in cells(event) {
+            table.put(event.node.into(), column.into(), shown)?;
         }
-        let Some(event) = json.field("event") else { return Ok(None) };
-        let mut row_of = |id: &str, at: usize| self.row_of(id, table).map_err(|why| TraceError::at(text, at, why));
-        EtcdEvent::read(text, event, breaks + 1, &mut row_of).map(Some)
+        self.post(event, table);
+        Ok(())
     }
 
-    /// The row of a node; a new one where it was never told of.
+    /// The row of a node, which is added when its id first appears.
     fn row_of(&mut self, id: &str, table: &mut Trace) -> Result<u16, String> {
         if let Some(row) = self.nodes.get(id) {
             return Ok(*row);
         }
         if table.rows.len() >= ROWS_MAX {
-            return Err(format!("The log tells of more than {ROWS_MAX} nodes."));
+            return Err(format!("The log has more than {ROWS_MAX} nodes."));
         }
         let row = table.add_row(id.to_owned()) as u16;
         self.nodes.insert(id.to_owned(), row);
         Ok(row)
     }
 
-    /// Notes a message that is sent, and what becomes of one that arrives: the oldest that is the same.
+    /// Records a sent message, or matches a received one with the oldest equal message in flight.
     fn post(&mut self, event: &EtcdEvent, table: &mut Trace) {
         let Some(message) = &event.message else { return };
         let now = table.moments.len() - 1;
         let Message { kind, term, from, to, entries, log_term, index, commit, is_refusal } = message;
         let key = format!("{kind} {term} {from} {to} {entries} {log_term} {index} {commit} {is_refusal}");
-        if event.name.starts_with("Send") {
+        if event.is_send() {
             let words = message.words();
             let envelope = TraceEnvelope { kind: kind.clone(), words, from: *from, to: *to, sent: now, arrived: None };
-            self.under_way.get_or_insert_with(key, VecDeque::new).push_back(table.envelopes.len());
+            self.in_flight.get_or_insert_with(key, VecDeque::new).push_back(table.envelopes.len());
             table.envelopes.push(envelope);
-        } else if event.name.starts_with("Receive") {
-            match self.under_way.get_mut(&key).and_then(VecDeque::pop_front) {
+        } else if event.is_receive() {
+            match self.in_flight.get_mut(&key).and_then(VecDeque::pop_front) {
                 Some(envelope) => table.envelopes[envelope].arrived = Some(now),
-                None => table.moments[now].reasons.push("No line tells of its being sent.".to_owned()),
+                None => table.moments[now].reasons.push("It is a duplicate, or no earlier line sends it.".to_owned()),
             }
         }
     }
@@ -163,30 +132,33 @@ fn sentence(event: &EtcdEvent, was: Option<&EtcdEvent>, rows: &[String]) -> Stri
     let name = |row: u16| rows.get(usize::from(row)).map_or("?", |name| &**name);
     let EtcdEvent { term, commit, length, .. } = event;
     let what = match (&*event.name, &event.message) {
-        ("InitState", _) => format!("starts in term {term}"),
+        ("InitState", _) if was.is_some() => "restarts".to_owned(),
+        ("InitState", _) => "starts".to_owned(),
+        _ if event.is_loading => "loads its configuration".to_owned(),
+        ("BecomeFollower", _) if event.is_start => format!("has loaded its state, and is a follower in term {term}"),
         ("BecomeFollower", _) => format!("is a follower in term {term}"),
-        ("BecomeCandidate", _) => format!("stands for election in term {term}"),
+        ("BecomeCandidate", _) => format!("becomes a candidate in term {term}"),
         ("BecomeLeader", _) => format!("leads term {term}"),
-        ("Commit", _) => format!("knows the entries up to {commit} to be committed"),
+        ("Commit", _) => format!("has commit index {commit}"),
         ("Replicate", _) => match was.filter(|was| was.length < *length) {
-            Some(was) => format!("has appended the entries {} to {length}", was.length + 1),
-            None => "is asked to append entries".to_owned(),
+            Some(was) => format!("has appended entries {} to {length}", was.length + 1),
+            None => "appends an entry".to_owned(),
         },
-        ("ChangeConf", _) => "proposes other members".to_owned(),
-        ("ApplyConfChange", _) => "takes over a change of members".to_owned(),
-        ("Ready", _) => "hands on what is to be stored and sent".to_owned(),
-        (sends, Some(message)) if sends.starts_with("Send") => {
-            format!("sends {} to {}", message.kind, name(message.to))
-        }
-        (_, Some(message)) => format!("gets {} from {}", message.kind, name(message.from)),
-        (other, None) => format!("logs {}", other.chars().take(40).collect::<String>()),
+        ("ChangeConf", _) => "proposes a configuration change".to_owned(),
+        ("ApplyConfChange", _) => "applies a configuration change".to_owned(),
+        ("Ready", _) => "passes a Ready to its application".to_owned(),
+        (_, Some(message)) if event.is_send() => format!("sends {} to {}", message.kind, name(message.to)),
+        (_, Some(message)) => format!("receives {} from {}", message.kind, name(message.from)),
+        (other, None) => format!("logs {other}"),
     };
     format!("Node {} {what}.", name(event.node))
 }
 
 fn mark(event: &EtcdEvent, was: Option<&EtcdEvent>) -> &'static str {
     let changed = |differs: fn(&EtcdEvent, &EtcdEvent) -> bool| was.is_some_and(|was| differs(was, event));
-    if event.role == Role::Leader && was.is_none_or(|was| was.role != Role::Leader) {
+    if event.is_loading || event.is_start {
+        if event.name == "InitState" && was.is_some() { "repair" } else { "" }
+    } else if event.role == Role::Leader && was.is_none_or(|was| was.role != Role::Leader) {
         "leader"
     } else if changed(|was, now| was.members != now.members) {
         "membership"

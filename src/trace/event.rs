@@ -1,9 +1,9 @@
-//! One line of the log of etcd's raft: a record comes in, an event of a node goes out.
+//! One `TracingEvent` of etcd's raft (`state_trace.go`).
 
 use super::TraceError;
 use super::json::{Json, Value};
 
-/// The places of the columns that show an event.
+/// The indices of the columns that show an event.
 pub const ROLE: u16 = 0;
 pub const TERM: u16 = 1;
 pub const VOTE: u16 = 2;
@@ -11,7 +11,7 @@ pub const COMMIT: u16 = 3;
 pub const LENGTH: u16 = 4;
 pub const MEMBERS: u16 = 5;
 
-/// One line of the log.
+/// An event, with the state that its node has in memory at that point.
 #[derive(Clone, Debug, Default)]
 pub struct EtcdEvent {
     /// Its line in the text, from 1.
@@ -26,9 +26,13 @@ pub struct EtcdEvent {
     pub role: Role,
     /// The index of the last entry.
     pub length: u64,
-    /// The voters, and those before them while members are replaced.
+    /// The incoming and, in a joint configuration, the outgoing voters.
     pub members: [Vec<String>; 2],
     pub message: Option<Message>,
+    /// The node has started, but has not loaded its hard state yet: its term and vote mean nothing.
+    pub is_loading: bool,
+    /// The first event after a start that shows the loaded state.
+    pub is_start: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -40,7 +44,7 @@ pub enum Role {
     Leader,
 }
 
-/// A message that a line tells of.
+/// A message that is sent or received.
 #[derive(Clone, Debug, Default)]
 pub struct Message {
     pub kind: String,
@@ -55,11 +59,11 @@ pub struct Message {
     pub is_refusal: bool,
 }
 
-/// Gives a node that is named at a byte of the text its row.
+/// Returns the row of a node id. The second argument is the position for an error.
 type RowOf<'a> = &'a mut dyn FnMut(&str, usize) -> Result<u16, TraceError>;
 
 impl EtcdEvent {
-    /// Reads what stands behind `event` in a line.
+    /// Reads the value of a record's `event`.
     pub fn read(text: &str, json: &Json<'_>, line: u32, row_of: RowOf<'_>) -> Result<Self, TraceError> {
         let fields = Fields { text, json };
         let state = fields.inner("state")?;
@@ -79,7 +83,24 @@ impl EtcdEvent {
             length: fields.number("log")?,
             members: [voters(0), voters(1)],
             message: json.field("msg").map(|json| Message::read(&Fields { text, json }, row_of)).transpose()?,
+            is_loading: false,
+            is_start: false,
         })
+    }
+
+    /// Sets `is_loading` and `is_start`. `newRaft` logs `InitState` and `ApplyConfChange` before it loads the hard state.
+    pub fn follow(&mut self, before: Option<&EtcdEvent>) {
+        let is_starting = self.name == "InitState" || before.is_some_and(|before| before.is_loading);
+        self.is_loading = is_starting && self.term == 0 && matches!(&*self.name, "InitState" | "ApplyConfChange");
+        self.is_start = is_starting && !self.is_loading;
+    }
+
+    pub fn is_send(&self) -> bool {
+        self.name.starts_with("Send")
+    }
+
+    pub fn is_receive(&self) -> bool {
+        self.name.starts_with("Receive")
     }
 }
 
@@ -99,12 +120,17 @@ impl Message {
         })
     }
 
-    /// What it says beyond its kind.
+    /// Whether it grants a vote.
+    pub fn is_grant(&self) -> bool {
+        self.kind == "MsgVoteResp" && !self.is_refusal
+    }
+
+    /// Its fields other than its kind, for people.
     pub fn words(&self) -> String {
         let Message { term, entries, log_term, index, commit, is_refusal, .. } = self;
         let mut words = format!("term {term}");
-        let mut add = |is_told: bool, more: String| {
-            if is_told {
+        let mut add = |is_set: bool, more: String| {
+            if is_set {
                 words.push_str(", ");
                 words.push_str(&more);
             }
@@ -113,12 +139,12 @@ impl Message {
         add(*index > 0, format!("index {index}"));
         add(*log_term > 0, format!("log term {log_term}"));
         add(*commit > 0, format!("commit {commit}"));
-        add(*is_refusal, "refused".to_owned());
+        add(*is_refusal, "rejected".to_owned());
         words
     }
 }
 
-/// A record of which some fields must be there.
+/// An object with required fields.
 struct Fields<'j> {
     text: &'j str,
     json: &'j Json<'j>,
@@ -127,24 +153,20 @@ struct Fields<'j> {
 impl<'j> Fields<'j> {
     fn missing(&self, name: &str, what: &str) -> TraceError {
         let at = self.json.field(name).map_or(self.json.at, |json| json.at);
-        TraceError::at(self.text, at, format!("Here “{name}” is {what} in etcd’s log."))
+        TraceError::at(self.text, at, format!("In an event of etcd’s raft, “{name}” must be {what}."))
     }
 
     fn inner(&self, name: &str) -> Result<Fields<'j>, TraceError> {
-        let json = self.json.field(name).ok_or_else(|| self.missing(name, "a record"))?;
+        let json = self.json.field(name).ok_or_else(|| self.missing(name, "an object"))?;
         Ok(Fields { text: self.text, json })
     }
 
     fn text(&self, name: &str) -> Result<&'j str, TraceError> {
-        self.json.field(name).and_then(Json::text).ok_or_else(|| self.missing(name, "a text"))
+        self.json.field(name).and_then(Json::text).ok_or_else(|| self.missing(name, "a string"))
     }
 
     fn number(&self, name: &str) -> Result<u64, TraceError> {
-        let number = match self.json.field(name).map(|json| &json.value) {
-            Some(Value::Number(digits)) => digits.parse().ok(),
-            _ => None,
-        };
-        number.ok_or_else(|| self.missing(name, "a whole number"))
+        self.json.field(name).and_then(Json::number).ok_or_else(|| self.missing(name, "a whole number"))
     }
 
     /// The id of a node: digits, in quotes or not.
@@ -155,7 +177,7 @@ impl<'j> Fields<'j> {
             _ => String::new(),
         };
         let is_id = !id.is_empty() && id.len() <= 20 && id.bytes().all(|digit| digit.is_ascii_digit());
-        if is_id { Ok(id) } else { Err(self.missing(name, "the number of a node")) }
+        if is_id { Ok(id) } else { Err(self.missing(name, "a decimal node id")) }
     }
 
     fn role(&self) -> Result<Role, TraceError> {

@@ -1,4 +1,4 @@
-//! The values of the Informal Trace Format: JSON comes in, values and how they are written for people go out.
+//! The values of the Informal Trace Format, and how a cell shows them. TLC's plain JSON values are a subset.
 //!
 //! Source: Apalache's ADR-015. Where its older and newer texts differ, both are read: a number may stand there plainly.
 
@@ -44,7 +44,7 @@ impl<'t> Expression<'t> {
     /// What is no value of the format, and a map that has a key twice.
     pub fn read(reader: &Reader<'t>, json: Json<'t>) -> Result<Self, TraceError> {
         Ok(match json.value {
-            Value::Null => return Err(reader.mistake(json.at, "“null” is no value of a trace.")),
+            Value::Null => return Err(reader.mistake(json.at, "“null” is not a valid value in a trace.")),
             Value::Bool(is) => Expression::Bool(is),
             Value::Number(number) => Expression::Number(number.into()),
             Value::Text(text) => Expression::Text(text),
@@ -64,7 +64,7 @@ impl<'t> Expression<'t> {
     fn marked(reader: &Reader<'t>, at: usize, mut fields: Vec<(Cow<'t, str>, Json<'t>)>) -> Result<Self, TraceError> {
         let mistake = |message: String| Err(reader.mistake(at, message));
         let (Some((mark, json)), true) = (fields.pop(), fields.is_empty()) else {
-            return mistake("A name that begins with # stands alone in its braces.".to_owned());
+            return mistake("A key that starts with # must be the only key of its object.".to_owned());
         };
         Ok(match (&*mark, json.value) {
             ("#bigint", Value::Text(digits)) if is_whole(&digits) => Expression::Number(digits),
@@ -76,10 +76,10 @@ impl<'t> Expression<'t> {
             }
             ("#map", Value::List(pairs)) => Self::map(reader, pairs)?,
             ("#unserializable", Value::Text(words)) => Expression::Opaque(words),
-            ("#bigint", _) => return mistake("Behind #bigint stands a whole number in quotes.".to_owned()),
-            ("#unserializable", _) => return mistake("Behind #unserializable stands a text.".to_owned()),
-            (known, _) if MARKS.contains(&known) => return mistake(format!("Behind {known} stands a list.")),
-            _ => return mistake(format!("“{mark}” is none of {}.", MARKS.join(", "))),
+            ("#bigint", _) => return mistake("#bigint must be a whole number in quotes.".to_owned()),
+            ("#unserializable", _) => return mistake("#unserializable must be a string.".to_owned()),
+            (known, _) if MARKS.contains(&known) => return mistake(format!("{known} must be an array.")),
+            _ => return mistake(format!("Unknown key “{mark}”: expected one of {}.", MARKS.join(", "))),
         })
     }
 
@@ -88,7 +88,7 @@ impl<'t> Expression<'t> {
         for Json { at, value } in pairs {
             let pair = if let Value::List(pair) = value { <[Json<'t>; 2]>::try_from(pair).ok() } else { None };
             let Some([key, value]) = pair else {
-                return Err(reader.mistake(at, "A map is made of pairs: [key, value]."));
+                return Err(reader.mistake(at, "Expected a pair [key, value] here."));
             };
             map.push((Self::read(reader, key)?, Self::read(reader, value)?, at));
         }
@@ -121,9 +121,11 @@ impl<'t> Expression<'t> {
         for (name, value) in fields {
             match value {
                 Expression::Text(text) if name == "tag" => tag = text,
-                // A variant without a value: older files have an empty tuple or record there.
+                // Quint writes “no value” as an empty tuple or record, and Apalache as its unit value.
                 Expression::Tuple(items) if items.is_empty() => {}
                 Expression::Record(fields) if fields.is_empty() => {}
+                Expression::Variant(unit, None) if unit == "UNIT" => {}
+                Expression::Text(unit) if unit.eq_ignore_ascii_case("u_OF_UNIT") => {}
                 value => inner = Some(Box::new(value)),
             }
         }

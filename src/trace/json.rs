@@ -53,6 +53,11 @@ impl<'t> Json<'t> {
         if let Value::Text(text) = &self.value { Some(text) } else { None }
     }
 
+    /// A number that fits into `T`.
+    pub fn number<T: std::str::FromStr>(&self) -> Option<T> {
+        if let Value::Number(digits) = self.value { digits.parse().ok() } else { None }
+    }
+
     /// The items of a list.
     pub fn list(&self) -> Option<&[Json<'t>]> {
         if let Value::List(items) = &self.value { Some(items) } else { None }
@@ -75,7 +80,16 @@ pub struct Reader<'t> {
 
 impl<'t> Reader<'t> {
     pub fn new(text: &'t str) -> Self {
-        Self { text, at: text.len() - text.strip_prefix('\u{feff}').unwrap_or(text).len(), values_left: 0, error: None }
+        Self::starting_at(text, text.len() - text.strip_prefix('\u{feff}').unwrap_or(text).len())
+    }
+
+    /// A reader at a position that another reader of the same text has returned.
+    pub fn starting_at(text: &'t str, at: usize) -> Self {
+        Self { text, at, values_left: 0, error: None }
+    }
+
+    pub fn text(&self) -> &'t str {
+        self.text
     }
 
     /// An error at a byte of the text.
@@ -93,15 +107,15 @@ impl<'t> Reader<'t> {
         self.parse(None)
     }
 
-    /// Reads an object one field at a time.
+    /// Reads an object one field at a time. A value that `each` does not read is skipped.
     pub fn fields(&mut self, each: EachField<'_, 't>) -> Result<(), TraceError> {
-        self.expect(Some(b'{'), "a record in braces")?;
+        self.expect(Some(b'{'), "an object")?;
         self.parse(Some(each)).map(drop)
     }
 
     /// Reads an array one item at a time.
     pub fn items(&mut self, each: EachItem<'_, 't>) -> Result<(), TraceError> {
-        self.expect(Some(b'['), "a list in brackets")?;
+        self.expect(Some(b'['), "an array")?;
         self.parse(Some(&mut |reader, _, _| each(reader))).map(drop)
     }
 

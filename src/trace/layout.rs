@@ -1,10 +1,11 @@
-//! Which variables of a trace are columns, and what its rows are: the values of all states come in, a plan goes out.
+//! Chooses the rows and columns of a trace's table from the values of all its states.
 //!
-//! The keys for which several variables have something are nodes: each gets a row, each of these variables a column. If
-//! there are none, a single map has the rows. Where it is a map of records, their fields are columns. What is left
-//! stands in a row of its own.
+//! The keys that several variables share are nodes: each gets a row, and each of those variables a column. Without
+//! shared keys, a single map provides the rows. The fields of a map of records become columns. All other variables go
+//! into the row `world`.
 
 use std::borrow::Cow;
+use std::mem::discriminant;
 
 use super::expression::Expression;
 use super::{COLUMNS_MAX, ROWS_MAX, TraceColumn};
@@ -16,6 +17,17 @@ const KEY_CHARS_MAX: usize = 60;
 /// What the row of all that belongs to no node is called.
 const REST: &str = "world";
 
+/// Where to look for a table's rows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RowSource {
+    #[default]
+    SharedKeys,
+    /// As `SharedKeys`, but a single record may provide the rows, because the format writes functions as records.
+    Records,
+    /// The keys of this variable.
+    Variable(&'static str),
+}
+
 /// What a variable was over all states.
 #[derive(Clone, Debug, Default)]
 pub struct Shape {
@@ -23,6 +35,10 @@ pub struct Shape {
     /// In how many it was a map whose keys can be names.
     maps: usize,
     records: usize,
+    /// In how many it was `[]`, which is also how TLC writes an empty function.
+    empties: usize,
+    /// Whether it was ever a record of several values of one type, as a function is.
+    was_uniform: bool,
     /// In how many it was a single word.
     words: usize,
     /// All keys or fields that it had, and what stood behind them; none once there were too many.
@@ -35,6 +51,7 @@ impl Shape {
     pub fn see(&mut self, value: &Expression<'_>, depth: usize) {
         self.states += 1;
         self.words += usize::from(matches!(value, Expression::Text(_) | Expression::Variant(_, None)));
+        self.empties += usize::from(matches!(value, Expression::List(items) if items.is_empty()));
         if self.has_too_many {
             return;
         }
@@ -46,6 +63,8 @@ impl Shape {
             self.maps += 1;
         } else {
             self.records += 1;
+            self.was_uniform |=
+                entries.len() > 1 && entries.windows(2).all(|pair| discriminant(pair[0].1) == discriminant(pair[1].1));
         }
         if depth == 0 {
             return;
@@ -82,7 +101,7 @@ impl Shape {
     }
 
     fn is_record(&self) -> bool {
-        self.records == self.states && !self.names().is_empty()
+        self.records + self.empties == self.states && !self.names().is_empty()
     }
 
     /// The fields, where whatever stands behind the keys is always a record and these are few enough for columns.
@@ -144,7 +163,7 @@ impl Part<'_> {
 ///
 /// # Errors
 /// A sentence, where there are too many columns.
-pub fn plan(variables: &[(String, Shape)]) -> Result<Layout, String> {
+pub fn plan(variables: &[(String, Shape)], source: RowSource) -> Result<Layout, String> {
     let mut parts = Vec::new();
     for (variable, shape) in variables {
         let fields = shape.entries.as_deref().unwrap_or_default();
@@ -158,19 +177,21 @@ pub fn plan(variables: &[(String, Shape)]) -> Result<Layout, String> {
     if parts.len() > COLUMNS_MAX {
         return Err(too_many());
     }
-    let mut nodes = nodes_of(&parts);
+    let mut nodes = nodes_of(&parts, source);
     // n2 stands before n10.
     let number_last = |name: &&str| (name.trim_end_matches(|sign: char| sign.is_ascii_digit()).to_owned(), name.len());
     nodes.sort_by_cached_key(number_last);
     let mut layout = Layout { rows: nodes.iter().map(|name| (*name).to_owned()).collect(), ..Layout::default() };
     let is_of_nodes = |part: &Part<'_>| {
         let names = part.shape.names();
-        part.shape.is_map() && names.iter().all(|name| nodes.contains(name))
+        (part.shape.is_map() || source == RowSource::Records && part.shape.is_record())
+            && names.iter().all(|name| nodes.contains(name))
             || part.shape.is_record() && is_same(&names, &nodes)
     };
     let (of_nodes, rest): (Vec<Part<'_>>, Vec<Part<'_>>) = parts.into_iter().partition(is_of_nodes);
     for part in of_nodes {
-        let place = match part.shape.fields() {
+        // A function from nodes to nodes' values, such as nextIndex, stays in one column.
+        let place = match part.shape.fields().filter(|fields| !fields.iter().all(|field| nodes.contains(field))) {
             Some(fields) => {
                 let place = |field: &str| (field.to_owned(), layout.add_column(field, &part.title()));
                 Destination::Fields(fields.into_iter().map(place).collect())
@@ -197,7 +218,8 @@ pub fn plan(variables: &[(String, Shape)]) -> Result<Layout, String> {
     Ok(layout)
 }
 
-fn too_many() -> String {
+/// The message for a trace with too many variables.
+pub fn too_many() -> String {
     format!("The trace has more than {COLUMNS_MAX} variables.")
 }
 
@@ -220,22 +242,25 @@ impl Layout {
     }
 }
 
-/// The keys that most variables share, at least two; or else those of the first map, of records if there is one.
-fn nodes_of<'s>(parts: &[Part<'s>]) -> Vec<&'s str> {
+/// The keys that most variables share, at least two; or else those of the first map, preferably a map of records.
+fn nodes_of<'s>(parts: &[Part<'s>], source: RowSource) -> Vec<&'s str> {
+    if let Some(part) = parts.iter().find(|part| matches!(source, RowSource::Variable(name) if name == part.variable)) {
+        return part.shape.names();
+    }
     let keyed = || parts.iter().map(|part| part.shape).filter(|shape| shape.is_map() || shape.is_record());
-    let count = |names: &[&str]| keyed().filter(|shape| is_same(&shape.names(), names)).count();
+    // In a trace without maps, the records that look like functions take their place.
+    let has_maps = keyed().any(Shape::is_map);
+    let mut candidates = keyed().filter(|shape| if has_maps { shape.is_map() } else { shape.was_uniform });
     let mut best = (1, Vec::new());
-    for shape in keyed().filter(|shape| shape.is_map()) {
-        let names = shape.names();
-        let shared = count(&names);
+    for names in candidates.clone().map(Shape::names) {
+        let shared = keyed().filter(|shape| is_same(&shape.names(), &names)).count();
         if shared > best.0 {
             best = (shared, names);
         }
     }
-    if best.1.is_empty() {
-        let mut maps = keyed().filter(|shape| shape.is_map());
-        let of_records = maps.clone().find(|shape| shape.fields().is_some());
-        return of_records.or_else(|| maps.next()).map(Shape::names).unwrap_or_default();
+    if best.1.is_empty() && (has_maps || source == RowSource::Records) {
+        let of_records = candidates.clone().find(|shape| shape.fields().is_some());
+        return of_records.or_else(|| candidates.next()).map(Shape::names).unwrap_or_default();
     }
     best.1
 }

@@ -1,17 +1,19 @@
-//! Runs that others have recorded. What comes in: a text, as ITF (Quint, Apalache, TLC) or as the log of etcd's raft.
-//! What goes out: one plain table of states, or what is wrong with the text, and where.
+//! Readers of traces that other tools have recorded: ITF (Quint, Apalache), TLC's JSON dumps, and logs of etcd's raft.
 //!
-//! Nothing of a trace is ever run, and each of its sizes has a bound here.
+//! Each becomes one table of states, or an error with its position. Nothing in a trace is executed, every size has a
+//! bound, and reading takes time in proportion to the text.
 //!
 //! - `json`: JSON values with their positions
-//! - `itf`, `expression`, `layout`: the Informal Trace Format, its values, and which of them are rows and columns
-//! - `etcd`, `event`, `laws`: the log of etcd's raft, its lines, and what must be true of it
-//! - `table`: the states, of which only what changes is kept
+//! - `document`, `itf`, `tlc`: the outer structure of JSON traces
+//! - `states`, `expression`, `layout`: their states and values, and which of these are rows and columns
+//! - `etcd`, `log_lines`, `event`, `laws`: logs of etcd's raft, and Raft's invariants on them
+//! - `table`: the result, stored as changes
 
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;
 
+mod document;
 mod etcd;
 mod event;
 mod expression;
@@ -19,7 +21,10 @@ mod itf;
 mod json;
 mod laws;
 mod layout;
+mod log_lines;
+mod states;
 mod table;
+mod tlc;
 
 use thiserror::Error;
 
@@ -38,6 +43,11 @@ pub const TEXT_BYTES_MAX: usize = 256 << 20;
 pub const ROWS_MAX: usize = 100;
 /// The most columns of the table.
 pub const COLUMNS_MAX: usize = 200;
+/// The title of a trace that does not name its source. A caller that knows the file's name shows that instead.
+pub const UNTITLED: &str = "A trace";
+
+const NOT_A_TRACE: &str = "This is not a trace. Expected ITF (with “vars” and “states”), the output of TLC's \
+                           -dumpTrace json, or a log of etcd's raft with one JSON “event” per line.";
 
 /// What is wrong with a trace.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -62,12 +72,16 @@ impl TraceError {
     }
 }
 
-/// Whether a text can only be a trace: no script begins so.
+/// Whether a text is meant as a trace rather than as a script: it starts like JSON, or has an event of etcd's raft.
 pub fn is_trace(text: &str) -> bool {
+    starts_like_json(text) || log_lines::has_event(text)
+}
+
+fn starts_like_json(text: &str) -> bool {
     text.trim_start_matches(['\u{feff}', ' ', '\t', '\n', '\r']).starts_with(['{', '['])
 }
 
-/// Reads a trace of either kind.
+/// Reads a trace in any of the formats.
 ///
 /// ```
 /// # mod consensus_lab { pub use consensus_lab_trace as trace; }
@@ -80,12 +94,19 @@ pub fn is_trace(text: &str) -> bool {
 /// ```
 ///
 /// # Errors
-/// A text that is no trace, or one that is too large.
+/// A text that is not a trace, or one that is too large.
 pub fn read(text: &str) -> Result<Trace, TraceError> {
     if text.len() > BYTES_MAX {
         return Err(TraceError::at(text, 0, format!("The trace has more than {} MB.", BYTES_MAX >> 20)));
     }
-    if etcd::is_log(text) { etcd::read(text) } else { itf::read(text) }
+    let document = starts_like_json(text).then(|| document::read(text));
+    // A specification may have variables that look like a log's event, and a log's first line may look like a list.
+    let is_document = |document: &document::Document| text.contains("\"vars\"") && !document.states.is_empty();
+    match document {
+        Some(Ok(document)) if is_document(&document) => states::read(text, &document),
+        Some(document) if !log_lines::has_event(text) => states::read(text, &document?),
+        _ => etcd::read(text),
+    }
 }
 
 #[cfg(test)]

@@ -1,5 +1,4 @@
-//! The states of a trace as one table: cells come in state by state, and what a cell shows at any of them goes out.
-//! Only changes are kept, so a hundred thousand states that differ in little take little room.
+//! The states of a trace as one table. Only changes are stored, so many states that differ little take little memory.
 
 use super::{CHANGES_MAX, STATES_MAX, TEXT_BYTES_MAX};
 

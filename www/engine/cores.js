@@ -25,9 +25,13 @@ export const cards = protocols
   .filter(({ card }, place) => protocols.findIndex((other) => other.card.key === card.key) === place)
   .map(({ card }) => ({ ...card, transports: coresOf(card.key).map(({ transport }) => transport) }));
 
-/** Whether a script is none, but a run that others have recorded: only these begin so. @param {string} script */
+/**
+ * Whether a text is a trace and not a script: it starts like JSON, or a line that is not a comment has an event of
+ * etcd's raft. Rust's `is_trace` has the same rule.
+ * @param {string} script
+ */
 export function isTrace(script) {
-  return /^[\ufeff\s]*[{[]/.test(script);
+  return /^[\ufeff\s]*[{[]/.test(script) || /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m.test(script);
 }
 
 /** @type {Map<string, Promise<LoadedCore>>} */

@@ -1,13 +1,12 @@
 //! A recorded trace as a read-only [`Lab`]. It implements the required methods from the trace's table, and leaves those
 //! that need a protocol to the trait's defaults.
 //!
-//! A trace has no clock, so each state lasts one second of playback.
+//! A trace has no clock. Each state lasts one second of playback, and the page shows these times as steps.
 
 use std::sync::{Mutex, PoisonError};
 use std::task::Poll;
 
 use super::trace_search::TraceQuery;
-use super::words::beginning;
 use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, READ_ONLY, Unit, VERSION};
 use crate::node::fingerprint_of;
 use crate::scenario::Diagnostic;
@@ -17,13 +16,11 @@ use crate::view::{
     Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
 };
 
-const ONE_BRANCH: &str = "A trace has one branch alone.";
+const ONE_BRANCH: &str = "A trace has only one branch.";
 /// How long a state lasts.
 const STATE_MS: u64 = 1_000;
 /// The most rows or messages that are given at a time.
 const ROWS_MAX: usize = 1_000;
-/// The most characters of a cell that are shown.
-const CELL_CHARS_MAX: usize = 2_000;
 /// The most kinds of messages that are named.
 const KINDS_MAX: usize = 32;
 /// The most characters of the name that somebody gives to the run.
@@ -51,6 +48,8 @@ struct TraceLab {
     kinds: Vec<&'static str>,
     /// The states that differ from the one before or are worth a mark.
     keys: Vec<usize>,
+    /// How many messages have arrived up to each state.
+    arrivals: Vec<usize>,
     shown: usize,
     name: String,
     notices: Vec<String>,
@@ -100,6 +99,9 @@ impl TraceLab {
         }
         let is_key = |at: &usize| !trace.changed(*at).is_empty() || !trace.moments[*at].mark.is_empty();
         let keys = (1..trace.moments.len()).filter(is_key).collect();
+        let mut arrivals = vec![0; trace.moments.len()];
+        trace.envelopes.iter().filter_map(|envelope| envelope.arrived).for_each(|at| arrivals[at] += 1);
+        (1..arrivals.len()).for_each(|at| arrivals[at] += arrivals[at - 1]);
         let notices = trace.notices.clone();
         Self {
             trace,
@@ -107,6 +109,7 @@ impl TraceLab {
             columns,
             kinds,
             keys,
+            arrivals,
             shown: 0,
             name: "trace".to_owned(),
             notices,
@@ -133,14 +136,14 @@ impl TraceLab {
             let shown = |at| self.trace.cell(at, row, column).filter(|shown| !shown.text.is_empty());
             let (now, was) = (shown(at), shown(since));
             let values = |now: &Shown| match &*now.parts {
-                [] => vec![cut(&now.text)],
-                parts => parts.iter().map(|part| cut(part)).collect(),
+                [] => vec![now.text.to_string()],
+                parts => parts.iter().map(|part| part.to_string()).collect(),
             };
             Cell {
-                text: now.map(|now| cut(&now.text)).unwrap_or_default(),
+                text: now.map(|now| now.text.to_string()).unwrap_or_default(),
                 values: now.map(values).unwrap_or_default(),
                 tone: now.map(|now| now.tone).unwrap_or_default(),
-                was: was.filter(|_| now != was).map(|was| cut(&was.text)),
+                was: was.filter(|_| now != was).map(|was| was.text.to_string()),
                 is_changed: now != was,
                 is_failed: self.is_failed(at, (row, column)),
             }
@@ -171,7 +174,7 @@ impl TraceLab {
     /// What a key frame has changed, by rows.
     fn changes(&self, frame: usize) -> Vec<MomentCell> {
         let text = |at: Option<usize>, (row, column)| {
-            at.and_then(|at| self.trace.cell(at, row, column)).map(|shown| cut(&shown.text)).unwrap_or_default()
+            at.and_then(|at| self.trace.cell(at, row, column)).map(|shown| shown.text.to_string()).unwrap_or_default()
         };
         let mut cells: Vec<MomentCell> = Vec::new();
         for (row, column) in self.trace.changed(frame) {
@@ -189,7 +192,7 @@ impl TraceLab {
         cells
     }
 
-    /// All that a frame has to say, in small envelopes.
+    /// All that a frame has to say, in lower case.
     fn said(&self, frame: usize) -> String {
         let moment = &self.trace.moments[frame];
         let mut said = moment.sentence.clone();
@@ -221,15 +224,10 @@ fn time_ms(frame: usize) -> f64 {
     frame as f64 * STATE_MS as f64
 }
 
-/// As much of a text as a cell has room for.
-fn cut(text: &str) -> String {
-    beginning(text, CELL_CHARS_MAX)
-}
-
 impl Lab for TraceLab {
     fn setup(&self) -> Setup {
         let law = |law: &Law| Card3 { id: law.id, title: law.title, help: law.help };
-        let summary = "A trace from elsewhere: its states can be looked at, and not changed.";
+        let summary = "A trace recorded by another tool. It is read-only.";
         Setup {
             version: VERSION,
             title: self.trace.title.clone(),
@@ -293,7 +291,6 @@ impl Lab for TraceLab {
                 frame: breach.map(|breach| breach.moment),
             }
         };
-        let is_under_way = |sent: usize, arrived: Option<usize>| sent <= at && arrived.is_none_or(|frame| frame > at);
         let StoryLine { time_ms, sentence, reasons, mark, .. } = self.story_line(at);
         let texts = rows.iter().flat_map(|row| row.cells.iter().map(|cell| &cell.text));
         Frame {
@@ -316,12 +313,7 @@ impl Lab for TraceLab {
             network: Vec::new(),
             cuts: Vec::new(),
             standing: Vec::new(),
-            in_flight: self
-                .trace
-                .envelopes
-                .iter()
-                .filter(|envelope| is_under_way(envelope.sent, envelope.arrived))
-                .count(),
+            in_flight: self.trace.envelopes.partition_point(|envelope| envelope.sent <= at) - self.arrivals[at],
         }
     }
 
@@ -445,7 +437,7 @@ impl Lab for TraceLab {
     }
 
     fn work(&mut self, frames_max: usize) -> Result<Poll<Found>, Diagnostic> {
-        match self.task.take().ok_or_else(|| Diagnostic::plain("There is nothing to go on with."))? {
+        match self.task.take().ok_or_else(|| Diagnostic::plain("No job is in progress."))? {
             Task::Done(found) => Ok(Poll::Ready(found)),
             Task::Search { query, next, mut hits } => {
                 let end = next.saturating_add(frames_max).min(self.last() + 1);

@@ -2,7 +2,10 @@ use proptest::prelude::*;
 
 use super::*;
 
-const ETCD: &str = include_str!("../../tests/traces/raft-election.ndjson");
+mod formats;
+mod invariants;
+
+const ETCD: &str = include_str!("../../../tests/traces/raft-election.ndjson");
 
 /// The cells of a row at a state, with their headings.
 fn row(trace: &Trace, moment: usize, name: &str) -> String {
@@ -48,11 +51,11 @@ fn a_map_of_records_has_their_fields_as_columns_wherever_it_stands() {
 
 #[test]
 fn traces_in_the_style_of_quint_are_read() {
-    let trace = read(include_str!("../../tests/traces/acceptor.itf.json")).expect("it is a trace");
+    let trace = read(include_str!("../../../tests/traces/acceptor.itf.json")).expect("it is a trace");
     assert_eq!((&*trace.title, trace.moments.len()), ("Trace of acceptor.qnt", 6));
     assert_eq!(trace.rows, ["north", "world"]);
     assert_eq!(row(&trace, 5, "north"), "promised=4 | votedBallot=1 | votedValue=tea");
-    let sum = read(include_str!("../../tests/traces/lease.itf.json")).expect("it is a trace");
+    let sum = read(include_str!("../../../tests/traces/lease.itf.json")).expect("it is a trace");
     assert_eq!([0, 1].map(|moment| row(&sum, moment, "world")), ["lease=Vacant", "lease=Until(1500)"]);
 }
 
@@ -87,18 +90,19 @@ fn a_mistake_in_itf_has_its_place() {
     let mistake = |states| itf(r#""x""#, states).expect_err("it is wrong");
     assert_eq!(mistake(r#"{"x": 1}, {"y": 1}"#), "Line 2, column 22: State 1 has no “x”, which “vars” names.");
     assert!(mistake(r##"{"x": {"#map": [["a", 1], ["a", 2]]}}"##).contains("column 38: This map has the key a twice."));
-    assert!(mistake(r##"{"x": {"#map": [["a"]]}}"##).contains("A map is made of pairs"));
-    assert!(mistake(r##"{"x": {"#bigint": "0x1"}}"##).contains("Behind #bigint stands a whole number in quotes."));
-    assert!(mistake(r##"{"x": {"#bag": []}}"##).contains("“#bag” is none of #bigint"));
-    assert!(mistake(r#"{"x": null}"#).contains("“null” is no value"));
+    assert!(mistake(r##"{"x": {"#map": [["a"]]}}"##).contains("Expected a pair"));
+    assert!(mistake(r##"{"x": {"#bigint": "0x1"}}"##).contains("#bigint must be a whole number in quotes."));
+    assert!(mistake(r##"{"x": {"#bag": []}}"##).contains("“#bag”: expected one of #bigint"));
+    assert!(mistake(r#"{"x": null}"#).contains("“null” is not a valid value"));
     assert!(mistake("").contains("The trace has no states."));
-    assert!(mistake("1").contains("A state is a record"));
-    assert!(read("{\n}").is_err_and(|error| error.message.contains("ITF has a field “vars”")));
+    assert!(mistake("1").contains("A state is an object"));
+    assert!(read("{\n}").is_err_and(|error| error.message.contains("-dumpTrace json")));
+    assert!(read(r#"{"states": []}"#).is_err_and(|error| error.message.contains("no field “vars”")));
 }
 
 #[test]
 fn a_trace_that_repeats_and_one_of_several_say_so() {
-    let one = r#"{"vars": ["x"], "states": [{"x": 1}], "loop": 0}"#;
+    let one = r##"{"#meta": {"status": "ok"}, "vars": ["x"], "states": [{"x": 1}], "loop": 0}"##;
     let notices = read(&format!("[{one}, {one}]")).expect("it is a list of traces").notices;
     assert_eq!(notices.len(), 2);
     assert!(notices[0].contains("from state 0 for ever"), "{notices:?}");
@@ -175,20 +179,22 @@ fn the_laws_of_raft_are_judged_on_what_was_imported() {
 fn a_mistake_in_a_log_has_its_place() {
     let first = ETCD.lines().next().expect("there is a line");
     let mistake = |line: &str| read(&format!("{first}\n{line}")).expect_err("it is wrong").to_string();
-    assert!(mistake("[]").starts_with("Line 2, column 1: Each line of this log is a record"));
-    assert!(mistake(&first.replace(r#""term":0"#, r#""term":-1"#)).contains("Here “term” is a whole number"));
-    assert!(mistake(&first.replace("StateFollower", "Boss")).contains("Here “role” is StateFollower,"));
-    assert!(mistake(&first.replace(r#""nid":"1""#, r#""nid":"x""#)).contains("Here “nid” is the number of a node"));
-    assert!(read(r#"{"a": 1}"#).is_err_and(|error| error.message.starts_with("This is neither ITF")));
+    assert!(
+        mistake(r#"DEBUG {"tag":"trace","event":{}}"#).starts_with("Line 2, column 30: In an event of etcd’s raft")
+    );
+    assert!(mistake(&first.replace(r#""term":0"#, r#""term":-1"#)).contains("“term” must be a whole number"));
+    assert!(mistake(&first.replace("StateFollower", "Boss")).contains("“role” must be StateFollower,"));
+    assert!(mistake(&first.replace(r#""nid":"1""#, r#""nid":"x""#)).contains("“nid” must be a decimal node id"));
+    assert!(read(r#"{"a": 1}"#).is_err_and(|error| error.message.starts_with("This is not a trace")));
 }
 
 proptest! {
     /// Whatever is cut out of a trace or put into it, an answer comes.
     #[test]
-    fn a_damaged_trace_is_read_or_refused(at in 0usize..4_000, cut in 0usize..40, put in "[\\[\\]{}\",:#a-z0-9é\\\\-]{0,12}", is_log in any::<bool>()) {
-        const ITF: &str = include_str!("../../tests/traces/token-lock.itf.json");
-        let text: Vec<char> = if is_log { ETCD } else { ITF }.chars().take(6_000).collect();
-        let at = at.min(text.len());
+    fn a_damaged_trace_is_read_or_refused(at in 0usize..4_000, cut in 0usize..40, put in "[\\[\\]{}\",:#a-z0-9é\\\\-]{0,12}", format in 0usize..3) {
+        const ITF: &str = include_str!("../../../tests/traces/token-lock.itf.json");
+        let text: Vec<char> = [ETCD, ITF, include_str!("../../../tests/traces/cases/tlc-dump.json")][format].chars().take(6_000).collect();
+        let at = at % text.len();
         let (before, after) = (&text[..at], &text[(at + cut).min(text.len())..]);
         let damaged: String = before.iter().copied().chain(put.chars()).chain(after.iter().copied()).collect();
         if let Err(error) = read(&damaged) {

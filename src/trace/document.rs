@@ -1,0 +1,132 @@
+//! Recognises a JSON trace, and indexes its states without parsing their values.
+
+use super::json::{Json, Reader};
+use super::layout::RowSource;
+use super::{COLUMNS_MAX, STATES_MAX, TraceError, itf, layout, tlc};
+
+/// The keys of the formats' outer objects. All others are ignored.
+const KEYS: [&str; 7] = ["#meta", "vars", "states", "loop", "counterexample", "state", "action"];
+
+/// A trace's metadata, and where its states are.
+#[derive(Debug, Default)]
+pub struct Document {
+    /// The specification's name or path; may be empty.
+    pub source: String,
+    pub about: String,
+    /// The variables in the order of their columns.
+    pub variables: Vec<String>,
+    /// Whether every state must have all `variables`.
+    pub requires_variables: bool,
+    pub states: Vec<IndexedState>,
+    pub status: Status,
+    pub rows: RowSource,
+    /// The state that follows the last one, in an infinite behaviour.
+    pub loops_to: Option<usize>,
+    /// How many more traces the file has.
+    pub others: usize,
+}
+
+#[derive(Debug, Default)]
+pub struct IndexedState {
+    /// The byte at which its object starts.
+    pub at: usize,
+    /// The action that led to it, if the format keeps that outside the state.
+    pub action: Option<String>,
+    /// The action's parameters, as sentences.
+    pub parameters: Vec<String>,
+}
+
+/// What the recording tool says about the trace.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Status {
+    #[default]
+    Unknown,
+    /// An example or a passed test.
+    Ok,
+    /// A counterexample.
+    Violation,
+    /// A failed test, or a run that ended in an error.
+    Failed,
+}
+
+/// The [`KEYS`] that an object has, with the positions of their values.
+pub struct Object<'t> {
+    pub text: &'t str,
+    pub at: usize,
+    values: [Option<usize>; KEYS.len()],
+}
+
+impl<'t> Object<'t> {
+    pub fn read(reader: &mut Reader<'t>) -> Result<Self, TraceError> {
+        let mut object = Self { text: reader.text(), at: reader.peek().0, values: [None; KEYS.len()] };
+        reader.fields(&mut |reader, at, name| {
+            let index = KEYS.iter().position(|key| *key == name);
+            match index.and_then(|index| object.values[index].replace(reader.peek().0)) {
+                Some(_) => Err(reader.mistake(at, format!("The name “{name}” is there twice."))),
+                None => Ok(()),
+            }
+        })?;
+        Ok(object)
+    }
+
+    /// A reader at the value of one of the [`KEYS`].
+    pub fn get(&self, key: &str) -> Option<Reader<'t>> {
+        let index = KEYS.iter().position(|known| *known == key)?;
+        Some(Reader::starting_at(self.text, self.values[index]?))
+    }
+
+    /// The names in `vars`.
+    pub fn variables(&self) -> Result<Vec<String>, TraceError> {
+        let Some(mut reader) = self.get("vars") else { return Ok(Vec::new()) };
+        let json = reader.value()?;
+        match json.list().and_then(|names| names.iter().map(Json::text).collect::<Option<Vec<_>>>()) {
+            None => Err(reader.mistake(json.at, "“vars” must be a list of names.")),
+            Some(names) if names.len() > COLUMNS_MAX => Err(reader.mistake(json.at, layout::too_many())),
+            Some(names) => Ok(names.into_iter().map(str::to_owned).collect()),
+        }
+    }
+}
+
+/// Indexes the trace in a text, or the first of a list of traces.
+pub fn read(text: &str) -> Result<Document, TraceError> {
+    let mut reader = Reader::new(text);
+    let document = if reader.peek().1 == Some(b'[') {
+        let items = index_states(&mut reader)?;
+        let Some(first) = items.first() else { return Ok(Document::default()) };
+        let first = Object::read(&mut Reader::starting_at(text, first.at))?;
+        if first.get("vars").is_some() && (first.get("states").is_some() || first.get("counterexample").is_some()) {
+            Document { others: items.len() - 1, ..read_object(&first)? }
+        } else {
+            tlc::read_states(text, items)?
+        }
+    } else {
+        read_object(&Object::read(&mut reader)?)?
+    };
+    reader.end()?;
+    Ok(document)
+}
+
+fn read_object(object: &Object<'_>) -> Result<Document, TraceError> {
+    let has = |key| object.get(key).is_some();
+    if has("counterexample") || has("state") && has("action") {
+        tlc::read(object)
+    } else if has("vars") || has("states") {
+        itf::read(object)
+    } else {
+        Err(TraceError::at(object.text, object.at, super::NOT_A_TRACE))
+    }
+}
+
+/// The positions of a list's items.
+pub fn index_states(reader: &mut Reader<'_>) -> Result<Vec<IndexedState>, TraceError> {
+    let mut states = Vec::new();
+    reader.items(&mut |reader| {
+        let at = reader.peek().0;
+        if states.len() >= STATES_MAX {
+            return Err(reader.mistake(at, format!("The trace has more than {STATES_MAX} states.")));
+        }
+        states.push(IndexedState { at, ..IndexedState::default() });
+        Ok(())
+    })?;
+    Ok(states)
+}
