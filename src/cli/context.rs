@@ -75,8 +75,11 @@ impl Context {
         stored::restore_script_with(&self.registry, script, settings)
     }
 
-    pub fn to_itf(&self, script: &str, seed: u64) -> Result<String, Diagnostic> {
-        itf::to_itf_with(&self.registry, script, seed, None)
+    /// Exports a script's run. `seed` overrides the script's own.
+    pub fn to_itf(&self, script: &str, seed: Option<u64>) -> Result<String, Diagnostic> {
+        let scenario = self.read(script, None)?;
+        let seed = seed.or(scenario.seed).unwrap_or(SEED);
+        itf::scenario_to_itf(scenario, script, seed, None)
     }
 
     pub fn hunt(&self, asked: &Asked) -> Result<Hunt, Diagnostic> {

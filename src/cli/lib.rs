@@ -10,6 +10,7 @@ mod find;
 mod harms;
 mod judge;
 mod merge;
+mod output;
 mod render;
 mod report;
 mod rules;
@@ -25,7 +26,7 @@ mod system;
 mod tables;
 mod trace;
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser};
@@ -103,11 +104,14 @@ impl Command {
 pub fn run(registry: &Registry) -> ExitCode {
     system::enter_working_directory();
     let command = Command::from_process_args().unwrap_or_else(|error| error.exit());
-    match command.execute(&Context::new(registry), &mut io::stdout().lock()) {
+    let mut stdout = io::stdout().lock();
+    // A document that is piped through `render --blocks` keeps every byte of its own text.
+    let is_verbatim = matches!(command, Command::Render(_)) && !stdout.is_terminal();
+    let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
+    match command.execute(&Context::new(registry), out) {
         Ok(done) => done.into(),
         Err(CallError::Usage(message)) => {
-            // If stderr is closed too, the exit status is all that can be reported.
-            let _ = writeln!(io::stderr(), "{message}");
+            output::print_error(&message);
             Done::Mistaken.into()
         }
         Err(CallError::Output) => ExitCode::FAILURE,

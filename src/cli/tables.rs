@@ -8,6 +8,8 @@ use consensus_lab_engine::lab::transcript::{self, SheetChange};
 use consensus_lab_engine::scenario::{Diagnostic, Scenario};
 use unicode_width::UnicodeWidthStr;
 
+use super::output::one_line;
+
 /// The most key frames that are printed of one run.
 pub const TABLES_MAX: usize = 2_000;
 /// The most notes and answers that are printed of one run.
@@ -89,11 +91,12 @@ fn row_of(row: &Row, columns: &[(usize, &str)]) -> Vec<String> {
 
 /// Pads cells to the terminal width of their column.
 fn aligned(table: &[Vec<String>]) -> String {
+    let table: Vec<Vec<String>> = table.iter().map(|row| row.iter().map(|cell| one_line(cell)).collect()).collect();
     let columns = table.iter().map(Vec::len).max().unwrap_or_default();
     let width = |column: usize| table.iter().filter_map(|row| row.get(column)).map(|cell| cell.width()).max();
     let widths: Vec<usize> = (0..columns).filter_map(width).collect();
     let mut text = String::new();
-    for row in table {
+    for row in &table {
         let cells = row.iter().zip(&widths).map(|(cell, width)| cell.clone() + &" ".repeat(width - cell.width()));
         let _ = writeln!(text, "  {}", cells.collect::<Vec<_>>().join("  ").trim_end());
     }

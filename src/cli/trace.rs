@@ -5,18 +5,20 @@ use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
+use consensus_lab_api::view::Cell;
 use consensus_lab_engine::lab::Lab;
-use consensus_lab_trace::{BYTES_MAX, is_trace};
+use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, is_trace};
 
 use super::files::{STDIN, composed, read_verbatim};
+use super::output::one_line;
 use super::system::{cannot_read, cannot_write};
 use super::tables::{TABLES_MAX, state_table};
-use super::{CallError, Context, Done, SEED, saved_run};
+use super::{CallError, Context, Done, saved_run};
 
 /// Print the tables of runs that other tools have recorded, and the invariants that they violate
 #[derive(clap::Args)]
 pub struct Trace {
-    /// ITF traces (Quint, Apalache, tools around TLC) or logs of etcd's raft
+    /// ITF traces (Quint, Apalache), output of TLC's -dumpTrace json, or logs of etcd's raft
     #[arg(required = true, value_name = "FILE")]
     paths: Vec<PathBuf>,
 }
@@ -40,7 +42,7 @@ pub fn write_itf(
             Err(error) => Err(error),
         },
     };
-    let text = match script.and_then(|script| cx.to_itf(&script, seed.unwrap_or(SEED))) {
+    let text = match script.and_then(|script| cx.to_itf(&script, seed)) {
         Ok(text) => text,
         Err(diagnostic) => {
             writeln!(out, "{}: {diagnostic}", path.display())?;
@@ -49,7 +51,12 @@ pub fn write_itf(
     };
     let unwritable = |error: io::Error| CallError::Usage(cannot_write(itf, &error));
     fs::write(itf, &text).map_err(unwritable)?;
-    writeln!(out, "{}: {} states", itf.display(), text.lines().count().saturating_sub(4))?;
+    let states = text.lines().count().saturating_sub(4);
+    if text.len() > BYTES_MAX || states > STATES_MAX {
+        let megabytes = BYTES_MAX >> 20;
+        writeln!(out, "warning: the lab itself opens only traces of up to {megabytes} MB and {STATES_MAX} states")?;
+    }
+    writeln!(out, "{}: {states} states", itf.display())?;
     Ok(Done::Passed)
 }
 
@@ -66,7 +73,7 @@ impl Trace {
                 Err(error) => Err(error.to_string()),
             };
             match opened {
-                Ok(mut lab) => done = done.max(print(lab.as_mut(), out)?),
+                Ok(mut lab) => done = done.max(print(lab.as_mut(), path, self.paths.len() > 1, out)?),
                 Err(why) => {
                     writeln!(out, "{}: {why}", path.display())?;
                     done = Done::Mistaken;
@@ -77,8 +84,8 @@ impl Trace {
     }
 }
 
-/// What is said of a file that is something else.
-const NONE: &str = "This is no trace: ITF and the log of etcd's raft begin with a brace.";
+/// The error for any other file.
+const NONE: &str = "This is not a trace: it is not JSON, and no line has an event of etcd's raft.";
 
 /// A file, up to a byte more than a trace may have.
 fn read_trace(path: &Path) -> Result<String, CallError> {
@@ -93,11 +100,17 @@ fn read_trace(path: &Path) -> Result<String, CallError> {
     Ok(text)
 }
 
-/// The table of each state in which something changes, and what is broken at the last.
-fn print(lab: &mut dyn Lab, out: &mut dyn Write) -> Result<Done, CallError> {
+/// Prints the table of each state in which something changes, and then the verdicts.
+fn print(lab: &mut dyn Lab, path: &Path, is_one_of_several: bool, out: &mut dyn Write) -> Result<Done, CallError> {
     let setup = lab.setup();
     let status = lab.status();
-    writeln!(out, "{}\n", setup.title)?;
+    let title = match path.file_name().filter(|_| path.as_os_str() != "-") {
+        _ if is_one_of_several && setup.title == UNTITLED => path.display().to_string(),
+        _ if is_one_of_several => format!("{}: {}", path.display(), setup.title),
+        Some(name) if setup.title == UNTITLED => name.to_string_lossy().into_owned(),
+        _ => setup.title.clone(),
+    };
+    writeln!(out, "{}\n", one_line(&title))?;
     status.notices.iter().try_for_each(|notice| writeln!(out, "{notice}\n"))?;
     let columns: Vec<(usize, &str)> = setup.columns.iter().map(|column| column.title).enumerate().collect();
     let mut since = 0;
@@ -106,12 +119,16 @@ fn print(lab: &mut dyn Lab, out: &mut dyn Write) -> Result<Done, CallError> {
         if lab.seek(at, None).is_err() {
             break;
         }
-        let frame = lab.frame(Some(since));
-        writeln!(out, "state {at}  {}\n{}\n{}", frame.mark, frame.sentence, state_table(&frame.rows, &columns))?;
+        let mut frame = lab.frame(Some(since));
+        if at > 0 {
+            frame.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(omit_unchanged);
+        }
+        let (sentence, table) = (one_line(&frame.sentence), state_table(&frame.rows, &columns));
+        writeln!(out, "state {at}  {}\n{sentence}\n{table}", frame.mark)?;
         since = at;
     }
     if status.keys > TABLES_MAX {
-        writeln!(out, "… and {} states more\n", status.keys - TABLES_MAX)?;
+        writeln!(out, "… and {} more states, which are checked but not printed\n", status.keys - TABLES_MAX)?;
     }
     let _ = lab.seek(usize::MAX, None);
     let mut verdict = String::new();
@@ -123,4 +140,28 @@ fn print(lab: &mut dyn Lab, out: &mut dyn Write) -> Result<Done, CallError> {
     write!(out, "{verdict}")?;
     let is_broken = standings.iter().any(|standing| standing.standing == "broken");
     Ok(if is_broken { Done::Failed } else { Done::Passed })
+}
+
+/// A longer cell is printed in full only once.
+const CELL_BYTES_MAX: usize = 2_000;
+/// How many characters are kept on each side of such a cell's change.
+const CONTEXT_CHARS: usize = 60;
+
+/// Shortens a long cell to its change. What is omitted is the same as in the table before.
+fn omit_unchanged(cell: &mut Cell) {
+    let was = if cell.is_changed { cell.was.as_deref().unwrap_or_default() } else { &cell.text };
+    if was.len().max(cell.text.len()) <= CELL_BYTES_MAX {
+        return;
+    }
+    if !cell.is_changed {
+        cell.text = "[unchanged]".to_owned();
+        return;
+    }
+    let (was, now): (Vec<char>, Vec<char>) = (was.chars().collect(), cell.text.chars().collect());
+    let start = was.iter().zip(&now).take_while(|(was, now)| was == now).count();
+    let end = was[start..].iter().rev().zip(now[start..].iter().rev()).take_while(|(was, now)| was == now).count();
+    let (start, end) = (start.saturating_sub(CONTEXT_CHARS), end.saturating_sub(CONTEXT_CHARS));
+    let gap = |count: usize| if count == 0 { String::new() } else { format!("[{count} characters unchanged]") };
+    let excerpt = |text: &[char]| gap(start) + &String::from_iter(&text[start..text.len() - end]) + &gap(end);
+    (cell.was, cell.text) = (Some(excerpt(&was)), excerpt(&now));
 }

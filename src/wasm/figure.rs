@@ -23,6 +23,12 @@ macro_rules! export_figures {
             Ok(figure::table(cells)?.markdown())
         }
 
+        /// Escapes text for Markdown, and puts it on one line.
+        #[wasm_bindgen(js_name = escapeMarkdown, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn escape_markdown(text: &str) -> String {
+            lab::figure::escape_markdown(text)
+        }
+
         /// Draws `{heads, rows}`. `sheet` is `{title, caption, url}` for a file, or `null` for a bare element.
         #[wasm_bindgen(js_name = tableSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn table_svg(cells: JsValue, sheet: JsValue) -> Result<String, JsValue> {

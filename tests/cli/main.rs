@@ -2,6 +2,7 @@
 #![cfg(feature = "cli")]
 
 mod saved_runs;
+mod traces;
 
 use std::fs;
 use std::io::Write;

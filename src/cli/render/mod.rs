@@ -203,7 +203,7 @@ impl Render {
         };
         let is_same = fs::read_to_string(there).is_ok_and(|found| found.replace("\r\n", "\n") == drawn);
         if !is_same {
-            eprintln!("{} is not what {name} shows: render it anew.", there.display());
+            crate::output::print_error(&format!("{} is not what {name} shows: render it anew.", there.display()));
         }
         Ok(if is_same { Done::Passed } else { Done::Failed })
     }
@@ -225,7 +225,7 @@ fn complain(name: &str, refusals: &[(usize, FigureError)]) -> Done {
             }
         };
         let place = if at > 0 { format!("{name}:{at}") } else { name.to_owned() };
-        eprintln!("{place}: {words}");
+        crate::output::print_error(&format!("{place}: {words}"));
     }
     done
 }

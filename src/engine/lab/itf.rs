@@ -1,10 +1,9 @@
-//! A run in the Informal Trace Format, which Apalache, Quint and the tools around them read: a script comes in, a state
-//! a frame goes out.
+//! Exports a run in the Informal Trace Format (Apalache's ADR-015), with one state per frame.
 //!
-//! Source: Apalache's ADR-015. Each column of the State table is a variable, a map from the nodes to what a script
-//! expects of them: a number, a word, or a list of words. A node that shows nothing there is not in the map. `status`
-//! says which nodes run, `messages` what is under way, and `action` what has led to the state. `#meta.lab`
-//! has what plays the run again: the lab's version, the script and the seed.
+//! Each column of the State table is a variable: a map from the nodes to what a script's `expect` compares, which is a
+//! number, a string or a list of strings. A node with an empty cell is not in the map. `status` says which nodes run,
+//! `messages` what is in flight, and `action` what led to the state. `#meta.lab` has what replays the run: the lab's
+//! version, the script and the seed.
 
 use super::frame::{Contents, contents};
 use super::session::{Limits, Progress, Session};
@@ -13,21 +12,37 @@ use super::{Diagnostic, VERSION};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::registry::Registry;
-use crate::scenario::{self, envelope_kind};
+use crate::scenario::{self, Scenario, envelope_kind};
 use crate::timeline::Timeline;
 use crate::world::World;
 
 /// The most frames that are written.
 pub const FRAMES_MAX: usize = 100_000;
 
-/// Plays a script and writes its run. `seed` counts if the script has none. `frames`: so many of them; without, all
-/// until the script's end.
+/// The variables that follow those of the columns.
+const RUN_VARIABLES: [&str; 3] = ["status", "messages", "action"];
+
+/// Plays a script and writes its run. `seed` is used if the script has none. The run ends after `frames` frames, or
+/// else where the script ends.
 ///
 /// # Errors
-/// A script with a mistake or for a protocol that is not in this build, and a run that is too long.
+/// A script with an error or for a protocol that is not in this build, and a run that is too long.
 pub fn to_itf_with(registry: &Registry, script: &str, seed: u64, frames: Option<usize>) -> Result<String, Diagnostic> {
     let scenario = scenario::read_with(registry, script, None)?;
     let seed = scenario.seed.unwrap_or(seed);
+    scenario_to_itf(scenario, script, seed, frames)
+}
+
+/// As [`to_itf_with`], for the `scenario` that was read from `script`. `seed` overrides the script's own.
+///
+/// # Errors
+/// A run that cannot start, or is too long.
+pub fn scenario_to_itf(
+    scenario: Scenario,
+    script: &str,
+    seed: u64,
+    frames: Option<usize>,
+) -> Result<String, Diagnostic> {
     let until_ms = if frames.is_some() { u64::MAX } else { scenario.end_ms() };
     let title = scenario.title.clone();
     let beginning = scenario.beginning::<Erased>(seed)?;
@@ -54,11 +69,26 @@ pub fn to_itf_with(registry: &Registry, script: &str, seed: u64, frames: Option<
         ("lab", record(&[("version", text(VERSION)), ("script", text(script)), ("seed", text(&seed.to_string()))])),
     ]);
     let kinds = kinds(&mut timeline);
-    let columns = info.columns.iter().map(|column| column.id);
-    let variables: Vec<String> = columns.chain(["status", "messages", "action"]).map(text).collect();
+    let names = variable_names(info.columns.iter().map(|column| column.id));
+    let variables: Vec<String> = names.iter().map(String::as_str).chain(RUN_VARIABLES).map(text).collect();
     let last = timeline.branch().last();
-    let states: Vec<String> = (0..=last).map(|frame| state(&mut timeline, frame, &kinds)).collect();
+    let states: Vec<String> = (0..=last).map(|frame| state(&mut timeline, frame, &names, &kinds)).collect();
     Ok(format!("{{\"#meta\":{head},\n\"vars\":[{}],\n\"states\":[\n{}\n]}}\n", variables.join(","), states.join(",\n")))
+}
+
+/// A distinct name for each column. A protocol and its transport may both have a column `errors`: the second one
+/// becomes `errors_2`.
+fn variable_names<'a>(ids: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let mut names: Vec<String> = Vec::new();
+    for id in ids {
+        let (mut name, mut number) = (id.to_owned(), 1);
+        while names.contains(&name) || RUN_VARIABLES.contains(&name.as_str()) {
+            number += 1;
+            name = format!("{id}_{number}");
+        }
+        names.push(name);
+    }
+    names
 }
 
 /// What a column has in all cells of a run: a variable has one type.
@@ -76,7 +106,7 @@ fn kinds<P: Presentation>(timeline: &mut Timeline<P>) -> Vec<Kind> {
         for (_, cells) in contents(timeline.world()).values() {
             for (kind, cell) in kinds.iter_mut().zip(cells).filter(|(_, cell)| !cell.text.is_empty()) {
                 *kind = (*kind).max(match &cell.values[..] {
-                    [value] if value.parse::<u64>().is_ok() => Kind::Number,
+                    [value] if value.parse::<u64>().is_ok_and(|number| number.to_string() == *value) => Kind::Number,
                     [_] => Kind::Word,
                     _ => Kind::List,
                 });
@@ -86,14 +116,14 @@ fn kinds<P: Presentation>(timeline: &mut Timeline<P>) -> Vec<Kind> {
     kinds
 }
 
-fn state<P: Presentation>(timeline: &mut Timeline<P>, frame: usize, kinds: &[Kind]) -> String {
+fn state<P: Presentation>(timeline: &mut Timeline<P>, frame: usize, names: &[String], kinds: &[Kind]) -> String {
     timeline.seek(frame);
     let world = timeline.world();
     let now = contents(world);
     let action = timeline.step().map(|step| explain(step, world).0).unwrap_or_default();
     let time = [("index", frame.to_string()), ("timeMs", world.now_ms().to_string())];
     let mut fields = vec![("#meta", record(&time))];
-    for (place, (column, kind)) in P::info(world.rules()).columns.iter().zip(kinds).enumerate() {
+    for (place, (name, kind)) in names.iter().zip(kinds).enumerate() {
         let value = |values: &[String]| match (kind, values) {
             (Kind::Number, [number]) => record(&[("#bigint", text(number))]),
             (Kind::Word, [word]) => text(word),
@@ -102,7 +132,7 @@ fn state<P: Presentation>(timeline: &mut Timeline<P>, frame: usize, kinds: &[Kin
         let cells = now.iter().filter_map(|(node, (_, cells))| Some((node, cells.get(place)?)));
         let shown = cells.filter(|(_, cell)| !cell.text.is_empty());
         let pairs = shown.map(|(node, cell)| listed([text(world.roster().name(*node)), value(&cell.values)]));
-        fields.push((column.id, record(&[("#map", listed(pairs))])));
+        fields.push((name.as_str(), record(&[("#map", listed(pairs))])));
     }
     fields.push(("status", record(&[("#map", listed(statuses(world, &now)))])));
     fields.push(("messages", record(&[("#set", listed(messages(world)))])));

@@ -37,10 +37,14 @@ pub fn escape_html(text: &str) -> String {
 pub fn escape_markdown(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for sign in text.chars() {
-        if "\\|*_`<>[]~#&".contains(sign) {
+        if "\\|*_`<>[]~#&$".contains(sign) {
             out.push('\\');
         }
-        out.push(if sign == '\n' { ' ' } else { sign });
+        out.push(match sign {
+            '\n' | '\r' | '\t' => ' ',
+            control if control.is_control() => '\u{fffd}',
+            other => other,
+        });
     }
     out
 }

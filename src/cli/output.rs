@@ -1,0 +1,48 @@
+//! Keeps users' text from controlling the terminal.
+//!
+//! Titles, values, file names and traces may contain escape sequences that would clear the screen or overwrite a
+//! verdict. Everything that a command prints passes through here, and control characters appear as `\u001b`. Inside a
+//! JSON string that notation means the same character, so JSON output keeps its values.
+
+use std::fmt::Write as _;
+use std::io::{self, Write};
+
+/// A writer that escapes control characters other than line ends and tabs.
+pub struct Escaping<W>(pub W);
+
+impl<W: Write> Write for Escaping<W> {
+    /// Expects whole characters, as `write!` passes them.
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");
+        self.0.write_all(escape(&text, "\n\t").as_bytes())?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
+}
+
+/// Prints a line on the standard error. If that is closed, the exit status is all that can be reported.
+pub fn print_error(message: &str) {
+    let _ = writeln!(Escaping(io::stderr()), "{message}");
+}
+
+/// Escapes line breaks and tabs too, for text that must stay in its line or table cell.
+pub fn one_line(text: &str) -> String {
+    escape(&text.replace('\n', "\\n").replace('\t', "\\t"), "")
+}
+
+fn escape(text: &str, allowed: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        // Bidirectional overrides would reorder the rest of the line.
+        let is_override = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if (character.is_control() || is_override) && !allowed.contains(character) {
+            let _ = write!(escaped, "\\u{:04x}", u32::from(character));
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
+}
