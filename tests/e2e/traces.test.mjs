@@ -1,6 +1,7 @@
 // Runs that others have recorded: dropped on the page, looked at, and passed on as a link.
 
 import assert from 'node:assert/strict';
+import { toEmbed } from '../../www/text/tables.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drop, textOf, textsOf, until } from './lab.mjs';
 
@@ -55,4 +56,17 @@ eachBrowser('a file with a mistake is complained of with its place, and the run 
   const words = await page.$eval('#diagnostic', (said) => said.textContent);
   assert.equal(words, 'Line 2, column 13: State 0 has no “x”, which “vars” names.');
   assert.notEqual(await ask(page, (element) => element.lab?.setup.module), 'trace');
+});
+
+eachBrowser('an embed snippet keeps a script that contains an end tag', async ({ open }) => {
+  const page = await open(PAGE);
+  const script = `${await sample(page, 'cases/script-embed.txt')}# </scr</scriptipt> <!-- <script> &lt;`;
+  const moment = { table: '', sentence: '', title: '', link: '', source: '', scenario: '', script, frame: 1 };
+  const snippet = toEmbed(moment).replace(/^.*\n/, '');
+  const [title, text] = await page.evaluate(async (html) => {
+    document.body.prepend(document.createRange().createContextualFragment(html));
+    const element = /** @type {import('../../www/element.js').ConsensusLab} */ (document.body.firstElementChild);
+    return [(await element.ready).setup.title, element.script];
+  }, snippet);
+  assert.deepEqual([title, text.trim()], ['A </script> in a title', script]);
 });

@@ -30,6 +30,8 @@ test('a log for ShiViz has two lines an event, and the clock of who was heard', 
   assert.equal(
     toShiViz(story, messages, nodes),
     [
+      '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})',
+      '',
       'a asks.',
       'a {"a":1}',
       'a waits; and asks #2.',
@@ -57,13 +59,21 @@ test('a sequence diagram has each message where it ended, and its signs are none
   );
 });
 
+test('names and sentences are never markup in a sequence diagram', () => {
+  const diagram = toMermaid([storyLine(1, 0, 'wrap:<b>%%$$\u001b', 'news')], [], [{ node: 0, name: '' }]);
+  assert.deepEqual(diagram.split('\n').slice(1, 3), [
+    '  participant n0 as –',
+    '  Note over n0: wrap#58;#60;b#62;#37;#37;#36;#36;\uFFFD',
+  ]);
+});
+
 test('what came before the shown frames is not in their diagram', () => {
   assert.ok(!toMermaid(story.slice(3), messages, nodes).includes('-x'));
 });
 
 test('lines of JSON have what every node shows at a moment', () => {
   const rows = /** @type {any} */ ([{ name: 'a', status: 'running', cells: [{ text: 'leader' }] }]);
-  const lines = toJsonLines([{ frame: 3, timeMs: 30, sentence: 'a leads.', rows }], [{ id: 'role' }]);
+  const lines = toJsonLines([{ frame: 3, timeMs: 30, sentence: 'a leads.', rows }], ['role']);
   assert.deepEqual(JSON.parse(lines), {
     frame: 3,
     timeMs: 30,

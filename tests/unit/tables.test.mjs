@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { render } from '../../www/engine/typing.js';
 import { cellsOf, toCsv, toEmbed } from '../../www/text/tables.js';
 import { rowsOf } from '../../www/view/clients.js';
+import { readCsv } from '../fixture/csv.mjs';
 import { openRaft } from '../fixture/core.mjs';
 
 const CELLS = {
@@ -15,21 +16,14 @@ const CELLS = {
   ],
 };
 
-/** As a spreadsheet reads it. @param {string} text */
-function readCsv(text) {
-  /** @type {string[][]} */
-  const rows = [[]];
-  for (const [whole, quoted, plain, end] of text.matchAll(/(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n)/g)) {
-    assert.ok(whole);
-    rows.at(-1)?.push(quoted?.replaceAll('""', '"') ?? plain ?? '');
-    if (end === '\r\n') rows.push([]);
-  }
-  return rows.slice(0, -1);
-}
-
 test('a CSV reads back equal, whatever stands in a cell', () => {
   const rows = [CELLS.heads, ...CELLS.rows, ['', ',']];
   assert.deepEqual(readCsv(toCsv(rows)), rows);
+});
+
+test('a CSV has no formula, and keeps negative numbers', () => {
+  const cells = ['=1+1', '+1', '-2+3', '@SUM(1,2)', '\t=1', '-1', '-0.5', 'a=b'];
+  assert.deepEqual(readCsv(toCsv([cells])), [["'=1+1", "'+1", "'-2+3", "'@SUM(1,2)", "'\t=1", '-1', '-0.5', 'a=b']]);
 });
 
 test('tables reach the renderer, and malformed input is an error', async () => {
@@ -62,7 +56,7 @@ test('a snippet has the element, and inside it the same table for whoever runs n
   );
   assert.ok(plain.includes(table) && plain.includes('#a&quot;b') && plain.includes('A &amp; B'));
   const own = toEmbed({ ...moment, scenario: '', script: 'nodes a </script><b>' });
-  assert.equal(own.match(/<\/script>/g)?.length, 2, 'a script’s text does not end its tag');
+  assert.ok(own.includes('<pre class="lab-script" hidden>nodes a &#60;/script>&#60;b></pre>'), own);
 });
 
 test('a picture needs nothing else: no script, no font, and it has a title', async () => {

@@ -43,7 +43,7 @@ test('what was not checked is said to be so', () => {
     now: [...unchecked, { id: 'one', standing: /** @type {const} */ ('holds'), words: '', frame: 0 }],
   };
   assert.equal(verdict(free), 'holds null: nothing broken so far; not checked: Leader completeness');
-  assert.equal(verdict({ ...free, now: unchecked }), 'holds null: nothing to check');
+  assert.equal(verdict({ ...free, now: unchecked }), 'open null: nothing to check');
 });
 
 test('nothing is well while a property is broken, wherever one looks', () => {
@@ -91,7 +91,7 @@ test('a cluster in which nobody leads is not said to be well', () => {
 
 test('of a cluster that just runs no more is said than can be known', () => {
   assert.equal(verdict({ isFree: true, last: brokenAt(37) }), 'holds null: nothing broken so far');
-  assert.equal(verdict({ isFree: true, now: [], last: [] }), 'holds null: nothing to check');
+  assert.equal(verdict({ isFree: true, now: [], last: [] }), 'open null: nothing to check');
   assert.equal(
     verdict({ isFree: true, now: [{ id: 'complete', standing: 'open', words: '', frame: null }] }),
     'open null: Leader completeness: not yet',

@@ -44,6 +44,14 @@ export async function openRun(host, given, show, signal) {
   const opened = await openWanted({ ...wanted, frame, watcher, onOutline }, signal).finally(cancel);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
+  nameTrace(
+    opened.lab.setup,
+    host.dataset['file'] ??
+      wanted.src
+        ?.replace(/[?#].*/, '')
+        .split('/')
+        .pop(),
+  );
   const stops = await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
   await workbench?.catch((error) => {
@@ -53,6 +61,15 @@ export async function openRun(host, given, show, signal) {
   if (stops.length < frames.length && !watcher.isEnough())
     opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };
+}
+
+/**
+ * A trace that does not name its source takes its file's name as its title.
+ * @param {import('../engine/messages.js').Setup} setup
+ * @param {string | undefined} file
+ */
+function nameTrace(setup, file) {
+  if (file && setup.module === 'trace' && setup.title === 'A trace') setup.title = file;
 }
 
 /**

@@ -109,6 +109,15 @@ export function showsTrace({ setup }) {
   return setup.module === 'trace';
 }
 
+/**
+ * How a run's times are written. A trace has none: it plays one step per second, and shows the number of the step.
+ * @param {Pick<Lab, 'setup'>} lab
+ * @returns {(timeMs: number) => string}
+ */
+export function clockOf(lab) {
+  return showsTrace(lab) ? (timeMs) => `step ${grouped(Math.floor(timeMs / 1000))}` : clock;
+}
+
 /** @param {Scene} scene */
 export function isInteractive({ lab, shown }) {
   return shown.controls === 'full' && !showsTrace(lab);

@@ -65,7 +65,10 @@ export function complete(script, line, column, url = '') {
   return askAbout(script, url, (editor) => /** @type {Completion[]} */ (editor.complete(script, line, column)));
 }
 
-/** @typedef {Pick<typeof core, 'tableHtml' | 'tableMarkdown' | 'tableSvg' | 'pictureSvg' | 'spaceTimeSvg'>} Renderer */
+/**
+ * @typedef {Pick<typeof core, 'tableHtml' | 'tableMarkdown' | 'escapeMarkdown' | 'tableSvg' | 'pictureSvg' |
+ *   'spaceTimeSvg'>} Renderer
+ */
 
 /**
  * Calls the figure renderer, Rust's `lab::figure`.

@@ -4,17 +4,16 @@
  */
 
 import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
-import { showsTrace, nameOf } from '../element/scene.js';
+import { clockOf, showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
 import { captureRun } from '../run/capture.js';
 import { linkAt } from '../run/link.js';
-import { toJsonLines, toMermaid, toShiViz } from '../text/exports.js';
 import { toSlides } from '../text/slides.js';
-import { cellsOf, toCsv } from '../text/tables.js';
-import { clock } from '../text/words.js';
+import { cellsOf } from '../text/tables.js';
 import { fetchCss } from '../view/css.js';
 import { h } from '../view/dom.js';
 import { openEmbed } from './embed.js';
+import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
 import { overTimeCells } from './over-time-cells.js';
 import { fillSlides } from './slides.js';
 
@@ -25,11 +24,7 @@ const AHEAD_MAX = 300;
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../run/journal.js').JournalledLab} JournalledLab */
 
-/** So many frames and messages are in a space-time diagram. */
-const DIAGRAM = { frames: 40, messages: 160 };
 const PICTURE_MESSAGES = 80;
-/** So many frames and messages are in a log for other tools: further back the lab does not look for messages. */
-const LOG = { frames: 2_000, messages: 1_000 };
 
 /**
  * @typedef {object} Page
@@ -63,7 +58,7 @@ async function momentOf(element) {
     frame,
     title: frame.branch === 0 ? lab.setup.title : `${lab.setup.title} (branch “${nameOf(lab.status(), frame.branch)}”)`,
     cells: cellsOf(lab.setup, frame, columnsOf(lab, [frame])),
-    words: `${clock(frame.timeMs)}: ${frame.sentence}`,
+    words: `${clockOf(lab)(frame.timeMs)}: ${frame.sentence}`,
   };
 }
 
@@ -76,78 +71,16 @@ const render = async (use) => (await import('../engine/typing.js')).render(use);
 /** @param {ConsensusLab} element */
 async function markdown(element) {
   const { title, cells, words } = await momentOf(element);
-  const table = await render(({ tableMarkdown }) => tableMarkdown(cells));
-  return `**${title}**, ${words}\n\n${table}\n[Open this moment](${await element.toURL()})\n`;
+  const text = await render(
+    ({ escapeMarkdown, tableMarkdown }) =>
+      `**${escapeMarkdown(title.trim())}**, ${escapeMarkdown(words)}\n\n${tableMarkdown(cells)}`,
+  );
+  return `${text}\n[Open this moment](${await element.toURL()})\n`;
 }
 
 /** @param {import('../text/tables.js').Cells} cells */
 function toHtml(cells) {
   return render(({ tableHtml }) => tableHtml(cells));
-}
-
-/** All key moments of the branch, with what the nodes show then. @param {Lab} lab */
-function momentsOf(lab) {
-  /** @type {import('../engine/messages.js').Moment[]} */
-  const moments = [];
-  const { keys } = lab.status();
-  // The lab tells so many at a time.
-  while (moments.length < keys) {
-    const more = lab.overTime(moments.length, keys - moments.length);
-    if (more.length === 0) break;
-    moments.push(...more);
-  }
-  return moments.map(({ frame, timeMs, sentence }) => ({ frame, timeMs, sentence, rows: lab.frame({ frame }).rows }));
-}
-
-/** A row a node and moment. @param {ConsensusLab} element */
-async function csv(element) {
-  const lab = await element.ready;
-  const { columns } = lab.setup;
-  const rows = momentsOf(lab).flatMap(({ frame, timeMs, sentence, rows }) =>
-    rows.map(({ name, status, cells }) => [
-      `${frame}`,
-      `${timeMs}`,
-      sentence,
-      name,
-      status,
-      ...cells.map(({ text }) => text),
-    ]),
-  );
-  return toCsv([['frame', 'time_ms', 'what happened', 'node', 'status', ...columns.map(({ id }) => id)], ...rows]);
-}
-
-/** @param {ConsensusLab} element */
-async function jsonLines(element) {
-  const lab = await element.ready;
-  return toJsonLines(momentsOf(lab), lab.setup.columns);
-}
-
-/** The run up to the shown moment, as far back as all its messages are known. @param {ConsensusLab} element */
-async function shiViz(element) {
-  const lab = await element.ready;
-  const { frame, rows } = lab.frame();
-  const messages = lab.messages(LOG.messages);
-  const known = messages.length < LOG.messages ? 1 : (messages[0]?.sentFrame ?? 0) + 1;
-  const from = Math.max(1, frame - LOG.frames + 1, known);
-  return toShiViz(storyOf(lab, from, frame), messages, rows);
-}
-
-/** The last frames up to the shown one. @param {ConsensusLab} element */
-async function mermaid(element) {
-  const lab = await element.ready;
-  const { frame, rows } = lab.frame();
-  const story = storyOf(lab, Math.max(1, frame - DIAGRAM.frames + 1), frame);
-  return toMermaid(story, lab.messages(DIAGRAM.messages), rows);
-}
-
-/** What the frames from one to another say. @param {Lab} lab @param {number} from @param {number} to */
-function storyOf(lab, from, to) {
-  /** @type {import('../engine/messages.js').StoryLine[]} */
-  const story = [];
-  // The lab tells so much at a time.
-  for (let next = from; next <= to; next += LOG.messages)
-    story.push(...lab.story(next, Math.min(LOG.messages, to + 1 - next)));
-  return story;
 }
 
 /** The whole branch as ITF, a state a frame. @param {ConsensusLab} element */
@@ -200,7 +133,7 @@ async function overTime(element, address) {
 /** The key moments as sentences, a line each. @param {ConsensusLab} element */
 async function sentences(element) {
   const lab = await element.ready;
-  const lines = momentsOf(lab).map(({ timeMs, sentence }) => `${clock(timeMs)}: ${sentence}\n`);
+  const lines = keyMomentsOf(lab).map(({ timeMs, sentence }) => `${clockOf(lab)(timeMs)}: ${sentence}\n`);
   return `${lab.setup.title}\n\n${lines.join('')}`;
 }
 
@@ -240,7 +173,7 @@ async function slides(element, frames) {
   );
   const made = await render(({ tableHtml, pictureSvg }) =>
     moments.map(({ frame, messages }) => ({
-      time: clock(frame.timeMs),
+      time: clockOf(lab)(frame.timeMs),
       sentence: frame.sentence,
       table: tableHtml(cellsOf(lab.setup, frame, columns)),
       columns: columns.length + 1,
@@ -346,6 +279,13 @@ export function fillShare(room, page) {
   const text =
     (/** @type {string} */ ending, /** @type {(element: ConsensusLab) => Promise<string>} */ make) => async () =>
       save(fileName(shown(), ending), new Blob([await make(shown())], { type: 'text/plain' }));
+  const excerpt = (/** @type {string} */ ending, /** @type {typeof shiVizOf} */ make) => async () => {
+    const lab = await shown().ready;
+    const { text, from, to } = make(lab);
+    save(fileName(shown(), ending), new Blob([text], { type: 'text/plain' }));
+    const { frames } = lab.status();
+    if (from > 1 || to < frames) say(`Saved frames ${Math.min(from, to)} to ${to} of ${frames}.`);
+  };
   const group = (/** @type {string} */ title, /** @type {HTMLElement[]} */ ...buttons) =>
     h('div', { role: 'group', 'aria-label': title }, h('h2', { text: title }), ...buttons);
   room.replaceChildren(
@@ -376,10 +316,13 @@ export function fillShare(room, page) {
       'Save the whole run',
       ...(isOurs ? [entry('Run with all branches', text('run.txt', savedRun))] : []),
       entry('Table (CSV)', async () =>
-        save(fileName(shown(), 'csv'), new Blob([await csv(shown())], { type: 'text/csv' })),
+        save(fileName(shown(), 'csv'), new Blob([csvOf(await shown().ready)], { type: 'text/csv' })),
       ),
       entry('Sentences', text('story.txt', sentences)),
-      entry('JSON lines', text('jsonl', jsonLines)),
+      entry(
+        'JSON lines',
+        text('jsonl', async ({ ready }) => jsonLinesOf(await ready)),
+      ),
       ...(isOurs ? [entry('Trace for Quint and Apalache (ITF)', text('itf.json', itf))] : []),
       entry(
         isOurs ? 'Script' : 'The file that was opened',
@@ -388,8 +331,8 @@ export function fillShare(room, page) {
     ),
     group(
       'Save the messages',
-      entry('Log for ShiViz', text('shiviz.log', shiViz)),
-      entry('Sequence diagram (Mermaid)', text('mmd', mermaid)),
+      entry('Log for ShiViz', excerpt('shiviz.log', shiVizOf)),
+      entry('Sequence diagram (Mermaid)', excerpt('mmd', mermaidOf)),
     ),
   );
 }

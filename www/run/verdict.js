@@ -75,7 +75,7 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
       frame: null,
     };
   const unchecked = now.filter((one) => one.standing === 'unchecked').map(titleOf);
-  if (unchecked.length === now.length) return { standing: 'holds', words: 'nothing to check', frame: null };
+  if (unchecked.length === now.length) return { standing: 'open', words: 'nothing to check', frame: null };
   return {
     standing: 'holds',
     words: `nothing broken so far${unchecked.length === 0 ? '' : `; not checked: ${list(unchecked)}`}`,

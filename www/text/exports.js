@@ -1,6 +1,5 @@
 /**
- * A run in the forms that other tools read: what its frames say and its messages come in, a log for ShiViz, a sequence
- * diagram for Mermaid or lines of JSON go out.
+ * Formats that other tools read: a log for ShiViz, a sequence diagram for Mermaid, and JSON lines.
  */
 
 /** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
@@ -8,21 +7,51 @@
 /** @typedef {import('../engine/messages.js').Row} Row */
 
 /**
- * A log with vector clocks, as ShiViz reads it without being told how: two lines an event, the clock behind the node.
- * @param {StoryLine[]} story - in order
+ * ShiViz takes a file's first line for the expression that parses it, and the second for a separator of executions.
+ * It anchors this expression to whole lines, unlike its default, so no sentence can be mistaken for a clock.
+ */
+const SHIVIZ_HEADER = [String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`, ''];
+
+/** Text on one line, without control characters. @param {string} text */
+function oneLine(text) {
+  return text
+    .replace(/\s+/g, ' ')
+    .replace(/\p{Cc}/gu, '\uFFFD')
+    .trim();
+}
+
+/**
+ * Distinct host names without blanks. ShiViz uses them as keys of plain objects, so `constructor` is taken too.
+ * @param {Pick<Row, 'name'>[]} nodes
+ */
+function hostsOf(nodes) {
+  /** @type {Map<string, string>} */
+  const hosts = new Map();
+  for (const { name } of nodes) {
+    let host = oneLine(name).replaceAll(' ', '_') || '_';
+    while (host in {} || [...hosts.values()].includes(host)) host += '_';
+    hosts.set(name, host);
+  }
+  return hosts;
+}
+
+/**
+ * A log with vector clocks for ShiViz. Throws if there is no event, because ShiViz refuses such a file.
+ * @param {Pick<StoryLine, 'frame' | 'node' | 'sentence'>[]} story - in order
  * @param {Message[]} messages
  * @param {Pick<Row, 'node' | 'name'>[]} nodes
  */
 export function toShiViz(story, messages, nodes) {
   const nameOf = new Map(nodes.map(({ node, name }) => [node, name]));
+  const hosts = hostsOf(nodes);
   /** The messages that arrived, by the frames in which they did. @type {Map<number | null, Message[]>} */
   const arrivals = new Map();
   for (const message of messages.filter(({ fate }) => fate === 'delivered')) {
     arrivals.set(message.fateFrame, [...(arrivals.get(message.fateFrame) ?? []), message]);
   }
-  /** What each node knew last, and what it knew at its frames. @type {Map<string, Map<string, number>>} */
+  /** The latest clock of each node. @type {Map<string, Map<string, number>>} */
   const clocks = new Map();
-  /** @type {Map<string, Map<string, number>>} */
+  /** The clock of each event, by frame and node. @type {Map<string, Map<string, number>>} */
   const sent = new Map();
   const lines = story.flatMap(({ frame, node, sentence }) => {
     const name = node === null ? undefined : nameOf.get(node);
@@ -32,21 +61,26 @@ export function toShiViz(story, messages, nodes) {
       for (const [other, count] of sent.get(`${sentFrame} ${from}`) ?? [])
         clock.set(other, Math.max(count, clock.get(other) ?? 0));
     }
-    clock.set(name, (clock.get(name) ?? 0) + 1);
+    const host = hosts.get(name) ?? name;
+    clock.set(host, (clock.get(host) ?? 0) + 1);
     clocks.set(name, clock);
     sent.set(`${frame} ${name}`, clock);
-    return [sentence.replace(/\s+/g, ' '), `${name} ${JSON.stringify(Object.fromEntries(clock))}`];
+    return [oneLine(sentence) || `Frame ${frame}`, `${host} ${JSON.stringify(Object.fromEntries(clock))}`];
   });
-  return lines.map((line) => `${line}\n`).join('');
-}
-
-/** Text in which Mermaid sees no sign of its own. @param {string} text */
-function plainly(text) {
-  return text.replace(/[#;]/g, (sign) => `#${sign.charCodeAt(0)};`).replace(/\s+/g, ' ');
+  if (lines.length === 0) throw new Error('There is nothing to save: no node has taken a step up to this frame.');
+  return [...SHIVIZ_HEADER, ...lines, ''].join('\n');
 }
 
 /**
- * A sequence diagram: arrows in the order in which messages arrive or are lost, those under way last.
+ * Writes as entity codes whatever Mermaid would read as syntax, HTML, a comment, a directive or a formula.
+ * @param {string} text
+ */
+function escapeMermaid(text) {
+  return (oneLine(text) || '–').replace(/[#;:<>&%$`"\\]/g, (sign) => `#${sign.charCodeAt(0)};`);
+}
+
+/**
+ * A sequence diagram: arrows in the order in which messages arrive or are lost, those in flight last.
  * @param {StoryLine[]} story - in order
  * @param {Message[]} messages
  * @param {Pick<Row, 'node' | 'name'>[]} nodes
@@ -58,30 +92,30 @@ export function toMermaid(story, messages, nodes) {
     const [one, other] = [idOf.get(from), idOf.get(to)];
     if (!one || !other || (fateFrame !== null && (fateFrame < first || fateFrame > last))) return [];
     const arrow = fate === 'delivered' ? '->>' : fate === 'lost' ? '-x' : '--)';
-    return [{ frame: fateFrame ?? Infinity, line: `${one}${arrow}${other}: ${plainly(kind)}` }];
+    return [{ frame: fateFrame ?? Infinity, line: `${one}${arrow}${other}: ${escapeMermaid(kind)}` }];
   });
-  // What was worth a mark stands over its node, after the message that has led to it.
+  // A marked step becomes a note, after the message that caused it.
   const notes = story
     .filter(({ node, mark }) => node !== null && mark !== '')
-    .map(({ frame, node, sentence }) => ({ frame, line: `Note over n${node}: ${plainly(sentence)}` }));
+    .map(({ frame, node, sentence }) => ({ frame, line: `Note over n${node}: ${escapeMermaid(sentence)}` }));
   const lines = [...arrows, ...notes].sort((one, other) => (one.frame === other.frame ? 0 : one.frame - other.frame));
   return [
     'sequenceDiagram',
-    ...nodes.map(({ node, name }) => `  participant n${node} as ${plainly(name)}`),
+    ...nodes.map(({ node, name }) => `  participant n${node} as ${escapeMermaid(name)}`),
     ...lines.map(({ line }) => `  ${line}`),
     '',
   ].join('\n');
 }
 
 /**
- * An object a moment, with what every node shows then.
- * @param {{frame: number, timeMs: number, sentence: string, rows: Row[]}[]} moments
- * @param {{id: string}[]} columns
+ * One object per moment, with every node's cells.
+ * @param {{frame: number, timeMs: number | null, sentence: string, rows: Row[]}[]} moments
+ * @param {string[]} columns - their keys
  */
 export function toJsonLines(moments, columns) {
   const nodeOf = (/** @type {Row} */ { name, status, cells }) => [
     name,
-    { status, ...Object.fromEntries(cells.map(({ text }, index) => [columns[index]?.id ?? '', text])) },
+    { status, ...Object.fromEntries(cells.map(({ text }, index) => [columns[index] ?? '', text])) },
   ];
   return moments
     .map(({ rows, ...moment }) => `${JSON.stringify({ ...moment, nodes: Object.fromEntries(rows.map(nodeOf)) })}\n`)

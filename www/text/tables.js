@@ -23,10 +23,19 @@ export function cellsOf(setup, frame, columns) {
   };
 }
 
-/** As RFC 4180 has it. @param {string[][]} rows */
+/** A spreadsheet evaluates a cell that starts like this, unless it is a plain number. */
+const FORMULA = /^(?!-\d+(?:\.\d+)?$)\s*[=+\-@＝＋－＠]/;
+
+/**
+ * RFC 4180, with a byte order mark so that Excel reads UTF-8. An apostrophe keeps a formula from being evaluated.
+ * @param {string[][]} rows
+ */
 export function toCsv(rows) {
-  const cell = (/** @type {string} */ text) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
-  return rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('');
+  const cell = (/** @type {string} */ value) => {
+    const text = FORMULA.test(value) ? `'${value}` : value;
+    return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  };
+  return `\uFEFF${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
 }
 
 /** For HTML and XML; the latter has no way to write control characters. @param {string} text */
@@ -61,10 +70,7 @@ export function toEmbed({ table, sentence, title, link, source, scenario, script
   return [
     `<script type="module" src="${escaped(source)}"></script>`,
     `<consensus-lab${attributes.join('')}>`,
-    // A script's text ends with its tag: none stands in it.
-    ...(scenario === ''
-      ? [`  <script type="text/consensus-lab">\n${script.trim().replace(/<\/script/gi, '')}\n  </script>`]
-      : []),
+    ...(scenario === '' ? [`  ${scriptElement(script.trim())}`] : []),
     '  <figure>',
     `    ${table}`,
     `    <figcaption>${escaped(sentence)} <a href="${escaped(link)}">${escaped(title)}, in the lab</a></figcaption>`,
@@ -72,4 +78,14 @@ export function toEmbed({ table, sentence, title, link, source, scenario, script
     '</consensus-lab>',
     '',
   ].join('\n');
+}
+
+/**
+ * The child from which the element reads its script. Nothing can be escaped inside `<script>`, so a text that could
+ * end that element, or keep it from ending, goes into a `<pre>`.
+ * @param {string} script
+ */
+function scriptElement(script) {
+  if (!/<\/script|<!--/i.test(script)) return `<script type="text/consensus-lab">\n${script}\n  </script>`;
+  return `<pre class="lab-script" hidden>${script.replace(/[&<\r\n]/g, (sign) => `&#${sign.charCodeAt(0)};`)}</pre>`;
 }
