@@ -224,6 +224,20 @@ function fileName(element, ending) {
 }
 
 /**
+ * Saves a file that may cover only part of the run, and says so if it does.
+ * @param {Page} page
+ * @param {string} ending
+ * @param {(lab: Lab) => import('./export-run.js').Excerpt} make
+ */
+async function saveExcerpt({ shown, say }, ending, make) {
+  const lab = await shown().ready;
+  const { text, from, to } = make(lab);
+  save(fileName(shown(), ending), new Blob([text], { type: 'text/plain' }));
+  const { frames } = lab.status();
+  if (from > 1 || to < frames) say(`Saved frames ${Math.min(from, to)} to ${to} of ${frames}.`);
+}
+
+/**
  * The button behind which moments are chosen for slides, in the room of the menu.
  * @param {HTMLElement} room
  * @param {Page} page
@@ -279,13 +293,6 @@ export function fillShare(room, page) {
   const text =
     (/** @type {string} */ ending, /** @type {(element: ConsensusLab) => Promise<string>} */ make) => async () =>
       save(fileName(shown(), ending), new Blob([await make(shown())], { type: 'text/plain' }));
-  const excerpt = (/** @type {string} */ ending, /** @type {typeof shiVizOf} */ make) => async () => {
-    const lab = await shown().ready;
-    const { text, from, to } = make(lab);
-    save(fileName(shown(), ending), new Blob([text], { type: 'text/plain' }));
-    const { frames } = lab.status();
-    if (from > 1 || to < frames) say(`Saved frames ${Math.min(from, to)} to ${to} of ${frames}.`);
-  };
   const group = (/** @type {string} */ title, /** @type {HTMLElement[]} */ ...buttons) =>
     h('div', { role: 'group', 'aria-label': title }, h('h2', { text: title }), ...buttons);
   room.replaceChildren(
@@ -331,8 +338,8 @@ export function fillShare(room, page) {
     ),
     group(
       'Save the messages',
-      entry('Log for ShiViz', excerpt('shiviz.log', shiVizOf)),
-      entry('Sequence diagram (Mermaid)', excerpt('mmd', mermaidOf)),
+      entry('Log for ShiViz', () => saveExcerpt(page, 'shiviz.log', shiVizOf)),
+      entry('Sequence diagram (Mermaid)', () => saveExcerpt(page, 'mmd', mermaidOf)),
     ),
   );
 }
