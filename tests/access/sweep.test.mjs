@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { TABS } from '../../www/element/layout.js';
 import { BUDGETS, SMALL } from '../e2e/budgets.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../e2e/harness.mjs';
-import { ask, drawn, press, until, untilHead, view } from '../e2e/lab.mjs';
+import { ask, drawn, press, tool, until, untilHead, view } from '../e2e/lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {(what: string, part?: Parameters<typeof assertAccessible>[1]) => Promise<void>} Look */
@@ -30,7 +30,7 @@ const MENUS = {
   '.more-columns button': '.column-menu:popover-open',
   '.more-tabs': '.view-menu:popover-open',
   '.find-button': '.find:popover-open',
-  '.help-button': '.help-panel:popover-open',
+  '.pauses': '.pause-menu:popover-open',
 };
 
 /** The panels are the same beside each view, and most of the page. */
@@ -71,6 +71,11 @@ async function sweepElement(page, look) {
     await look(menu, { include: { fromShadowDom: ['consensus-lab', menu] } });
     await page.keyboard.press('Escape');
   }
+  await page.focus('consensus-lab >>> .play');
+  await page.keyboard.press('?');
+  await page.waitForSelector('consensus-lab >>> .help-panel', { visible: true });
+  await look('the help', { include: { fromShadowDom: ['consensus-lab', '.help-panel'] } });
+  await page.keyboard.press('Escape');
 }
 
 /** What the lab's page has around the element. @param {Page} page @param {Look} look */
@@ -136,11 +141,13 @@ for (const { name, width, height, isLarge } of BUDGETS) {
     await ask(page, ({ shadowRoot }) => {
       for (const panel of shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
     });
-    await until(
-      page,
-      ({ shadowRoot }) => shadowRoot?.querySelector('.panel-shake form') && shadowRoot.querySelector('.toured button'),
-    );
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.panel-shake form'));
     await sweep(page, async (look) => {
+      for (const name of /** @type {const} */ (['clients', 'rules', 'check', 'faults'])) {
+        await tool(page, name);
+        if (name === 'rules') await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.toured button'));
+        await look(name, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
+      }
       await sweepElement(page, look);
       await sweepPage(page, look);
     });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, focused, pauseLed, press, runOn, settle, textOf, until, view } from './lab.mjs';
+import { ask, choose, drawn, focused, pauseLed, playbackOption, press, runOn, settle, textOf, tool, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -45,14 +45,18 @@ for (const scheme of ['light', 'dark']) {
           tab === 'state' ? 'html' : { exclude: { fromShadowDom: ['consensus-lab', '.panels'] } },
         );
       }
+      for (const name of /** @type {const} */ (['clients', 'rules', 'check'])) {
+        await tool(page, name);
+        await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
+      }
       await page.locator('#edit').click();
       await page.waitForSelector('#code >>> .cm-content');
-      await press(page, '.help-button');
+      await playbackOption(page, '.help-button');
       await assertAccessible(page);
       // A phone has other headings in another order.
       await page.keyboard.press('Escape');
       await page.setViewport({ width: 360, height: 740 });
-      await until(page, (element) => element.shadowRoot?.querySelector('.bar > .story'));
+      await until(page, (element) => element.shadowRoot?.querySelector('.bar > .view-tabs'));
       await assertAccessible(page);
       // Over sockets there is something inside a node. `npm run test:access` has all views at all sizes.
       await page.select('#transport', 'sockets');
@@ -82,7 +86,7 @@ eachBrowser('the cluster is played, walked and acted upon with the keyboard alon
     {},
     at,
   );
-  await until(page, (element) => element.shadowRoot?.querySelector('.place')?.textContent?.includes('(key)'));
+  await until(page, (element) => element.lab?.frame().isKey);
   await page.keyboard.press('Home');
   await until(page, (element) => element.frame === 0);
   await page.keyboard.press('.');
@@ -150,7 +154,7 @@ eachBrowser('what has the focus keeps it while the run goes on, and passes it on
     return [...new Set(lost)];
   });
   assert.deepEqual(lost, []);
-  assert.match(await textOf(page, '.keys-hint'), /^Press \? for shortcuts$/);
+  assert.equal(await textOf(page, '.pause-menu .help-button'), 'Keyboard shortcuts');
 });
 
 eachBrowser('keys outside the element are not its business', async ({ open }) => {
@@ -394,7 +398,7 @@ eachBrowser(
     }
     assert.equal(passed.at(-1), 'bar');
     assert.ok(
-      passed.some((place) => place.startsWith('Rules')),
+      passed.some((place) => place.startsWith('More faults')),
       passed.join(),
     );
     assert.deepEqual(covered, []);

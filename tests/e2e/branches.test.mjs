@@ -52,12 +52,16 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
       rows.some((row) => row.startsWith(kind)),
       `${kind}: ${rows.join('\n')}`,
     );
-  // The chip of a live cluster sets its network, and tells of the branch that is shown.
-  const chip = await textOf(page, '.network-chip :checked');
-  await (await page.$('consensus-lab >>> .network-chip select'))?.select('1ms');
-  await until(page, (element) => element.script.includes('latency=1ms'));
+  // A slider sets the network, and shows the value of the shown branch.
+  const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
+  const before = await latency();
+  await page.focus('consensus-lab >>> .range [name="latency"]');
+  await page.keyboard.press('End');
+  await until(page, (element) => element.script.includes('latency=2s'));
+  await settle(page);
+  assert.equal(await latency(), '2 s');
   await ask(page, (element) => element.show(0));
-  assert.equal(await textOf(page, '.network-chip :checked'), chip);
+  assert.equal(await latency(), before);
 });
 
 eachBrowser('an action that was struck out is gone in a branch of its own', async ({ open }) => {

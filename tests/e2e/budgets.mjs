@@ -2,19 +2,20 @@
 
 /**
  * `above`: so many px lie above the table at most; `player`: so high is the row that plays; `rows`: so many nodes of
- * five are in sight, with the sentence; on a phone so many fields.
+ * five are in sight, with the caption.
  * @typedef {{name: string, width: number, height: number, above: number, player: number, rows: number, isLarge?:
  *   boolean, scrolls?: boolean}} Budget
  */
 /** @type {Budget[]} */
 export const BUDGETS = [
-  { name: '1440 × 900', width: 1440, height: 900, above: 92, player: 72, rows: 5 },
-  { name: '1366 × 650', width: 1366, height: 650, above: 88, player: 64, rows: 5 },
-  { name: '1024 × 768', width: 1024, height: 768, above: 88, player: 64, rows: 5 },
-  // A window of 1400 × 800 at a zoom of 200 %: head and views scroll away.
-  { name: 'a zoom of 200 %', width: 700, height: 400, above: 44, player: 48, rows: 3, scrolls: true },
-  { name: 'a hall, 1280 × 720', width: 1280, height: 720, above: 90, player: 56, rows: 5, isLarge: true },
-  { name: '360 × 740', width: 360, height: 740, above: 156, player: 112, rows: 5 },
+  { name: '1440 × 900', width: 1440, height: 900, above: 132, player: 72, rows: 5 },
+  { name: '1366 × 650', width: 1366, height: 650, above: 112, player: 72, rows: 5 },
+  { name: '1024 × 768', width: 1024, height: 768, above: 112, player: 72, rows: 5 },
+  // A window of 1400 × 800 at a zoom of 200 %: the header and the picture scroll away.
+  { name: 'a zoom of 200 %', width: 700, height: 400, above: 44, player: 72, rows: 3, scrolls: true },
+  { name: 'a hall, 1280 × 720', width: 1280, height: 720, above: 110, player: 100, rows: 5, isLarge: true },
+  // The picture is above the table.
+  { name: '360 × 740', width: 360, height: 740, above: 370, player: 112, rows: 5 },
 ];
 
 /** The window around a small element, which is 640 px wide in it. */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, press, settle, until, view } from './lab.mjs';
+import { ask, explore, openChecker, press, settle, tool, until, view } from './lab.mjs';
 
 /**
  * The lab page with the panel open, and a rule turned off there.
@@ -11,8 +11,7 @@ import { ask, press, settle, until, view } from './lab.mjs';
  */
 async function openPanel(open, rule) {
   const page = await open(PAGE);
-  await page.waitForSelector('#find:not([disabled])');
-  await page.click('#find');
+  await openChecker(page);
   await page.waitForSelector(`#checker-rule option[value="${rule}"]`);
   await page.select('#checker-rule', rule);
   return page;
@@ -81,7 +80,7 @@ eachBrowser('what was found is compared with the same run with the rule on, and 
       document.getElementById('lab')?.shadowRoot?.querySelector('.differences')?.textContent ?? '',
     ),
   );
-  await page.click('#find');
+  await openChecker(page);
   await page.locator('.checker-buttons ::-p-text(Make it a mission)').click();
   await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
   await press(page, '.choose[title="force no_leader at a"]');
@@ -99,11 +98,10 @@ eachBrowser.main('a run in which something happens is found from the moment that
 
 eachBrowser.main('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
   const page = await open(PAGE);
-  await page.waitForSelector('#find:not([disabled])');
+  await explore(page);
+  await tool(page, 'rules');
   const card = await page.evaluateHandle(async () => {
     const root = document.getElementById('lab')?.shadowRoot;
-    const rules = [...(root?.querySelectorAll('details') ?? [])].find((one) => /^Rules/.test(one.textContent ?? ''));
-    if (rules) rules.open = true;
     for (;;) {
       const items = [...(root?.querySelectorAll('.rules li') ?? [])];
       const found = items
@@ -120,7 +118,7 @@ eachBrowser.main('a rule’s card says what breaks without it, and shows it', as
   await card.evaluate((line) => line.querySelector('button')?.click());
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
   await settle(page);
-  await press(page, '.panel-rules > summary');
+  await tool(page, 'rules');
   await press(page, '[data-search^="durable_vote "] .toured button');
   await page.waitForSelector('#lab .guide-head ::-p-text(One vote each · 1 of 4)');
 });

@@ -78,7 +78,7 @@ eachBrowser(
     for (const [place, moments] of written.entries()) {
       for (const [at, moment] of moments.entries()) {
         if (at > 0) {
-          await page.click(`.lab-embed:nth-of-type(${place + 1}) consensus-lab >>> .title`);
+          await page.click(`.lab-embed:nth-of-type(${place + 1}) consensus-lab >>> .clock`);
           const before = await page.$$eval('consensus-lab', (labs, one) => /** @type {any} */ (labs[one]).frame, place);
           await page.keyboard.press('ArrowRight');
           await page.waitForFunction(

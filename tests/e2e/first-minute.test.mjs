@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, press, textOf, textsOf, until, untilHead } from './lab.mjs';
+import { ask, drawn, explore, press, textOf, textsOf, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -126,7 +126,7 @@ for (const [width, height] of [
       });
       await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
       assert.equal(await textOf(page, '.play'), 'Next event');
-      assert.doesNotMatch(await textOf(page, '.lab'), /frame 0 of 0/);
+      assert.doesNotMatch(await textOf(page, '.lab'), /step 0 of 0/);
       await follow(page, 'Watch an election');
       assert.match((await row(page, 'Aïcha')).join(), /leader/);
       assert.ok(await ask(page, (element) => element.paused));
@@ -159,7 +159,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.state .tone-leader'));
     const found = await ask(page, (element) => [element.lab?.frame().rows.length, element.paused]);
     assert.deepEqual(found, [5, true]);
-    assert.doesNotMatch(await textOf(page, '.lab'), /frame 0 of/);
+    assert.doesNotMatch(await textOf(page, '.lab'), /step 0 of/);
   },
   { browsers: ['chromium'] },
 ); // only Chromium can be told so
@@ -186,7 +186,7 @@ for (const size of [
         },
       });
       await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
-      await page.waitForSelector('#share:not([disabled])');
+      await page.waitForSelector('#share-more:not([disabled])');
       await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
       const moved = await page.evaluate(() =>
         /** @type {number[]} */ (/** @type {any} */ (window).shifts).reduce((sum, one) => sum + one, 0),
@@ -204,7 +204,7 @@ eachBrowser('the story is not told of a run that the reader has changed', async 
     await element.seek('100%');
   });
   assert.match((await guide(page)).text, /^This is your own story/);
-  const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.head .outcome')?.textContent);
+  const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
   assert.match(verdict ?? '', /^the script expected something else at frame \d+$/);
 });
 
@@ -247,9 +247,9 @@ eachBrowser(
 
 eachBrowser('a sentence of the history leads to its frame, and a menu opens at its node', async ({ open }) => {
   const page = await open(PAGE, { width: 1440, height: 900 });
-  await untilHead(page);
+  await explore(page);
   await ask(page, (element) => element.seek(20));
-  await press(page, '.over-time td.sentence');
+  await press(page, '.history-row');
   await until(page, (element) => element.frame < 20);
   await press(page, '.cluster-node');
   await until(page, ({ shadowRoot }) => {

@@ -146,10 +146,7 @@ eachBrowser('a protocol that gives no sheet has no such tab, whatever is asked f
       tab.getAttribute('aria-pressed'),
     ]),
   );
-  assert.ok(
-    tabs.every(([title]) => title !== 'inside'),
-    JSON.stringify(tabs),
-  );
+  assert.ok(await page.$('#lab >>> .view-menu [data-view="inside"][hidden]'));
   assert.deepEqual(
     tabs.find(([, pressed]) => pressed === 'true'),
     ['state', 'true'],

@@ -203,6 +203,35 @@ export async function view(page, tab) {
   await press(page, `.view-menu [data-view="${tab}"]`);
 }
 
+/** Leaves tour mode, if a guide is showing. @param {Page} page */
+export async function explore(page) {
+  await untilHead(page);
+  await page.$eval('button#explore', (button) => document.querySelector('#lab > [slot="guide"]') && button.click());
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
+}
+
+/** Selects a tab of the tool panel. @param {Page} page @param {'faults' | 'clients' | 'rules' | 'check'} name */
+export async function tool(page, name) {
+  await press(page, `.tool-tabs [data-tool="${name}"]`);
+  await drawn(page);
+}
+
+/** Presses an entry of the playback menu, and closes the menu. @param {Page} page @param {string} selector */
+export async function playbackOption(page, selector) {
+  await press(page, '.pauses');
+  await press(page, `.pause-menu ${selector}`);
+  await ask(page, ({ shadowRoot }) =>
+    /** @type {HTMLElement | null | undefined} */ (shadowRoot?.querySelector('.pause-menu'))?.hidePopover(),
+  );
+}
+
+/** Opens the model checker from the Check tab. @param {Page} page */
+export async function openChecker(page) {
+  await explore(page);
+  await tool(page, 'check');
+  await page.locator('#find').click();
+}
+
 /** Chooses a scenario in the page's head by its id, '' for the live cluster. @param {Page} page @param {string} id */
 export async function choose(page, id) {
   await untilHead(page);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { BUDGETS, SMALL } from './budgets.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
+import { ask, drawn, explore, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -75,7 +75,7 @@ for (const budget of BUDGETS) {
     await drawn(page);
     if (scrolls)
       await ask(page, (element) =>
-        scrollTo(0, element.shadowRoot?.querySelector('.main')?.getBoundingClientRect().top ?? 0),
+        scrollTo(0, element.shadowRoot?.querySelector('.table-card')?.getBoundingClientRect().top ?? 0),
       );
     for (const look of ['light', 'dark', 'wide font']) {
       if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
@@ -114,12 +114,12 @@ eachBrowser('a small element has its room too', async ({ open }) => {
       const box = (/** @type {string} */ selector) =>
         root.querySelector(selector)?.getBoundingClientRect() ?? new DOMRect();
       return {
-        above: Math.round(box('.state thead').top - element.getBoundingClientRect().top),
+        above: Math.round(Math.min(box('.state thead').top, box('.main').top) - element.getBoundingClientRect().top),
         player: Math.round(box('.bar').height),
       };
     });
-    assert.ok(found.above <= 36, `${look}: ${found.above} px above the table`);
-    assert.ok(found.player <= 48, `${look}: the player is ${found.player} px high`);
+    assert.ok(found.above <= 36, `${look}: ${found.above} px above the content`);
+    assert.ok(found.player <= 64, `${look}: the player is ${found.player} px high`);
   }
 });
 
@@ -147,14 +147,23 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
     assert.equal(await isInside('#more-tools'), 'inside', `the settings at ${width} px`);
     await page.keyboard.press('Escape');
     for (const [opener, menu] of [
-      ['.help-button', '.help-panel'],
       ['.state .node-name', '.menu'],
       ['.pauses', '.pause-menu'],
-      ['.find-button', '.find'],
+      ['.more-tabs', '.view-menu'],
     ]) {
       await press(page, opener ?? '');
       await page.waitForSelector(`#lab >>> ${menu}`, { visible: true });
       assert.equal(await isInside(menu ?? ''), 'inside', `${menu} at ${width} px`);
+      await page.keyboard.press('Escape');
+    }
+    for (const [key, menu] of /** @type {const} */ ([
+      ['?', '.help-panel'],
+      ['/', '.find'],
+    ])) {
+      await page.focus('#lab >>> .play');
+      await page.keyboard.press(key);
+      await page.waitForSelector(`#lab >>> ${menu}`, { visible: true });
+      assert.equal(await isInside(menu), 'inside', `${menu} at ${width} px`);
       await page.keyboard.press('Escape');
     }
     // In a narrow window its button lies in the sheet.
@@ -259,7 +268,7 @@ eachBrowser('on the lab’s own page keys work at once, and a branch can be dele
   await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
-  await untilHead(page);
+  await explore(page);
   await ask(page, async (element) => {
     await element.lab?.finish();
     await element.seek(20);
@@ -268,7 +277,7 @@ eachBrowser('on the lab’s own page keys work at once, and a branch can be dele
   });
   const lanes = () => ask(page, (element) => element.shadowRoot?.querySelectorAll('.lane').length);
   assert.equal(await lanes(), 2);
-  await press(page, '.lane-actions [aria-label^="delete"]');
+  await press(page, '.lane-actions [aria-label^="Delete"]');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility() === false);
   await press(page, '.notice .link');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility());
@@ -311,17 +320,18 @@ eachBrowser('a phone turns the table and follows who acts; a wide screen lists t
   assert.ok(spare >= 0 && spare <= 45, `a column beside the sentences has ${spare} px to spare`);
 });
 
-eachBrowser('on a phone the name of a view gives way to what is broken', async ({ open }) => {
+eachBrowser('on a phone the name of the shown view covers no button of the player', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`, { width: 320, height: 640 });
   await ask(page, async (element) => {
     await element.seek('100%');
     element.view = 'relations';
   });
   await until(page, ({ shadowRoot }) => {
-    const [shown, more, broken] = ['[data-tab="relations"][aria-pressed="true"]', '.more-tabs', '.head .broken'].map(
-      (part) => shadowRoot?.querySelector(part)?.getBoundingClientRect(),
+    const [walks, options, views] = ['.walks', '.pauses', '.more-tabs[aria-label="View: Who sees whom"]'].map((part) =>
+      shadowRoot?.querySelector(part)?.getBoundingClientRect(),
     );
-    return shown && more && broken && shown.right <= more.left && more.right <= broken.left;
+    const isBeside = walks && options && views && walks.right <= options.left && options.right <= views.left;
+    return isBeside && views.right <= innerWidth;
   });
 });
 

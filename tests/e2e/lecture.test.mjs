@@ -41,7 +41,7 @@ eachBrowser('an element leads through a tour and on to the next, on a phone too'
   await assertAccessible(page, 'consensus-lab');
   const isApart = await ask(page, ({ shadowRoot }) => {
     const [walks, tabs] = ['.walks', '.tabs'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect());
-    return walks && tabs && walks.bottom <= tabs.top + 1;
+    return walks && tabs && walks.right <= tabs.left + 1;
   });
   assert.ok(isApart, 'the views cover no button of the player');
   await press(page, GO);
@@ -68,10 +68,10 @@ eachBrowser('chosen frames are walked like slides, and all are printed', async (
   await drawn(page);
   assert.match((await textsOf(page, '.state thead th')).join().replace(',Timers', ''), /^Node,Term[^,]*,Role$/);
   await ask(page, (element) => element.removeAttribute('columns'));
-  assert.equal(await textOf(page, '.clock'), '1 of 3 · 0.00 s');
+  assert.deepEqual(await textsOf(page, '.place > *'), ['0.00 s', 'slide 1 of 3']);
   await press(page, '.play');
   await until(page, (element) => element.frame > 5 && element.hasAttribute('paused'));
-  assert.match(await textOf(page, '.state caption'), /^frame 13 .*\(frame 5\)$/);
+  assert.match(await textOf(page, '.state caption'), /^step 13 .*\(frame 5\)$/);
   await page.keyboard.press('PageDown');
   await until(page, (element) => element.frame !== 13);
   assert.equal(await ask(page, (element) => element.frame), 39);

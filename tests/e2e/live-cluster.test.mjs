@@ -88,7 +88,7 @@ eachBrowser(
     await press(page, '.panel-faults summary');
     await until(page, (element) => element.shadowRoot?.querySelector('.fault-forms form'));
     await assertAccessible(page);
-    await press(page, '[aria-label="Clock: send"]');
+    await press(page, '[aria-label="Clock: apply"]');
     await until(page, (element) => element.shadowRoot?.querySelector('.standing-faults code'));
     const line = await textOf(page, '.standing-faults code');
     assert.match(line ?? '', /^clock \S+ 150%$/);

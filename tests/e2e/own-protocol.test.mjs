@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, settle, textsOf, until, untilHead, untilLed, write } from './lab.mjs';
+import { ask, openChecker, settle, textsOf, until, untilHead, untilLed, write } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -89,7 +89,7 @@ eachBrowser.main('the lab page finds and plays a counterexample of a custom core
   const page = await open(`${PAGE}?core=${CORE}`);
   await untilHead(page);
   assert.deepEqual(await ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.engine]), ['election', 'workers']);
-  await page.click('#find');
+  await openChecker(page);
   await page.waitForSelector('#checker-rule option[value="vote_once"]');
   await page.click('#checker .main-button');
   await page.waitForSelector('.checker-result li');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, pauseLed, playAtTop, press, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, pauseLed, playAtTop, playbackOption, press, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
 
 eachBrowser('a hidden tab pauses', async ({ open }) => {
   const page = await open();
@@ -49,7 +49,8 @@ eachBrowser('heading, table, sentence, cursor and clock are of one moment at eve
             when: words('.story .when'),
             clock: words('.place .clock'),
             where: words('.place .where'),
-            cursor: Number(slider.value),
+            cursor: Number(slider.value) / Number(slider.max),
+            played: /** @type {HTMLElement} */ (root.querySelector('.track:not(.future)')).style.clipPath,
             said: slider.getAttribute('aria-valuetext') ?? '',
             sentence: words('.story .sentence'),
           });
@@ -61,18 +62,18 @@ eachBrowser('heading, table, sentence, cursor and clock are of one moment at eve
       speed,
     );
     assert.ok(frames > 3, `at ${speed} only ${frames} pictures were seen`);
-    for (const { ids, caption, when, clock, where, cursor, said, sentence } of looks) {
+    for (const { ids, caption, when, clock, where, cursor, played, said, sentence } of looks) {
       const all = JSON.stringify({ speed, ids, caption, when, clock, where, cursor, said });
       assert.equal(new Set(ids).size, 1, all);
       const [, frame = 0, since = 0, told = 0] = (ids[0] ?? '').split('.').map(Number);
       assert.ok(since < told && told <= frame, all);
       assert.ok(caption.startsWith(`${where} · ${clock} · `), all);
-      assert.ok(where.replaceAll(',', '').startsWith(`frame ${frame} of`), all);
+      assert.ok(where.replaceAll(',', '').startsWith(`step ${frame} of`), all);
       assert.ok(said.startsWith(`${where}, ${clock}: `) && said.endsWith(sentence), all);
       // The table says since when it marks in the words in which the story says of when it tells.
       assert.equal(/ since (.*)$/.exec(caption)?.[1], /^since (.*)$/.exec(when)?.[1], all);
-      const seconds = /^(?:(\d+) min )?([\d.]+) s$/.exec(clock);
-      assert.ok(Math.abs(cursor / 1000 - Number(seconds?.[1] ?? 0) * 60 - Number(seconds?.[2])) < 0.11, all);
+      const unplayed = Number(/([\d.]+)%/.exec(played)?.[1] ?? 0) / 100;
+      assert.ok(Math.abs(cursor + unplayed - 1) < 0.001, all);
     }
   }
 });
@@ -89,7 +90,7 @@ eachBrowser('who steps through key frames reads in both places from when on the 
       await textOf(page, '.story .when'),
       await textOf(page, '.story .smaller'),
     ];
-    const [, frame] = /^frame ([\d,]+) of/.exec(caption) ?? [];
+    const [, frame] = /^step ([\d,]+) of/.exec(caption) ?? [];
     assert.ok(frame && when.endsWith(`(frame ${frame.replaceAll(',', '')})`), `${caption} | ${when}`);
     const since = / since (.*)$/.exec(caption)?.[1];
     if (since === undefined) continue;
@@ -116,7 +117,7 @@ eachBrowser('End leads to the end of time, also where nothing happens at last', 
   assert.equal(await clock(), end);
   await ask(page, (element) => element.seek(0));
   assert.equal(await clock(), '0.00 s');
-  await press(page, '.walk[aria-label="last frame"]');
+  await playbackOption(page, '.finish');
   await until(page, (element) => element.shadowRoot?.querySelector('.place .clock')?.textContent === '20.00 s');
 });
 
@@ -128,13 +129,13 @@ eachBrowser('a fast drag hides the timers, and they are right where it rests', a
   const dragged = await ask(page, async (element) => {
     const part = (/** @type {string} */ selector) => /** @type {any} */ (element.shadowRoot?.querySelector(selector));
     const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
-    Object.assign(part('.rail input'), { value: 1700 }).dispatchEvent(new Event('input'));
+    Object.assign(part('.rail input'), { value: 300 }).dispatchEvent(new Event('input'));
     await drawn;
     const { visibility } = getComputedStyle(part('.state .timers'));
     return { visibility, caption: part('.state caption').textContent, frame: element.frame };
   });
   assert.equal(dragged.visibility, 'hidden');
-  assert.match(dragged.caption, new RegExp(`^frame ${dragged.frame} `));
+  assert.match(dragged.caption, new RegExp(`^step ${dragged.frame} `));
   await until(page, ({ shadowRoot }) =>
     shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true }),
   );

@@ -82,7 +82,7 @@ eachBrowser(
     );
     assert.match(await ask(page, (element) => element.script), /^transport +sockets$/m);
     assert.equal(
-      await page.$eval('#lab', (element) => element.shadowRoot?.querySelector('.protocol')?.textContent),
+      await page.$eval('#protocol-name', (name) => name.textContent),
       'Raft over sockets',
     );
     const url = await ask(page, (element) => element.toURL());

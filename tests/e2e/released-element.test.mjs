@@ -97,7 +97,7 @@ function openEvent(page) {
       event.preventDefault();
       keys = Object.keys(event.detail);
     });
-    for (const panel of element.shadowRoot.querySelectorAll('details')) panel.open = true;
+    element.shadowRoot.querySelector('.tool-tabs [data-tool=rules]').click();
     const button = () => element.shadowRoot.querySelector('.harm:not([hidden]) button:not([hidden])');
     await when(button);
     button().click();

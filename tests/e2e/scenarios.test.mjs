@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, pauseLed, press, runOn, settle, textOf, textsOf, until, write } from './lab.mjs';
+import { ask, choose, pauseLed, playbackOption, press, runOn, settle, textOf, textsOf, tool, until, write } from './lab.mjs';
 
 eachBrowser('a script with a mistake is answered with line and column, and the run stays', async ({ open }) => {
   const page = await open();
@@ -40,10 +40,10 @@ eachBrowser.main('a scenario that breaks is marked where it breaks, and one pres
     first,
     'heading and key lead to the same frame',
   );
-  await press(page, '.panel-checks summary');
+  await tool(page, 'check');
   await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
   assert.ok(
-    (await textsOf(page, '.checks .broken .link')).includes(`go to frame ${first}`),
+    (await textsOf(page, '.checks .broken .link')).includes(`Go to step ${first}`),
     'and so does the list of what was expected',
   );
   assert.match(await textOf(page, '.try'), /^Turn on “.*” and replay$/);
@@ -110,7 +110,9 @@ eachBrowser(
     const second = await look();
     await page.keyboard.press('Enter');
     await until(page, (element) => element.lab?.setup.endMs);
-    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', second.active]);
+    await page.waitForFunction(() => !/^[✗✓]/.test(document.querySelector('input#scenario')?.value ?? ''));
+    assert.equal((await look()).isOpen, 'false');
+    assert.ok(second.active.endsWith((await look()).value), second.active);
     assert.equal(await page.evaluate(() => document.activeElement?.id), 'scenario');
     // What the rules of a protocol say is known once it was shown.
     await choose(page, 'raft/a-s13-late-node-refused');
@@ -136,7 +138,7 @@ eachBrowser(
     assert.match(await textOf(page, '.about .description'), /2 and 3 are with two of three nodes/);
     assert.match(
       await textOf(page, '.about .claim'),
-      /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end More$/,
+      /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end$/,
     );
     assert.equal(
       await page.evaluate(() =>
@@ -145,21 +147,22 @@ eachBrowser(
       true,
       'what is long is folded',
     );
+    await press(page, '.about .unfold');
     await press(page, '.about .finish-now');
     await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome'));
-    assert.match(await textOf(page, '.about .measured'), /^Result: fails at frame \d+, as intended$/);
+    assert.match(await textOf(page, '.about .measured'), /^Result: fails$/);
     assert.equal(await textOf(page, '.place .clock'), '20.00 s');
     await press(page, '.try');
     await until(page, (element) => element.branch === 1 && !element.paused);
     await settle(page);
-    await press(page, '.player .finish');
+    await playbackOption(page, '.finish');
     await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
     assert.deepEqual(
       (await textsOf(page, '.about .outcome')).map((words) => words.replace('Result: ', '').split(' ')[0]),
-      ['broken', 'holds'],
+      ['fails', 'passes'],
     );
     // Compared with the run without the rule, what counts is what the nodes do.
-    await press(page, '.lane-actions .link');
+    await press(page, '.lane-actions [aria-label^="Compare"]');
     await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
     assert.match(
       await textOf(page, '.compare p'),
@@ -265,7 +268,7 @@ eachBrowser('a scenario without a seed runs the same for every reader, and other
     }
     assert.match(
       await page.$eval('#seed', (element) => /** @type {HTMLElement} */ (element).title),
-      /same for whoever opens/,
+      /same for everyone/,
     );
     await page.locator('#set-up').click();
     await page.locator('#reroll').click();
@@ -284,7 +287,7 @@ eachBrowser(
     await choose(page, 'raft/b-15b-committed-and-lost');
     await until(page, (element) => element.lab?.setup.endMs);
     await ask(page, (element) => element.pause());
-    await press(page, '.panel-rules summary');
+    await tool(page, 'rules');
     await until(page, (element) => element.shadowRoot?.querySelector('.rules li'));
     const seen = (/** @type {string} */ selector) =>
       ask(
@@ -312,7 +315,7 @@ eachBrowser(
     await choose(page, 'watercraft/w-03-crossed-dials');
     await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
     await ask(page, (element) => element.pause());
-    await press(page, '.panel-rules summary');
+    await tool(page, 'rules');
     await until(page, (element) => element.shadowRoot?.querySelector('.unusual li'));
     const before = await seen('.unusual li');
     assert.equal(before.length, 2);

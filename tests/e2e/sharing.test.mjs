@@ -52,10 +52,10 @@ eachBrowser(
       }));
     const here = await picture();
     assert.match(here.outcome ?? '', /broken|holds/);
-    assert.equal(await page.$eval('#share', (button) => button.textContent), 'Copy link to this branch');
+    await page.locator('#share-more').click();
     await page.locator('#share').click();
     await page.waitForFunction(() =>
-      /^(Copied|Not copied).* carries the shown branch only: the other branch stays here/.test(
+      /^(Copied|Not copied).* contains only the shown branch/.test(
         document.querySelector('#said')?.textContent ?? '',
       ),
     );
@@ -71,7 +71,7 @@ eachBrowser(
     });
     assert.deepEqual(await head.jsonValue(), [
       '3',
-      await ask(page, (element) => `✗ w-03 · ${element.lab?.setup.title}`),
+      await ask(page, (element) => element.lab?.setup.title),
     ]);
   },
 );

@@ -4,13 +4,13 @@
 import assert from 'node:assert/strict';
 import { readLink } from '../../www/run/link.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, press, settle, textOf, textsOf, until, untilHead, view } from './lab.mjs';
+import { ask, choose, drawn, explore, press, settle, textOf, textsOf, tool, until, untilHead, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /** Opens a scenario, played to its end and shown at a frame. @param {Page} page @param {number} frame */
 async function standAt(page, frame) {
-  await untilHead(page);
+  await explore(page);
   await ask(
     page,
     async (element, at) => {
@@ -221,12 +221,12 @@ eachBrowser('beside the picture messages are followed; over time they are shown 
   const page = await open(`${PAGE}#raft/story-first-minute`);
   const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
   await standAt(page, 6);
-  assert.equal(await speed(), 'follow');
+  assert.equal(await speed(), 'follow messages');
   assert.equal(await textOf(page, '.cluster-flights'), '4 × RequestVote');
   await view(page, 'over-time');
   assert.equal(await speed(), '1×');
   await page.keyboard.press('s');
-  assert.equal(await speed(), 'follow');
+  assert.equal(await speed(), 'follow messages');
   // Over time folds what is quiet, marks what is on disk, and shows what is ticked.
   const seen = (/** @type {string} */ part) =>
     ask(
@@ -274,16 +274,17 @@ eachBrowser('a crowd starts all at once, and runs in the page', async ({ open })
 eachBrowser('the next card of a ladder replays the same inputs', async ({ open }) => {
   const page = await open(`${PAGE}#raft/a-s12-late-node-wins`);
   await standAt(page, 20);
-  assert.equal(await textOf(page, '.ladder-next'), 'Next card: “No vote for a candidate with a shorter log”');
+  await tool(page, 'rules');
+  assert.equal(await textOf(page, '.ladder-next'), 'Next rule set: “No vote for a candidate with a shorter log”');
   await press(page, '.ladder-next');
   await until(
     page,
     (element) => element.branch === 1 && /First difference/.test(element.shadowRoot?.textContent ?? ''),
   );
   const cards = await ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.card') ?? [])].map((card) => card.textContent),
+    [...(element.shadowRoot?.querySelectorAll('.rung') ?? [])].map((card) => card.textContent),
   );
-  assert.deepEqual(cards.slice(4, 6), ['A5, broken', 'A6, holds']);
+  assert.deepEqual(cards.slice(4, 6), ['A5, fails', 'A6, passes']);
 });
 
 eachBrowser('each direction of a link has a latency and a loss of its own', async ({ open }) => {
@@ -327,7 +328,7 @@ eachBrowser('a snippet shows the same cells before and after scripts', async ({ 
   };
   await page.waitForSelector('.embed consensus-lab[frame="13"]');
   const [frame = '', sentence = ''] = await page.$eval('.embed [name="frame"] :nth-child(2)', ({ textContent }) =>
-    (/^Frame (\d+): (.*)/.exec(textContent ?? '') ?? []).slice(1),
+    (/^Step (\d+): (.*)/.exec(textContent ?? '') ?? []).slice(1),
   );
   await page.select('.embed [name="frame"]', frame);
   await page.waitForSelector(`.embed consensus-lab[frame="${frame}"]`);
@@ -400,19 +401,19 @@ eachBrowser('a cluster is shaken until it breaks, and few faults are found that 
       words,
     );
   };
-  await go('Find a seed that breaks it');
+  await go('Find a failing seed');
   await until(page, (element) =>
-    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('Broke after'),
+    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('Violated after'),
   );
   assert.equal(await ask(page, (element) => element.branch), 1, 'the run as it was stands beside it');
-  await go('Shrink it');
+  await go('Minimise');
   await until(page, (element) =>
     element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.endsWith('Each is needed.'),
   );
   await assertAccessible(page);
-  await go('Open the short run');
+  await go('Open the minimal run');
   await page.waitForFunction(() =>
-    /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.title.includes('broken by'),
+    /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.title.includes('violated by'),
   );
   await settle(page);
   await ask(page, (element) => element.lab?.finish());

@@ -87,7 +87,7 @@ eachBrowser(
     restore();
     await choose(page, 'Try again');
     const position = await ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.bar')).position);
-    assert.equal(position, 'sticky');
+    assert.equal(position, 'relative');
   },
   { allowed: [/404/] },
 );

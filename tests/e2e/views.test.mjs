@@ -250,7 +250,7 @@ eachBrowser('the logs tell every step of each node in order, and lead to its fra
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
   const { usual, seldom, unitMs } = await playAtTop(page);
   assert.ok(usual < 20 && seldom < 60, `answers took ${usual} times ${unitMs} ms, and some ${seldom} times`);
-  assert.equal(await textOf(page, '.tab[aria-pressed="true"]'), 'Logs', 'another speed is no other view');
+  assert.equal(await textOf(page, '.more-tabs'), 'Event log', 'another speed is no other view');
   await until(
     page,
     (element) =>

@@ -152,7 +152,7 @@ eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leav
   assert.equal(handbook.status, 0, handbook.words);
   const page = await open('/pkg/mdbook/handbook/first-minute.html');
   await assertLive(page);
-  await page.click('consensus-lab >>> .title');
+  await page.click('consensus-lab >>> .clock');
   await page.keyboard.press('ArrowRight');
   await until(page, (element) => element.frame > 1);
   assert.match(page.url(), /first-minute/);

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { serveFiles } from '../../pkg/bin/file-server.js';
 import { ROOT } from '../../xtask/shell.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
-import { ask, until, untilHead, write } from '../e2e/lab.mjs';
+import { ask, openChecker, until, untilHead, write } from '../e2e/lab.mjs';
 import { MANIFEST, NPX, SCRIPT, start, succeed, withoutRust, writeFiles } from './projects.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -111,7 +111,7 @@ async function assertWholePage(page) {
   });
   assert.deepEqual(fonts, ['loaded', 'loaded', 'loaded']);
 
-  await page.locator('#find').click();
+  await openChecker(page);
   await page.waitForSelector('#checker-rule option[value="vote_once"]');
   await page.select('#checker-rule', 'vote_once');
   await page.locator('#checker .main-button').click();

@@ -69,7 +69,8 @@ function drawTimeline(scene, stops) {
   const storyMs = lab.setup.endMs ?? STORY_MIN_MS;
   const spanMs = isTimeless(scene) ? 0 : spanOf(storyMs, Math.max(nowMs, ...status.branches.map((one) => one.endMs)));
   const frames = spanMs === 0 ? Math.max(...status.branches.map((one) => one.frames)) : status.frames;
-  const axis = axisOf({ marks, keys: status.keys, frames, storyMs, spanMs });
+  const isComplete = lab.setup.endMs === null ? spanMs > storyMs : !model.isToRun;
+  const axis = axisOf({ marks, keys: status.keys, frames, storyMs, spanMs, isComplete });
   const erasOf = erasOfLabs.get(lab) ?? createEras(lab, termColumn(lab.setup));
   erasOfLabs.set(lab, erasOf);
   const place = (/** @type {import('../run/axis.js').Moment} */ { frame, timeMs }) =>
@@ -77,7 +78,7 @@ function drawTimeline(scene, stops) {
   renderTimeline(
     layout.timeline,
     {
-      scale: `${status.branch}.${marks.length}.${spanMs}.${spanMs === 0 ? frames : axis.length}`,
+      scale: `${status.branch}.${marks.length}.${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}`,
       place,
       momentAt: (at) => momentAt(axis, at),
       now: { frame: status.frame, timeMs: nowMs },

@@ -131,6 +131,8 @@ function viewing({ lab, alone, shown, layout }) {
       layout.viewMenu.hidePopover();
       shown.tab = tab;
     },
+    // Every command is followed by a draw.
+    redraw: () => {},
     tool: ({ tool }) => {
       if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
       shown.tool = tool;

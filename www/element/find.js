@@ -19,10 +19,10 @@ const PATIENCES_MS = { '60 s': 60_000, '10 min': 600_000, '1 h': 3_600_000 };
 const RUN = 'Run until it happens';
 /** What can be looked for, to begin with. */
 const EXAMPLES = [
-  ['somebody leads', 'role some is leader'],
-  ['something is committed', 'mark commit'],
-  ['something breaks', 'mark failure'],
-  ['a message is lost', 'is lost'],
+  ['a new leader', 'role some is leader'],
+  ['a commit', 'mark commit'],
+  ['a failure', 'mark failure'],
+  ['a lost message', 'is lost'],
   ['a crash', 'crashes'],
 ];
 

@@ -1,6 +1,6 @@
 /**
- * Feeds the history card with a window of key moments around the shown frame. Moments are fetched once and cached,
- * and not at all during a fast drag, so the history costs dragging nothing.
+ * Feeds the history card with a window of key moments around the shown frame. Moments are cached, and after a jump
+ * they are fetched only once the run rests, so the history does not slow down dragging.
  */
 
 import { hasHistory, isTimeless, lookOf, termColumn } from './scene.js';
@@ -17,10 +17,16 @@ const WINDOW = 32;
 const MARGIN = 6;
 /** Lanes for more nodes would leave no space for the text. */
 const LANES_MAX = 12;
-/** While the run plays, the window moves at most this often. */
-const PLAYING_EVERY_MS = 200;
+/** This many missing moments are always fetched at once. */
+const FETCH_FREELY = 3;
+/** More are fetched when the frame has rested this long, or at this interval while the run plays. */
+const REST_MS = 150;
 
-/** @type {WeakMap<object, {branch: number, from: number, fetchedAt: number, entries: Map<number, Entry>}>} */
+/**
+ * `movedAt`: when the shown frame last changed.
+ * @type {WeakMap<object, {branch: number, from: number, entries: Map<number, Entry>, frame: number, movedAt: number,
+ *   fetchedAt: number, timer: number}>}
+ */
 const caches = new WeakMap();
 
 /** @param {Scene} scene */
@@ -29,22 +35,30 @@ export function drawHistory(scene) {
   const { status, marks, frame } = model;
   show(layout.history, hasHistory(shown));
   if (layout.history.hidden || shown.isSkimmed) return;
-  const known = caches.get(layout);
-  const cache =
-    known?.branch === status.branch ? known : { branch: status.branch, from: 0, fetchedAt: 0, entries: new Map() };
+  const now = performance.now();
+  const start = { branch: -1, from: 0, entries: new Map(), frame: -1, movedAt: 0, fetchedAt: 0, timer: 0 };
+  const cache = caches.get(layout) ?? start;
+  caches.set(layout, cache);
+  clearTimeout(cache.timer);
+  if (cache.frame !== status.frame) Object.assign(cache, { frame: status.frame, movedAt: now });
+  if (cache.branch !== status.branch) Object.assign(cache, { branch: status.branch, entries: new Map() });
   const from = windowStart(cache.from, keysUpTo(model, status.frame) - 1, status.keys);
   const frames = marks.slice(from, Math.min(status.keys, from + WINDOW)).map((mark) => mark.frame);
   const isMissing = (/** @type {number} */ at) => !cache.entries.has(at);
   const [first, last] = [frames.findIndex(isMissing), frames.findLastIndex(isMissing)];
   if (first >= 0) {
-    if (model.isPlaying && last - first > 2 && performance.now() - cache.fetchedAt < PLAYING_EVERY_MS) return;
+    const isTooSoon = now - (model.isPlaying ? cache.fetchedAt : cache.movedAt) < REST_MS;
+    if (isTooSoon && last - first >= FETCH_FREELY && cache.entries.size > 0) {
+      cache.timer = window.setTimeout(() => send({ do: 'redraw' }), REST_MS);
+      return;
+    }
     for (const moment of lab.overTime(from + first, last - first + 1))
       cache.entries.set(moment.frame, entryOf(scene, moment));
     cache.fetchedAt = performance.now();
   }
   /** @type {Entry[]} */
   const entries = frames.flatMap((at) => cache.entries.get(at) ?? []);
-  caches.set(layout, { ...cache, from, entries: new Map(entries.map((entry) => [entry.frame, entry])) });
+  Object.assign(cache, { from, entries: new Map(entries.map((entry) => [entry.frame, entry])) });
   renderHistory(
     layout.history,
     {

@@ -40,7 +40,7 @@ export const PANELS = /** @type {const} */ ([
   { id: 'params', tool: 'rules', title: 'Parameters', isFold: true },
   { id: 'rules', tool: 'rules', title: 'Rules' },
   { id: 'checks', tool: 'check', title: 'Assertions' },
-  { id: 'choices', tool: 'check', title: 'Next events' },
+  { id: 'choices', tool: 'check', title: 'What can happen next' },
 ]);
 
 /** @typedef {keyof typeof TOOLS} Tool */

@@ -1,6 +1,6 @@
 /**
- * The panel that shakes a run: how much is to happen comes in, a storm comes over the run, and what it broke goes out,
- * with as few faults as it takes.
+ * The Random faults panel: injects faults from a seed, searches for a seed that violates an invariant, and minimises the
+ * faults that do.
  */
 
 import { titleOf } from './scene.js';
@@ -61,15 +61,15 @@ export function fillShake(needs) {
   let way = new AbortController();
   let isBusy = false;
   const press = (/** @type {string} */ text, /** @type {() => unknown} */ go) => {
-    const button = h('button', { type: 'button', class: 'quiet', text });
+    const button = h('button', { type: 'button', class: 'button', text });
     button.addEventListener('click', () => void go());
     return button;
   };
   const stop = press('Stop', () => way.abort());
   const next = press('Next seed', () => work(shakeNext));
-  const find = press('Find a seed that breaks it', () => work(seek));
-  const shorten = press('Shrink it', () => work(shrinkIt));
-  const open = press('Open the short run', () => {
+  const find = press('Find a failing seed', () => work(seek));
+  const shorten = press('Minimise', () => work(shrinkIt));
+  const open = press('Open the minimal run', () => {
     if (panel.short) needs.send({ do: 'open', scenario: null, script: panel.short });
   });
   const buttons = [...form.querySelectorAll('button'), next, find, shorten, open];
@@ -105,7 +105,7 @@ export function fillShake(needs) {
     void work(shake);
   });
   for (const hidden of [stop, shorten, open]) show(hidden, false);
-  const help = 'Faults at random from this moment on, then all is mended. Does the cluster bear it?';
+  const help = 'Injects random faults from this moment on, then heals them and checks the invariants.';
   const row = h('div', { class: 'request' }, next, find, shorten, open, stop);
   body.replaceChildren(h('p', { class: 'help', text: help }), form, row, progress, words);
 }
@@ -125,7 +125,7 @@ function formOf() {
     { class: 'request' },
     ...[h('label', {}, 'Seed ', seed), h('label', {}, 'crashes ', crashes), h('label', {}, 'cuts ', cuts)],
     ...[h('label', {}, 'lost messages ', losses), h('label', {}, 'for ', seconds, ' s')],
-    h('button', { type: 'submit', class: 'quiet', text: 'Shake' }),
+    h('button', { type: 'submit', class: 'button', text: 'Inject faults' }),
   );
   const storm = () => ({
     seed: Number(seed.value),
@@ -155,7 +155,7 @@ function startOf({ lab, playback }, panel) {
       : { branch, frame, timeMs: Math.floor(playback.position()) };
   Object.assign(panel, { last: null, short: null });
   if (start.branch === branch && brokenAt(lab, start.frame).length > 0)
-    throw new Error('Something is broken here already. Go to a moment before that.');
+    throw new Error('An invariant is already violated here. Go back to an earlier step.');
   return start;
 }
 
@@ -216,8 +216,8 @@ async function seek(needs, panel, signal) {
   if (seed !== null) {
     panel.seed.value = String(seed);
     await shakeAt(needs, panel, start, signal);
-  } else if (isAnyway) panel.say('This run breaks without a storm, too.');
-  else panel.say(signal.aborted ? 'Stopped.' : `${count(SEEDS, 'seed')} from ${storm.seed} on: nothing broke.`);
+  } else if (isAnyway) panel.say('This run also fails without random faults.');
+  else panel.say(signal.aborted ? 'Stopped.' : `${count(SEEDS, 'seed')} tried from ${storm.seed} on: no violation.`);
 }
 
 /**
@@ -240,9 +240,9 @@ async function shrinkIt({ lab, alone }, panel, signal) {
   const all = pieces.faults.length;
   const tell = (/** @type {number} */ left) => panel.tell(`${left} of ${count(all, 'fault')} left …`);
   const short = await shrinkStorm(await opener(lab.setup), pieces, signal, tell);
-  if (!short) return panel.say('By themselves these faults do not break it.');
-  if (short.faults.length === 0) return panel.say('It breaks without these faults, too.');
-  const title = `${titleOf(lab, pieces.property)}, broken by ${count(short.faults.length, 'fault')}`;
+  if (!short) return panel.say('These faults alone do not reproduce the violation.');
+  if (short.faults.length === 0) return panel.say('The run also fails without these faults.');
+  const title = `${titleOf(lab, pieces.property)}, violated by ${count(short.faults.length, 'fault')}`;
   panel.short = scriptOf(short, title);
   panel.say(
     `${count(short.faults.length, 'fault')} of ${all}. ${signal.aborted ? 'Fewer may do.' : 'Each is needed.'}`,
@@ -263,7 +263,7 @@ async function opener({ core }) {
  */
 export function wordsOf({ failure, open, faults, elections, passedMs, isStopped }, title) {
   const came = `${count(faults, 'fault')}, ${count(elections, 'change of leader', 'changes of leader')}`;
-  if (failure) return `Broke after ${clock(passedMs)}: ${title(failure.property)} (${came}).`;
-  const rest = open.length > 0 ? ` Not settled yet: ${list(open.map(title))}.` : '';
-  return `${isStopped ? 'Stopped; held' : 'Held'} for ${clock(passedMs)}: ${came}.${rest}`;
+  if (failure) return `Violated after ${clock(passedMs)}: ${title(failure.property)} (${came}).`;
+  const rest = open.length > 0 ? ` Not converged yet: ${list(open.map(title))}.` : '';
+  return `${isStopped ? 'Stopped; no violation' : 'No violation'} for ${clock(passedMs)}: ${came}.${rest}`;
 }

@@ -1,6 +1,5 @@
 /**
- * Branches in the browser's history: the shown run goes to another branch, and an entry goes out, so that Back leads
- * to the branch before, at the frame at which it was left.
+ * Adds a history entry for each change of branch, so that Back returns to the previous branch where it was left.
  */
 
 /** Tells this visit's entries from those before a reload, which has numbered the branches anew. */
@@ -10,7 +9,7 @@ const VISIT = performance.timeOrigin;
 export function followBranches(shown) {
   /** The branch of each run that was drawn last, and where each stood. */
   const seen = /** @type {WeakMap<object, {branch: number, frames: Map<number, number>}>} */ (new WeakMap());
-  /** So many ways back or forward are not at their end: they make no entries. */
+  /** The number of Back or Forward moves in progress. They add no entries. */
   let returning = 0;
 
   /** @param {Event} event */
@@ -41,7 +40,7 @@ export function followBranches(shown) {
     const arrive = () => {
       returning -= 1;
     };
-    // The element itself tells of what it refuses.
+    // The element reports its own errors.
     element.show(branch, frame).then(arrive, arrive);
     return true;
   };

@@ -47,7 +47,7 @@ export function createDraftSaver({ draft, button, onRestore, say }) {
       sessionStorage.setItem(KEY, JSON.stringify({ text, isShown: edited !== null, isOpen, address: location.hash }));
       isRefused = false;
     } catch {
-      if (!isRefused) say('The browser does not store this script: a reload would lose it.');
+      if (!isRefused) say('The browser cannot store this script, so a reload would lose it.');
       isRefused = true;
     }
   };

@@ -1,6 +1,5 @@
 /**
- * The room in which a script is written: a run's script and diagnostics come in, the text that a person wants to run
- * goes out.
+ * The script editor: shows the script of the shown run, keeps the user's draft, and checks a script before it is run.
  */
 
 import { pageCore } from './core-query.js';
@@ -15,13 +14,13 @@ import { createScriptField } from './script-field.js';
  * @param {object} options
  * @param {HTMLElement} options.room
  * @param {HTMLTextAreaElement} options.field
- * @param {HTMLElement} options.host - where a better field stands once it has come
- * @param {HTMLElement} options.list - of what is wrong with the text
+ * @param {HTMLElement} options.host - for the code editor, once it has loaded
+ * @param {HTMLElement} options.list - for the problems in the text
  * @param {HTMLElement} options.opener - the button that opens and closes it
- * @param {HTMLElement} options.undo - the button that puts back what another text has replaced
+ * @param {HTMLElement} options.undo - the button that restores a replaced text
  * @param {HTMLElement} options.diagnostic
  * @param {() => Lab | null} options.lab - of the shown run
- * @param {(frame: number) => void} options.onFrame - somebody wants to see a frame to which a line has led
+ * @param {(frame: number) => void} options.onFrame - the user asks for the frame that a line produced
  * @param {Omit<Parameters<typeof createDraftSaver>[0], 'onRestore'>} options.drafts
  */
 export function createEditor({ room, field, host, list, opener, undo, diagnostic, lab, onFrame, drafts }) {
@@ -45,7 +44,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
     saveDraft(script.text() !== own || isOwnEdited ? script.text() : null, !room.hidden);
   }
 
-  /** Loaded when somebody first writes. */
+  /** Loaded when the editor first opens. */
   async function loadProgress() {
     const { createProgress } = await import('./progress.js');
     progress ??= createProgress({ script, lab, isShown, showError });
@@ -87,25 +86,30 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
   }
 
   /**
-   * Tries a script that a person has made; one with a mistake gets a diagnostic.
+   * Opens a script on trial, and shows the error if it has one.
    * @param {string} text
    * @returns {Promise<boolean>} whether it can be run
    */
   async function check(text) {
     try {
       const { openLab } = await loadEngine();
-      // A trial in the page first: what has a mistake must not end the run that is shown.
+      // An invalid script must not replace the shown run.
       (await openLab(text, { engine: 'in-page', core: pageCore() })).dispose();
       return true;
     } catch (error) {
       const detail = diagnosticOf(error);
       const where = detail?.line ? `Line ${detail.line}${detail.column ? `, column ${detail.column}` : ''}: ` : '';
-      // A place in a text says something only to whoever sees the text.
+      // A position is only useful while the text is visible.
       showError({ message: (room.hidden ? '' : where) + sentenceOf(error), detail });
       return false;
     }
   }
 
+  // The message lies over the run, so going back to the run dismisses it.
+  const dismiss = (/** @type {Event} */ { target }) => {
+    if (lab() && target instanceof Element && target.closest('main')) diagnostic.hidden = true;
+  };
+  for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, dismiss);
   room.addEventListener('keydown', (event) => {
     if (event.key !== 'F8') return;
     event.preventDefault();

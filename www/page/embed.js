@@ -1,6 +1,6 @@
 /**
- * The dialog that makes a snippet for somebody's page: a run and a few choices come in, the snippet goes out, with the
- * element as it will look.
+ * The embed dialog: writes an HTML snippet for the shown run, and previews it. It never changes the shown run; moments
+ * that are not recorded yet come from the preview's own lab.
  */
 
 import { TABS } from '../element/layout.js';
@@ -20,11 +20,12 @@ import { h, setAttribute, setText } from '../view/dom.js';
  * @property {import('../engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
  * @property {Omit<Embedded, keyof Figure>} run
- * @property {(frame: number) => Promise<Figure>} figureOf
+ * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
+ * @property {(element: import('../element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
  * @property {(text: string) => Promise<boolean>} copy
  */
 
-/** So many key moments are filled in for whoever asks for them. */
+/** “Use key moments” fills in at most this many. */
 const MOMENTS_MAX = 8;
 /** The snippet follows what is typed after a pause of this length. */
 const TYPING_MS = 400;
@@ -50,33 +51,33 @@ function keyFramesOf(lab) {
  */
 function openingsOf(lab) {
   const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab)];
-  return Object.fromEntries(frames.map((frame) => [`Frame ${frame}: ${lab.frame({ frame }).sentence}`, `${frame}`]));
+  return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${lab.frame({ frame }).sentence}`, `${frame}`]));
 }
 
 /** What can be chosen, by its label. @param {Offer} offer */
 function fieldsOf({ lab, tab }) {
   const views = TABS.filter(({ id }) => isOffered(lab, id)).map(({ id, title }) => [title, id === 'state' ? '' : id]);
   const fields = {
-    Width: menuOf('width', { 'as the page': '', '640 px': 'max-width: 640px', '360 px': 'max-width: 360px' }),
-    Height: menuOf('height', { default: '', low: '--lab-height: 24em', high: '--lab-height: 44em' }),
+    Width: menuOf('width', { 'full width': '', '640 px': 'max-width: 640px', '360 px': 'max-width: 360px' }),
+    Height: menuOf('height', { default: '', compact: '--lab-height: 24em', tall: '--lab-height: 50em' }),
     View: menuOf('view', Object.fromEntries(views)),
     Controls: menuOf('controls', { 'play and step': 'mini', 'the whole lab': 'full', none: 'none' }),
-    Theme: menuOf('theme', { 'as the page': '', light: 'light', dark: 'dark', 'black on white': 'paper' }),
+    Theme: menuOf('theme', { 'match the page': '', light: 'light', dark: 'dark', 'black on white': 'paper' }),
     'Opens at': menuOf('frame', openingsOf(lab)),
-    'Only these frames': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 18 }),
+    'Only these steps': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 18 }),
   };
   fields.View.value = tab === 'state' ? '' : tab;
   return fields;
 }
 
 /**
- * What the element is told; throws where a frame is none of the run.
+ * The attributes for the element. Throws if a chosen step is not in the run.
  * @param {ReturnType<typeof fieldsOf>} fields
  * @param {import('../engine/messages.js').Status} status
  */
-function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, 'Only these frames': chosen }, status) {
+function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, 'Only these steps': chosen }, status) {
   const frames = readStops(chosen.value);
-  if (frames.some((frame) => frame > status.frames)) throw new Error(`This run has ${status.frames} frames so far.`);
+  if (frames.some((frame) => frame > status.frames)) throw new Error(`Only ${status.frames} steps of this run are recorded.`);
   return {
     frame: frames[0] ?? Number(opening.value),
     style: [Width.value, Height.disabled ? '' : Height.value].filter((part) => part !== '').join('; '),
@@ -84,11 +85,24 @@ function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, '
   };
 }
 
+/** @param {string} source - the address of element.js */
+function hostingNote(source) {
+  return h(
+    'p',
+    { class: 'embed-hosting' },
+    'The snippet loads the lab from ',
+    h('code', { text: new URL('.', source).href }),
+    '. On another site that only works if this server allows cross-origin requests (CORS). Otherwise, host a copy of ',
+    'that whole folder (the npm package consensus-lab) on your site, and point the script’s src at its element.js. ',
+    h('a', { href: new URL('handbook/embedding.html', source).href, target: '_blank', text: 'Embedding guide' }),
+  );
+}
+
 /** @param {Offer} offer */
 export async function openEmbed(offer) {
-  const { lab, run, figureOf, copy } = offer;
+  const { lab, run, figureOf, recordAhead, copy } = offer;
   const fields = fieldsOf(offer);
-  const frames = fields['Only these frames'];
+  const frames = fields['Only these steps'];
   const preview = /** @type {import('../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
   Object.assign(preview, { label: 'Preview' }, run.scenario ? { scenario: run.scenario } : { script: run.script });
   preview.labPage = location.href;
@@ -109,6 +123,7 @@ export async function openEmbed(offer) {
     h('h2', { text: 'Embed this run' }),
     choices,
     snippet,
+    hostingNote(run.source),
     h('p', { class: 'embed-buttons' }, take, close, said),
     preview,
   );
@@ -119,8 +134,10 @@ export async function openEmbed(offer) {
     fields['Opens at'].disabled = frames.value.trim() !== '';
     let mistake = '';
     try {
-      const { frame, style, look } = choiceOf(fields, lab.status());
-      snippet.value = toEmbed({ ...run, ...(await figureOf(frame)) }, { core, ...look, style });
+      const isAhead = readStops(frames.value).some((at) => at > lab.status().frames);
+      const source = isAhead ? await recordAhead(preview) : lab;
+      const { frame, style, look } = choiceOf(fields, source.status());
+      snippet.value = toEmbed({ ...run, ...(await figureOf(source, frame)) }, { core, ...look, style });
       for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
       setAttribute(preview, 'frame', frame);
       preview.style.cssText = style;
@@ -143,8 +160,13 @@ export async function openEmbed(offer) {
   });
   choices.addEventListener('change', () => clearTimeout(typing));
   suggest.addEventListener('click', () => {
-    frames.value = String(keyFramesOf(lab));
-    draw();
+    const fill = async () => {
+      frames.value = String(keyFramesOf(await recordAhead(preview)));
+    };
+    drawn = drawn
+      .then(fill)
+      .then(drawNow)
+      .catch((error) => setText(said, sentenceOf(error)));
   });
   take.addEventListener('click', async () => {
     await drawn;

@@ -46,7 +46,7 @@ const protocolMenu = byId('protocol');
 /** @type {HTMLSelectElement} */
 const transportMenu = byId('transport');
 
-/** What an open run is called in the list: a scenario has no such id. */
+/** The id of an open run in the picker. No scenario's id has this form. */
 const RUN = /^run (\d+)$/;
 const runOf = (/** @type {string} */ id) => Number(RUN.exec(id)?.[1]);
 
@@ -72,7 +72,7 @@ const editor = createEditor({
 const shown = () => runs.shown().element;
 
 const shelves = emptyShelves();
-// Asked for at once, so that the menu is whole when the first run is there.
+// Fetched early, so that the picker is complete when the first run opens.
 fetchScenarios(shelves, say);
 /** @type {import('./guides.js').Page} */
 const guided = { shelves, shown, run, library: () => scenarioMenu.open('tours'), onDone: () => void listScenarios() };
@@ -106,7 +106,7 @@ if (query.core) shown().setAttribute('core', query.core);
 /** An address may name a scenario, or the live cluster: `#raft/fig-8`, `#live`. */
 const NAMED = /^#(live|[a-z]+\/[\w-]+)$/;
 
-/** Has the shown element, which is not open yet, play what the address names. */
+/** Points the shown element, which has not opened yet, at the scenario that the address names. */
 function followNamedAddress() {
   const named = location.hash === '' && query.core ? 'live' : NAMED.exec(location.hash)?.[1];
   if (named === undefined) return;
@@ -128,7 +128,7 @@ const keep = createKeep({
     forget: byId('kept-forget'),
   },
   shown,
-  // Who has only looked at the first screen sees it again.
+  // A visitor who only saw the first screen gets it again.
   isWorthIt: () => (!shown().isFree && (shown().status?.timeMs ?? 0) > 0) || holdsSomething(runs.shown()),
   onGoOn: (record, past) => run(record.script, { past }),
   say: (words) => say(words),
@@ -139,18 +139,18 @@ if (location.hash === '' && past === null && !query.core) guideFirstSteps(guided
 
 /** Names for more nodes than a script names. */
 const MORE_NAMES = ['Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
-/** More names than a lab takes need not be spelt out to be refused. */
+/** Above the engine's limit, so that the engine reports the error. */
 const NAMES_MAX = 2_000;
-/** More nodes than this start all at once, and are shown before one leads: that would take many seconds. */
+/** A larger cluster starts all at once, and is shown without waiting for a leader. */
 const ONE_BY_ONE_MAX = 50;
-/** The nodes of a live cluster that nobody has chosen otherwise. */
+/** The default nodes of a live cluster. */
 const LIVE_NAMES = ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé'];
 /** The menu's entry for a run that is neither the live cluster nor one of the scenarios. */
 const OWN = 'own';
 
-/** Of a live cluster that nobody touched, less than this was a first look at it. */
+/** An untouched live cluster that ran for less than this is not worth keeping. */
 const LOOK_MS = 10_000;
-/** How long a word stays that goes away by itself. */
+/** How long a toast is shown. */
 const WORD_STAYS_MS = 6000;
 
 /** @param {string} words */
@@ -161,7 +161,7 @@ function say(words) {
   }, WORD_STAYS_MS);
 }
 
-/** The head tells of the run that is shown, all of it at once. */
+/** Updates the header, the settings and the editor for the shown run. */
 async function showRun() {
   const scenarios = await shelves.listing;
   const { element, draft, isEdited } = runs.shown();
@@ -170,7 +170,7 @@ async function showRun() {
   const id = scenarioOf(scenarios, setup);
   runs.shown().scenario = id;
   await listScenarios();
-  // Tours come first, but for whoever is browsing the scenarios.
+  // The picker opens on the tours, unless the user is browsing scenarios.
   const isBrowsed = id !== STORY && !element.hasAttribute('data-guided') && scenarios.some((one) => one.id === id);
   scenarioMenu.show(id, id === '' ? 'Live cluster' : setup.title, isBrowsed ? 'scenarios' : 'tours');
   const isOurs = !showsTrace({ setup });
@@ -235,14 +235,14 @@ async function listScenarios() {
   scenarioMenu.fill(groupsOf(shelves, shown().lab?.setup, runs.others()));
 }
 
-/** Nothing in the head can be used, and nothing is said there, before it is known what runs. */
+/** The header's controls are disabled until a run has opened. */
 function enable() {
   for (const tool of document.querySelectorAll(':is(.page-head, .sheet) [disabled]:not(#keep)'))
     tool.removeAttribute('disabled');
 }
 
 /**
- * Another run takes the place of the shown one, which is kept.
+ * Opens another run. The shown one stays open behind it.
  * @param {string} text
  * @param {{scenario?: string | null, isEdited?: boolean, seed?: string | null, past?: import('../run/open.js').Past |
  *   null, startAt?: string}} [options]
@@ -257,8 +257,7 @@ function run(text, { scenario = null, isEdited = false, seed = null, past = null
 }
 
 /**
- * Whether something would be lost with a run: actions, branches, words that were written, or dice that nobody would
- * draw again.
+ * Whether closing a run would lose something: actions, branches, an edited script or a random seed.
  * @param {import('./runs.js').Run} run
  */
 function holdsSomething({ element, isEdited, draft }) {
@@ -290,7 +289,7 @@ function comeBack(id) {
   return true;
 }
 
-/** A file of the reader is opened as a run: a saved run, a trace, or a script. @param {string} text */
+/** Opens the user's file: a saved run, a trace, or a script. @param {string} text */
 async function openFile(text) {
   if (isSavedRun(text)) return openSavedRun(text);
   const found = await examine(text);
@@ -299,7 +298,7 @@ async function openFile(text) {
     return;
   }
   run(text, { isEdited: true, scenario: OWN });
-  // A record stands at its first state until somebody goes on.
+  // A trace opens paused at its first state.
   if (found.isTrace) shown().removeAttribute('autoplay');
 }
 
@@ -310,7 +309,7 @@ async function openSavedRun(text) {
   const reading = readRecord(text);
   if ('error' in reading) return refuse(reading.error);
   const { record } = reading;
-  // A trial first: what cannot be opened must not replace the run that is shown.
+  // An invalid file must not replace the shown run.
   const found = await examine(record.script, { settings: record.settings, seed: record.seed });
   if ('mistake' in found) return refuse(found.mistake);
   const fail = (/** @type {string} */ why) => {
@@ -319,14 +318,14 @@ async function openSavedRun(text) {
   run(record.script, { past: { record: Promise.resolve(record), refuse: fail } });
 }
 
-/** What changes a run is put away where a record is shown. */
+/** A trace can be neither edited nor checked. */
 function closePanels() {
   editor.open(false);
   checking.open(false);
 }
 
 /**
- * The same script without a seed, so that one is drawn; of the live cluster only what it is made of.
+ * Runs the same script with a new random seed.
  */
 function reroll() {
   const { scenario, isEdited, element } = runs.shown();
@@ -334,7 +333,7 @@ function reroll() {
 }
 
 /**
- * A run's script; of the live cluster only what it is made of, for it has no end and nothing to prove.
+ * A run's script. For the live cluster this is only its setup, without actions, end or assertions.
  * @param {string | null} scenario - its id
  * @param {string} script
  */
@@ -350,7 +349,7 @@ function without(head, script) {
     .join('\n');
 }
 
-/** So many nodes as are wanted, with the names that there are and then others. */
+/** Opens a live cluster of the requested size, keeping the present names. */
 async function setNodes() {
   const setup = shown().lab?.setup;
   if (!setup) return;
@@ -407,7 +406,7 @@ function over(setup, transport, script) {
   return withTransport(script, transport === transportsOf(setup)[0] ? '' : transport);
 }
 
-/** The same script with the same dice over another transport. */
+/** Runs the same script and seed over another transport. */
 async function setTransport() {
   const { scenario, isEdited, element } = runs.shown();
   const setup = element.lab?.setup;
@@ -475,7 +474,7 @@ document.addEventListener('lab-ready', (event) => {
 });
 document.addEventListener('lab-error', (event) => {
   if (event.target !== shown() || shown().lab) return;
-  // Of a link the element says why it failed, and the static table of the first story must not stand below that.
+  // The element explains a bad link itself, and the static opening table must not show below that.
   if (isLink(location.hash)) {
     shown().replaceChildren();
     scenarioMenu.show(OWN, '');
@@ -505,6 +504,9 @@ byId('explore').addEventListener('click', async () => {
   const card = /** @type {HTMLElement | null} */ (element.querySelector(':scope > [slot="guide"]'));
   if (card) handOver(element, card);
 });
+byId('kept-later').addEventListener('click', () => {
+  byId('kept').hidden = true;
+});
 byId('protocol-name').addEventListener('click', () => byId('scenario').click());
 for (const [id, by] of /** @type {const} */ ([
   ['previous', -1],
@@ -513,12 +515,12 @@ for (const [id, by] of /** @type {const} */ ([
   byId(id).addEventListener('click', () => void choose(scenarioMenu.neighbour(by)));
 
 const showBranchOf = followBranches(runs.shown);
-// Back and Forward walk through the runs and branches that were shown. What has ended since is opened by its address.
+// Back and Forward go through the runs and branches that were shown. A closed run is reopened from its address.
 window.addEventListener('popstate', ({ state }) => {
   if (state?.run !== undefined && !(comeBack(state.run) && showBranchOf(state))) location.reload();
 });
 document.addEventListener('lab-address', (event) => {
-  // The address has come with a run that is open; without this its element would open it anew.
+  // The address belongs to an open run, which its element would otherwise reopen.
   if (history.state?.run === runs.shown().id) event.preventDefault();
   else if (isLink(location.hash) || NAMED.test(location.hash)) {
     // A link that is pasted into the address bar opens as another run: the shown one stays open behind it.

@@ -1,6 +1,5 @@
 /**
- * The library: tours and scenarios come in, the entries of its list go out; and of what somebody looks for, the best
- * match first.
+ * The picker's entries for tours, missions and scenarios, and the ranked search over them.
  */
 
 import { descriptionOf } from '../text/about.js';
@@ -14,7 +13,7 @@ import { starWords } from '../text/missions.js';
 /** The tours of beginners, and the others. */
 const LEVELS = { first: '●○○', regular: '●●○', deep: '●●●' };
 
-/** What people call things, and the words under which the library has them. @type {[RegExp, string][]} */
+/** Synonyms: common search terms, and the words that the entries use. @type {[RegExp, string][]} */
 const ALSO = [
   [/\b(beginners?|tutorials?|lessons?|start here|introduction)\b/, 'tour first steps'],
   [/\b(network partitions?|split brain|network split)\b/, 'partition'],
@@ -31,7 +30,7 @@ const ALSO = [
 /** How well an entry fits: the first of these that is true. */
 const RANKS = /** @type {const} */ (['id', 'start', 'title', 'tour', 'rule', 'text']);
 
-/** Without accents, capitals, plurals and what parts words. @param {string} text */
+/** Removes accents, capitals, plurals and punctuation. @param {string} text */
 export function plain(text) {
   return text
     .normalize('NFD')
@@ -42,7 +41,7 @@ export function plain(text) {
     .trim();
 }
 
-/** The texts of entries as `plain` has made them: each key that is typed asks for all. @type {Map<string, string>} */
+/** A cache of `plain`, because each keystroke searches all entries. @type {Map<string, string>} */
 const index = new Map();
 
 /** @param {string} text - of an entry */
@@ -53,7 +52,7 @@ function indexed(text) {
 }
 
 /**
- * What somebody looks for, in the words of the library.
+ * A query with its synonyms replaced.
  * @param {string} wanted
  */
 function wordsOf(wanted) {
@@ -76,7 +75,7 @@ export function search(entries, wanted) {
     const rank = rankOf(entry, text, words);
     return rank < 0 ? [] : [{ entry, rank }];
   });
-  // What a tour shows explains itself.
+  // Prefer a scenario that a tour explains.
   const shows = (/** @type {E} */ entry) => Math.sign(entry.tours?.length ?? 0);
   const order = (/** @type {{entry: E, rank: number}} */ one, /** @type {{entry: E, rank: number}} */ other) =>
     one.rank - other.rank || shows(other.entry) - shows(one.entry);

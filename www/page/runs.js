@@ -1,7 +1,6 @@
 /**
- * The runs that are open in the page: a script comes in, an element that plays it goes out. A run that another has
- * taken the place of stands
- * still behind it, whole, with its branches and all that was done by hand, until it is wanted again or discarded.
+ * The runs that are open in the page, each in its own element. A run that is replaced stays paused and hidden, with its
+ * branches and actions, until it is shown again or discarded.
  */
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -14,15 +13,15 @@
  * @property {string | null} scenario - the id of the one that it was opened as, '' for the live cluster; null: found
  *   out when it is open
  * @property {boolean} isEdited - its script was written here
- * @property {string | null} draft - what stood in the editor when it was left, where that was not the run's own script
+ * @property {string | null} draft - the editor's text when the run was left, if that differed from its script
  */
 
-/** So many runs are open at once, the shown one among them; then the oldest ends. Each has workers of its own. */
+/** Each open run has its own workers, so the oldest is closed beyond this number. */
 const RUNS_MAX = 8;
-/** A run with more nodes gives its workers back as soon as it is put aside. */
+/** A run with more nodes terminates its workers when it is hidden. */
 const NODES_KEPT_MAX = 8;
 
-/** What an element tells of itself; a new one has none of it yet. */
+/** Attributes that belong to one run, and are not cloned. */
 const REFLECTED = [
   'data-guided',
   'ready',
@@ -70,10 +69,10 @@ export function createRuns(first, id) {
     all.push(shown);
     if (last.element.lab) {
       putAside(last.element);
-      // First in the page stands what is shown.
+      // The shown element comes first in the document.
       last.element.before(element);
     } else {
-      // It had not even begun.
+      // It never opened.
       last.element.replaceWith(element);
       all = all.filter((run) => run !== last);
     }

@@ -1,6 +1,5 @@
 /**
- * The menu of what can be carried away from the shown moment, loaded when somebody opens it: links, a snippet for one's
- * own page, tables, pictures, and the moment on paper or on a wall.
+ * The Share menu, loaded on first use: links, the embed dialog, tables, pictures, slides and exports.
  */
 
 import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
@@ -17,7 +16,7 @@ import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from '
 import { overTimeCells } from './over-time-cells.js';
 import { fillSlides } from './slides.js';
 
-/** Up to this frame a scenario is recorded for whoever chooses among its moments. */
+/** A scenario is recorded up to this frame when the user chooses among its moments. */
 const AHEAD_MAX = 300;
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -106,13 +105,13 @@ async function embed({ shown, scenario, copy }) {
   const link = await element.toURL();
   const source = new URL('../element.js', location.href).href;
   const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script };
-  const figureOf = async (/** @type {number} */ at) => {
-    const frame = lab.frame({ frame: at });
-    const table = await toHtml(cellsOf(lab.setup, frame, columnsOf(lab, [frame])));
-    const fingerprint = /** @type {JournalledLab} */ (lab).fingerprints.at(frame.branch, frame.frame);
+  const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
+    const frame = from.frame({ frame: at });
+    const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
+    const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
     return { frame: at, sentence: frame.sentence, table, link: await linkAt(link, { frame: at, fingerprint }) };
   };
-  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, copy });
+  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, recordAhead, copy });
 }
 
 /** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */

@@ -1,5 +1,5 @@
 /**
- * What the library holds: the lists of scenarios, tours and missions are fetched, and go out as the groups of its menu.
+ * Fetches the lists of scenarios, tours and missions, and groups them for the picker.
  */
 
 import { chaptersDone, starsWon } from './done.js';
@@ -47,7 +47,7 @@ export function fetchScenarios(shelves, say) {
 }
 
 /**
- * Tours and missions, once the first run is there: its picture waits for nothing else.
+ * Fetches the tours and missions. Called after the first run has opened, so that they do not delay it.
  * @param {Shelves} shelves
  * @returns {Promise<boolean>} whether they have come just now
  */
@@ -62,7 +62,7 @@ export async function fetchTours(shelves) {
     [shelves.tours, shelves.missions] = await Promise.all(answers.map((answer) => answer.json()));
     return true;
   } catch {
-    // Without its tours the library has its scenarios still.
+    // The picker still lists the scenarios.
     return false;
   }
 }
@@ -75,7 +75,7 @@ export async function fetchTours(shelves) {
  * @returns {import('./picker.js').Group[]}
  */
 export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others) {
-  // What belongs to the shown protocol comes first, and of each its stories.
+  // The shown protocol comes first, and within a protocol its stories.
   const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
     (protocol === setup?.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
   const scenarios = listed.toSorted((one, other) => rankOf(one) - rankOf(other));

@@ -13,6 +13,8 @@
 const PIECES_MAX = 128;
 /** A piece is at least this share of the story's length, unless there are too many for that. */
 const PIECE_MIN = 1 / 60;
+/** In a complete run, no piece is wider than this share of the story, or than half of the other pieces together. */
+const PIECE_MAX = 1 / 4;
 /** What follows the story is at most this wide, relative to the story. */
 const TAIL_MAX = 1 / 3;
 
@@ -23,9 +25,10 @@ const TAIL_MAX = 1 / 3;
  * @param {number} run.frames - the last recorded frame
  * @param {number} run.storyMs - the scenario's length; the story also includes all key moments
  * @param {number} run.spanMs - the time at the right end; 0 for a run in which no time passes
+ * @param {boolean} run.isComplete - the whole story is recorded, so it is known which stretches are quiet
  * @returns {Axis}
  */
-export function axisOf({ marks, keys, frames, storyMs, spanMs }) {
+export function axisOf({ marks, keys, frames, storyMs, spanMs, isComplete }) {
   const start = { frame: 0, timeMs: 0, at: 0 };
   if (spanMs === 0) return [start, { frame: Math.max(1, frames), timeMs: 0, at: 1 }];
   const stride = 2 ** Math.ceil(Math.log2(Math.max(1, keys / PIECES_MAX)));
@@ -40,11 +43,13 @@ export function axisOf({ marks, keys, frames, storyMs, spanMs }) {
   if (endMs > (knots.at(-1)?.timeMs ?? 0) || (spanMs <= endMs && frames > (knots.at(-1)?.frame ?? 0)))
     knots.push({ frame: frames, timeMs: endMs });
   const least = endMs * Math.min(PIECE_MIN, 1 / knots.length);
+  const widths = knots.map(({ timeMs }, index) => Math.max(least, timeMs - (knots[index - 1]?.timeMs ?? 0)));
+  const others = widths.reduce((sum, width) => sum + width) - Math.max(...widths);
+  const most = isComplete && knots.length > 2 ? Math.min(endMs * PIECE_MAX, others / 2) : Infinity;
   const axis = [start];
-  let [total, beforeMs] = [0, 0];
-  for (const { frame, timeMs } of knots) {
-    total += Math.max(least, timeMs - beforeMs);
-    beforeMs = timeMs;
+  let total = 0;
+  for (const [index, { frame, timeMs }] of knots.entries()) {
+    total += Math.min(most, widths[index] ?? 0);
     axis.push({ frame, timeMs, at: total });
   }
   if (spanMs > endMs) {

@@ -62,8 +62,8 @@ export function list(words) {
  * @param {number} speed
  */
 export function speedWords(speed) {
-  if (speed === 0) return 'follow';
-  return speed === Infinity ? 'top' : `${speed}×`;
+  if (speed === 0) return 'follow messages';
+  return speed === Infinity ? 'maximum' : `${speed}×`;
 }
 
 /**

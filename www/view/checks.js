@@ -48,6 +48,7 @@ export function renderAssertions(host, expectations, plainly, send) {
   const checks = expectations.map((one) => ({
     ...one,
     title: plainly(one.text),
+    words: one.standing === 'broken' ? one.words : '',
     help: `Line ${one.line} of the script: expect ${one.text}`,
   }));
   drawChecks(list, checks, ASSERTION, send);
@@ -70,7 +71,7 @@ function drawChecks(list, checks, statuses, send) {
           h('span', { class: 'check-title', text: title }),
           h('span', {
             class: standing === 'holds' ? 'standing visually-hidden' : 'standing',
-            text: ` ${statuses[standing]}`,
+            text: ` (${statuses[standing]})`,
           }),
           words === '' ? null : h('span', { class: 'words', text: ` ${words} ` }),
           failedAt === null

@@ -94,7 +94,7 @@ export function lanesOf(calls) {
 
 /** @param {ClientCall[]} calls */
 function summary(calls) {
-  if (calls.length === 0) return 'No client has asked anything so far. “Send a request” does.';
+  if (calls.length === 0) return 'There are no client requests yet. Send one from the Clients tab.';
   const misfits = calls.filter(({ fits }) => !fits).length;
   const order = calls.some(({ place }) => place !== null)
     ? misfits === 0

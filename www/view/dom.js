@@ -56,6 +56,7 @@
  *   | {do: 'compare-at', at: number}
  *   | {do: 'compare-close'}
  *   | {do: 'dismiss', notice: number}
+ *   | {do: 'redraw'}
  *   | {do: 'fullscreen'}
  *   | {do: 'help'}
  *   | {do: 'escape'}} PageCommand

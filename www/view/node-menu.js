@@ -19,7 +19,7 @@ const OFFERS = {
   running: [
     ['crash', 'Crash', 'loses its memory, keeps its disk'],
     ['pause', 'Pause', 'freezes, keeps its memory'],
-    ['crash {} losing 1 flush', 'Crash, its last writes lost', 'its disk had said that they were safe'],
+    ['crash {} losing 1 flush', 'Crash, losing writes', 'the disk loses its last flush'],
     ['crash {} after 1 message', 'Crash in a step', 'after the first message of its next step'],
     ['leave', 'Leave', 'leaves without telling anyone'],
   ],
@@ -30,10 +30,10 @@ const OFFERS = {
   crashed: [
     ['restart', 'Restart', 'restarts from its disk'],
     ['wipe', 'Wipe its disk', 'the disk is lost too'],
-    ['corrupt', 'Damage its disk', 'a checksum finds it at the next start'],
+    ['corrupt', 'Corrupt its disk', 'a checksum finds it at the next start'],
   ],
   left: [
-    ['restart', 'Start again', 'from the disk it left behind'],
+    ['restart', 'Restart', 'from the disk it left behind'],
     ['wipe', 'Wipe its disk', 'it comes back with nothing'],
   ],
 };
@@ -94,9 +94,9 @@ function offersOf({ row, isCutOff, hasPeers, hasRequests }) {
   }));
   if (row.status === 'running' || row.status === 'paused') {
     if (isCutOff) offers.push({ command: `heal ${row.name}`, word: 'Reconnect', help: 'all its links work again' });
-    else if (hasPeers) offers.push({ command: `cut ${row.name}`, word: 'Cut off', help: 'no messages in or out' });
+    else if (hasPeers) offers.push({ command: `cut ${row.name}`, word: 'Isolate', help: 'no messages in or out' });
   }
   if (row.status === 'running' && hasRequests)
-    offers.push({ command: { do: 'ask', name: row.name }, word: 'Ask it …', help: 'what a client can ask of it' });
+    offers.push({ command: { do: 'ask', name: row.name }, word: 'Send a request', help: 'opens the Clients tab' });
   return offers;
 }

@@ -62,7 +62,7 @@ function build(host, send) {
   buttons.addEventListener('click', choose, { capture: true });
   select.addEventListener('change', () => {
     choose();
-    send({ do: 'tool', tool: 'faults' });
+    send({ do: 'redraw' });
   });
   host.replaceChildren(select, buttons);
 }

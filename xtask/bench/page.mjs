@@ -115,6 +115,8 @@ export async function record(frames) {
   const element = /** @type {any} */ (document.querySelector('consensus-lab'));
   await element.seek(frames);
   if (element.frame !== frames) throw new Error(`The run ends at frame ${element.frame}.`);
+  const slider = element.shadowRoot.querySelector('.rail input');
+  slider.dataset.end = slider.value;
 }
 
 /** Moves the slider as a pointer does, and waits for the paint. @param {number} share - of what is recorded */
@@ -122,7 +124,7 @@ export async function dragTo(share) {
   const element = /** @type {any} */ (document.querySelector('consensus-lab'));
   const slider = element.shadowRoot.querySelector('.rail input');
   const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
-  slider.value = Math.round(share * element.status.endMs);
+  slider.value = Math.round(share * Number(slider.dataset.end));
   slider.dispatchEvent(new Event('input'));
   await drawn;
   await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { windowStart, withFailures } from '../../www/element/history.js';
+import { suggest } from '../../www/element/suggest.js';
+import { rulesOff } from '../../www/text/about.js';
+import { secondSideOf } from '../../www/view/partition.js';
+
+test('only rules that are off in addition to the named rule set count as off', () => {
+  const rules = ['a', 'b', 'c'].map((id) => ({ id, default: true }));
+  const off = (/** @type {string} */ script, /** @type {boolean[]} */ standing) =>
+    rulesOff(/** @type {any} */ ({ rules, presets: [{ id: 'paper', rules: [0, 1] }], script }), standing).map(
+      ({ id }) => id,
+    );
+  assert.deepEqual(off('rules ladder paper', [true, true, false]), []);
+  assert.deepEqual(off('rules ladder paper -a', [false, true, false]), ['a']);
+  assert.deepEqual(off('', [true, true, false]), ['c']);
+});
+
+test('the suggested write uses a value that the run has not used', () => {
+  const frame = /** @type {any} */ ({ rows: [{ name: 'a', status: 'running', cells: [] }], cuts: [] });
+  const write = (/** @type {string[]} */ lines, example = 'write x=1') =>
+    suggest(frame, /** @type {any} */ ([{ example, help: '' }]), lines)[0]?.command;
+  assert.equal(write(['params max=70']), 'write x=1 at a');
+  assert.equal(write(['at 5s write x=1 to a', 'write x=2 to b']), 'write x=3 at a');
+  assert.equal(write(['send hello'], 'send hello'), 'send hello at a');
+});
+
+test('cuts are shown as two sides only if they are exactly a partition', () => {
+  const sideOf = (/** @type {string} */ cuts) => {
+    const links = cuts.split(' ').map(([from = '', to = '']) => ({ from, to }));
+    return [...(secondSideOf({ names: ['a', 'b', 'c'], cuts: links }) ?? ['none'])].join();
+  };
+  assert.equal(sideOf('ab ba ac ca'), 'b,c');
+  assert.equal(sideOf('ac ca bc cb'), 'c');
+  assert.equal(sideOf('ab ba'), 'none');
+  assert.equal(sideOf('ab ba ac bc'), 'none');
+});
+
+test('the history’s window holds the current moment, and does not move while it can stay', () => {
+  for (const current of [0, 31, 32, 500, 999]) {
+    const from = windowStart(100, current, 1000);
+    assert.ok(from <= current && current < from + 32 && from + 32 <= 1000, `${current} from ${from}`);
+  }
+  assert.equal(windowStart(100, 110, 1000), 100);
+  assert.equal(windowStart(100, 3, 5), 0);
+});
+
+test('a failed assertion has a row in the history, even between key moments', () => {
+  const entries = /** @type {any} */ ([10, 20].map((frame) => ({ frame, mark: 'news', lanes: [] })));
+  const rows = (/** @type {number} */ frame, isAll = true) =>
+    withFailures(entries, /** @type {any} */ ([{ frame }]), isAll, isAll).map((row) => `${row.frame} ${row.mark}`);
+  assert.deepEqual(rows(15), ['10 news', '15 failure', '20 news']);
+  assert.deepEqual(rows(20), ['10 news', '20 failure']);
+  assert.deepEqual(rows(25), ['10 news', '20 news', '25 failure']);
+  assert.deepEqual(rows(25, false), ['10 news', '20 news']);
+});
