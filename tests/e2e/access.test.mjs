@@ -3,7 +3,21 @@
 import assert from 'node:assert/strict';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, focused, pauseLed, playbackOption, press, runOn, settle, textOf, tool, until, view } from './lab.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  focused,
+  pauseLed,
+  playbackOption,
+  press,
+  runOn,
+  settle,
+  textOf,
+  tool,
+  until,
+  view,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, press, textOf, textsOf, until, untilHead } from './lab.mjs';
+import { ask, drawn, explore, press, textOf, textsOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 

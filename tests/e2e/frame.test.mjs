@@ -84,29 +84,32 @@ eachBrowser.main('the workbench fills the window, and the history keeps its curr
   await assertAccessible(page);
 });
 
-eachBrowser('the Faults tab partitions, heals, crashes and restarts; a badge shows disabled rules', async ({ open }) => {
-  const page = await open();
-  await show(page);
-  assert.deepEqual(await textsOf(page, '.side'), ['AJ', 'MNZ']);
-  await press(page, '.heal');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.heal[hidden]'));
-  await press(page, '[aria-label="Move Jean to the other side"]');
-  await press(page, '.split');
-  await until(page, (element) => element.script.includes('partition Aïcha | Jean Michel Noé Zoé'));
-  await (await page.$('#lab >>> .panel-node select'))?.select('Zoé');
-  await press(page, '[aria-label="Crash Zoé"]');
-  await press(page, '[aria-label="Restart Zoé"]');
-  await until(page, (element) => /crash Zoé\n.*restart Zoé/s.test(element.script));
-  await ask(page, (element) => element.act('rule vote_once off'));
-  assert.equal(await textOf(page, '.rules-off'), '1 rule off');
-  await press(page, '.rules-off');
-  await press(page, '.unusual li button');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.rules-off[hidden]'));
-  for (const name of /** @type {const} */ (['clients', 'rules', 'check'])) {
-    await tool(page, name);
-    await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
-  }
-});
+eachBrowser(
+  'the Faults tab partitions, heals, crashes and restarts; a badge shows disabled rules',
+  async ({ open }) => {
+    const page = await open();
+    await show(page);
+    assert.deepEqual(await textsOf(page, '.side'), ['AJ', 'MNZ']);
+    await press(page, '.heal');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.heal[hidden]'));
+    await press(page, '[aria-label="Move Jean to the other side"]');
+    await press(page, '.split');
+    await until(page, (element) => element.script.includes('partition Aïcha | Jean Michel Noé Zoé'));
+    await (await page.$('#lab >>> .panel-node select'))?.select('Zoé');
+    await press(page, '[aria-label="Crash Zoé"]');
+    await press(page, '[aria-label="Restart Zoé"]');
+    await until(page, (element) => /crash Zoé\n.*restart Zoé/s.test(element.script));
+    await ask(page, (element) => element.act('rule vote_once off'));
+    assert.equal(await textOf(page, '.rules-off'), '1 rule off');
+    await press(page, '.rules-off');
+    await press(page, '.unusual li button');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.rules-off[hidden]'));
+    for (const name of /** @type {const} */ (['clients', 'rules', 'check'])) {
+      await tool(page, name);
+      await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
+    }
+  },
+);
 
 eachBrowser('a tour has at most 14 controls beside the nodes, until it is left', async ({ open }) => {
   const page = await open(PAGE, { width: 1366, height: 700 });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, pauseLed, playAtTop, playbackOption, press, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, pauseLed, playAtTop, playbackOption, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
 
 eachBrowser('a hidden tab pauses', async ({ open }) => {
   const page = await open();

@@ -81,10 +81,7 @@ eachBrowser(
       /^protocol +raft\ntransport +sockets$/m,
     );
     assert.match(await ask(page, (element) => element.script), /^transport +sockets$/m);
-    assert.equal(
-      await page.$eval('#protocol-name', (name) => name.textContent),
-      'Raft over sockets',
-    );
+    assert.equal(await page.$eval('#protocol-name', (name) => name.textContent), 'Raft over sockets');
     const url = await ask(page, (element) => element.toURL());
     assert.deepEqual(
       await page.$$eval('#protocol option', (options) =>

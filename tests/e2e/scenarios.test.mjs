@@ -2,7 +2,20 @@
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, pauseLed, playbackOption, press, runOn, settle, textOf, textsOf, tool, until, write } from './lab.mjs';
+import {
+  ask,
+  choose,
+  pauseLed,
+  playbackOption,
+  press,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  write,
+} from './lab.mjs';
 
 eachBrowser('a script with a mistake is answered with line and column, and the run stays', async ({ open }) => {
   const page = await open();

@@ -55,9 +55,7 @@ eachBrowser(
     await page.locator('#share-more').click();
     await page.locator('#share').click();
     await page.waitForFunction(() =>
-      /^(Copied|Not copied).* contains only the shown branch/.test(
-        document.querySelector('#said')?.textContent ?? '',
-      ),
+      /^(Copied|Not copied).* contains only the shown branch/.test(document.querySelector('#said')?.textContent ?? ''),
     );
     const link = await ask(page, (element) => element.toURL());
     await page.goto('about:blank');
@@ -69,9 +67,6 @@ eachBrowser(
       const menu = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
       return nodes.value === '' && menu.value === '' ? null : [nodes.value, menu.value];
     });
-    assert.deepEqual(await head.jsonValue(), [
-      '3',
-      await ask(page, (element) => element.lab?.setup.title),
-    ]);
+    assert.deepEqual(await head.jsonValue(), ['3', await ask(page, (element) => element.lab?.setup.title)]);
   },
 );

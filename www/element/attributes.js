@@ -162,7 +162,7 @@ export const WORDS = {
   view: {
     values:
       "'table' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' | 'logs'",
-    words: 
+    words:
       'What is shown. `table` includes the picture if the element is high enough. ' +
       '`inside` is for protocols that have such tables, `clients` for those that answer them.',
   },

@@ -152,7 +152,12 @@ const theme = EditorView.theme({
   },
   '&.cm-focused': { outline: '2px solid var(--page-accent)', outlineOffset: '1px' },
   // As high as the field in whose place it comes, so that nothing below moves.
-  '.cm-scroller': { font: `.875rem/1.5 ${MONO}`, height: 'max(10lh, 100dvh - 24rem)', overflow: 'auto', resize: 'vertical' },
+  '.cm-scroller': {
+    font: `.875rem/1.5 ${MONO}`,
+    height: 'max(10lh, 100dvh - 24rem)',
+    overflow: 'auto',
+    resize: 'vertical',
+  },
   '.cm-content': { caretColor: 'var(--page-fg)', padding: '.6em 0' },
   '.cm-gutters': { color: 'var(--page-muted)', background: 'none', border: 'none' },
   '.signs': { width: '1.1em', textAlign: 'center' },

@@ -105,11 +105,7 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
     }
   }
 
-  // The message lies over the run, so going back to the run dismisses it.
-  const dismiss = (/** @type {Event} */ { target }) => {
-    if (lab() && target instanceof Element && target.closest('main')) diagnostic.hidden = true;
-  };
-  for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, dismiss);
+  dismissOnReturn(diagnostic, lab);
   room.addEventListener('keydown', (event) => {
     if (event.key !== 'F8') return;
     event.preventDefault();
@@ -128,4 +124,16 @@ export function createEditor({ room, field, host, list, opener, undo, diagnostic
     follow: () => progress?.follow(),
     upToCaret: async () => (await loadProgress()).upToCaret(),
   };
+}
+
+/**
+ * The error message lies over the run, so using the run again dismisses it.
+ * @param {HTMLElement} diagnostic
+ * @param {() => Lab | null} lab
+ */
+function dismissOnReturn(diagnostic, lab) {
+  const dismiss = (/** @type {Event} */ { target }) => {
+    if (lab() && target instanceof Element && target.closest('main')) diagnostic.hidden = true;
+  };
+  for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, dismiss);
 }

@@ -77,7 +77,8 @@ function fieldsOf({ lab, tab }) {
  */
 function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, 'Only these steps': chosen }, status) {
   const frames = readStops(chosen.value);
-  if (frames.some((frame) => frame > status.frames)) throw new Error(`Only ${status.frames} steps of this run are recorded.`);
+  if (frames.some((frame) => frame > status.frames))
+    throw new Error(`Only ${status.frames} steps of this run are recorded.`);
   return {
     frame: frames[0] ?? Number(opening.value),
     style: [Width.value, Height.disabled ? '' : Height.value].filter((part) => part !== '').join('; '),
