@@ -76,7 +76,7 @@ test('a seed that breaks a run is found, and its faults are made few', async () 
   assert.equal(shaken.failure?.property, 'one_host');
   assert.match(
     wordsOf(shaken, () => 'One host'),
-    /^Broke after 1 min .*: One host \(\d+ faults, \d+ changes of leader\)\.$/,
+    /^Violated after 1 min .*: One host \(\d+ faults, \d+ changes of leader\)\.$/,
   );
   const pieces = spellOut(lab, { from: shaken.from, failure: shaken.failure });
   assert.ok(pieces.faults.length > 50, `${pieces.faults.length}`);
@@ -117,9 +117,9 @@ test('a cluster that bears a storm is said to have held', async () => {
   await lab.act(lineOfStorm(STORM));
   const shaken = await ride(lab, STORM.forMs, signal);
   assert.deepEqual([shaken.failure, shaken.open, shaken.passedMs, shaken.isStopped], [null, [], 60_000, false]);
-  assert.match(wordsOf(shaken, String), /^Held for 1 min 00\.0 s: \d+ faults, \d+ changes of leader\.$/);
+  assert.match(wordsOf(shaken, String), /^No violation for 1 min 00\.0 s: \d+ faults, \d+ changes of leader\.$/);
   const unsettled = wordsOf({ ...shaken, open: ['one_host'] }, () => 'One host');
-  assert.match(unsettled, /\. Not settled yet: One host\.$/);
+  assert.match(unsettled, /\. Not converged yet: One host\.$/);
   lab.dispose();
 });
 

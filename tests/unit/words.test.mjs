@@ -24,7 +24,7 @@ test('speeds have a first and a last', () => {
   assert.equal(nextSpeed(1, 1), 2);
   assert.equal(nextSpeed(0.25, -1), 0);
   assert.equal(nextSpeed(0, -1), 0);
-  assert.deepEqual([speedWords(0), speedWords(4), speedWords(Infinity)], ['follow', '4×', 'top']);
+  assert.deepEqual([speedWords(0), speedWords(4), speedWords(Infinity)], ['follow messages', '4×', 'maximum']);
   assert.equal(nextSpeed(Infinity, 1), Infinity);
   assert.equal(nextSpeed(3, 1), 8);
 });
