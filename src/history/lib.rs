@@ -10,21 +10,30 @@
 //! - `checker`: the incremental search and its limits
 //! - `recorded`: checking a whole history
 //! - `model`: sequential specifications of a register and a key-value store
-//! - `form`: readers for Jepsen's history formats
+//! - `edn`, `jepsen`, `calls`, `verdict`: a history file, from its syntax to its verdict
 
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;
 
+mod calls;
 mod checker;
-mod form;
+mod edn;
+mod error;
+mod jepsen;
 mod model;
 mod recorded;
+mod verdict;
 
+pub use calls::{Call, Event, History};
 pub use checker::{Checker, Limits, Pending, Transition};
-pub use form::{FormError, HISTORY_BYTES_MAX, judge_text};
+pub use error::{FormError, HISTORY_BYTES_MAX};
+pub use jepsen::{EntryKind, is_history};
 pub use model::{CasRegister, Invocation, Model, Response, TextAnswered, TextAsked, TextStore};
 pub use recorded::{Judgement, Linearization, Operation, WAYS_MAX, judge, linearize};
+pub use verdict::judge_text;
 
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod text_tests;

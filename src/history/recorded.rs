@@ -14,6 +14,15 @@ use super::model::Model;
 /// The most candidates that [`judge`] explores for one response.
 pub const WAYS_MAX: usize = 200_000;
 
+/// The limits of [`judge`].
+pub(crate) const OFFLINE: Limits = Limits {
+    steps_max: WAYS_MAX,
+    steps_after_cut_max: 0,
+    candidates_max: WAYS_MAX,
+    kinds_max: usize::MAX,
+    ..Limits::ONLINE
+};
+
 /// An operation of a recorded history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation<M: Model> {
@@ -61,14 +70,7 @@ pub struct Linearization {
 /// assert_eq!(judge(&[write, read(None)]), Judgement::Broken(4));
 /// ```
 pub fn judge<M: Model>(operations: &[Operation<M>]) -> Judgement {
-    let limits = Limits {
-        steps_max: WAYS_MAX,
-        steps_after_cut_max: 0,
-        candidates_max: WAYS_MAX,
-        kinds_max: usize::MAX,
-        ..Limits::ONLINE
-    };
-    linearize(operations, &limits).judgement
+    linearize(operations, &OFFLINE).judgement
 }
 
 /// Checks a history and returns an order for it. If [`Limits::steps_after_cut_max`] is 0, the search gives up as soon

@@ -193,6 +193,15 @@ fn verdicts_and_orders_agree_with_brute_force() {
             Judgement::Broken(_) => prop_assert!(!is_good),
             Judgement::Unchecked(place) => prop_assert!(false, "not checked from {} on", place),
         }
+        if let Some(text) = as_text(&history) {
+            // Resolving unknown outcomes before the search changes neither the verdict nor its line.
+            let positions = history.iter().flat_map(|it| [Some(it.called), it.returned.map(|(_, at)| at)]).flatten();
+            let expected = match judge(&history) {
+                Judgement::Broken(at) => Judgement::Broken(positions.filter(|other| *other <= at).count()),
+                other => other,
+            };
+            prop_assert_eq!(judge_text(&text).map(|(verdict, _)| verdict), Ok(expected), "{}", text);
+        }
         let wide = Limits { steps_max: WAYS_MAX, candidates_max: WAYS_MAX, ..Limits::ONLINE };
         let Linearization { order, .. } = linearize(&history, &wide);
         prop_assert!(is_valid(&history, &order), "{:?}", order);
@@ -251,79 +260,23 @@ fn a_sequential_history_takes_a_constant_number_of_steps_per_operation() {
     assert!(steps.get() <= 2 * LEN, "{} steps", steps.get());
 }
 
-fn judged(lines: &[&str]) -> Result<Judgement, FormError> {
-    judge_text(&lines.join("\n")).map(|(judgement, _)| judgement)
-}
-
-const LOG: &str = "INFO  jepsen.util - ";
-
-fn log(lines: &[&str]) -> Result<Judgement, FormError> {
-    judged(
-        &lines
-            .iter()
-            .map(|line| format!("{LOG}{line}"))
-            .collect::<Vec<_>>()
-            .iter()
-            .map(|line| &**line)
-            .collect::<Vec<_>>(),
-    )
-}
-
-#[test]
-fn a_log_of_a_register_is_read() {
-    let begin = ["0 :invoke :write 1", "0 :ok :write 1", "1 :invoke :read nil"];
-    let with = |end: &'static str| log(&[&begin[..], &[end]].concat());
-    assert_eq!(with("1 :ok :read 1"), Ok(Judgement::Linearizable));
-    assert_eq!(with("1 :ok :read 2"), Ok(Judgement::Broken(4)));
-    assert_eq!(with("1 :ok :read nil"), Ok(Judgement::Broken(4)));
-    assert_eq!(with("1 :fail :read :timed-out"), Ok(Judgement::Linearizable));
-}
-
-#[test]
-fn what_timed_out_takes_effect_at_any_time_or_never_and_what_failed_does_not() {
-    let begin = ["0 :invoke :write 1", "0 :info :write :timed-out", "1 :invoke :read nil"];
-    for value in ["1 :ok :read 1", "1 :ok :read nil"] {
-        assert_eq!(log(&[&begin[..], &[value]].concat()), Ok(Judgement::Linearizable));
+/// The history as Jepsen's columns, or `None` if it has a failed compare-and-set or positions that are no lines.
+fn as_text(operations: &[Op]) -> Option<String> {
+    let mut lines = Vec::new();
+    for (process, operation) in operations.iter().enumerate() {
+        let request = match operation.asked {
+            Invocation::Read => ":read nil".to_owned(),
+            Invocation::Write(value) => format!(":write {value}"),
+            Invocation::Cas(from, to) => format!(":cas [{from} {to}]"),
+        };
+        lines.push((operation.called, format!("{process} :invoke {request}\n")));
+        match operation.returned {
+            Some((response, at)) if response == Response::Differs || at < operation.called => return None,
+            Some((Response::Value(Some(value)), at)) => lines.push((at, format!("{process} :ok :read {value}\n"))),
+            Some((_, at)) => lines.push((at, format!("{process} :ok {request}\n"))),
+            None => {}
+        }
     }
-    let late = ["1 :ok :read nil", "1 :invoke :read nil", "1 :ok :read 1", "1 :invoke :read nil", "1 :ok :read nil"];
-    assert_eq!(log(&[&begin[..], &late].concat()), Ok(Judgement::Broken(8)), "once");
-    let failed = ["0 :invoke :write 1", "0 :fail :write 1", "1 :invoke :read nil", "1 :ok :read 1"];
-    assert_eq!(log(&failed), Ok(Judgement::Broken(4)));
-    let differs = ["0 :invoke :cas [1 2]", "0 :fail :cas [1 2]", "0 :invoke :write 1", "0 :ok :write 1"];
-    assert_eq!(log(&differs), Ok(Judgement::Linearizable));
-    let holds = ["0 :invoke :write 1", "0 :ok :write 1", "0 :invoke :cas [1 2]", "0 :fail :cas [1 2]"];
-    assert_eq!(log(&holds), Ok(Judgement::Broken(4)));
-}
-
-#[test]
-fn a_map_of_a_store_is_read_and_each_key_is_judged_alone() {
-    let line = |process: u8, kind: &str, f: &str, key: &str, value: &str| {
-        format!("{{:process {process}, :type :{kind}, :f :{f}, :key \"{key}\", :value {value}}}")
-    };
-    let text = |end: &str| {
-        [
-            line(0, "invoke", "append", "4", "\"x\""),
-            line(1, "invoke", "put", "5", "\"a\\\"}, b\""),
-            line(0, "ok", "append", "4", "\"x\""),
-            line(0, "invoke", "get", "4", "nil"),
-            line(1, "ok", "put", "5", "\"a\\\"}, b\""),
-            line(0, "ok", "get", "4", end),
-        ]
-        .join("\n")
-    };
-    assert_eq!(judge_text(&text("\"x\"")), Ok((Judgement::Linearizable, 3)));
-    assert_eq!(judge_text(&text("\"\"")), Ok((Judgement::Broken(6), 3)));
-    assert_eq!(judge_text(&text("nil")), Err(FormError::NoOperation(6)));
-}
-
-#[test]
-fn what_is_no_history_is_said_with_its_line() {
-    assert_eq!(judge_text("hello\n"), Err(FormError::Empty));
-    assert_eq!(judge_text(&" ".repeat(HISTORY_BYTES_MAX + 1)), Err(FormError::TooLong));
-    assert_eq!(log(&["0 :invoke :read nil", "0 :invoke :read nil"]), Err(FormError::CalledTwice(2, 0)));
-    assert_eq!(log(&["0 :ok :read nil"]), Err(FormError::NotCalled(1, 0)));
-    assert_eq!(log(&["0 :invoke :write 1", "0 :ok :write 2"]), Err(FormError::NotCalled(2, 0)));
-    assert_eq!(log(&["0 :invoke :swap 1"]), Err(FormError::NoOperation(1)));
-    assert_eq!(log(&["0 :invoke :cas [1 x]"]), Err(FormError::NoOperation(1)));
-    assert_eq!(judged(&["{:process 0, :type :invoke}"]), Err(FormError::NoOperation(1)));
+    lines.sort_by_key(|(at, _)| *at);
+    lines.windows(2).all(|pair| pair[0].0 < pair[1].0).then(|| lines.iter().map(|(_, line)| &**line).collect())
 }

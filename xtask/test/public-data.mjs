@@ -7,7 +7,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { commandLine } from '../build/index.mjs';
 import { inspect } from './public-data/folder.mjs';
-import { historyChecks, unsupportedChecks } from './public-data/histories.mjs';
+import { historyChecks } from './public-data/histories.mjs';
 import { itfChecks } from './public-data/itf.mjs';
 import { raftLogChecks } from './public-data/raft-log.mjs';
 import { ROOT, Stop, heading, say, seconds } from '../shell.mjs';
@@ -16,7 +16,6 @@ import { ROOT, Stop, heading, say, seconds } from '../shell.mjs';
  * @typedef {object} Check
  * @property {string} name
  * @property {() => void} run  throws if the check fails
- * @property {boolean} [isUnsupported]  it only confirms that the lab refuses the file
  *
  * @typedef {object} Context
  * @property {(file: string) => string} read  reads a file of the data folder
@@ -44,26 +43,24 @@ export async function main({ values: { cli: program }, positionals: [given, ...r
     withCore: await loadCore(),
     cli: cliOf(program ? path.resolve(base, program) : await commandLine()),
   };
-  const { passed, failed, unsupported } = runAll([
+  const { passed, failed } = runAll([
     ...historyChecks(context, histories),
     ...itfChecks(context),
     ...raftLogChecks(context),
-    ...unsupportedChecks(context),
   ]);
   for (const file of unknown) say(`NOT CHECKED (not in the catalog): ${file}`);
-  const files = `files unsupported: ${unsupported}, not in the catalog: ${unknown.length}`;
+  const files = `files not in the catalog: ${unknown.length}`;
   say(`Public data (${seconds(began)}): checks passed: ${passed}, failed: ${failed}; ${files}`);
   return failed > 0 ? 1 : 0;
 }
 
 /** Runs the checks, and prints each one that does not pass. @param {Check[]} checks */
 function runAll(checks) {
-  const count = { passed: 0, failed: 0, unsupported: 0 };
-  for (const { name, run, isUnsupported } of checks) {
+  const count = { passed: 0, failed: 0 };
+  for (const { name, run } of checks) {
     try {
       run();
-      count[isUnsupported ? 'unsupported' : 'passed'] += 1;
-      if (isUnsupported) say(`UNSUPPORTED (the lab cannot read this format): ${name}`);
+      count.passed += 1;
     } catch (error) {
       if (error instanceof Stop) throw error;
       count.failed += 1;

@@ -18,11 +18,8 @@ export const STORE_HISTORIES = [
   { file: 'histories/kv/c10-bad.txt', isLinearizable: false },
 ];
 
-/**
- * Histories in a format that the lab cannot read. They must be refused, and never count as passed.
- * @type {History[]}
- */
-export const UNSUPPORTED_HISTORIES = [
+/** Knossos's histories of a register, with the verdicts of its folders `good` and `bad`. @type {History[]} */
+export const KNOSSOS_HISTORIES = [
   {
     file: 'traces/public/knossos-bad-cas-failure.edn',
     isLinearizable: false,

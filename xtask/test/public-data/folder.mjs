@@ -3,14 +3,7 @@
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { Stop } from '../../shell.mjs';
-import {
-  EMPTY_HISTORY,
-  ETCD_HISTORIES,
-  ITF_TRACES,
-  RAFT_LOG,
-  STORE_HISTORIES,
-  UNSUPPORTED_HISTORIES,
-} from './catalog.mjs';
+import { EMPTY_HISTORY, ETCD_HISTORIES, ITF_TRACES, RAFT_LOG, STORE_HISTORIES, KNOSSOS_HISTORIES } from './catalog.mjs';
 
 /** @typedef {import('./catalog.mjs').History} History */
 
@@ -19,7 +12,7 @@ const HINT = 'docs/reliability.md describes the layout and where the data comes 
 
 /**
  * @param {string} folder
- * @returns {{histories: History[], unknown: string[]}} the readable histories, and the files that the catalog lacks
+ * @returns {{histories: History[], unknown: string[]}} the histories, and the files that the catalog lacks
  * @throws {Stop} if the folder or a file of the catalog is missing
  */
 export function inspect(folder) {
@@ -27,8 +20,8 @@ export function inspect(folder) {
     if (!statSync(required, { throwIfNoEntry: false })?.isDirectory())
       throw new Stop(`There is no folder ${required}. ${HINT}`);
   }
-  const histories = [...etcdHistories(folder), ...STORE_HISTORIES];
-  const listed = [...histories, ...UNSUPPORTED_HISTORIES, ...ITF_TRACES].map(({ file }) => file);
+  const histories = [...etcdHistories(folder), ...STORE_HISTORIES, ...KNOSSOS_HISTORIES];
+  const listed = [...histories, ...ITF_TRACES].map(({ file }) => file);
   const expected = [ETCD_HISTORIES.verdicts, RAFT_LOG, ...listed];
   const present = SUBFOLDERS.flatMap((name) => dataFiles(folder, name));
   const missing = expected.filter((file) => !present.includes(file));

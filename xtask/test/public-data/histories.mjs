@@ -1,7 +1,6 @@
 // Checks `consensus-lab judge` on the public histories.
 
 import assert from 'node:assert/strict';
-import { UNSUPPORTED_HISTORIES } from './catalog.mjs';
 
 /** @typedef {import('../public-data.mjs').Check} Check */
 /** @typedef {import('../public-data.mjs').Context} Context */
@@ -34,21 +33,4 @@ export function historyChecks({ cli, read }, histories) {
     },
   };
   return [...verdicts, changed];
-}
-
-/**
- * Each of these succeeds if the lab refuses the file, so the list cannot go stale when it learns a format.
- * @param {Context} context
- * @returns {Check[]}
- */
-export function unsupportedChecks({ cli, read }) {
-  return UNSUPPORTED_HISTORIES.map(({ file }) => ({
-    name: file,
-    isUnsupported: true,
-    run() {
-      const { status, output } = cli('judge', read(file));
-      assert.equal(status, 2, `listed as unsupported in catalog.mjs, but not refused: ${output}`);
-      assert.match(output, /^-: Line \d+: /);
-    },
-  }));
 }

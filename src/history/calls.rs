@@ -1,0 +1,246 @@
+//! A history as operations: pairs each invocation with its completion, and finds its key and arguments.
+//!
+//! An operation that does not fit a supported model is an error, because any verdict on it could be wrong.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::error::{FormError, HISTORY_BYTES_MAX, shown};
+use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Value, entries};
+
+/// A client history that was read from a file.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct History {
+    /// The operations, in order of invocation.
+    pub calls: Vec<Call>,
+    /// All entries of the file, in order.
+    pub events: Vec<Event>,
+    /// What every key holds at first, as EDN.
+    pub(crate) initial: Arc<str>,
+}
+
+/// An entry of a history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Event {
+    /// Its line in the file, from 1.
+    pub line: usize,
+    /// The index of its operation in [`History::calls`], or else the function of the nemesis.
+    pub call: Result<usize, String>,
+}
+
+/// An operation of a client.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Call {
+    /// The client's process.
+    pub process: String,
+    /// The index of its invocation in [`History::events`].
+    pub invoked: usize,
+    /// The index of its completion.
+    pub completed: Option<usize>,
+    /// The type of its last entry.
+    pub outcome: EntryKind,
+    function: String,
+    error: String,
+    pub(crate) key: Option<Arc<str>>,
+    pub(crate) action: Action,
+}
+
+/// What an operation does. Values are EDN.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Action {
+    /// With the value that it returned, if it succeeded.
+    Read(Arc<str>),
+    Write(Arc<str>),
+    Cas(Arc<str>, Arc<str>),
+    Append(Arc<str>),
+}
+
+impl Call {
+    /// The invocation for people: `cas 1 → 2 on key 7`.
+    pub fn request(&self) -> String {
+        let argument = match &self.action {
+            Action::Read(_) => String::new(),
+            Action::Write(value) | Action::Append(value) => format!(" {}", shown(value)),
+            Action::Cas(from, to) => format!(" {} → {}", shown(from), shown(to)),
+        };
+        let key = self.key.as_ref().map(|key| format!(" on key {}", shown(key))).unwrap_or_default();
+        format!("{}{argument}{key}", &self.function[1..])
+    }
+
+    /// The value that a read returned, `ok` for a successful update, and otherwise the error, which may be empty.
+    pub fn response(&self) -> String {
+        match (self.outcome, &self.action) {
+            (EntryKind::Ok, Action::Read(value)) => shown(value),
+            (EntryKind::Ok, _) => "ok".to_owned(),
+            _ => shown(&self.error),
+        }
+    }
+
+    /// Whether it has one of the names of the string store, where a missing key reads as the empty string.
+    pub(crate) fn is_of_store(&self) -> bool {
+        [":get", ":put", ":append"].contains(&&*self.function)
+    }
+}
+
+impl History {
+    /// Reads a `history.edn`, `history.txt` or `jepsen.log`.
+    ///
+    /// # Errors
+    /// The text is malformed, or has an operation of an unsupported model.
+    pub fn read(text: &str) -> Result<Self, FormError> {
+        if text.len() > HISTORY_BYTES_MAX {
+            return Err(FormError::TooLong);
+        }
+        let entries = entries(text)?;
+        let has_tuples = has_tuples(&entries);
+        let mut history = Self { calls: Vec::new(), events: Vec::new(), initial: NIL.into() };
+        let mut pending: BTreeMap<&str, usize> = BTreeMap::new();
+        for (position, entry) in entries.iter().enumerate() {
+            let Entry { line, ref process, kind, .. } = *entry;
+            let number = process.parse::<u64>().ok();
+            let misplaced = |error: fn(usize, u64) -> FormError| match number {
+                Some(number) => error(line, number),
+                None => {
+                    FormError::invalid(line, format!("the invocations and completions of {process} do not pair up"))
+                }
+            };
+            let is_fault = number.is_none() && kind == EntryKind::Info && !pending.contains_key(&**process);
+            let call = if process == NEMESIS || is_fault {
+                Err(shown(entry.function.trim_start_matches(':')))
+            } else if kind == EntryKind::Invoke {
+                if pending.insert(process, history.calls.len()).is_some() {
+                    return Err(misplaced(FormError::CalledTwice));
+                }
+                history.calls.push(invoke(entry, position, has_tuples)?);
+                Ok(history.calls.len() - 1)
+            } else {
+                let index = pending.remove(&**process).ok_or_else(|| misplaced(FormError::NotCalled))?;
+                let call = &mut history.calls[index];
+                if entry.function != call.function || (kind == EntryKind::Ok && !complete(call, entry, has_tuples)?) {
+                    return Err(misplaced(FormError::NotCalled));
+                }
+                (call.completed, call.outcome, call.error) = (Some(position), kind, entry.error.clone());
+                Ok(index)
+            };
+            history.events.push(Event { line, call });
+        }
+        if history.calls.is_empty() {
+            return Err(FormError::Empty);
+        }
+        history.check_strings()?;
+        Ok(history)
+    }
+
+    /// Sets what every key holds at first, as EDN. The default is `nil`.
+    ///
+    /// # Errors
+    /// Why the value is invalid.
+    pub fn set_initial(&mut self, value: &str) -> Result<(), &'static str> {
+        let value = Value::read(value)?.text;
+        if self.has_appends() && !is_string(&value) {
+            return Err("a history with :append needs a string");
+        }
+        self.initial = value;
+        Ok(())
+    }
+
+    pub(crate) fn has_appends(&self) -> bool {
+        self.calls.iter().any(|call| matches!(call.action, Action::Append(_)))
+    }
+
+    /// Appending is defined for strings only; Elle's list-append workload uses the same name.
+    fn check_strings(&self) -> Result<(), FormError> {
+        let is_other = |call: &&Call| match &call.action {
+            Action::Read(value) | Action::Write(value) | Action::Append(value) => !is_string(value),
+            Action::Cas(..) => true,
+        };
+        match self.calls.iter().find(is_other).filter(|_| self.has_appends()) {
+            Some(call) => Err(FormError::invalid(
+                self.events[call.invoked].line,
+                format!("a history with :append can only get, put and append strings, unlike this {}", call.function),
+            )),
+            None => Ok(()),
+        }
+    }
+}
+
+fn is_string(value: &str) -> bool {
+    value == NIL || value.starts_with('"')
+}
+
+fn is_read(entry: &Entry) -> bool {
+    [":read", ":get"].contains(&&*entry.function)
+}
+
+/// Whether values are `[key value]`, as with `jepsen.independent` and Maelstrom's lin-kv. The reads tell, because a
+/// single register is read with `nil`.
+fn has_tuples(entries: &[Entry]) -> bool {
+    let mut invocations = entries.iter().filter(|entry| entry.kind == EntryKind::Invoke && entry.process != NEMESIS);
+    if invocations.clone().any(is_read) {
+        return invocations.any(|entry| is_read(entry) && entry.key.is_none() && entry.value.pair.is_some());
+    }
+    let is_tuple = |entry: &Entry, [_, inner]: &[Value; 2]| entry.function != ":cas" || inner.pair.is_some();
+    invocations.all(|entry| entry.key.is_none() && entry.value.pair.as_ref().is_some_and(|pair| is_tuple(entry, pair)))
+}
+
+fn key_and_value(entry: &Entry, has_tuples: bool) -> Result<(Option<Arc<str>>, &Value), FormError> {
+    match entry.value.pair.as_deref() {
+        _ if !has_tuples => Ok((entry.key.clone(), &entry.value)),
+        Some([key, value]) => Ok((Some(key.text.clone()), value)),
+        None => Err(FormError::invalid(
+            entry.line,
+            format!("expected [key value] as in the rest of the history, not {}", entry.value.text),
+        )),
+    }
+}
+
+fn invoke(entry: &Entry, position: usize, has_tuples: bool) -> Result<Call, FormError> {
+    let unsupported = |what: &str| FormError::Unsupported(entry.line, shown(what));
+    if !is_read(entry) && ![":write", ":put", ":cas", ":append"].contains(&&*entry.function) {
+        return Err(unsupported(&entry.function));
+    }
+    let (key, value) = key_and_value(entry, has_tuples)?;
+    let action = match (&*entry.function, value.pair.as_deref()) {
+        (":write" | ":put", _) => Action::Write(value.text.clone()),
+        (":append", _) => Action::Append(value.text.clone()),
+        (":cas", Some([from, to])) => Action::Cas(from.text.clone(), to.text.clone()),
+        // A read with a structured argument belongs to a transaction or a versioned register.
+        (function, _) if function == ":cas" || value.text.starts_with(['[', '(', '{', '#']) => {
+            return Err(unsupported(&format!("{function} {}", entry.value.text)));
+        }
+        _ => Action::Read(NIL.into()),
+    };
+    Ok(Call {
+        process: shown(&entry.process),
+        invoked: position,
+        completed: None,
+        outcome: EntryKind::Invoke,
+        function: entry.function.clone(),
+        error: String::new(),
+        key,
+        action,
+    })
+}
+
+/// Takes the result from an `:ok` entry. Returns whether the entry has the key and the arguments of the invocation.
+fn complete(call: &mut Call, entry: &Entry, has_tuples: bool) -> Result<bool, FormError> {
+    // An update need not repeat its argument.
+    if !is_read(entry) && &*entry.value.text == NIL {
+        return Ok(true);
+    }
+    let (key, value) = key_and_value(entry, has_tuples)?;
+    let is_same = match &mut call.action {
+        Action::Read(result) => {
+            result.clone_from(&value.text);
+            true
+        }
+        Action::Write(own) | Action::Append(own) => *own == value.text,
+        Action::Cas(from, to) => {
+            value.pair.as_deref().is_some_and(|[one, other]| one.text == *from && other.text == *to)
+        }
+    };
+    Ok(is_same && (key.is_none() || key == call.key))
+}

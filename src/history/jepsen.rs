@@ -1,0 +1,232 @@
+//! The syntax of the histories that Jepsen, Maelstrom and Knossos write. Both forms become a list of [`Entry`]:
+//!
+//! - EDN maps with `:process`, `:type`, `:f` and `:value`, bare or in a vector or list (`history.edn`)
+//! - the same four as columns, at the start of a line (`history.txt`) or after a logger's prefix (`jepsen.log`)
+//!
+//! Other lines of a log are skipped. Whatever starts like an operation is either read or refused.
+
+use std::sync::Arc;
+
+use clojure_reader::edn::Edn;
+
+use super::FormError;
+use super::edn::{parse, skip_blanks, skip_line, split_form, untagged};
+
+pub const NIL: &str = "nil";
+pub const NEMESIS: &str = ":nemesis";
+
+/// The `:type` of an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum EntryKind {
+    /// The operation begins.
+    Invoke,
+    /// It took effect.
+    Ok,
+    /// It did not take effect.
+    Fail,
+    /// It may take effect at any later time, or never.
+    Info,
+}
+
+impl EntryKind {
+    fn find(keyword: &str) -> Option<Self> {
+        match keyword {
+            ":invoke" => Some(Self::Invoke),
+            ":ok" => Some(Self::Ok),
+            ":fail" => Some(Self::Fail),
+            ":info" => Some(Self::Info),
+            _ => None,
+        }
+    }
+}
+
+/// An EDN value. Equal values have the same text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Value {
+    pub text: Arc<str>,
+    /// Its elements, if it is a vector of two.
+    pub pair: Option<Box<[Value; 2]>>,
+}
+
+impl Value {
+    fn nil() -> Self {
+        Self { text: NIL.into(), pair: None }
+    }
+
+    /// Pairs are split as deep as `[key [from to]]` needs.
+    fn new(value: &Edn<'_>, depth: usize) -> Self {
+        let pair = match value {
+            Edn::Vector(items) | Edn::List(items) if items.len() == 2 && depth < 2 => {
+                Some(Box::new([&items[0], &items[1]].map(|item| Self::new(item, depth + 1))))
+            }
+            _ => None,
+        };
+        Self { text: value.to_string().into(), pair }
+    }
+
+    /// Reads the first form of a text.
+    pub fn read(text: &str) -> Result<Self, &'static str> {
+        Ok(Self::new(&parse(&split_form(text)?.0)?, 0))
+    }
+}
+
+/// An invocation or a completion. The process and the function are as written, such as `3` and `:read`.
+pub struct Entry {
+    pub line: usize,
+    pub process: String,
+    pub kind: EntryKind,
+    pub function: String,
+    /// The field `:key`, which porcupine's histories have.
+    pub key: Option<Arc<str>>,
+    /// `nil` where it has no meaning: for the nemesis, and after `:fail` and `:info`.
+    pub value: Value,
+    /// The error of a completion, if it has one.
+    pub error: String,
+}
+
+/// Whether a text is meant as a history, and not as a script or a JSON trace. `www/engine/cores.js` has the same test.
+pub fn is_history(text: &str) -> bool {
+    let is_blank = |c: char| c.is_whitespace() || c == '\u{feff}';
+    let object = text.trim_start_matches(|c| is_blank(c) || c == '[').strip_prefix('{');
+    let is_json = object.is_some_and(|rest| rest.trim_start().starts_with('"'));
+    let is_script = || lines(text).any(|line| line.split(is_blank).find(|word| !word.is_empty()) == Some("protocol"));
+    !is_json && text.match_indices(":invoke").any(|(at, _)| text[..at].ends_with(is_blank)) && !is_script()
+}
+
+/// Lines that end in LF, CRLF or CR.
+fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().flat_map(|line| line.split('\r'))
+}
+
+pub fn entries(text: &str) -> Result<Vec<Entry>, FormError> {
+    let start = skip_blanks(text);
+    let start = start.strip_prefix(['[', '(']).map_or(start, skip_blanks);
+    if let Some(fields) = start.strip_prefix('{') {
+        if fields.trim_start().starts_with('"') {
+            return Err(FormError::invalid(1, "this is JSON, but a history is EDN or a Jepsen log"));
+        }
+        return maps(text);
+    }
+    let entries = columns(text)?;
+    // A log also prints maps, such as the operations in its analysis, so they only count if there are no columns.
+    if entries.is_empty() && text.contains(":process") { maps(text) } else { Ok(entries) }
+}
+
+fn maps(text: &str) -> Result<Vec<Entry>, FormError> {
+    let mut entries = Vec::new();
+    let (mut rest, mut line, mut counted) = (text, 1, 0);
+    // The closing bracket and the first line of the collection that holds the maps.
+    let mut open: Option<(char, usize)> = None;
+    loop {
+        rest = skip_blanks(rest);
+        let offset = text.len() - rest.len();
+        let passed = &text[counted..offset];
+        line += passed.matches(['\n', '\r']).count() - passed.matches("\r\n").count();
+        counted = offset;
+        let invalid = |why: &str| FormError::invalid(line, format!("invalid EDN: {why}"));
+        let is_tag = rest.strip_prefix('#').is_some_and(|tag| tag.starts_with(|c: char| c.is_alphabetic() || c == '_'));
+        rest = match (rest.chars().next(), open) {
+            (None, None) => return Ok(entries),
+            (None, Some((close, first))) => {
+                return Err(invalid(&format!("the text ends before the “{close}” that closes line {first}")));
+            }
+            (Some(bracket @ ('[' | '(')), None) => {
+                open = Some((if bracket == '[' { ']' } else { ')' }, line));
+                &rest[1..]
+            }
+            (Some(bracket), Some((close, _))) if bracket == close => {
+                open = None;
+                &rest[1..]
+            }
+            (Some(first), _) if first == '{' || is_tag || open.is_some() => {
+                let discarded = rest.strip_prefix("#_");
+                let (form, after) = split_form(discarded.unwrap_or(rest)).map_err(invalid)?;
+                if discarded.is_none() {
+                    entries.push(map_entry(line, &parse(&form).map_err(invalid)?)?);
+                }
+                after
+            }
+            _ => {
+                let after = skip_line(rest);
+                let skipped = &rest[..rest.len() - after.len()];
+                if [":process", ":type", ":value"].iter().any(|field| skipped.contains(field)) {
+                    return Err(invalid("the fields of an operation are outside a map"));
+                }
+                after
+            }
+        };
+    }
+}
+
+fn map_entry(line: usize, form: &Edn<'_>) -> Result<Entry, FormError> {
+    let map @ Edn::Map(_) = untagged(form) else { return Err(FormError::NoOperation(line)) };
+    let field = |name: &'static str| map.get(&Edn::key(name));
+    let required = |name| field(name).map(ToString::to_string).ok_or(FormError::NoOperation(line));
+    let (process, kind) = (required("process")?, required("type")?);
+    let unknown = || FormError::invalid(line, format!("unknown type {kind}: expected :invoke, :ok, :fail or :info"));
+    let kind = EntryKind::find(&kind).ok_or_else(unknown)?;
+    let value = field("value").filter(|_| has_value(&process, kind));
+    Ok(Entry {
+        line,
+        kind,
+        function: required("f")?,
+        key: field("key").map(|key| key.to_string().into()),
+        value: value.map_or_else(Value::nil, |value| Value::new(value, 0)),
+        error: field("error").map(ToString::to_string).unwrap_or_default(),
+        process,
+    })
+}
+
+fn has_value(process: &str, kind: EntryKind) -> bool {
+    process != NEMESIS && matches!(kind, EntryKind::Invoke | EntryKind::Ok)
+}
+
+fn columns(text: &str) -> Result<Vec<Entry>, FormError> {
+    let mut entries = Vec::new();
+    for (line, text) in (1..).zip(lines(text.trim_start_matches('\u{feff}'))) {
+        if !entries.is_empty() && text.contains("jepsen.core") && text.contains("Running test") {
+            return Err(FormError::invalid(line, "a second test starts here: judge one test at a time"));
+        }
+        if !text.trim_start().starts_with(';') {
+            entries.extend(column_entry(line, text)?);
+        }
+    }
+    Ok(entries)
+}
+
+/// The first word and what follows it.
+fn split_word(text: &str) -> (&str, &str) {
+    let text = text.trim_start();
+    text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()))
+}
+
+/// Reads `3 :ok :cas [1 2] ERROR` after any prefix, because loggers and their layouts vary.
+fn column_entry(line: usize, text: &str) -> Result<Option<Entry>, FormError> {
+    let (mut process, mut rest) = split_word(text);
+    let (kind, is_tabbed) = loop {
+        let (word, after) = split_word(rest);
+        let is_tabbed = rest.starts_with('\t');
+        rest = after;
+        match EntryKind::find(word) {
+            Some(kind) if is_tabbed || process == NEMESIS || process.parse::<i64>().is_ok() => break (kind, is_tabbed),
+            _ if word.is_empty() => return Ok(None),
+            _ => process = word,
+        }
+    };
+    let (function, rest) = split_word(rest);
+    // A map that is printed without commas can have a number before `:ok` too.
+    if !is_tabbed && (text.contains(":process") || !(function.is_empty() || function.starts_with(':'))) {
+        return Ok(None);
+    }
+    let rest = rest.trim();
+    let (value, error) = if !has_value(process, kind) {
+        (Value::nil(), rest.split_once('\t').map_or("", |(_, error)| error))
+    } else if rest.is_empty() {
+        return Err(FormError::invalid(line, "the operation has no value: is the file cut off?"));
+    } else {
+        (Value::read(rest).map_err(|why| FormError::invalid(line, format!("invalid value: {why}")))?, "")
+    };
+    let (process, function, error) = (process.to_owned(), function.to_owned(), error.to_owned());
+    Ok(Some(Entry { line, process, kind, function, key: None, value, error }))
+}
