@@ -4,7 +4,7 @@ use crate::node::{
     Demand, ParamBook, ParamCard, ParamError, Property, Protocol, Roster, RuleBook, RuleCard, RulePreset,
 };
 use crate::view::{
-    Appearance, Card3, Column, ColumnCard, Exhibit, FactForm, Opening, Proof, RequestForm, Sheet, SheetCard,
+    Appearance, Card3, Column, ColumnCard, Domain, Exhibit, FactForm, Opening, Proof, RequestForm, Sheet, SheetCard,
     SheetColumn, Workload,
 };
 
@@ -59,6 +59,7 @@ pub struct ProtocolInfo {
     pub patience_ms: u64,
     pub columns: Vec<ColumnCard>,
     pub appearance: Appearance,
+    pub column_domain: fn(&str) -> Domain,
     pub relations: Vec<Card3>,
     pub sheets: Vec<SheetCard>,
     pub properties: Vec<PropertyInfo>,
@@ -108,6 +109,7 @@ impl ProtocolInfo {
             patience_ms: P::patience_ms(&params),
             columns: P::columns().iter().map(column_card).collect(),
             appearance: Appearance::new(&[]),
+            column_domain: P::column_domain,
             relations: Vec::new(),
             sheets: Vec::new(),
             properties: P::properties().iter().map(PropertyInfo::from).collect(),

@@ -234,7 +234,7 @@ fn is_name(name: &str) -> bool {
     let starts_well = name.chars().next().is_some_and(char::is_alphanumeric);
     starts_well
         && name.chars().count() <= NAME_CHARS_MAX
-        && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '-' | '_' | '\''))
+        && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '-' | '_' | '\'') || super::marks::is_mark(c))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ mod driver;
 mod effect;
 mod fingerprint;
 mod id;
+mod marks;
 mod params;
 mod property;
 mod rules;

@@ -4,6 +4,7 @@
 mod appearance;
 mod compat;
 mod diagram;
+mod domain;
 mod frame;
 mod sheet;
 mod workload;
@@ -21,6 +22,7 @@ pub use appearance::{
     Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, RowDrawings, SequenceEntry,
 };
 pub use diagram::{ByteSpan, Diagram, DiagramBlock, DiagramBody, DiagramPhase, RunView, Transit, TreeNode};
+pub use domain::Domain;
 pub use frame::{
     BranchCard, Card, Card3, Cell, Change, Choice, ClientCall, ColumnCard, CutLink, EnvelopeCard, Expected, Frame,
     Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome, Param,
@@ -322,6 +324,11 @@ pub trait Exhibit: Protocol {
     /// The diagrams of a frame. They are asked for only if [`Appearance::has_diagrams`] is set.
     fn diagrams(_run: &RunView<'_, Self>) -> Vec<Diagram> {
         Vec::new()
+    }
+
+    /// What the column with this id can show, so that a misspelled value in a script gets a warning.
+    fn column_domain(_id: &str) -> Domain {
+        Domain::Any
     }
 
     /// The relations between nodes that can be shown as a grid.

@@ -7,6 +7,7 @@ use super::expectation::{Amount, Claim, Expectation, When, Who};
 use super::heard::Heard;
 use super::judge::{count_in, holds};
 use super::lexer::Line;
+use super::lint::impossible_value;
 use super::parsed_action::Known;
 use super::vocabulary::Vocabulary;
 use crate::model::Presentation;
@@ -29,12 +30,14 @@ impl Condition {
     pub fn read<P: Presentation>(world: &World<P>, words: &str) -> Result<Self, Diagnostic> {
         let nothing = || Diagnostic::plain("Something is missing: expected what nodes show, like: role a is leader");
         let line = Line::cut(None, words).ok_or_else(nothing)?;
-        let vocabulary = Vocabulary::of(&P::info(world.rules()));
+        let info = P::info(world.rules());
+        let vocabulary = Vocabulary::of(&info);
         let expected = Known { vocabulary: &vocabulary, roster: world.roster() }.expectation(&mut line.reader())?;
         if expected.when != When::End {
             return Err(line.diagnose(None, "A search looks at one frame at a time: leave the time out."));
         }
-        Ok(Self(expected))
+        // A search would prove that a misspelled goal is unreachable.
+        impossible_value(&info, world.roster(), &line, &expected).map_or(Ok(Self(expected)), Err)
     }
 
     /// What it claims.

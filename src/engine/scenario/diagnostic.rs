@@ -141,6 +141,21 @@ pub fn nearest_word(wrong: &str, right: &[&str]) -> Option<String> {
     is_near.then(|| (*nearest).to_owned())
 }
 
+/// The word as typed on a keyboard, if a word processor has put in dashes, arrows, quotes or invisible characters.
+pub(super) fn retyped(word: &str) -> Option<String> {
+    let mut plain = String::new();
+    for c in word.chars() {
+        match c {
+            '\u{2010}'..='\u{2015}' | '−' | '↔' => plain.push('-'),
+            '→' | '⟶' | '➔' => plain.push_str("->"),
+            '‘' | '’' => plain.push('\''),
+            '“' | '”' | '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}' => {}
+            other => plain.push(other),
+        }
+    }
+    (plain != word && !plain.is_empty()).then_some(plain)
+}
+
 /// Words as a list for a sentence: `a, b or c`. Long lists are cut.
 pub(super) fn choices<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     list_of(words.into_iter().collect())

@@ -200,7 +200,7 @@ impl<'a> Draft<'a> {
         }
         warn_of_a_number(&words);
         let mut networks = vec![Vec::new()];
-        for word in words.all() {
+        for word in without_commas(&mut words, mistakes) {
             let waiting = word.text.strip_prefix('(').and_then(|text| text.strip_suffix(')'));
             let first = First { name: waiting.map_or(word, |name| word.part(1, name)), waits: waiting.is_some() };
             match word.text {
@@ -507,6 +507,27 @@ fn spawned<'a>(line: &Line<'a>, known: Option<&Vocabulary>) -> Option<Word<'a>> 
     let is_request = known.is_some_and(|known| known.requests.iter().any(|form| form.verb == verb.text));
     let is_meant = || !is_request && !is_verb(verb.text) && nearest_verb(verb.text).as_deref() == Some("spawn");
     if verb.text == "spawn" || is_meant() { words.peek() } else { None }
+}
+
+/// The remaining words. If commas or semicolons separate them, that is reported once and the names are read anyway, so
+/// that the lines which use them get no errors.
+fn without_commas<'a>(words: &mut Reader<'_, 'a>, mistakes: &mut Mistakes) -> Vec<Word<'a>> {
+    let all = words.all();
+    let mut names = Vec::new();
+    for word in &all {
+        let mut from = 0;
+        for name in word.text.split([',', ';']) {
+            names.extend((!name.is_empty()).then(|| word.part(from, name)));
+            from += name.chars().count() + 1;
+        }
+    }
+    if names != all {
+        let error = words.line.diagnose(all.first().copied(), "Separate the names with spaces only.");
+        let list: Vec<&str> = names.iter().map(|name| name.text).collect();
+        let nearest = (!list.is_empty()).then(|| list.join(" "));
+        mistakes.push(Diagnostic { to: all.last().map(|word| word.end()), nearest, ..error });
+    }
+    names
 }
 
 /// `nodes 5` makes one node called 5.

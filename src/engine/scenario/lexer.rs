@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use super::completion::{CARET, List, Sought};
-use super::diagnostic::{Diagnostic, nearest_word, quoted};
+use super::diagnostic::{Diagnostic, nearest_word, quoted, retyped};
 
 /// A word of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,10 @@ impl<'a> Line<'a> {
         let word = at.or(self.words.last().copied());
         let column = word.map(|word| word.column);
         let to = word.map(Word::end);
-        Diagnostic { line: self.number, column, to, ..Diagnostic::plain(message) }
+        let plain = Diagnostic::plain(message);
+        // Only a message that quotes the word is about its spelling.
+        let nearest = at.and_then(|word| retyped(word.text).filter(|_| plain.message.contains(&quoted(word.text))));
+        Diagnostic { line: self.number, column, to, nearest, ..plain }
     }
 
     /// A diagnostic about a word that is not one of the right ones.
@@ -85,7 +88,9 @@ impl<'a> Line<'a> {
 
     fn wrong_of(&self, word: Word<'_>, message: String, right: &[&str]) -> Diagnostic {
         self.seek_words(word, right);
-        Diagnostic { nearest: nearest_word(word.text, right), ..self.diagnose(Some(word), message) }
+        let error = self.diagnose(Some(word), message);
+        let retyped = error.nearest.clone().filter(|plain| right.contains(&&**plain));
+        Diagnostic { nearest: retyped.or_else(|| nearest_word(word.text, right)).or(error.nearest), ..error }
     }
 
     /// Tells of a word that can be read and is probably not meant. `nearest`: what probably is.

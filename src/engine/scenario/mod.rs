@@ -60,6 +60,7 @@ mod heard;
 mod hindrance;
 mod judge;
 mod lexer;
+mod lint;
 mod opening;
 mod parsed_action;
 mod plan;

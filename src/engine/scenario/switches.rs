@@ -3,7 +3,7 @@
 use crate::node::RuleCard;
 
 use super::completion::List;
-use super::diagnostic::{Diagnostic, nearest, quoted};
+use super::diagnostic::{Diagnostic, nearest, quoted, retyped};
 use super::lexer::Reader;
 use super::parsed_action::Known;
 
@@ -44,7 +44,7 @@ pub(super) fn read_switches(known: Known<'_>, words: &mut Reader<'_, '_>) -> Res
                 let nearest = match (is_rule, is_preset) {
                     (true, _) => Some(format!("+{other}")),
                     (_, true) => Some(format!("ladder {other}")),
-                    _ => nearest(other, ["none", "all", "default", "ladder"]),
+                    _ => retyped(other).or_else(|| nearest(other, ["none", "all", "default", "ladder"])),
                 };
                 return Err(Diagnostic { nearest, ..line.diagnose(Some(word), message) });
             }

@@ -8,6 +8,7 @@ use super::completion::{CARET, Completion, List};
 use super::diagnostic::{Diagnostic, Mistakes};
 use super::grammar::{Draft, HEADS, OTHERS};
 use super::lexer::{Line, without_comment};
+use super::lint::lint;
 use super::parsed_action::{Known, VERBS};
 use super::plan::Scenario;
 use super::switches::{is_on, read_switches};
@@ -27,8 +28,9 @@ const OFFERS_MAX: usize = 100;
 pub fn diagnose_with(registry: &Registry, text: &str, over: Option<Transport>) -> Vec<Diagnostic> {
     let mut mistakes = Mistakes::up_to(MISTAKES_MAX);
     if let Some(draft) = Draft::cut(text, &mut mistakes) {
-        draft.read(registry, over, &|module| registry.info(module).map(Vocabulary::of), &mut mistakes);
-        draft.lines().flat_map(Line::take_warnings).for_each(|warning| mistakes.push(warning));
+        let scenario = draft.read(registry, over, &|module| registry.info(module).map(Vocabulary::of), &mut mistakes);
+        let lints = scenario.map(|scenario| lint(&draft, &scenario)).unwrap_or_default();
+        draft.lines().flat_map(Line::take_warnings).chain(lints).for_each(|warning| mistakes.push(warning));
     }
     sort_by_key(&mut mistakes.found, |diagnostic| (diagnostic.line, diagnostic.column));
     mistakes.found

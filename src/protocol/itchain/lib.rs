@@ -41,8 +41,8 @@ use strum::VariantNames;
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Diagram, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
-    RunView, Sheet, Showing, Workload,
+    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation,
+    RequestForm, RunView, Sheet, Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -271,6 +271,16 @@ impl Exhibit for ItChain {
 
     fn diagrams(run: &RunView<'_, Self>) -> Vec<Diagram> {
         diagrams::diagrams(run)
+    }
+
+    fn column_domain(id: &str) -> Domain {
+        match id {
+            "role" => Domain::Words(&["leader", "candidate", "ticking", "peer", "leaderless"]),
+            "stage" => Domain::Words(&["Idle", "Listens", "Propose", "Prevote", "PreCommit"]),
+            "term" | "height" => Domain::Number,
+            "leader" | "peers" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => Domain::Nodes,
+            _ => Domain::Any,
+        }
     }
 
     fn relations() -> &'static [Relation<Self>] {

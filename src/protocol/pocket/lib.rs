@@ -42,8 +42,8 @@ use strum::VariantNames;
 
 use crate::node::{NodeId, Roster};
 use crate::view::{
-    Appearance, Column, Content, Diagram, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening, Pace, Proof,
-    Relation, RequestForm, RunView, Sheet, Showing, Workload,
+    Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening,
+    Pace, Proof, Relation, RequestForm, RunView, Sheet, Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -127,6 +127,12 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn diagrams(run: &RunView<'_, Self>) -> Vec<Diagram> {
         appearance::diagrams(run)
+    }
+
+    fn column_domain(id: &str) -> Domain {
+        // If both have a column with this id, a script means that of the consensus.
+        let is_inner = P::columns().iter().any(|column| column.id == id);
+        if is_inner { P::column_domain(id) } else { table::domain(id) }
     }
 
     fn relations() -> &'static [Relation<Self>] {

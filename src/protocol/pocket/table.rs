@@ -28,6 +28,8 @@ pub(super) fn inner<'a, P: Exhibit>(node: &'a Node<'_, P>) -> Showing<'a, P> {
     }
 }
 
+pub use columns::domain;
+
 /// The columns of the consensus, then those of the sockets.
 pub fn columns<P: Exhibit>() -> &'static [Column<Socketed<P>>] {
     cached::<Socketed<P>, _>("columns", || {

@@ -61,8 +61,8 @@ use crate::node::{
     Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, Showing,
-    Workload,
+    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
+    Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -256,6 +256,16 @@ impl Exhibit for Raft {
 
     fn is_timeout(timer: &Timer) -> bool {
         matches!(timer, Timer::ElectionTimeout | Timer::Candidacy)
+    }
+
+    fn column_domain(id: &str) -> Domain {
+        match id {
+            "role" => Domain::Words(&["follower", "pre-candidate", "candidate", "leader"]),
+            "term" | "commit" | "length" | "applied" | "snapshot" => Domain::Number,
+            "leader" | "voted_for" | "votes" | "members" => Domain::Nodes,
+            "next" | "match" | "carried" => Domain::PerNode(&[]),
+            _ => Domain::Any,
+        }
     }
 
     fn relations() -> &'static [Relation<Self>] {

@@ -38,7 +38,7 @@ use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, Workload,
+    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -168,6 +168,15 @@ impl Exhibit for WaterCraft {
 
     fn is_timeout(timer: &Timer) -> bool {
         matches!(timer, Timer::Silent(_))
+    }
+
+    fn column_domain(id: &str) -> Domain {
+        match id {
+            "role" => Domain::Words(&["joining", "member", "host"]),
+            "size" => Domain::Number,
+            "host" | "knows" | "silent" | "closed" | "deaf" | "dials" | "addresses" => Domain::Nodes,
+            _ => Domain::Any,
+        }
     }
 
     fn relations() -> &'static [Relation<Self>] {

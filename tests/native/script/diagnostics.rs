@@ -144,9 +144,9 @@ fn names_are_told_apart_and_are_no_words_of_the_script() {
     "#]],
     );
     check_script(
-        "protocol watercraft\nnodes b c,",
+        "protocol watercraft\nnodes b c!",
         expect![[r#"
-        Line 2, column 9: “c,” cannot be a node's name: use 1 to 24 letters, digits, “-”, “_” or “'”, starting with a letter or digit.
+        Line 2, column 9: “c!” cannot be a node's name: use 1 to 24 letters, digits, “-”, “_” or “'”, starting with a letter or digit.
     "#]],
     );
     check_script(
@@ -220,7 +220,7 @@ fn times_are_not_negative_and_not_too_long() {
     check(
         "at 25h leave d",
         expect![[r#"
-        Line 4, column 4: “25h” is no time: expected a time, like 4.2s, or frame and a number.
+        Line 4, column 4: “25h” is no time: expected a time, like 4.2s, or frame and a number. Did you mean “1500min”?
     "#]],
     );
     check(

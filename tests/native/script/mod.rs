@@ -6,6 +6,7 @@ mod diagnostics;
 mod faults;
 mod hindrances;
 mod judgements;
+mod lints;
 mod openings;
 mod round_trips;
 mod sifting;

@@ -68,23 +68,47 @@ pub(super) fn chaos<'a>(words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, 
 pub fn time_ms(words: &mut Reader<'_, '_>, expected: &str) -> Result<u64, Diagnostic> {
     let word = words.word(expected)?;
     let diagnose = |message: String| words.line.diagnose(Some(word), message);
-    if let Some(unit) = words.peek().filter(|next| ["ms", "s", "min"].contains(&next.text)) {
-        let whole = format!("{}{}", word.text, unit.text);
-        if read_duration_ms(word.text).is_some() && read_duration_ms(&whole).is_some() {
-            let message = "A time is one word.".to_owned();
-            return Err(Diagnostic { to: Some(unit.end()), nearest: Some(whole), ..diagnose(message) });
-        }
+    if let Some(unit) = words.peek().filter(|next| next.text.starts_with(char::is_alphabetic))
+        && word.text.ends_with(|c: char| c.is_ascii_digit())
+        && let Some(whole) = respelled_time(&format!("{}{}", word.text, unit.text))
+    {
+        let message = "A time is one word.".to_owned();
+        return Err(Diagnostic { to: Some(unit.end()), nearest: Some(whole), ..diagnose(message) });
     }
     if word.text.starts_with('-') {
         return Err(diagnose(format!("{} is negative: expected {expected}.", quoted(word.text))));
     }
-    let time_ms = read_duration_ms(word.text)
-        .ok_or_else(|| diagnose(format!("{} is no time: expected {expected}.", quoted(word.text))))?;
+    let time_ms = read_duration_ms(word.text).ok_or_else(|| Diagnostic {
+        nearest: respelled_time(word.text),
+        ..diagnose(format!("{} is no time: expected {expected}.", quoted(word.text)))
+    })?;
     if time_ms > TIME_MS_MAX {
         return Err(diagnose(format!("{} is too long: a run lasts at most a year.", quoted(word.text))));
     }
     words.line.warn_of_milliseconds(word);
     Ok(time_ms)
+}
+
+/// The script's spelling of a time that has another name for its unit or a decimal comma: `6sec`, `1m`, `7,5s`.
+fn respelled_time(text: &str) -> Option<String> {
+    let (number, unit) = text.split_at(text.find(char::is_alphabetic)?);
+    let (unit, factor) = match &*unit.to_ascii_lowercase() {
+        "ms" | "msec" | "msecs" | "millis" | "millisecond" | "milliseconds" => ("ms", 1),
+        "s" | "sec" | "secs" | "second" | "seconds" => ("s", 1),
+        "m" | "min" | "mins" | "minute" | "minutes" => ("min", 1),
+        "h" | "hr" | "hour" | "hours" => ("min", 60),
+        _ => return None,
+    };
+    // A comma before three digits may separate thousands, which is certain only for milliseconds.
+    let number = match number.split_once(',') {
+        Some((_, digits)) if digits.len() == 3 && unit == "ms" => number.replace(',', ""),
+        Some((_, digits)) if digits.len() == 3 => return None,
+        _ => number.replace(',', "."),
+    };
+    let time = format!("{number}{unit}");
+    let time_ms = read_duration_ms(&time)?;
+    let is_exact = factor == 1 || (time_ms * factor).is_multiple_of(60_000);
+    is_exact.then(|| if factor == 1 { time } else { format!("{}min", time_ms * factor / 60_000) })
 }
 
 /// Reads `id=value` and tries it.
@@ -115,7 +139,9 @@ pub(super) fn setting(
         Err(error) => {
             let choices = cards.iter().find(|card| card.id == id).map_or(&[][..], |card| card.choices);
             let value = word.part(id.chars().count() + 1, value);
-            Err(line.wrong(value, error.to_string(), choices.iter().copied()))
+            let error = line.wrong(value, error.to_string(), choices.iter().copied());
+            let time = respelled_time(value.text).filter(|time| attempt(id, time).is_ok());
+            Err(Diagnostic { nearest: time.or(error.nearest), ..error })
         }
     }
 }

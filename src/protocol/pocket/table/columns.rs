@@ -7,7 +7,7 @@ use super::super::socket::{Counters, Kind, ReadRoutine, Socket, WriteRoutine};
 use super::{Node, bad_unless_zero};
 use crate::adapter::socketed::Socketed;
 use crate::collections::sort_by_key;
-use crate::view::{Column, Content, Exhibit};
+use crate::view::{Column, Content, Domain, Exhibit};
 
 /// What one seldom looks at where the sockets are what one looks at.
 pub const DETAILS: &[&str] = &[
@@ -156,6 +156,46 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             bad_unless_zero(node.state.net.lost().into())
         }),
     ]
+}
+
+/// What one of these columns can show.
+pub fn domain(id: &str) -> Domain {
+    const STATES: &[&str] = &[
+        "opening",
+        "connecting",
+        "connected",
+        "authenticating",
+        "authenticated",
+        "open",
+        "errored",
+        "closing",
+        "closed",
+    ];
+    const ERRORS: &[&str] = &[
+        "BadHello",
+        "IOStartFailed",
+        "InvalidFlags",
+        "MissingRequiredArg",
+        "NotOpen",
+        "PayloadTooBig",
+        "PeerHangUp",
+        "RequestTimedOut",
+        "StreamEnded",
+        "TooManyRequests",
+        "TooManyWriters",
+        "Undecodable",
+        "UndefinedSocketType",
+        "UnexpectedSocketError",
+        "UnfinishedPayload",
+    ];
+    match id {
+        "sockets" | "path" => Domain::PerNode(STATES),
+        "errors" => Domain::PerNode(ERRORS),
+        "reading" | "writing" | "bytes_out" | "bytes_in" | "packets_out" | "packets_in" => Domain::PerNode(&[]),
+        "routines" | "inbound" | "outbound" | "queued" | "unread" | "requests" | "rejected" | "reads" | "writes"
+        | "duplicates" | "handed" | "starts" | "lost" => Domain::Number,
+        _ => Domain::Any,
+    }
 }
 
 fn column<P: Exhibit>(

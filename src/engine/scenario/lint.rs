@@ -1,0 +1,161 @@
+//! Warnings about lines that are valid but probably not what was meant.
+//!
+//! The worst typo is one that passes: `expect role nobody is Leader` holds in every run, because no role is spelled like
+//! that. These checks are not part of reading a script, so the protocols' wasm modules do not contain them.
+
+use super::diagnostic::{Diagnostic, choices, nearest, quoted};
+use super::expectation::{Claim, Expectation, Operator};
+use super::grammar::Draft;
+use super::lexer::{Line, Word};
+use super::plan::Scenario;
+use crate::info::ProtocolInfo;
+use crate::node::Roster;
+use crate::view::Domain;
+
+/// Words that people write between names.
+const CONJUNCTIONS: [&str; 5] = ["and", "or", "plus", "then", "with"];
+/// Words with a meaning of their own in an expected answer. The first has it in a cell too.
+const KEYWORDS: [&str; 7] = ["nothing", "pending", "empty", "done", "refused", "failed", "unknown"];
+
+pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
+    let Some(info) = scenario.registry().info(scenario.module.key) else { return Vec::new() };
+    let roster = scenario.cast(&Roster::default());
+    // Keys and values come from the script's requests, and names from its nodes.
+    let actions = scenario.timed.iter().chain(&scenario.framed).flat_map(|planned| parts(&planned.words));
+    let known: Vec<&str> = actions.chain(roster.ids().flat_map(|node| parts(roster.name(node)))).collect();
+    let mut warnings = Vec::new();
+    for line in draft.lines() {
+        if line.words[0].text == "nodes" {
+            warnings.extend(prose_among_names(line));
+        }
+        if let Some(expected) = scenario.expectations.iter().find(|expected| Some(expected.line) == line.number) {
+            warnings.extend(
+                impossible_value(info, &roster, line, expected).or_else(|| misspelled_value(&known, line, expected)),
+            );
+        }
+    }
+    warnings.into_iter().map(|warning| Diagnostic { is_warning: true, ..warning }).collect()
+}
+
+/// `nodes a b and c` makes four nodes, and `nodes 3 servers` two.
+fn prose_among_names(line: &Line<'_>) -> Option<Diagnostic> {
+    let is_number = |word: &Word<'_>| word.text.parse::<usize>().is_ok();
+    let names = &line.words[1..];
+    if let [count, noun] = names
+        && is_number(count)
+        && noun.text.ends_with('s')
+    {
+        let message =
+            format!("This makes two nodes, called {} and {}. List the names: nodes a b c", count.text, noun.text);
+        return Some(line.diagnose(Some(*count), message));
+    }
+    let pair = names.windows(2).skip(1).find(|pair| CONJUNCTIONS.contains(&pair[0].text))?;
+    let warning = line.diagnose(Some(pair[0]), format!("This makes a node called {}.", quoted(pair[0].text)));
+    Some(Diagnostic { to: Some(pair[1].end()), nearest: Some(pair[1].text.to_owned()), ..warning })
+}
+
+/// The operator of an expectation and the words of its values, which end its line.
+fn comparison<'l, 'a>(line: &'l Line<'a>, expected: &Expectation) -> Option<(Operator, &'l [Word<'a>])> {
+    let (Claim::Cell { relation, values, .. } | Claim::Answer { relation, values, .. }) = &expected.claim else {
+        return None;
+    };
+    Some((*relation, line.words.get(line.words.len().checked_sub(values.len())?..)?))
+}
+
+/// Finds a comparison whose result is the same in every run, such as one with a value outside the column's [`Domain`].
+pub(super) fn impossible_value(
+    info: &ProtocolInfo,
+    roster: &Roster,
+    line: &Line<'_>,
+    expected: &Expectation,
+) -> Option<Diagnostic> {
+    let (operator, values) = comparison(line, expected)?;
+    if values.is_empty() && operator != Operator::Is {
+        let message = "This comparison with “nothing” is always true. Write “is nothing”, or put “not” before it.";
+        return Some(line.diagnose(None, message));
+    }
+    let Claim::Cell { column, .. } = expected.claim else { return None };
+    let id = info.columns.get(column)?.id;
+    let domain = (info.column_domain)(id);
+    let never = |word: Word<'_>, shown: &str| {
+        let message = format!("The column {id} never shows {}: expected {shown}.", quoted(word.text));
+        line.diagnose(Some(word), message)
+    };
+    let names: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
+    let is_number = |text: &str| text.parse::<u64>().is_ok_and(|number| number.to_string() == text);
+    if matches!(operator, Operator::Above | Operator::Below) {
+        let is_text = matches!(domain, Domain::Words(_) | Domain::PerNode(_))
+            || (domain == Domain::Nodes && !names.iter().any(|name| is_number(name)));
+        return is_text.then(|| line.diagnose(None, format!("The column {id} never shows a number.")));
+    }
+    let outside = |word: Word<'_>, allowed: &[&str]| {
+        let error = || never(word, &choices(allowed.iter().copied()));
+        (!allowed.contains(&word.text))
+            .then(|| Diagnostic { nearest: nearest(word.text, allowed.iter().copied()), ..error() })
+    };
+    // `is` also accepts a cell as it is displayed: “♛ leader”, “✓a ✗b”, “a b (c)”.
+    let is_displayed = operator == Operator::Is;
+    let values = values.iter().take_while(|word| !is_displayed || !word.text.starts_with('('));
+    let values = values.filter(|word| word.text != "->" && !word.text.chars().all(is_symbol));
+    let mut values = values.map(|word| if is_displayed { undecorated(*word) } else { *word });
+    let is_single = matches!(domain, Domain::Number | Domain::Words(_)) && operator != Operator::Lacks;
+    let second = values.clone().nth(1).filter(|_| is_single);
+    let outlier = values.find_map(|word| match domain {
+        Domain::Number => (!is_number(word.text)).then(|| never(word, "a whole number")),
+        Domain::Words(words) => outside(word, words),
+        Domain::Nodes => outside(word, &names),
+        Domain::PerNode(words) => match word.text.split(':').collect::<Vec<_>>()[..] {
+            [name, value, ..] => outside(word.part(0, name), &names).or_else(|| {
+                let value = word.part(name.chars().count() + 1, value);
+                if words.is_empty() { None } else { outside(value, words) }
+            }),
+            _ => Some(never(word, "NODE:VALUE")),
+        },
+        _ => None,
+    });
+    outlier.or_else(|| Some(line.diagnose(Some(second?), format!("The column {id} shows only one value."))))
+}
+
+/// Dashes, arrows and dingbats.
+fn is_symbol(c: char) -> bool {
+    matches!(c, '–' | '\u{2190}'..='\u{27bf}')
+}
+
+fn undecorated(word: Word<'_>) -> Word<'_> {
+    let text = word.text.trim_start_matches(is_symbol);
+    word.part(word.text.chars().count() - text.chars().count(), text.trim_end_matches(is_symbol))
+}
+
+/// The names, keys and values in a text such as `write x=1 as alice#1`.
+fn parts(text: &str) -> impl Iterator<Item = &str> {
+    text.split([' ', '=', '+', ':', '#', ',']).filter(|part| !part.is_empty())
+}
+
+/// Finds a misspelled keyword, or a value that differs only in case from a word that the script uses.
+fn misspelled_value(known: &[&str], line: &Line<'_>, expected: &Expectation) -> Option<Diagnostic> {
+    let (_, values) = comparison(line, expected)?;
+    let keywords = if matches!(expected.claim, Claim::Answer { .. }) { &KEYWORDS[..] } else { &KEYWORDS[..1] };
+    // Short words are too often near a keyword by chance.
+    if let [word] = values
+        && word.text.len() > 5
+        && !known.contains(&word.text)
+        && let Some(meant) = nearest(word.text, keywords.iter().copied())
+    {
+        let message = format!("{} is not a keyword, so it is compared as text.", quoted(word.text));
+        return Some(Diagnostic { nearest: Some(meant), ..line.diagnose(Some(*word), message) });
+    }
+    values.iter().enumerate().find_map(|(index, word)| {
+        // The words of a sentence are the protocol's, not the script's.
+        let is_own = values.len() == 1 || word.text.contains(['=', ':', '#']);
+        let candidates = || keywords.iter().filter(|_| index == 0).chain(known.iter().filter(|_| is_own));
+        parts(word.text).filter(|part| !candidates().any(|other| other == part)).find_map(|part| {
+            let lower = part.to_lowercase();
+            let meant = candidates().find(|other| other.to_lowercase() == lower)?;
+            let message = format!("Values are case-sensitive, so {} does not match {}.", quoted(part), quoted(meant));
+            Some(Diagnostic {
+                nearest: Some(word.text.replacen(part, meant, 1)),
+                ..line.diagnose(Some(*word), message)
+            })
+        })
+    })
+}
