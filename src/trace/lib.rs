@@ -7,16 +7,19 @@
 //! - `document`, `itf`, `tlc`: the outer structure of JSON traces
 //! - `states`, `expression`, `layout`: their states and values, and which of these are rows and columns
 //! - `etcd`, `log_lines`, `event`, `laws`: logs of etcd's raft, and Raft's invariants on them
+//! - `history`: Jepsen's client histories
 //! - `table`: the result, stored as changes
 
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;
+use consensus_lab_history::is_history;
 
 mod document;
 mod etcd;
 mod event;
 mod expression;
+mod history;
 mod itf;
 mod json;
 mod laws;
@@ -72,9 +75,10 @@ impl TraceError {
     }
 }
 
-/// Whether a text is meant as a trace rather than as a script: it starts like JSON, or has an event of etcd's raft.
+/// Whether a text is meant as a trace rather than as a script: it starts like JSON, has an event of etcd's raft,
+/// or is a client history.
 pub fn is_trace(text: &str) -> bool {
-    starts_like_json(text) || log_lines::has_event(text)
+    starts_like_json(text) || log_lines::has_event(text) || is_history(text)
 }
 
 fn starts_like_json(text: &str) -> bool {
@@ -98,6 +102,9 @@ fn starts_like_json(text: &str) -> bool {
 pub fn read(text: &str) -> Result<Trace, TraceError> {
     if text.len() > BYTES_MAX {
         return Err(TraceError::at(text, 0, format!("The trace has more than {} MB.", BYTES_MAX >> 20)));
+    }
+    if is_history(text) {
+        return history::read(text);
     }
     let document = starts_like_json(text).then(|| document::read(text));
     // A specification may have variables that look like a log's event, and a log's first line may look like a list.

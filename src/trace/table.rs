@@ -1,5 +1,7 @@
 //! The states of a trace as one table. Only changes are stored, so many states that differ little take little memory.
 
+use consensus_lab_api::view::ClientCall;
+
 use super::{CHANGES_MAX, STATES_MAX, TEXT_BYTES_MAX};
 
 /// A trace that was read.
@@ -21,6 +23,8 @@ pub struct Trace {
     pub envelopes: Vec<TraceEnvelope>,
     /// What was judged.
     pub laws: Vec<Law>,
+    /// The operations of a client history. Other traces have none.
+    pub calls: Vec<ClientCall>,
     /// What each cell showed from when on, row by row.
     cells: Vec<Vec<(u32, Shown)>>,
     /// How many bytes of text the cells hold.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { labelOf, lanesOf } from '../../www/view/clients.js';
+import { pageOf } from '../../www/view/parts/calls-page.js';
 
 const call = (words, node, client) => ({ words, node, client, standing: 'done', answer: 'ok', fits: true });
 
@@ -15,4 +16,19 @@ test('a client with a name has one lane whichever node it asks, and its bars nam
       ['asked b', 'w6 → ok'],
     ],
   );
+});
+
+test('a page of a long history has the shown frame and the calls that overlap it', () => {
+  const calls = Array.from({ length: 500 }, (_, index) => ({
+    askedFrame: 2 * index + 2,
+    answeredFrame: 2 * index + 3,
+  }));
+  const data = { calls: [{ askedFrame: 1, answeredFrame: null }, ...calls], faults: [{ frame: 90 }], frames: 1001 };
+  const shape = (frame) => {
+    const page = pageOf({ ...data, frame });
+    return [page.first, page.frames, page.calls.length, page.faults.length];
+  };
+  assert.deepEqual(shape(0), [0, 40, 21, 0]);
+  assert.deepEqual(shape(101), [80, 120, 22, 1]);
+  assert.deepEqual(shape(1001), [961, 1001, 21, 0]);
 });

@@ -3,7 +3,18 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { isInteractive, showsTrace, isSplit, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import {
+  clockOf,
+  isInteractive,
+  showsHistory,
+  showsTrace,
+  isSplit,
+  isStill,
+  lookOf,
+  nameOf,
+  placeOf,
+  sinceOf,
+} from './scene.js';
 import { keysUpTo } from '../run/marks.js';
 import { clock, count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
@@ -221,7 +232,8 @@ export const PANES = {
         frame: frame.frame,
         faults: marks.filter(({ kind }) => kind === 'fault'),
         branch: nameOf(status, status.branch),
-        clock,
+        isPaged: showsHistory(scene.lab),
+        clock: clockOf(scene.lab),
       },
       send,
     );

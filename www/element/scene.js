@@ -97,7 +97,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @param {import('../view/dom.js').Tab} tab
  */
 export function isOffered({ setup }, tab) {
-  if (tab === 'clients') return setup.requests.length > 0;
+  if (tab === 'clients') return setup.requests.length > 0 || showsHistory({ setup });
   if (tab === 'relations') return setup.relations.length > 0;
   // A trace without messages has none to show, and its rows need not be nodes.
   if (/^(messages|picture|space-time)$/.test(tab) && showsTrace({ setup })) return setup.kinds.length > 0;
@@ -116,6 +116,11 @@ export function showsTrace({ setup }) {
  */
 export function clockOf(lab) {
   return showsTrace(lab) ? (timeMs) => `step ${grouped(Math.floor(timeMs / 1000))}` : clock;
+}
+
+/** Whether that trace is a client history. @param {Pick<Lab, 'setup'>} lab */
+export function showsHistory({ setup }) {
+  return showsTrace({ setup }) && setup.protocol.key === 'history';
 }
 
 /** @param {Scene} scene */

@@ -4,7 +4,7 @@
 
 import { TABS } from './layout.js';
 import { choiceFor, computeAgain } from './columns.js';
-import { isOffered } from './scene.js';
+import { isOffered, showsHistory } from './scene.js';
 import { claimOf, descriptionOf } from '../text/about.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -19,8 +19,9 @@ import { claimOf, descriptionOf } from '../text/about.js';
 export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices }, options) {
   const { relations, sheets, module } = lab.setup;
   const opening = notices.join(' ');
+  const usual = options.tab === 'state' && showsHistory(lab) ? 'clients' : options.tab;
   return {
-    tab: tabOf(lab, TABS.find((one) => one.id === tab)?.id ?? options.tab),
+    tab: tabOf(lab, TABS.find((one) => one.id === tab)?.id ?? usual),
     unit: unit ?? 'key',
     relation: relations[0]?.id ?? '',
     sheet: sheets[0]?.id ?? '',

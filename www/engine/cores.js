@@ -26,12 +26,17 @@ export const cards = protocols
   .map(({ card }) => ({ ...card, transports: coresOf(card.key).map(({ transport }) => transport) }));
 
 /**
- * Whether a text is a trace and not a script: it starts like JSON, or a line that is not a comment has an event of
- * etcd's raft. Rust's `is_trace` has the same rule.
+ * Whether a text is a trace and not a script: it starts like JSON, a line that is not a comment has an event of
+ * etcd's raft, or it is a history. Rust's `is_trace` has the same rule.
  * @param {string} script
  */
 export function isTrace(script) {
-  return /^[\ufeff\s]*[{[]/.test(script) || /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m.test(script);
+  return /^[\ufeff\s]*[{[]/.test(script) || /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m.test(script) || isHistory(script);
+}
+
+/** Whether a text is one of Jepsen's histories, like `is_history` in Rust. @param {string} text */
+function isHistory(text) {
+  return /\s:invoke/.test(text) && !/^[ \t\ufeff]*protocol(?!\S)/m.test(text);
 }
 
 /** @type {Map<string, Promise<LoadedCore>>} */

@@ -1,10 +1,8 @@
-/**
- * Files of the reader: one that is dropped on the page or chosen from a list comes in, its text goes out. It stays in
- * the page.
- */
+/** Opens a file that is dropped on the page or chosen in a dialog. Nothing is uploaded. */
 
 import { pageCore } from './core-query.js';
 import { showsTrace } from '../element/scene.js';
+import { readText } from '../engine/text-file.js';
 import { diagnosticOf, loadEngine, sentenceOf } from '../run/open.js';
 
 /** A longer file is not even read. */
@@ -25,10 +23,9 @@ export function receiveFiles({ field, onText, showError }) {
       return;
     }
     try {
-      // As every field of a page has its lines.
-      onText((await file.text()).replace(/\r\n?/g, '\n'));
-    } catch {
-      showError(`${file.name} cannot be read.`);
+      onText(await readText(file, file.name));
+    } catch (error) {
+      showError(error instanceof DOMException ? `${file.name} cannot be read.` : sentenceOf(error));
     }
   };
   const hasFile = (/** @type {DragEvent} */ event) => event.dataTransfer?.types.includes('Files') ?? false;

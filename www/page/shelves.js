@@ -94,7 +94,8 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
         {
           id: FILE,
           words: 'Open a file …',
-          search: 'saved run download trace import itf quint apalache tla tlc etcd log script',
+          search:
+            'saved run download trace import itf quint apalache tla tlc etcd log script jepsen maelstrom knossos history edn',
         },
       ],
     },

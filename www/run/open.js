@@ -7,6 +7,7 @@ import { runTo, withJournal } from './journal.js';
 import { toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
+import { readText } from '../engine/text-file.js';
 import { EngineError, inTime } from '../engine/engine-error.js';
 import { readLink } from './link.js';
 import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
@@ -209,7 +210,7 @@ export async function wantedScript(engine, { text, src, scenario, opener }, sign
   if (text !== null) return text;
   if (src) {
     const text = fetchFile(src, { signal }).then((response) => {
-      if (response.ok) return response.text();
+      if (response.ok) return readText(response, src);
       throw new Error(`${src} answered ${response.status}.`);
     });
     return inTime(text, 'The scenario could not be loaded.');

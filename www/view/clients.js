@@ -5,9 +5,11 @@
  */
 
 import { button, h, icon, keep, once, setText } from './dom.js';
+import { pageOf } from './parts/calls-page.js';
 
 /** @typedef {import('../engine/messages.js').ClientCall} ClientCall */
 /** @typedef {import('./dom.js').Send} Send */
+/** @typedef {{first: number, last: number}} Span - the frames at the ends of the axis */
 
 /**
  * @typedef {object} ClientsData
@@ -16,6 +18,7 @@ import { button, h, icon, keep, once, setText } from './dom.js';
  * @property {number} frame - the shown one
  * @property {{frame: number, timeMs: number, words: string}[]} faults
  * @property {string} branch
+ * @property {boolean} [isPaged] - draw only the part around the shown frame
  * @property {(timeMs: number) => string} clock
  */
 
@@ -62,21 +65,23 @@ export function renderClients(host, data, send) {
     );
   const [words, lanes] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!words || !lanes) return;
-  const { calls, frames, frame, branch } = data;
-  setText(words, calls === null ? 'Looking for requests …' : summary(calls));
+  const page = data.isPaged ? pageOf(data) : { ...data, first: 0 };
+  const { calls, frames, frame, branch } = page;
+  const part = page.first > 0 || frames < data.frames ? ' Step or play to see the rest of the history.' : '';
+  setText(words, data.calls === null ? 'Looking for requests …' : summary(data.calls) + part);
   if (calls === null) return;
-  const span = Math.max(1, frames);
-  lanes.style.setProperty('--now', `${((100 * frame) / span).toFixed(2)}%`);
+  const span = { first: page.first, last: Math.max(1, frames) };
+  lanes.style.setProperty('--now', `${percentOf(frame, span).toFixed(2)}%`);
   const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing[0]).join('')}`;
   once(lanes, drawn, () => {
     keep(
       lanes,
       lanesOf(calls),
       ({ title }) => `${title}.${drawn}`,
-      (lane) => laneOf(lane, { ...data, span }, send),
+      (lane) => laneOf(lane, { ...page, span }, send),
     );
     lanes.querySelector('.client-faults')?.remove();
-    if (calls.length > 0) lanes.append(faultsOf(data, span, send));
+    if (calls.length > 0) lanes.append(faultsOf(page, span, send));
   });
 }
 
@@ -107,17 +112,22 @@ function summary(calls) {
 
 /** What a bar says; the node too where its lane does not. @param {ClientCall} call */
 export function labelOf(call) {
-  return `${call.words}${call.client ? ` at ${call.node}` : ''} → ${fateOf(call)}`;
+  return `${call.words}${call.client && call.node ? ` at ${call.node}` : ''} → ${fateOf(call)}`;
+}
+
+/** The position of a frame on the axis. @param {number} frame @param {Span} span */
+function percentOf(frame, { first, last }) {
+  return Math.max(0, Math.min(100, (100 * (frame - first)) / (last - first)));
 }
 
 /**
  * Where a bar lies, in percent of its lane, and on which side of it its words find room.
  * @param {ClientCall} call
- * @param {number} span
+ * @param {Span} span
  */
 function placeOf(call, span) {
-  const from = Math.min(100 - WIDTH_MIN, (100 * call.askedFrame) / span);
-  const length = Math.max(WIDTH_MIN, (100 * ((call.answeredFrame ?? span) - call.askedFrame)) / span);
+  const from = Math.min(100 - WIDTH_MIN, percentOf(call.askedFrame, span));
+  const length = Math.max(WIDTH_MIN, percentOf(call.answeredFrame ?? span.last, span) - from);
   const words = labelOf(call).length * CHAR_WIDTH;
   if (words + WIDTH_MIN <= length) return { from, length, side: 'inside', left: from, width: length };
   const isBehind = from + length + words <= 100;
@@ -127,7 +137,7 @@ function placeOf(call, span) {
 
 /**
  * @param {ReturnType<typeof lanesOf>[number]} lane
- * @param {ClientsData & {span: number}} data
+ * @param {ClientsData & {span: Span}} data
  * @param {Send} send
  */
 function laneOf({ title, own }, { span, faults, clock }, send) {
@@ -157,16 +167,16 @@ function laneOf({ title, own }, { span, faults, clock }, send) {
   return h('div', { class: 'client-lane' }, h('span', { class: 'client-node', text: title }), room);
 }
 
-/** @param {ClientsData['faults']} faults @param {number} span @param {(words: string) => HTMLElement} make */
+/** @param {ClientsData['faults']} faults @param {Span} span @param {(words: string) => HTMLElement} make */
 function marksOf(faults, span, make) {
   return faults.slice(-FAULTS_MAX).map(({ frame, words }) => {
     const mark = make(words);
-    mark.style.left = `${((100 * frame) / span).toFixed(2)}%`;
+    mark.style.left = `${percentOf(frame, span).toFixed(2)}%`;
     return mark;
   });
 }
 
-/** The faults as marks on the axis, and in words. @param {ClientsData} data @param {number} span @param {Send} send */
+/** The faults as marks on the axis, and in words. @param {ClientsData} data @param {Span} span @param {Send} send */
 function faultsOf({ faults, clock }, span, send) {
   const marks = marksOf(faults, span, (title) => h('span', { class: 'client-fault mark-fault', title }, icon('bolt')));
   const told = faults
@@ -174,7 +184,9 @@ function faultsOf({ faults, clock }, span, send) {
     .map(({ frame, timeMs, words }) =>
       h('li', {}, button(send, { do: 'seek', frame }, {}, icon('bolt'), `${clock(timeMs)}: ${words}`)),
     );
-  const ticks = [0, Math.round(span / 2), span].map((frame) => h('span', { text: `frame ${frame}` }));
+  const ticks = [span.first, Math.round((span.first + span.last) / 2), span.last].map((frame) =>
+    h('span', { text: `frame ${frame}` }),
+  );
   return h(
     'div',
     { class: 'client-lane client-faults' },

@@ -231,7 +231,10 @@ impl Lab for TraceLab {
         Setup {
             version: VERSION,
             title: self.trace.title.clone(),
-            protocol: Card { key: "trace", title: "Trace", summary },
+            protocol: match self.trace.calls.is_empty() {
+                true => Card { key: "trace", title: "Trace", summary },
+                false => Card { key: "history", title: "History", summary },
+            },
             transport: "direct",
             module: "trace",
             seed: String::new(),
@@ -406,6 +409,10 @@ impl Lab for TraceLab {
     }
 
     fn opening(&self) -> usize {
+        if !self.trace.calls.is_empty() {
+            // A history opens at its violation, or else complete.
+            return self.trace.laws.iter().find_map(|law| law.breach.as_ref()).map_or(self.last(), |it| it.moment);
+        }
         // Before the first line of a log the table is empty.
         usize::from(self.trace.changed(0).is_empty()).min(self.last())
     }
@@ -430,7 +437,7 @@ impl Lab for TraceLab {
         self.task = Some(match job {
             Job::Search { words } => Task::Search { query: self.query(&words)?, next: 0, hits: Vec::new() },
             Job::Chain => Task::Done(Found::Chain(format!("{:016x}", fingerprint_of(&self.text)))),
-            Job::Clients => Task::Done(Found::Calls(Vec::new())),
+            Job::Clients => Task::Done(Found::Calls(self.trace.calls.clone())),
             Job::Strike { .. } | Job::Compare { .. } => return Err(Diagnostic::plain(READ_ONLY)),
         });
         Ok(())

@@ -1,0 +1,139 @@
+//! A Jepsen history as a trace: a state for each entry, a row for each process, and the calls of the Clients view.
+
+use std::collections::BTreeMap;
+
+use consensus_lab_api::view::ClientCall;
+use consensus_lab_history::{Call, EntryKind, History, Judgement};
+
+use super::table::{Breach, Law, Shown, Trace, TraceColumn, TraceState};
+use super::{ROWS_MAX, STATES_MAX, TraceError};
+
+const COLUMNS: [(&str, &str); 2] = [("Operation", "What the process invoked last."), ("Result", "How it completed.")];
+/// A state lasts a second.
+const STATE_MS: f64 = 1_000.0;
+
+pub fn read(text: &str) -> Result<Trace, TraceError> {
+    let at = |line: usize, message: String| TraceError { message, line: line as u32, column: 1 };
+    let history = History::read(text).map_err(|error| {
+        let (line, message) = (error.line().unwrap_or(1), error.to_string());
+        let reason = message.strip_prefix(&format!("Line {line}: ")).unwrap_or(&message);
+        at(line, capitalized(reason))
+    })?;
+    if let Some(event) = history.events.get(STATES_MAX - 1) {
+        let advice = "The command “consensus-lab judge” checks longer ones.";
+        return Err(at(
+            event.line,
+            format!("Only histories of fewer than {STATES_MAX} entries can be shown. {advice}"),
+        ));
+    }
+    let mut trace = table(&history).map_err(|message| at(1, message))?;
+    trace.calls = history.calls.iter().map(client_call).collect();
+    judge(&history, &mut trace);
+    Ok(trace)
+}
+
+fn capitalized(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(chars).collect()
+}
+
+fn client(call: &Call) -> String {
+    format!("process {}", call.process)
+}
+
+fn result(call: &Call) -> String {
+    let outcome = match call.outcome {
+        EntryKind::Ok => return call.response(),
+        EntryKind::Fail => "failed",
+        _ => "outcome unknown",
+    };
+    format!("{outcome} {}", call.response()).trim_end().to_owned()
+}
+
+/// State 0 is empty, and the event with index `i` leads to state `i + 1`.
+fn table(history: &History) -> Result<Trace, String> {
+    let mut rows: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut names = Vec::new();
+    for call in &history.calls {
+        rows.entry(&call.process).or_insert_with(|| {
+            names.push(client(call));
+            names.len() - 1
+        });
+    }
+    // Jepsen replaces a process after each timeout, so there can be thousands.
+    if names.len() > ROWS_MAX {
+        (rows, names) = (BTreeMap::new(), vec!["all processes".to_owned()]);
+    }
+    let columns = COLUMNS.map(|(title, help)| TraceColumn { title: title.to_owned(), help: help.to_owned() });
+    let about = format!("A client history of {} operations.", history.calls.len());
+    let mut trace = Trace::new("Client history".to_owned(), about.clone(), columns.into(), names);
+    trace.add_moment(TraceState { sentence: about, ..TraceState::default() })?;
+    for (index, event) in history.events.iter().enumerate() {
+        let line = event.line;
+        let call = match &event.call {
+            Ok(call) => &history.calls[*call],
+            Err(fault) => {
+                let sentence = format!("Nemesis: {fault} (line {line}).");
+                trace.add_moment(TraceState { sentence, mark: "fault", ..TraceState::default() })?;
+                continue;
+            }
+        };
+        let (process, request, row) = (&call.process, call.request(), rows.get(&*call.process).copied().unwrap_or(0));
+        let result = if index == call.invoked { "pending".to_owned() } else { result(call) };
+        let sentence = match index == call.invoked {
+            true => format!("Process {process} invokes {request} (line {line})."),
+            false => format!("Process {process} completes {request}: {result} (line {line})."),
+        };
+        trace.add_moment(TraceState { sentence, row: Some(row as u16), ..TraceState::default() })?;
+        trace.put(row, 0, Shown::word(request))?;
+        trace.put(row, 1, Shown::word(result))?;
+    }
+    Ok(trace)
+}
+
+fn client_call(call: &Call) -> ClientCall {
+    let standing = match call.outcome {
+        EntryKind::Ok => "done",
+        EntryKind::Fail => "refused",
+        EntryKind::Info => "unknown",
+        _ => "open",
+    };
+    let (asked_frame, answered_frame) = (call.invoked + 1, call.completed.map(|event| event + 1));
+    ClientCall {
+        client: Some(client(call)),
+        words: call.request(),
+        asked_frame,
+        asked_ms: asked_frame as f64 * STATE_MS,
+        answered_frame,
+        answered_ms: answered_frame.map(|frame| frame as f64 * STATE_MS),
+        answer: call.response(),
+        standing,
+        ..ClientCall::default()
+    }
+}
+
+fn judge(history: &History, trace: &mut Trace) {
+    let found = history.linearize();
+    let breach = match found.judgement {
+        Judgement::Linearizable => None,
+        Judgement::Unchecked(event) => {
+            let line = history.events[event].line;
+            trace.notices.push(format!("Linearizability is undecided: too many concurrent operations at line {line}."));
+            return;
+        }
+        Judgement::Broken(event) => {
+            let (line, moment) = (history.events[event].line, event + 1);
+            trace.calls.iter_mut().for_each(|call| call.fits = call.answered_frame != Some(moment));
+            let words = format!("Not linearizable: no order explains the answer of line {line}.");
+            let state = &mut trace.moments[moment];
+            state.mark = "failure";
+            state.reasons.push(words.clone());
+            Some(Breach { moment, words, cells: state.row.map(|row| (row, 1)).into_iter().collect() })
+        }
+    };
+    for (place, index) in (1..).zip(found.order) {
+        trace.calls[index].place = Some(place);
+    }
+    let help = "Every operation appears to take effect at one instant between its invocation and its completion.";
+    trace.laws.push(Law { id: "linearizable", title: "Linearizability", help, breach });
+}
