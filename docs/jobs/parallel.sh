@@ -7,6 +7,8 @@ folder=$1
 shift
 mkdir -p "$folder"
 parts=${PARTS:-$(nproc)}
-seq "$parts" | parallel --joblog "$folder/log" --resume-failed \
-  "consensus-lab sweep --json --shard {}/$parts $* > $folder/{}.json || [ \$? -eq 1 ]"
+# --quote passes each argument on as it is, also a folder with a space in its name.
+seq "$parts" | parallel --joblog "$folder/log" --resume-failed --quote sh -c \
+  'shard=$1 file=$2; shift 2; consensus-lab sweep --json --shard "$shard" "$@" > "$file" || [ $? -eq 1 ]' \
+  sh "{}/$parts" "$folder/{}.json" "$@"
 consensus-lab merge "$folder"/*.json

@@ -8,6 +8,7 @@ Install the npm package consensus-lab in the project. With a copy of its files i
     exclude_docs: lab/*.md
 """
 
+import logging
 import os
 import shutil
 import subprocess
@@ -32,4 +33,6 @@ def on_page_markdown(markdown, page, **_):
     done = subprocess.run(command, input=markdown, capture_output=True, encoding="utf-8", cwd=folder)
     if done.returncode != 0:
         raise PluginError(f"{page.file.src_path}: {done.stderr}")
+    for warning in done.stderr.splitlines():
+        logging.getLogger("mkdocs.hooks.consensus-lab").warning("%s: %s", page.file.src_path, warning)
     return done.stdout

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from docutils import nodes
 from sphinx.errors import ExtensionError
+from sphinx.util import logging
 from sphinx.util.docutils import SphinxDirective
 
 OPTIONS = ("at", "frames", "view", "controls", "rules", "seed", "src")
@@ -48,6 +49,8 @@ class Lab(SphinxDirective):
         done = subprocess.run(command, input="\n".join(lines), capture_output=True, encoding="utf-8", cwd=folder)
         if done.returncode != 0:
             raise ExtensionError(f"{self.env.docname}, line {self.lineno}: {done.stderr}")
+        for warning in done.stderr.splitlines():
+            logging.getLogger(__name__).warning("%s", warning, location=(self.env.docname, self.lineno))
         return [nodes.raw("", done.stdout.split("\n", 1)[1], format="html")]
 
 

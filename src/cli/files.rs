@@ -1,50 +1,68 @@
-//! Finds and reads the files that a command is given.
+//! The input layer: finds the files that a command is given, and reads them as text.
+//!
+//! A file is read whole or refused with the cause. `www/engine/text-file.js` does the same for the page.
 
-use std::fs;
+use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
+use consensus_lab_engine::scenario::Diagnostic;
 use unicode_normalization::UnicodeNormalization;
-use walkdir::WalkDir;
+use walkdir::{DirEntry, WalkDir};
 
 use super::CallError;
-use super::system::cannot_read;
+use super::system::{cannot_read, reason};
 
 /// The path that stands for the standard input.
-pub const STDIN: &str = "-";
-/// The most bytes that are read from the standard input.
-const STDIN_BYTES_MAX: u64 = 256 << 20;
+const STDIN: &str = "-";
+const BYTES_MAX: u64 = 256 << 20;
 /// The most files that one call finds in folders.
 const FILES_MAX: usize = 10_000;
 
-/// Appends a file itself, or all `.txt` files below a folder, sorted by name. Links to folders below it are skipped.
+/// Appends a file itself, or all `.txt` files below a folder.
 pub fn find_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<(), CallError> {
-    let unreadable = |path: &Path, error: &io::Error| CallError::Usage(cannot_read(path, error));
-    if path.as_os_str() == STDIN || !fs::metadata(path).map_err(|error| unreadable(path, &error))?.is_dir() {
+    find_by_extension(path, &["txt"], files)
+}
+
+/// Appends a file itself, or all files below a folder that have one of the extensions, sorted by name. Links to folders
+/// are skipped. A subfolder that cannot be listed is appended too, so that reading it reports the error.
+pub fn find_by_extension(path: &Path, extensions: &[&str], files: &mut Vec<PathBuf>) -> Result<(), CallError> {
+    let unreadable = |error| CallError::Usage(cannot_read(path, &error));
+    if path.as_os_str() == STDIN || !fs::metadata(path).map_err(unreadable)?.is_dir() {
         files.push(path.to_owned());
         return Ok(());
     }
+    let is_wanted = |entry: &DirEntry| {
+        let extension = entry.path().extension().unwrap_or_default();
+        // macOS stores the attributes of `a.txt` in `._a.txt` on foreign file systems and in archives.
+        let is_metadata = entry.file_name().as_encoded_bytes().starts_with(b"._");
+        extensions.iter().any(|wanted| extension.eq_ignore_ascii_case(wanted)) && !is_metadata && !entry.path().is_dir()
+    };
     for entry in WalkDir::new(path).min_depth(1).sort_by_file_name() {
-        let entry = entry.map_err(|error| {
-            unreadable(error.path().unwrap_or(path), error.io_error().expect("no link is followed, so none can loop"))
-        })?;
-        if entry.path().extension().is_some_and(|extension| extension == "txt") && !entry.path().is_dir() {
-            if files.len() >= FILES_MAX {
-                return Err(CallError::Usage(format!("There are more than {FILES_MAX} files. Name a smaller folder.")));
-            }
-            files.push(entry.into_path());
+        match entry {
+            Ok(entry) => files.extend(is_wanted(&entry).then(|| entry.into_path())),
+            Err(error) => files.push(error.path().unwrap_or(path).to_owned()),
+        }
+        if files.len() > FILES_MAX {
+            return Err(CallError::Usage(format!("There are more than {FILES_MAX} files. Name a smaller folder.")));
         }
     }
     Ok(())
 }
 
-/// Reads all files before any is used, so that a wrong name at the end is reported at once.
-pub fn read_files(paths: &[PathBuf]) -> Result<Vec<(&Path, String)>, CallError> {
-    paths.iter().map(|path| Ok((path.as_path(), read_file(path)?))).collect()
+/// Reads the only input of a command with [`read_script`].
+pub fn read_file(path: &Path) -> Result<String, CallError> {
+    read_script(path).map_err(|error| refused(path, &error))
 }
 
-pub fn read_file(path: &Path) -> Result<String, CallError> {
-    read_verbatim(path).map(|text| composed(&text))
+/// The error that ends a command whose only input cannot be read.
+pub fn refused(path: &Path, error: &Diagnostic) -> CallError {
+    CallError::Usage(format!("{}: {error}", path.display()))
+}
+
+/// Reads a text in NFC.
+pub fn read_script(path: &Path) -> Result<String, Diagnostic> {
+    read_text(path).map(|text| composed(&text))
 }
 
 /// Normalises text to NFC, so that a name is the same however its accents were typed.
@@ -52,15 +70,71 @@ pub fn composed(text: &str) -> String {
     if text.is_ascii() { text.to_owned() } else { text.nfc().collect() }
 }
 
-pub fn read_verbatim(path: &Path) -> Result<String, CallError> {
-    let text = if path.as_os_str() == STDIN { read_stdin() } else { fs::read_to_string(path) };
-    text.map_err(|error| CallError::Usage(cannot_read(path, &error)))
+/// Reads a text whose lines all end in LF afterwards.
+pub fn read_text(path: &Path) -> Result<String, Diagnostic> {
+    read_document(path).map(|text| if text.contains('\r') { text.replace("\r\n", "\n") } else { text })
 }
 
-fn read_stdin() -> io::Result<String> {
+/// Reads a text that will be printed again, so CRLF stays.
+pub fn read_document(path: &Path) -> Result<String, Diagnostic> {
     let mut bytes = Vec::new();
-    if io::stdin().lock().take(STDIN_BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > STDIN_BYTES_MAX {
-        return Err(io::Error::other(format!("it is longer than {} MiB", STDIN_BYTES_MAX >> 20)));
+    let read = if path.as_os_str() == STDIN {
+        io::stdin().lock().take(BYTES_MAX + 1).read_to_end(&mut bytes)
+    } else {
+        File::open(path).and_then(|file| file.take(BYTES_MAX + 1).read_to_end(&mut bytes))
+    };
+    match read {
+        Err(error) => Err(Diagnostic::plain(format!("The file cannot be read: {}.", reason(&error)))),
+        Ok(len) if len as u64 > BYTES_MAX => {
+            Err(Diagnostic::plain(format!("The file is larger than {} MiB.", BYTES_MAX >> 20)))
+        }
+        Ok(_) => decode(&bytes).map(without_lone_cr),
     }
-    String::from_utf8(bytes).map_err(io::Error::other)
+}
+
+/// Replaces each CR that is not part of a CRLF by LF.
+pub fn without_lone_cr(text: String) -> String {
+    if !text.contains('\r') {
+        return text;
+    }
+    text.split("\r\n").map(|part| part.replace('\r', "\n")).collect::<Vec<_>>().join("\r\n")
+}
+
+/// Decodes UTF-16 with a byte order mark, and otherwise UTF-8. The mark is dropped.
+fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
+    let refuse = |message: &str| Err(Diagnostic::plain(message));
+    match bytes {
+        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => refuse("The file is UTF-32: save it as UTF-8."),
+        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes),
+        [0x1f, 0x8b, ..] | [b'P', b'K', 3, 4, ..] => refuse("The file is compressed: unpack it first."),
+        [0, ..] | [_, 0, ..] => refuse("The file is binary, or UTF-16 without a byte order mark: save it as UTF-8."),
+        _ => {
+            let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+            str::from_utf8(bytes).map(str::to_owned).map_err(|error| {
+                let (valid, rest) = bytes.split_at(error.valid_up_to());
+                let message = format!("The byte 0x{:02X} is not valid UTF-8: save the file as UTF-8.", rest[0]);
+                error_after(&String::from_utf8_lossy(valid), message)
+            })
+        }
+    }
+}
+
+fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Diagnostic> {
+    let invalid = |text: &str| error_after(text, "The text is not valid UTF-16: save the file as UTF-8.".to_owned());
+    let (units, odd) = bytes.as_chunks();
+    let mut text = String::new();
+    for decoded in char::decode_utf16(units.iter().copied().map(unit)) {
+        let decoded = decoded.map_err(|_| invalid(&text))?;
+        text.push(decoded);
+    }
+    if odd.is_empty() { Ok(text) } else { Err(invalid(&text)) }
+}
+
+/// An error at the character that follows `text`.
+fn error_after(text: &str, message: String) -> Diagnostic {
+    let number = |count: usize| u32::try_from(count + 1).unwrap_or(u32::MAX);
+    let line = number(text.matches(['\n', '\r']).count() - text.matches("\r\n").count());
+    let column = number(text.chars().rev().take_while(|c| !['\n', '\r'].contains(c)).count());
+    Diagnostic { column: Some(column), ..Diagnostic::at_line(line, message) }
 }

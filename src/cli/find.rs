@@ -8,7 +8,7 @@ use consensus_lab_engine::lab::checker::{Asked, Ending, Inquiry, Known, Searcher
 use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
-use super::files::{find_files, read_file, read_files};
+use super::files::{find_files, read_file, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::SearchOptions;
 use super::system::Interrupt;
@@ -117,8 +117,11 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Done, C
         return Err(CallError::Usage("There is no .txt file to check.".to_owned()));
     }
     let (mut done, mut passed) = (Done::Passed, 0);
-    for (path, text) in read_files(&files)? {
-        let checked = check_one(cx, &text)?;
+    for path in &files {
+        let checked = match read_script(path) {
+            Ok(text) => check_one(cx, &text)?,
+            Err(error) => Err(error),
+        };
         let (standing, words) = match &checked {
             Ok((true, words)) => (Done::Passed, words.clone()),
             Ok((false, words)) => (Done::Failed, words.clone()),

@@ -1,44 +1,98 @@
 //! `judge`: checks recorded client histories for linearizability.
 
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use consensus_lab_history::{Judgement, judge_text};
+use consensus_lab_history::{History, Judgement};
 
-use super::files::read_files;
+use super::files::{find_by_extension, read_text};
 use super::{CallError, Done};
 
 /// Check whether client histories are linearizable
+///
+/// Supports a register (read, write, cas) and a string store (get, put, append), also with independent keys.
 #[derive(clap::Args)]
 pub struct Judge {
-    /// Jepsen logs of a register (read, write, cas), or key-value histories (get, put, append) with one map per line
+    /// Histories of Jepsen, Maelstrom or Knossos (history.edn, history.txt, jepsen.log), or folders; - is the standard input
     #[arg(required = true, value_name = "FILE")]
     paths: Vec<PathBuf>,
+    /// What every key holds before the first write, as EDN [default: nil]
+    #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
+    initial: Option<String>,
 }
 
 impl Judge {
     pub fn execute(&self, out: &mut dyn Write) -> Result<Done, CallError> {
-        let (mut done, mut good) = (Done::Passed, 0);
-        for (path, text) in read_files(&self.paths)? {
-            let judged = judge_text(&text);
-            done = done.max(match judged {
-                Ok((Judgement::Linearizable, _)) => Done::Passed,
-                Ok(_) => Done::Failed,
-                Err(_) => Done::Mistaken,
-            });
-            good += usize::from(matches!(judged, Ok((Judgement::Linearizable, _))));
-            let words = match judged {
-                Ok((Judgement::Linearizable, count)) => format!("linearizable, {count} operations"),
-                Ok((Judgement::Broken(line), _)) => {
-                    format!("not linearizable: no order explains the answer of line {line}")
+        let mut files = Vec::new();
+        for path in &self.paths {
+            files.append(&mut find_histories(path)?);
+        }
+        let (mut done, mut good, mut bad) = (Done::Passed, 0, 0);
+        for path in &files {
+            let (status, report) = match self.read(path) {
+                Ok(history) => {
+                    let judgement = history.linearize().judgement;
+                    good += usize::from(judgement == Judgement::Linearizable);
+                    bad += usize::from(matches!(judgement, Judgement::Broken(_)));
+                    describe(&history, judgement)
                 }
-                Ok((Judgement::Unchecked(line), _)) => format!("not judged: too many orders explain line {line}"),
-                Err(error) => error.to_string(),
+                Err(message) => (Done::Mistaken, message),
             };
-            writeln!(out, "{}: {words}", path.display())?;
+            done = done.max(status);
+            writeln!(out, "{}: {report}", path.display())?;
             out.flush()?;
         }
-        writeln!(out, "{good} linearizable, {} not", self.paths.len() - good)?;
+        match files.len() - good - bad {
+            0 => writeln!(out, "{good} linearizable, {bad} not")?,
+            others => writeln!(out, "{good} linearizable, {bad} not, {others} not judged")?,
+        }
         Ok(done)
+    }
+
+    fn read(&self, path: &Path) -> Result<History, String> {
+        let text = read_text(path).map_err(|error| error.to_string())?;
+        let mut history = History::read(&text).map_err(|error| error.to_string())?;
+        if let Some(value) = &self.initial {
+            history.set_initial(value).map_err(|why| format!("Invalid value for --initial: {why}."))?;
+        }
+        Ok(history)
+    }
+}
+
+/// Jepsen's store has each history in three forms, next to other logs, so there only `history.edn` is taken.
+fn find_histories(path: &Path) -> Result<Vec<PathBuf>, CallError> {
+    let mut files = Vec::new();
+    find_by_extension(path, &["edn", "log", "txt"], &mut files)?;
+    let is_edn = |file: &PathBuf| file.ends_with("history.edn");
+    if files.iter().any(is_edn) && files.iter().any(|file| file.ends_with("jepsen.log")) {
+        files.retain(is_edn);
+    }
+    if files.is_empty() {
+        return Err(CallError::Usage(format!("There is no .edn, .log or .txt file in {}.", path.display())));
+    }
+    Ok(files)
+}
+
+fn describe(history: &History, judgement: Judgement) -> (Done, String) {
+    match judgement {
+        Judgement::Linearizable => {
+            let failed = history.failed_len();
+            let count = history.calls.len() - failed;
+            let plural = if count == 1 { "" } else { "s" };
+            let note = if failed == 0 { String::new() } else { format!(" ({failed} more failed)") };
+            (Done::Passed, format!("linearizable, {count} operation{plural}{note}"))
+        }
+        Judgement::Broken(event) => {
+            let event = &history.events[event];
+            let mut report = format!("not linearizable: no order explains the answer of line {}", event.line);
+            if let Ok(index) = event.call {
+                let call = &history.calls[index];
+                report += &format!("\n  process {}: {} returned {}", call.process, call.request(), call.response());
+            }
+            (Done::Failed, report)
+        }
+        Judgement::Unchecked(event) => {
+            (Done::Failed, format!("not judged: too many concurrent operations at line {}", history.events[event].line))
+        }
     }
 }

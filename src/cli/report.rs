@@ -57,10 +57,7 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
             }
             Report { saved: Some(summary), ..report }
         }
-        Some(Err(error)) => {
-            let file = path.display().to_string();
-            Report { file, done: Done::Mistaken, tables: None, outcome: Err(error), others: Vec::new(), saved: None }
-        }
+        Some(Err(error)) => Report::refused(path, error),
     }
 }
 
@@ -151,6 +148,12 @@ struct Total {
 }
 
 impl Report {
+    /// The report on a file that cannot be played.
+    pub fn refused(path: &Path, error: Diagnostic) -> Self {
+        let file = path.display().to_string();
+        Self { file, done: Done::Mistaken, tables: None, outcome: Err(error), others: Vec::new(), saved: None }
+    }
+
     /// What became of it, for people.
     pub fn line(&self) -> String {
         let standing = if self.done == Done::Passed { "passed" } else { "FAILED" };
@@ -238,6 +241,9 @@ pub fn junit(reports: &[Report]) -> String {
         status.set_message(valid(&report.words()));
         let mut case = TestCase::new(valid(&report.file), status);
         case.set_classname(report.outcome.as_ref().map_or("script", |played| played.scenario.module.protocol));
+        if !report.others.is_empty() {
+            case.set_system_err(valid(&report.line()));
+        }
         suite.add_test_case(case);
     }
     quick_junit::Report::new(NAME).add_test_suite(suite).to_string().expect("writing to a string cannot fail")

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use consensus_lab_api::module::Transport;
 
-use super::files::{find_files, read_verbatim};
+use super::files::{find_files, read_text};
 use super::system::cannot_write;
 use super::{CallError, Context, Done, args, report, trace};
 
@@ -63,8 +63,6 @@ impl Run {
                 return Err(CallError::Usage(format!("There is no .txt file in {}.", path.display())));
             }
         }
-        // All files are read before the first is played: a wrong name at the end costs no run.
-        let texts = files.iter().map(|path| read_verbatim(path)).collect::<Result<Vec<String>, CallError>>()?;
         let unwritable = |path: &Path, error: io::Error| CallError::Usage(cannot_write(path, &error));
         let junit = self.junit.as_deref().map(|path| match fs::File::create(path) {
             Ok(file) => Ok((path, file)),
@@ -72,8 +70,11 @@ impl Run {
         });
         let junit = junit.transpose()?;
         let mut reports = Vec::with_capacity(files.len());
-        for (path, text) in files.iter().zip(&texts) {
-            let report = report::play_file(cx, self, path, text);
+        for path in &files {
+            let report = match read_text(path) {
+                Ok(text) => report::play_file(cx, self, path, &text),
+                Err(error) => report::Report::refused(path, error),
+            };
             match (&report.tables, self.is_json) {
                 (_, true) => writeln!(out, "{}", report.json())?,
                 (Some(tables), false) => write!(out, "{tables}{}", report.line())?,

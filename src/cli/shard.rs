@@ -1,9 +1,8 @@
-//! Which part of some work is this process's own: an option and the environment of a scheduler come in, a [`Shard`]
-//! goes out.
+//! The shard of a sweep that this process runs, from `--shard` and the environment of a scheduler.
 
 use std::fmt;
 
-/// One part of so many. The default is all of it.
+/// One of `count` equal parts of the work. The default is all of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shard {
     /// From 1 to `count`.
@@ -23,52 +22,70 @@ impl fmt::Display for Shard {
     }
 }
 
-/// The variables that say which part a job is, with the number of the first: Slurm's arrays, indexed jobs of
-/// Kubernetes, GNU parallel.
-const NUMBERS: [(&str, u64); 3] = [("SLURM_ARRAY_TASK_ID", 0), ("JOB_COMPLETION_INDEX", 0), ("PARALLEL_SEQ", 1)];
-/// Slurm's arrays begin where one lets them.
-const SLURM_FIRST: &str = "SLURM_ARRAY_TASK_MIN";
-/// Slurm alone says of how many.
-const SLURM_COUNT: &str = "SLURM_ARRAY_TASK_COUNT";
+const SLURM_ID: &str = "SLURM_ARRAY_TASK_ID";
+/// The variables that hold a job's index in Kubernetes and GNU parallel, each with its first value.
+const INDICES: [(&str, u64); 2] = [("JOB_COMPLETION_INDEX", 0), ("PARALLEL_SEQ", 1)];
 
 impl Shard {
-    /// `2/8`; or `8`, and the environment says which of them; or without an option what Slurm says of its array.
+    /// Reads `2/8`; or `8`, and the environment says which shard; or, without an option, the shape of a Slurm array.
     ///
     /// # Errors
-    /// A sentence that says what was expected.
+    /// A message that says what was expected.
     pub fn read(option: Option<&str>, variable: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
         let number = |word: &str| word.trim().parse::<u64>().ok();
-        let counted = |name: &str| variable(name).as_deref().and_then(number);
+        let env = |name: &str| variable(name).as_deref().and_then(number);
+        let slurm = |field: &str| env(&format!("SLURM_ARRAY_TASK_{field}"));
         let (given, count) = match option {
             Some(word) => {
                 let (part, count) = word.split_once('/').map_or((None, word), |(part, count)| (Some(part), count));
-                let bad = || format!("“{word}” is no part: expected one like 2/8, or 8 where a scheduler says which.");
+                let bad = || format!("Invalid shard “{word}”: expected 2/8, or 8 if a scheduler provides the index.");
                 let part = part.map(|part| number(part).ok_or_else(bad)).transpose()?;
                 (part, number(count).filter(|count| *count > 0).ok_or_else(bad)?)
             }
-            None => match (counted(SLURM_COUNT), counted(NUMBERS[0].0)) {
+            None => match (slurm("COUNT"), slurm("ID")) {
                 (Some(count), Some(_)) if count > 0 => (None, count),
                 _ => return Ok(Self::default()),
             },
         };
-        let scheduled = || {
-            let (name, first) = NUMBERS.into_iter().find(|(name, _)| counted(name).is_some())?;
-            let first = if name == NUMBERS[0].0 { counted(SLURM_FIRST).unwrap_or(first) } else { first };
-            Some(counted(name)?.checked_sub(first)? + 1)
+        let number = match (given, slurm("ID")) {
+            (Some(number), _) => number,
+            (None, Some(id)) => slurm_number(id, count, &slurm)?,
+            (None, None) => {
+                let indexed = INDICES.iter().find_map(|(name, first)| env(name)?.checked_add(1)?.checked_sub(*first));
+                indexed.ok_or_else(|| {
+                    let names = INDICES.map(|(name, _)| name).join(", ");
+                    format!("Which of the {count} shards? Write --shard 1/{count}, or set one of {SLURM_ID}, {names}.")
+                })?
+            }
         };
-        let number = given.or_else(scheduled).ok_or_else(|| {
-            let names = NUMBERS.map(|(name, _)| name).join(", ");
-            format!("Which of {count} parts? Write one like 1/{count}, or set one of {names}.")
-        })?;
         if !(1..=count).contains(&number) {
-            return Err(format!("There is no part {number} of {count}: they count from 1."));
+            return Err(format!("There is no shard {number} of {count}: shards count from 1."));
         }
         Ok(Self { number, count })
     }
 
-    /// Whether a piece of the work is this part's.
+    /// Whether a piece of the work belongs to this shard.
     pub fn has(self, piece: u64) -> bool {
         piece % self.count == self.number - 1
+    }
+}
+
+/// The position, from 1, of the task `id` in a Slurm array of `count` tasks.
+fn slurm_number(id: u64, count: u64, slurm: &dyn Fn(&str) -> Option<u64>) -> Result<u64, String> {
+    let advice = format!("Name the shard with --shard I/{count}.");
+    if let Some(tasks) = slurm("COUNT").filter(|tasks| *tasks != count) {
+        return Err(format!("There are {count} shards, but the size of the Slurm array is {tasks}. {advice}"));
+    }
+    let (first, step) = (slurm("MIN").unwrap_or(0), slurm("STEP").unwrap_or(1).max(1));
+    let index = |id: u64| id.checked_sub(first).map(|offset| offset / step);
+    // `--array=0-15:4` may report 12 or 15 as its last id.
+    let is_even = slurm("MAX").is_none_or(|last| index(last) == Some(count - 1));
+    match index(id) {
+        Some(index) if is_even && index < count && first + index * step == id => Ok(index + 1),
+        _ => Err(format!(
+            "The Slurm array of task {id} is not {count} evenly spaced ids from {first}, so it does not say which shard \
+             this is. Use a range such as --array=1-{count}. {advice}"
+        )),
     }
 }
 
@@ -91,9 +108,26 @@ mod tests {
         assert_eq!(read(Some("8"), &[("JOB_COMPLETION_INDEX", "0")]), ok("1/8"));
         let slurm = [("SLURM_ARRAY_TASK_ID", "12"), ("SLURM_ARRAY_TASK_COUNT", "4"), ("SLURM_ARRAY_TASK_MIN", "10")];
         assert_eq!(read(None, &slurm), ok("3/4"));
-        assert_eq!(read(None, &slurm[..2]), Err("There is no part 13 of 4: they count from 1.".to_owned()));
+        assert!(read(None, &slurm[..2]).expect_err("12 is not among 0 to 3").contains("Slurm array of task 12"));
         // Of how many parts these are nobody says, so they may be about something else.
         assert_eq!(read(None, &[("JOB_COMPLETION_INDEX", "3"), ("PARALLEL_SEQ", "3")]), ok("1/1"));
+    }
+
+    #[test]
+    fn a_slurm_array_has_to_match_the_shards() {
+        let task = |option, values: [&str; 5]| {
+            let names = ["ID", "MIN", "MAX", "STEP", "COUNT"].map(|name| format!("SLURM_ARRAY_TASK_{name}"));
+            read(option, &names.iter().map(String::as_str).zip(values).collect::<Vec<_>>())
+        };
+        for last in ["", "12", "15"] {
+            assert_eq!(task(None, ["4", "0", last, "4", "4"]).as_deref(), Ok("2/4"));
+        }
+        for id in ["1", "3", "5"] {
+            assert!(task(None, [id, "1", "5", "1", "3"]).expect_err("a list").contains("not 3 evenly spaced ids"));
+        }
+        let alone = ["3", "3", "3", "1", "1"];
+        assert!(task(Some("8"), alone).expect_err("one task").contains("the size of the Slurm array is 1"));
+        assert_eq!(task(Some("3/8"), alone).as_deref(), Ok("3/8"));
     }
 
     #[test]

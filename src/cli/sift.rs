@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use super::files::{find_files, read_files};
+use super::files::{find_files, read_script};
 use super::{CallError, Context, Done};
 
 /// List the lines of scenarios that make no difference to the verdict
@@ -21,8 +21,8 @@ impl Sift {
         let mut files = Vec::new();
         self.paths.iter().try_for_each(|path| find_files(path, &mut files))?;
         let (mut done, mut lines) = (Done::Passed, 0);
-        for (path, text) in read_files(&files)? {
-            let (diagnostics, of) = match cx.sift(&text) {
+        for path in &files {
+            let (diagnostics, of) = match read_script(path).and_then(|text| cx.sift(&text)) {
                 Ok(diagnostics) if diagnostics.is_empty() => continue,
                 Ok(diagnostics) => (diagnostics, Done::Failed),
                 Err(mistake) => (vec![mistake], Done::Mistaken),

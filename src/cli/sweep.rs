@@ -1,7 +1,7 @@
 //! `sweep`: runs every protocol under every fault profile with many seeds, and prints each failure as a script.
 
 use std::io::Write;
-use std::ops::Range;
+use std::ops::RangeInclusive;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use serde::{Deserialize, Serialize};
@@ -29,7 +29,7 @@ pub struct Sweep {
     #[arg(long, value_name = "PROFILE", value_parser = weather())]
     weather: Option<Weather>,
     /// Use the seeds from 0 to N - 1
-    #[arg(long, value_name = "N", default_value_t = 200)]
+    #[arg(long, value_name = "N", default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
     /// Use only this seed
     #[arg(long, value_name = "N", value_parser = args::seed, overrides_with = "seeds")]
@@ -48,8 +48,8 @@ fn weather() -> impl TypedValueParser<Value = Weather> {
 }
 
 impl Sweep {
-    fn seeds(&self) -> Range<u64> {
-        self.seed.map_or(0..self.seeds, |seed| seed..seed.saturating_add(1))
+    fn seeds(&self) -> RangeInclusive<u64> {
+        self.seed.map_or(0..=self.seeds - 1, |seed| seed..=seed)
     }
 
     /// What is tried, all parts together.
@@ -58,7 +58,7 @@ impl Sweep {
             self.protocol.clone(),
             self.transport.map(|transport| transport.word().to_owned()),
             self.weather.map(|weather| weather.word().to_owned()),
-            Some(format!("seeds {} to {}", self.seeds().start, self.seeds().end.saturating_sub(1))),
+            Some(format!("seeds {} to {}", self.seeds().start(), self.seeds().end())),
         ];
         wishes.into_iter().flatten().collect::<Vec<_>>().join(", ")
     }

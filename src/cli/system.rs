@@ -78,7 +78,7 @@ pub fn cannot_write(path: &Path, error: &io::Error) -> String {
 }
 
 /// The error's text without its number, which differs between systems.
-fn reason(error: &io::Error) -> String {
+pub fn reason(error: &io::Error) -> String {
     let text = error.to_string();
     text.split(" (os error ").next().unwrap_or(&text).to_owned()
 }

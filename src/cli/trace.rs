@@ -1,17 +1,17 @@
 //! `trace` prints the tables of runs that other tools have recorded; `run --itf` writes a run for other tools.
 
 use std::fmt::Write as _;
-use std::fs::{self, File};
-use std::io::{self, Read, Write};
+use std::fs;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use consensus_lab_api::view::Cell;
 use consensus_lab_engine::lab::Lab;
 use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, is_trace};
 
-use super::files::{STDIN, composed, read_verbatim};
+use super::files::{composed, read_text, refused};
 use super::output::one_line;
-use super::system::{cannot_read, cannot_write};
+use super::system::cannot_write;
 use super::tables::{TABLES_MAX, state_table};
 use super::{CallError, Context, Done, saved_run};
 
@@ -31,7 +31,7 @@ pub fn write_itf(
     seed: Option<u64>,
     out: &mut dyn Write,
 ) -> Result<Done, CallError> {
-    let text = read_verbatim(path)?;
+    let text = read_text(path).map_err(|error| refused(path, &error))?;
     let script = match saved_run::parse(&text) {
         None => Ok(composed(&text)),
         Some(saved) => match saved.and_then(|saved| saved.replay(cx)) {
@@ -64,9 +64,9 @@ impl Trace {
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
         let mut done = Done::Passed;
         for path in &self.paths {
-            let text = read_trace(path)?;
             // The page saves an imported trace like any other run.
-            let text = saved_run::parse(&text).map_or(Ok(text), |saved| saved.map(|saved| saved.script));
+            let text =
+                read_text(path).and_then(|text| saved_run::parse(&text).map_or(Ok(text), |saved| Ok(saved?.script)));
             let opened = match text {
                 Ok(text) if is_trace(&text) => cx.open(&text, None).map_err(|error| error.to_string()),
                 Ok(_) => Err(NONE.to_owned()),
@@ -85,20 +85,7 @@ impl Trace {
 }
 
 /// The error for any other file.
-const NONE: &str = "This is not a trace: it is not JSON, and no line has an event of etcd's raft.";
-
-/// A file, up to a byte more than a trace may have.
-fn read_trace(path: &Path) -> Result<String, CallError> {
-    let mut text = String::new();
-    let limit = BYTES_MAX as u64 + 1;
-    let read = if path.as_os_str() == STDIN {
-        io::stdin().lock().take(limit).read_to_string(&mut text)
-    } else {
-        File::open(path).and_then(|file| file.take(limit).read_to_string(&mut text))
-    };
-    read.map_err(|error| CallError::Usage(cannot_read(path, &error)))?;
-    Ok(text)
-}
+const NONE: &str = "This is not a trace: it is not JSON or a Jepsen history, and no line has an event of etcd's raft.";
 
 /// Prints the table of each state in which something changes, and then the verdicts.
 fn print(lab: &mut dyn Lab, path: &Path, is_one_of_several: bool, out: &mut dyn Write) -> Result<Done, CallError> {

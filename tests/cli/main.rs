@@ -1,6 +1,7 @@
 //! The command line as others call it: lines, and the exit status.
 #![cfg(feature = "cli")]
 
+mod inputs;
 mod saved_runs;
 mod traces;
 

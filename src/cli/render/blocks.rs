@@ -11,16 +11,15 @@
 //! What the prose since the last figure says of the run's verdict has to be so.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::mem;
 use std::path::Path;
 
 use consensus_lab_engine::scenario::Diagnostic;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
-use super::super::system::cannot_read;
+use super::super::files::read_text;
 use super::figure::FigureError;
-use super::{Context, FigureOptions, draw};
+use super::{Context, FigureOptions, draw, warn};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -32,8 +31,8 @@ struct Block {
     content: String,
 }
 
-/// The fenced blocks that CommonMark finds in `text`, by the index of their first line, counted from `first_line`.
-fn parse_blocks(text: &str, first_line: usize) -> BTreeMap<usize, Block> {
+/// The fenced blocks that CommonMark finds in `text`, by the index of their first line.
+fn parse_blocks(text: &str) -> BTreeMap<usize, Block> {
     let line_ends: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
     let line_of = |offset: usize| line_ends.partition_point(|end| *end < offset);
     let mut blocks = BTreeMap::new();
@@ -45,45 +44,110 @@ fn parse_blocks(text: &str, first_line: usize) -> BTreeMap<usize, Block> {
             content.push_str(&text);
         }
         let (first, last) = (line_of(range.start), line_of(range.end - 1));
-        blocks.insert(first_line + first, Block { lines: last - first + 1, info: info.to_string(), content });
+        blocks.insert(first, Block { lines: last - first + 1, info: info.to_string(), content });
     }
     blocks
 }
 
-/// The block that the first line opens if its context is ignored. CommonMark sees no fence directly below an HTML tag
-/// or in an indented admonition, but site generators do, and a block that is missed would go unchecked.
-fn parse_block_alone(lines: &[&str]) -> Option<Block> {
-    let fence = lines[0].trim_start_matches(' ');
-    if !fence.starts_with("```") && !fence.starts_with("~~~") {
-        return None;
-    }
-    let indent = &lines[0][..lines[0].len() - fence.len()];
-    let dedented = lines.iter().map_while(|line| line.strip_prefix(indent).or(line.trim().is_empty().then_some("\n")));
-    parse_blocks(&dedented.collect::<String>(), 0).remove(&0)
+/// Splits off the indentation and quote marks of a line.
+fn split_margin(line: &str) -> (&str, &str) {
+    line.split_at(line.len() - line.trim_start_matches([' ', '\t', '>']).len())
 }
 
-/// The document with its figures. `asked` has the defaults for a block's options, and `src=` is relative to `folder`.
+fn width(margin: &str) -> usize {
+    margin.chars().fold(0, |width, sign| if sign == '\t' { width / 4 * 4 + 4 } else { width + 1 })
+}
+
+/// The text after the marker of a list item.
+fn strip_bullet(text: &str) -> Option<&str> {
+    let after_number = text.trim_start_matches(|sign: char| sign.is_ascii_digit());
+    let markers: &[char] = if after_number.len() < text.len() { &['.', ')'] } else { &['-', '*', '+'] };
+    after_number.strip_prefix(markers).filter(|rest| rest.starts_with([' ', '\t'])).map(str::trim_start)
+}
+
+/// Whether a fence after the lines `above` is the content of an HTML element or of one of MkDocs's indented containers,
+/// such as an admonition. Any other indented fence is an example in a code block.
+fn is_in_container(above: &[&str], mut indent: usize) -> bool {
+    let above = above.iter().rev().map(|line| split_margin(line));
+    if above.clone().take_while(|(_, text)| !text.trim().is_empty()).any(|(_, text)| text.starts_with('<')) {
+        return true;
+    }
+    for (margin, text) in above.filter(|(_, text)| !text.trim().is_empty()) {
+        let depth = indent.saturating_sub(width(margin));
+        let is_container = ["!!!", "???", "=== ", ": ", "[^"].iter().any(|marker| text.starts_with(marker));
+        // Content is indented by four columns, and code by four more.
+        if depth >= if is_container || strip_bullet(text).is_some() { 8 } else { 4 } {
+            return false;
+        }
+        if is_container && depth > 0 {
+            return true;
+        }
+        indent -= depth;
+    }
+    false
+}
+
+/// The block that starts at line `first` although CommonMark sees none there. Site generators do see a fence directly
+/// below an HTML tag or in an admonition, and a block that is missed would go unchecked.
+fn parse_block_alone(lines: &[&str], first: usize) -> Option<Block> {
+    let (margin, text) = split_margin(lines[first]);
+    let fence = strip_bullet(text).unwrap_or(text);
+    let is_fence = fence.starts_with("```") || fence.starts_with("~~~");
+    if !is_fence || (width(margin) >= 4 && !is_in_container(&lines[..first], width(margin))) {
+        return None;
+    }
+    let is_blank = |line: &str| split_margin(line).1.trim().is_empty();
+    let dedented = lines[first..].iter().map_while(|line| line.strip_prefix(margin).or(is_blank(line).then_some("\n")));
+    parse_blocks(&dedented.collect::<String>()).remove(&0)
+}
+
+/// Appends a figure in the place of a block, inside the block's quotes and list items.
+fn place(out: &mut String, figure: &str, fence: &str, next_line: Option<&str>) {
+    let first_prefix = fence.split(['`', '~']).next().unwrap_or_default();
+    // Only the first line has the bullets.
+    let prefix = first_prefix.replace(|sign| sign != '>' && sign != '\t', " ");
+    let continues = |line: Option<&str>| {
+        line.and_then(|line| line.strip_prefix(&prefix)).is_some_and(|rest| !rest.trim().is_empty())
+    };
+    // A fence needs no blank lines around it. An HTML block ends only at one, and only a `div` interrupts a paragraph.
+    let blank = [prefix.trim_end(), "\n"];
+    let is_followed = continues(next_line);
+    if !figure.starts_with("<div") && first_prefix == prefix && continues(out.lines().next_back()) {
+        out.extend(blank);
+    }
+    for (index, line) in figure.lines().enumerate() {
+        out.extend([if index == 0 { first_prefix } else { &prefix }, line, "\n"]);
+    }
+    if is_followed {
+        out.extend(blank);
+    }
+}
+
+/// The document `name` with its figures. `asked` has the defaults for a block's options, and `src=` is relative to `folder`.
 ///
 /// # Errors
 /// Every block that has no figure, with its line number.
 pub fn weave(
     cx: &Context,
+    name: &str,
     text: &str,
     asked: &FigureOptions,
     folder: &Path,
 ) -> Result<String, Vec<(usize, FigureError)>> {
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
-    let mut blocks = parse_blocks(text, 0);
+    let mut blocks = parse_blocks(text);
+    // The document without the blocks that CommonMark does not see.
+    let mut masked = lines.clone();
     let (mut out, mut prose, mut refusals) = (String::new(), String::new(), Vec::new());
     let mut next = 0;
     while let Some(line) = lines.get(next) {
         let first = next;
         let block = if let Some(block) = blocks.remove(&first) {
             block
-        } else if let Some(block) = parse_block_alone(&lines[first..]) {
+        } else if let Some(block) = parse_block_alone(&lines, first) {
             // The first parse may have taken this block's closing fence for an opening one.
-            let end = first + block.lines;
-            blocks = parse_blocks(&lines[end..].concat(), end);
+            masked[first..first + block.lines].fill("\n");
+            blocks = parse_blocks(&masked.concat());
             block
         } else {
             out.push_str(line);
@@ -98,15 +162,9 @@ pub fn weave(
             out.extend(lines[first..next].iter().copied());
             continue;
         }
+        warn(cx, name, first + 1, &block.content);
         match figure_of(cx, words, &block.content, &mem::take(&mut prose), asked.clone(), folder) {
-            Ok(figure) => {
-                // The figure stays in the block's quotes and list items; only its first line has their bullets.
-                let mut prefix = line.split(['`', '~']).next().unwrap_or_default().to_owned();
-                for line in figure.lines() {
-                    out.extend([&prefix, line, "\n"]);
-                    prefix = prefix.replace(|sign| sign != '>' && sign != '\t', " ");
-                }
-            }
+            Ok(figure) => place(&mut out, &figure, line, lines.get(next).copied()),
             Err(refusal) => refusals.push((first + 1, refusal)),
         }
     }
@@ -130,8 +188,8 @@ fn figure_of<'w>(
     }
     let Some(source) = asked.source.take() else { return draw(cx, script, &asked, prose) };
     let path = folder.join(source);
-    let unreadable = |error| mistake(cannot_read(&path, &error));
-    let script = fs::read_to_string(&path).map_err(unreadable)?;
+    let script = read_text(&path).map_err(|error| mistake(format!("{}: {error}", path.display())))?;
+    warn(cx, &path.display().to_string(), 0, &script);
     // Its lines are not those of the text.
     draw(cx, &script, &asked, prose).map_err(|refusal| match refusal {
         FigureError::Mistake(diagnostic) => mistake(format!("{}: {diagnostic}", path.display())),
@@ -149,7 +207,7 @@ mod tests {
 
     fn woven(text: &str) -> Result<String, Vec<(usize, FigureError)>> {
         let registry = Registry::new().with_registration(consensus_lab_watercraft::registration());
-        weave(&Context::new(&registry), text, &FigureOptions::default(), Path::new(""))
+        weave(&Context::new(&registry), "-", text, &FigureOptions::default(), Path::new(""))
     }
 
     #[test]
@@ -163,7 +221,7 @@ mod tests {
     }
 
     /// Text before the block, the prefix of its first line and of its other lines, and text after it.
-    const PLACES: [[&str; 4]; 9] = [
+    const PLACES: [[&str; 4]; 15] = [
         ["> Quote\n", "> ", "> ", ">\n> More\n"],
         ["", "- ", "  ", "- Next\n"],
         ["9. Item\n\n", "   ", "   ", "\n   More\n"],
@@ -172,7 +230,13 @@ mod tests {
         ["Windows\r\n\r\n", "", "", "\r\nEnd \t\r\n"],
         ["!!! note\n", "    ", "    ", "\nEnd\n"],
         ["!!! note\n\n", "    ", "    ", "\nEnd\n"],
-        ["<details>\n", "", "", "</details>\n"],
+        ["<details>\n", "", "", "\n</details>\n"],
+        ["- Item\n\n", "\t", "\t", "\nEnd\n"],
+        ["??? note\n\n", "\t", "\t", "\nEnd\n"],
+        ["!!! note\n\n    Text\n\n", "    > ", "    > ", "\nEnd\n"],
+        ["!!! note\n\n", "    - ", "      ", "\nEnd\n"],
+        ["=== \"Tab\"\n\n    - Item\n\n", "        ", "        ", "\nEnd\n"],
+        ["> !!! note\n>\n", ">     ", ">     ", "\nEnd\n"],
     ];
 
     fn placed(text: &str, [before, first, rest, after]: [&str; 4]) -> String {
@@ -201,6 +265,33 @@ mod tests {
         for place in PLACES {
             let text = placed("````markdown\n```consensus-lab\nnonsense\n```\n````\n", place);
             assert_eq!(woven(&text).ok(), Some(text));
+        }
+    }
+
+    #[test]
+    fn an_example_in_an_indented_code_block_stays_text() {
+        for (before, margin) in [
+            ("Write this:\n\n", "    "),
+            ("Write this:\n\n", "\t"),
+            ("- Item\n\n", "      "),
+            ("> Quote\n>\n", ">     "),
+            ("!!! note\n\n    Write this:\n\n", "        "),
+            ("!!! note\n\n    Text\n\nWrite this:\n\n", "    "),
+        ] {
+            let text = placed("```consensus-lab\nnonsense\n```\n", [before, margin, margin, ""]);
+            assert_eq!(woven(&text).ok(), Some(text));
+        }
+    }
+
+    #[test]
+    fn a_figure_does_not_swallow_the_text_around_it() {
+        for (options, margin) in [("", ""), ("", "> "), ("as=markdown", ""), ("as=svg", "> ")] {
+            let text = format!("Before\n```consensus-lab {options}\n{SCRIPT}```\n## Next\n");
+            let woven = woven(&placed(&text, ["", margin, margin, ""])).expect("the run is as it says");
+            let mut html = Parser::new(&woven);
+            assert!(html.any(|event| event == Event::Text("Before".into())), "{woven}");
+            assert!(matches!(html.next(), Some(Event::End(_))), "{woven}");
+            assert!(html.any(|event| matches!(event, Event::Start(Tag::Heading { .. }))), "{woven}");
         }
     }
 

@@ -1,15 +1,13 @@
 //! A preprocessor of mdBook: the book comes in as JSON, and goes out with the figures of its chapters drawn.
 
-use std::io::{self, Read, Write};
+use std::io::Write;
 use std::path::Path;
 
 use serde_json::Value;
 
+use super::super::files::{read_text, refused, without_lone_cr};
 use super::figure::FigureError;
 use super::{CallError, Context, Done, FigureOptions, blocks, complain};
-
-/// A book longer than this is not read.
-const BYTES_MAX: u64 = 256 << 20;
 
 /// Render the consensus-lab blocks of all chapters, as an mdBook preprocessor
 #[derive(clap::Args)]
@@ -33,8 +31,8 @@ impl Book {
         if let Some(Query::Supports { renderer }) = &self.query {
             return Ok(if renderer == "html" { Done::Passed } else { Done::Failed });
         }
-        let mut text = String::new();
-        io::stdin().lock().take(BYTES_MAX).read_to_string(&mut text)?;
+        let stdin = Path::new("-");
+        let text = read_text(stdin).map_err(|error| refused(stdin, &error))?;
         let no_book = || CallError::Usage("Expected a book from mdBook on the standard input.".to_owned());
         let (context, mut book): (Value, Value) = serde_json::from_str(&text).map_err(|_| no_book())?;
         // mdBook names the folder of the chapters only where it is not the usual one.
@@ -64,7 +62,8 @@ fn draw_chapters(
             let path = fields.get("path").and_then(Value::as_str).unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
                 let file = folder.join(&path);
-                match blocks::weave(cx, content, &FigureOptions::default(), file.parent().unwrap_or(folder)) {
+                let text = without_lone_cr(content.clone());
+                match blocks::weave(cx, &path, &text, &FigureOptions::default(), file.parent().unwrap_or(folder)) {
                     Ok(woven) => *content = woven,
                     Err(refusals) => refused.push((path, refusals)),
                 }

@@ -11,7 +11,6 @@ mod figure;
 mod mdbook;
 mod switched;
 
-use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -19,7 +18,7 @@ use clap::ValueEnum;
 use consensus_lab_engine::lab::{BareNumber, Moment};
 use consensus_lab_engine::scenario::Diagnostic;
 
-use super::files::{composed, read_verbatim};
+use super::files::{composed, read_document, read_text, refused};
 use super::{CallError, Context, Done, SEED, args};
 use figure::{Figure, FigureError};
 
@@ -152,7 +151,7 @@ fn draw(cx: &Context, script: &str, asked: &FigureOptions, prose: &str) -> Resul
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", asked.view().word());
         return Err(Diagnostic::plain(words).into());
     }
-    let script = &composed(script);
+    let script = &composed(&script.replace("\r\n", "\n"));
     let switched = asked.rules.as_deref().map(|rules| switched::script(cx, script, rules)).transpose()?;
     let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &asked.moments, asked.seed)?;
     claim::check(prose, &figure)?;
@@ -185,12 +184,13 @@ pub struct Render {
 impl Render {
     /// Prints the figure, or says on the error output what is wrong with it.
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
-        let text = read_verbatim(&self.path)?;
+        let text = read_document(&self.path).map_err(|error| refused(&self.path, &error))?;
         let name = self.path.display().to_string();
         let folder = self.path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
-            blocks::weave(cx, &text, &self.asked, folder)
+            blocks::weave(cx, &name, &text, &self.asked, folder)
         } else {
+            warn(cx, &name, 0, &text);
             draw(cx, &text, &self.asked, "").map_err(|refusal| vec![(0, refusal)])
         };
         let drawn = match drawn {
@@ -201,11 +201,19 @@ impl Render {
             write!(out, "{drawn}")?;
             return Ok(Done::Passed);
         };
-        let is_same = fs::read_to_string(there).is_ok_and(|found| found.replace("\r\n", "\n") == drawn);
+        let is_same = read_text(there).is_ok_and(|found| found == drawn.replace("\r\n", "\n"));
         if !is_same {
             crate::output::print_error(&format!("{} is not what {name} shows: render it anew.", there.display()));
         }
         Ok(if is_same { Done::Passed } else { Done::Failed })
+    }
+}
+
+/// Prints the warnings about a script that starts after line `offset` of the file `name`.
+fn warn(cx: &Context, name: &str, offset: usize, script: &str) {
+    for warning in cx.diagnose(&composed(script), None).into_iter().filter(|found| found.is_warning) {
+        let line = offset + warning.line.unwrap_or_default() as usize;
+        crate::output::print_error(&format!("{name}:{line}: warning: {}", Diagnostic { line: None, ..warning }));
     }
 }
 
