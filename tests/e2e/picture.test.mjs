@@ -66,24 +66,10 @@ function tableOf(page) {
 function pictureOf(page) {
   return ask(page, (element) =>
     [...(element.shadowRoot?.querySelectorAll('.cluster-node') ?? [])].map((node) => ({
-      name: node.querySelector('.node-called')?.textContent ?? '',
+      name: node.getAttribute('aria-label')?.split(',')[0],
       role: node.querySelector('.node-role')?.textContent ?? '',
       acted: node.classList.contains('acted'),
     })),
-  );
-}
-
-/** How many cut links are red at a frame, and how many messages are lost. @param {Page} page @param {number} frame */
-function redAt(page, frame) {
-  return ask(
-    page,
-    async (element, wanted) => {
-      await element.seek(wanted);
-      const all = (/** @type {string} */ part) => [...(element.shadowRoot?.querySelectorAll(part) ?? [])];
-      const red = all('.cut-line').filter((line) => getComputedStyle(line).stroke === 'rgb(168, 27, 18)');
-      return [red.length, all('.dart.lost').length];
-    },
-    frame,
   );
 }
 
@@ -137,7 +123,7 @@ eachBrowser(
           (dart) => dart.getAttribute('aria-label')?.split(':')[0],
         ),
         wanted: underWay.map(({ kind, from, to }) => `${kind} ${from} → ${to}`),
-        lines: root.querySelectorAll('.cut-line').length,
+        regions: [...root.querySelectorAll('.cluster-region')].map((region) => region.textContent),
         cuts: lab.frame().cuts.length,
         words: root.querySelector('.cluster-cuts')?.textContent ?? '',
         sentFrame: underWay[0]?.sentFrame ?? -1,
@@ -146,8 +132,8 @@ eachBrowser(
     });
     assert.deepEqual(found.darts, found.wanted);
     assert.ok(found.darts.length >= 2, 'something is in flight');
-    assert.deepEqual([found.lines, found.cuts], [6, 12], 'a line for both ways of each link');
-    assert.match(found.words, /^Cut: .*Michel ↔ .*\.$/);
+    assert.deepEqual([found.regions, found.cuts], [['Minority 2 of 5', 'Majority 3 of 5'], 12]);
+    assert.equal(found.words, 'Partitioned: Michel, Jean-Pierre | Aïcha, Inès, Tom.');
     // By key, as everything: a node's menu opens beside it and gives the focus back.
     await ask(page, (element) =>
       /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.cluster-node'))?.focus(),
@@ -168,17 +154,19 @@ eachBrowser(
       /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('li:last-child > .cluster-node'))?.focus(),
     );
     for (const name of found.wanted) {
-      await page.keyboard.press('Tab');
+      do await page.keyboard.press('Tab');
+      while (await ask(page, ({ shadowRoot }) => shadowRoot.activeElement.matches('.dart.lost')));
       assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${name}: arrives in `));
     }
     // A finger reads without going away, and then goes to where the message was sent.
     await resize(page, { width: 360, height: 660 });
     const { x, y } = await ask(page, ({ shadowRoot }) => {
-      const { left, top, width, height } = shadowRoot?.querySelector('.dart')?.getBoundingClientRect() ?? new DOMRect();
+      const { left, top, width, height } =
+        shadowRoot?.querySelector('.dart.under-way')?.getBoundingClientRect() ?? new DOMRect();
       return { x: left + width / 2, y: top + height / 2 };
     });
     await page.touchscreen.tap(x, y);
-    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-chosen:first-child'));
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-chosen > .under-way'));
     await settle(page);
     assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${found.wanted[0]}: `));
     assert.equal(await ask(page, (element) => element.frame), frame);
@@ -196,10 +184,16 @@ eachBrowser(
     );
     await page.keyboard.press('Enter');
     await untilFrame(found.sentFrame);
-    // A cut link has the colour of a lost message only while it stops one.
-    assert.deepEqual(await redAt(page, frame), [0, 0]);
-    const [red = 0, lost] = await redAt(page, found.lostFrame);
-    assert.ok(red > 0 && red === lost, `${red} red links, ${lost} lost messages`);
+    // A message that the partition stops is drawn between the two regions.
+    await resize(page, { width: 1280, height: 900 });
+    await showAt(page, 'picture', found.lostFrame);
+    const isBetween = await ask(page, ({ shadowRoot }) => {
+      const [one, other, lost] = [...shadowRoot.querySelectorAll('.cluster-region, .dart.lost')].map((part) =>
+        part.getBoundingClientRect(),
+      );
+      return lost.right > one.right && lost.left < other.left;
+    });
+    assert.ok(isBetween);
   },
 );
 
@@ -213,7 +207,7 @@ eachBrowser(
       await element.seek(0);
     });
     await until(page, (element) =>
-      element.shadowRoot?.querySelector('.cluster-caption')?.textContent?.endsWith('No node has started yet.'),
+      element.shadowRoot?.querySelector('.cluster-notice')?.textContent?.endsWith('No node has started yet.'),
     );
     await ask(page, async (element) => {
       await element.lab?.finish();
@@ -239,16 +233,19 @@ eachBrowser('a cluster too large for the picture is left to the table, and the p
   const page = await open();
   await ask(page, () => undefined);
   await page.$eval('#nodes', (field) => {
-    /** @type {HTMLInputElement} */ (field).value = '25';
+    /** @type {HTMLInputElement} */ (field).value = '51';
     field.dispatchEvent(new Event('change'));
   });
-  await until(page, (element) => element.lab?.frame().rows.length === 25);
+  await until(page, (element) => element.lab?.frame().rows.length === 51);
   await settle(page);
   await view(page, 'picture');
   await until(page, (element) =>
-    element.shadowRoot?.querySelector('.cluster-caption')?.textContent?.includes('up to 24 nodes; here are 25'),
+    element.shadowRoot?.querySelector('.cluster-notice')?.textContent?.includes('up to 50 nodes. The table has all 51'),
   );
-  assert.equal(await ask(page, (element) => element.shadowRoot?.querySelector('.cluster')?.checkVisibility()), false);
+  assert.equal(
+    await ask(page, (element) => element.shadowRoot?.querySelector('.cluster-nodes')?.checkVisibility()),
+    false,
+  );
 });
 
 eachBrowser(
@@ -264,17 +261,26 @@ eachBrowser(
         status: 'running',
         acted: false,
         cells: [],
+        timers: [],
       });
-      const message = { kind: 'PING', words: '', from: 'a', sentFrame: 1, sentMs: 0, fate: 'in flight', cause: '' };
+      const message = {
+        kind: 'PING',
+        label: 'ping',
+        words: '',
+        from: 'a',
+        sentFrame: 1,
+        sentMs: 0,
+        fate: 'in flight',
+        cause: '',
+      };
       const dataAt = (/** @type {number} */ atMs) => ({
-        frame: { branch: 0, frame: 1, rows: ['a', 'b', 'c'].map(row), cuts: [], inFlight: 2 },
+        frame: { branch: 0, frame: 1, since: 0, rows: ['a', 'b', 'c'].map(row), cuts: [], inFlight: 2 },
         messages: [
           { ...message, id: 1, to: 'b', dueMs: 100 },
           { ...message, id: 2, to: 'c', dueMs: 200 },
         ],
         atMs,
         caption: '',
-        isNarrow: false,
         isInteractive: false,
       });
       const [moved, drawn] = [document.createElement('div'), document.createElement('div')];

@@ -1,29 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  cutLinks,
-  flightsInWords,
-  hasRoom,
-  isStopping,
-  placeDarts,
-  placeNodes,
-  roleOf,
-  shareOf,
-  tooFast,
-} from '../../www/view/cluster.js';
+import { countFlights, describeFlight, placeFlights, shareOf, tooFast } from '../../www/view/picture/flights.js';
+import { connectionsOf, cutLinks } from '../../www/view/picture/ground.js';
+import { layOut, sidesOf } from '../../www/view/picture/layout.js';
+import { roleOf, colourOf } from '../../www/view/picture/nodes.js';
 
-/** @typedef {import('../../www/engine/messages.js').Message} Message */
+const FRAME = { frame: 12, since: 11, rows: [{ name: 'a' }, { name: 'b' }] };
+const at = (x, y) => ({ x, y, isLabelAbove: false });
+const LAYOUT = { places: [at(0, 5), at(20, 5)], radius: 2, hasLabels: true, regions: [] };
+/** A desktop column, a phone, an embed, a card of the Over time strip and a whole window, in em. */
+const BOXES = [
+  [24, 44],
+  [26, 18],
+  [50, 16],
+  [24, 12],
+  [90, 48],
+].map(([width, height]) => ({ width, height }));
 
-const FRAME = { frame: 12, rows: [{ name: 'a' }, { name: 'b' }] };
-const PLACES = [
-  { x: 0, y: 5 },
-  { x: 20, y: 5 },
-];
-/** @param {Partial<Message>} message @returns {Message} */
-const message = (message) => ({
+const message = (fields) => ({
   id: 1,
   kind: 'PING',
   label: 'ping',
+  shape: 'request',
   words: '',
   from: 'a',
   to: 'b',
@@ -33,54 +31,60 @@ const message = (message) => ({
   fate: 'in flight',
   fateFrame: null,
   cause: '',
-  name: '',
-  ...message,
+  ...fields,
 });
-const darts = (/** @type {Partial<Message>[]} */ ...messages) =>
-  placeDarts({ messages: messages.map(message), atMs: 150, frame: FRAME }, PLACES);
-const cell = (
-  /** @type {string} */ text,
-  /** @type {import('../../www/engine/messages.js').Tone} */ tone,
-  values = [text],
-) => ({ text, values, tone, was: null, isChanged: false, isFailed: false });
+const flights = (...messages) => placeFlights({ messages: messages.map(message), atMs: 150, frame: FRAME }, LAYOUT);
+const cell = (text, tone, values = [text]) => ({ text, values, tone });
+const range = (count, from = 0) => Array.from({ length: count }, (_, index) => from + index);
+const bothWays = (...pairs) =>
+  pairs.flatMap(([a, b]) => [
+    { from: a, to: b },
+    { from: b, to: a },
+  ]);
 
-test('the nodes stand in a ring from the top on, none on another and all within, in narrow rooms too', () => {
-  for (const isNarrow of [false, true]) {
-    for (let count = 1; count <= 24; count += 1) {
-      const { width, height, places } = placeNodes(count, isNarrow);
+function assertInside(box, { x, y }, radius, what) {
+  const [left, top] = [box.x ?? 0, box.y ?? 0];
+  const isInside =
+    x - radius >= left && x + radius <= left + box.width && y - radius >= top && y + radius <= top + box.height;
+  assert.ok(isInside, `${what}: a node at ${x}, ${y} with radius ${radius}`);
+}
+
+test('up to 50 nodes are inside the box and none touches another', () => {
+  for (const box of BOXES)
+    for (const count of range(50, 1)) {
+      const { places, radius } = layOut([range(count)], box);
+      const what = `${count} nodes in ${box.width} × ${box.height}`;
       assert.equal(places.length, count);
-      for (const [index, { x, y }] of places.entries()) {
-        assert.ok(x > 2.9 && x < width - 2.9 && y >= 2.5 && y <= height - 2.5, `${count}: ${x} ${y}`);
+      for (const [index, place] of places.entries()) {
+        assertInside(box, place, radius, what);
         for (const other of places.slice(0, index))
-          assert.ok(
-            Math.abs(other.x - x) >= 5 || Math.abs(other.y - y) >= 4.5,
-            `${count} nodes, narrow ${isNarrow}: ${JSON.stringify([other, { x, y }])}`,
-          );
+          assert.ok(Math.hypot(other.x - place.x, other.y - place.y) > 2 * radius, what);
       }
     }
-  }
-  assert.deepEqual(
-    placeNodes(5, false).places.map(({ x, y }) => x === 17 && y < 5),
-    [true, false, false, false, false],
-  );
-  assert.ok(placeNodes(5, true).width * 15 <= 328, 'five fit into 360 px');
+  assert.ok(layOut([range(5)], BOXES[1]).radius > 2, 'five nodes on a phone have room for name and term');
 });
 
-test('a message stands so far on its way as its time has run, beside the line', () => {
-  const [half] = darts({});
-  assert.deepEqual(half, {
-    id: 1,
-    look: 'under-way',
-    kind: 'PING',
-    label: 'ping',
-    frame: 11,
-    words: 'PING a → b: arrives in 0.05 s',
-    x: 10,
-    y: 5.9,
-    turn: 0,
-  });
-  const [back] = darts({ from: 'b', to: 'a' });
-  assert.deepEqual([back?.x, back?.y, back?.turn], [10, 4.1, 180], 'the other way passes by');
+test('each side of a partition has a region that holds its nodes', () => {
+  const sides = sidesOf([...'abcde'], bothWays('ac', 'ad', 'ae', 'bc', 'bd', 'be'));
+  assert.deepEqual(sides, [range(2), range(3, 2)]);
+  for (const box of BOXES) {
+    const { places, regions, radius } = layOut(sides, box);
+    assert.equal(regions.length, 2);
+    for (const region of regions)
+      for (const member of region.members) assertInside(region, places[member], radius, `${box.width} wide`);
+  }
+});
+
+test('nodes that are joined through another one, or in one direction, are on one side', () => {
+  assert.deepEqual(sidesOf([...'abc'], bothWays('ac')), [range(3)]);
+  assert.deepEqual(sidesOf([...'ab'], [{ from: 'a', to: 'b' }]), [range(2)]);
+});
+
+test('a message is as far along its way as its time has run, beside the line', () => {
+  const [half] = flights({});
+  assert.deepEqual([half.x, half.y, half.text], [10, 5.5, 'ping']);
+  assert.equal(describeFlight(half, 150), 'PING a → b: arrives in 0.05 s');
+  assert.equal(flights({ from: 'b', to: 'a' })[0].y, 4.5, 'the other direction passes by');
   assert.deepEqual(
     [100, 175, 300].map((atMs) => shareOf(message({}), atMs)),
     [0, 0.75, 1],
@@ -88,92 +92,76 @@ test('a message stands so far on its way as its time has run, beside the line', 
   assert.equal(shareOf(message({ dueMs: 100 }), 100), 1, 'one that takes no time');
 });
 
-test('messages at the same spot stand side by side, of other links too', () => {
-  const places = darts({}, { id: 2 }, { id: 3 }).map(({ x, y }) => `${x} ${y}`);
-  assert.equal(new Set(places).size, 3, places.join());
-  const frame = { frame: 12, rows: [...FRAME.rows, { name: 'c' }] };
-  const [one, other] = placeDarts(
-    { messages: [message({ fate: 'waiting' }), message({ id: 2, from: 'c', fate: 'waiting' })], atMs: 150, frame },
-    [...PLACES, { x: 0, y: 6 }],
-  );
-  assert.ok(one && other && Math.hypot(one.x - other.x, one.y - other.y) > 1.4, JSON.stringify([one, other]));
+test('messages at the same spot do not cover each other', () => {
+  const placed = flights({}, { id: 2 }, { id: 3 });
+  for (const [index, one] of placed.entries())
+    for (const other of placed.slice(0, index)) assert.ok(Math.hypot(one.x - other.x, one.y - other.y) >= 1.6);
 });
 
-test('what waits is at its receiver, what was lost is shown in its frame only, and what arrived or stays at a node is not', () => {
-  const found = darts(
+test('a waiting message is at its receiver, a lost one is shown until the next table, and others not at all', () => {
+  const [waiting, lost] = flights(
     { fate: 'waiting' },
     { id: 2, fate: 'lost', fateFrame: 12, cause: 'the link is cut', words: 'term 3' },
   );
+  assert.ok(waiting.x > 15 && lost.x === 10);
   assert.deepEqual(
-    found.map(({ look, words, x }) => [look, words, x]),
-    [
-      ['waiting', 'PING a → b: waits, b is paused', 16.8],
-      ['lost', 'PING a → b: lost, the link is cut (term 3)', 10],
-    ],
+    [waiting, lost].map((one) => describeFlight(one, 150)),
+    ['PING a → b: waits, b is paused', 'PING a → b: lost, the link is cut (term 3)'],
   );
   assert.deepEqual(
-    darts({ fate: 'lost', fateFrame: 11 }, { fate: 'delivered', fateFrame: 12 }, { to: 'a' }, { to: 'somebody' }),
+    flights({ fate: 'lost', fateFrame: 11 }, { fate: 'delivered', fateFrame: 12 }, { to: 'a' }, { to: 'somebody' }),
     [],
   );
+  const twice = flights({ fate: 'lost', fateFrame: 12 }, { id: 2, fate: 'lost', fateFrame: 12 });
+  assert.deepEqual(
+    twice.map(({ text }) => text),
+    ['2 lost'],
+  );
 });
 
-test('of many messages the newest are drawn', () => {
-  const ids = darts(...Array.from({ length: 100 }, (_, id) => ({ id }))).map(({ id }) => id);
+test('of many messages the newest are drawn, and all are counted by kind', () => {
+  const ids = flights(...range(100).map((id) => ({ id }))).map((one) => one.message.id);
   assert.deepEqual([ids.length, ids[0], ids.at(-1)], [40, 60, 99]);
+  const three = flights({}, { id: 2, fate: 'lost', fateFrame: 12 }, { id: 3 });
+  assert.match(countFlights(three), /^2\s×\sPING, 1\s×\sPING \(lost\)$/);
 });
 
-test('a node is told by its status if it does not run, else by the first cell with a role', () => {
+test('a heartbeat is a dot, and so is a message whose label would cover a node', () => {
+  assert.equal(flights({ shape: 'heartbeat' })[0].text, '');
+  const near = { ...LAYOUT, places: [at(0, 5), at(9, 5)] };
+  const textOf = (label) => placeFlights({ messages: [message({ label })], atMs: 150, frame: FRAME }, near)[0].text;
+  assert.deepEqual([textOf('ok'), textOf('entries 120–130')], ['ok', '']);
+});
+
+test('a node is described by its status if it is down, otherwise by the first cell with a role', () => {
   const cells = [cell('3', ''), cell('x', 'bad'), cell('♛ leader', 'leader', ['leader']), cell('Prevote', 'candidate')];
   assert.deepEqual(roleOf({ status: 'running', cells }), { word: 'leader', tone: 'leader' });
   assert.deepEqual(roleOf({ status: 'paused', cells }), { word: 'paused, leader', tone: 'leader' });
   assert.deepEqual(roleOf({ status: 'crashed', cells: [] }), { word: 'crashed', tone: '' });
   assert.deepEqual(roleOf({ status: 'running', cells: [cell('3', '')] }), { word: '', tone: '' });
+  assert.deepEqual([0, 1, 5, 6, null].map(colourOf), ['t0', 't1', 't5', 't1', 't1']);
 });
 
 test('a link that is cut both ways is one line, and one that is cut one way says which', () => {
-  assert.deepEqual(
-    cutLinks([
-      { from: 'b', to: 'a' },
-      { from: 'a', to: 'b' },
-      { from: 'c', to: 'a' },
-    ]),
-    [
-      { from: 'a', to: 'b', isBothWays: true },
-      { from: 'c', to: 'a', isBothWays: false },
-    ],
-  );
+  assert.deepEqual(cutLinks([...bothWays('ba'), { from: 'c', to: 'a' }]), [
+    { from: 'a', to: 'b', isBothWays: true },
+    { from: 'c', to: 'a', isBothWays: false },
+  ]);
 });
 
-test('a cut link stops what is lost on it in the shown frame, in a way that is cut', () => {
-  const stops = (/** @type {Partial<Message>} */ one, isBothWays = false) =>
-    isStopping(
-      { from: 'a', to: 'b', isBothWays },
-      { messages: [message({ fate: 'lost', fateFrame: 12, ...one })], frame: FRAME },
-    );
-  assert.deepEqual([stops({}), stops({ from: 'b', to: 'a' }, true)], [true, true]);
-  for (const other of [{ from: 'b', to: 'a' }, { to: 'c' }, { fateFrame: 11 }, { fate: 'delivered' }])
-    assert.equal(stops(other), false, JSON.stringify(other));
-});
-
-test('a message is named only where its name covers no node and no other message', () => {
-  const nodes = [{ x: 0, y: 0 }];
-  const [far, near, below] = [
-    { x: 20, y: 10 },
-    { x: 4, y: 0 },
-    { x: 0, y: 2 },
+test('a connection is open if both ends have it, and none leads to a crashed node', () => {
+  const [no, yes, bad] = [{ holds: false }, { holds: true, tone: '' }, { holds: true, tone: 'bad' }];
+  const nodes = ['running', 'running', 'running', 'crashed'].map((status, node) => ({ node, status }));
+  const pairs = [
+    [no, yes, yes, yes],
+    [yes, no, bad, no],
+    [no, yes, no, no],
+    [no, no, no, no],
   ];
   assert.deepEqual(
-    [far, near, below].map((dart) => hasRoom(dart, [dart], nodes)),
-    [true, false, false],
+    connectionsOf({ nodes, pairs }, nodes).map(({ a, b, look }) => `${b}-${a} ${look}`),
+    ['0-1 open', '0-2 opening', '1-2 faulty'],
   );
-  assert.equal(hasRoom(far, [far, { x: 22, y: 10 }], nodes), false);
-});
-
-test('a long name needs more room, and all are named below the picture', () => {
-  const at = (/** @type {string} */ label) => hasRoom({ x: 7, y: 0, label }, [], [{ x: 0, y: 0 }]);
-  assert.deepEqual([at('PING'), at('AppendEntriesResponse')], [true, false]);
-  const looks = /** @type {const} */ (['under-way', 'lost', 'under-way']);
-  assert.match(flightsInWords(looks.map((look) => ({ kind: 'PING', look }))), /^2\s×\sPING, 1\s×\sPING \(lost\)$/);
 });
 
 test('a message that was too fast to follow is shown again, once, and only while it plays', () => {
@@ -184,7 +172,7 @@ test('a message that was too fast to follow is shown again, once, and only while
     message({ id: 3, fate: 'delivered', sentMs: 990, fateFrame: 12 }),
     message({ id: 4, fate: 'lost', sentMs: 990, fateFrame: 12 }),
   ];
-  const again = (/** @type {number} */ rate) =>
+  const again = (rate) =>
     tooFast({ messages, rate, atMs: 1020, frame: { branch: 0, frame: 12 } }, before).map(({ id }) => id);
   assert.deepEqual([0, 0.01, 1, 8, Infinity].map(again), [[], [], [3], [2, 3], [2, 3]]);
 });

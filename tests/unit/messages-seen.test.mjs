@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { createPace } from '../../www/run/pace.js';
 import { FOLLOW, createPlayback } from '../../www/run/playback.js';
 import { createQueue } from '../../www/run/queue.js';
-import { placeDarts, placeNodes } from '../../www/view/cluster.js';
+import { placeFlights } from '../../www/view/picture/flights.js';
+import { layOut } from '../../www/view/picture/layout.js';
 import { cards } from '../../www/engine/cores.js';
 import { toMoment } from '../../www/run/moment.js';
 import { openLab } from '../fixture/core.mjs';
@@ -39,7 +40,8 @@ for (const { key: protocol, live } of cards) {
       await alone(() => new Promise(setImmediate));
       if (ticker.now() % 500 !== 0) continue;
       const moment = { messages: lab.messages(80), atMs: playback.position(), frame: lab.frame() };
-      if (placeDarts(moment, placeNodes(moment.frame.rows.length, false).places).length > 0) seen += 1;
+      const layout = layOut([[...moment.frame.rows.keys()]], { width: 30, height: 30 });
+      if (placeFlights(moment, layout).length > 0) seen += 1;
     }
     lab.dispose();
     context.diagnostic(`${seen} of 20`);

@@ -167,8 +167,10 @@ export const PANES = {
     );
   },
   picture: (scene) => {
-    const { layout, shown, model, send } = scene;
+    const { lab, layout, model, send } = scene;
     const { frame, nowMs } = model;
+    const { linkRelation } = lab.setup;
+    const hasLinks = linkRelation && frame.rows.length <= NODES_MAX && !scene.shown.isSkimmed;
     renderCluster(
       layout.panes.picture,
       {
@@ -178,8 +180,8 @@ export const PANES = {
         // Who wants no motion sees the messages go on with the frames only.
         atMs: isStill() ? frame.timeMs : nowMs,
         caption: `${placeOf(scene)} · ${clock(nowMs)}`,
-        // Beside the table the ring is as high as the table, not as wide as the page.
-        isNarrow: shown.isNarrow || isSplit(shown),
+        setup: lab.setup,
+        links: hasLinks ? lab.grid(linkRelation) : null,
         isInteractive: isInteractive(scene),
       },
       send,

@@ -17,6 +17,9 @@ import { NODES_MAX, moveMessages } from '../view/cluster.js';
 
 /** @import { Needs } from './needs.js' */
 
+/** With more nodes, a run at top speed is drawn in outline only. */
+const RUSH_NODES = 24;
+
 /**
  * @typedef {object} Drawing
  * @property {() => void} draw - now
@@ -47,13 +50,13 @@ export function createDrawing(needs) {
     if (signal.aborted) return;
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const model = takeModel(lab, eyeOf({ shown, playback }), marksOf);
-    const isCrowd = model.frame.rows.length > NODES_MAX;
-    shown.isCrowd ||= isCrowd;
-    shown.rowsMax = Math.max(shown.rowsMax, model.frame.rows.length);
+    const { length: nodes } = model.frame.rows;
+    shown.isCrowd ||= nodes > NODES_MAX;
+    shown.rowsMax = Math.max(shown.rowsMax, nodes);
     const { status } = model;
     for (const words of status.notices.slice(noticesSeen)) noteFromEngine(shown, words);
     noticesSeen = status.notices.length;
-    const isRushing = isCrowd && model.isPlaying && model.speed === Infinity;
+    const isRushing = nodes > RUSH_NODES && model.isPlaying && model.speed === Infinity;
     shown.isSkimmed = skim.arrive(status.frame) || isRushing;
     keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
     reflection.reflect(model);

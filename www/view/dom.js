@@ -6,6 +6,7 @@
 /**
  * @typedef {{do: 'seek', frame: number, branch?: number}
  *   | {do: 'seek-time', timeMs: number, frame?: number, isFinal: boolean}
+ *   | {do: 'since', frame: number}
  *   | {do: 'seek-share', share: number}
  *   | {do: 'seek-by', share: number}
  *   | {do: 'switch-unit'}
@@ -295,6 +296,7 @@ const PATHS = {
   crown: '!M2 12.5h12v1.6H2zM2 4.2l3.2 3 2.8-4.7 2.8 4.7 3.2-3-1 7.1H3z',
   dot: '!M8 5.2a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6z',
   hand: 'M8 14.2V1.8M4.5 5.2 8 1.8l3.5 3.4',
+  flag: '!M3.6 2h1.5v12.5H3.6zM5 2.5h8.5l-2.2 3 2.2 3H5z',
   hourglass: 'M4 2h8M4 14h8M4.8 2c0 4 6.4 8 6.4 12M11.2 2c0 4-6.4 8-6.4 12',
   down: 'M3.5 6 8 10.5 12.5 6',
   cross: 'M3.2 3.2l9.6 9.6M12.8 3.2l-9.6 9.6',

@@ -1,0 +1,168 @@
+/**
+ * Where the picture draws each message. A message is as far along its way as its time has run, but stays clear of the
+ * nodes and of other messages; one whose label would cover something shrinks to a dot. Lengths are in em.
+ */
+
+import { labelBox } from './layout.js';
+
+/** @typedef {import('../../engine/messages.js').Message} Message */
+/** @typedef {import('./layout.js').Box} Box */
+/** @typedef {import('./layout.js').Layout} Layout */
+/** @typedef {import('./layout.js').Point} Point */
+
+/**
+ * `start` and `end`: of its way, at the edges of the two nodes. `text`: empty for a dot.
+ * @typedef {Point & {message: Message, look: 'under-way' | 'waiting' | 'lost', start: Point, end: Point, text: string}}
+ *   Flight
+ */
+
+/** Only the newest messages are drawn. */
+const FLIGHTS_MAX = 40;
+/** A message keeps to the right of the line between its nodes, so that the two directions pass each other. */
+const ASIDE = 0.5;
+const HEIGHT = 1.6;
+const CHARACTER = 0.5;
+const LABEL_CHARACTERS_MAX = 18;
+/** Where a message moves to when its place is taken: along its way, then to the side. */
+const DODGES = /** @type {const} */ ([
+  [0, 0],
+  [0.3, 0],
+  [-0.3, 0],
+  [0.6, 0],
+  [-0.6, 0],
+  [0, 1.2],
+  [1, 0],
+  [-1, 0],
+  [0, 2.4],
+]);
+
+/**
+ * The messages in flight, and those lost since the previous table: one per link, or per sender across a partition.
+ * @param {{messages: Message[], atMs: number, frame: {frame: number, since: number, rows: {name: string}[]}}} data
+ * @param {Layout} layout
+ * @returns {Flight[]}
+ */
+export function placeFlights({ messages, atMs, frame }, layout) {
+  const { places, radius, hasLabels, regions } = layout;
+  const placeOf = new Map(frame.rows.map(({ name }, index) => [name, places[index]]));
+  const losses = groupBy(
+    messages.filter(
+      ({ fate, fateFrame }) => fate === 'lost' && (fateFrame ?? 0) > Math.min(frame.since, frame.frame - 1),
+    ),
+    ({ from, to }) => (regions.length > 0 ? from : `${from}\n${to}`),
+  );
+  const lostCounts = new Map([...losses.values()].map((group) => [group.at(-1), group.length]));
+  const drawn = messages.filter((one) => lostCounts.has(one) || one.fate === 'in flight' || one.fate === 'waiting');
+  const labels = hasLabels ? places.map((place) => labelBox(place, radius)) : [];
+  /** @type {Box[]} */
+  const taken = [];
+  const isFree = (/** @type {Box} */ box) => !taken.some((other) => overlap(box, other));
+  const isClear = (/** @type {Box} */ box) =>
+    isFree(box) && !labels.some((other) => overlap(box, other)) && places.every((node) => gapTo(box, node) >= radius);
+
+  return drawn.slice(-FLIGHTS_MAX).flatMap((message) => {
+    const [from, receiver] = [placeOf.get(message.from), placeOf.get(message.to)];
+    if (!from || !receiver || from === receiver) return [];
+    const to = message.fate === 'lost' ? lostTowards(layout, from, receiver) : receiver;
+    const way = Math.hypot(to.x - from.x, to.y - from.y);
+    const [dx, dy] = [(to.x - from.x) / way, (to.y - from.y) / way];
+    const at = (/** @type {number} */ along, aside = 0) => ({
+      x: from.x + dx * along - dy * (Math.min(ASIDE, radius / 4) + aside),
+      y: from.y + dy * along + dx * (Math.min(ASIDE, radius / 4) + aside),
+    });
+    const edge = Math.min(radius + 0.3, way / 2);
+    const boxesFor = (/** @type {number} */ width) => {
+      const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * HEIGHT) / 2, way / 2);
+      return DODGES.map(([further, aside]) => {
+        const share = Math.min(1, Math.max(0, shareOf(message, atMs) + further));
+        const { x, y } = at(first + share * (way - 2 * first), aside);
+        return { x: x - width / 2, y: y - HEIGHT / 2, width, height: HEIGHT };
+      });
+    };
+    const lost = lostCounts.get(message) ?? 0;
+    const text = lost > 1 ? `${lost} lost` : lost === 1 ? 'lost' : message.shape === 'heartbeat' ? '' : message.label;
+    const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX;
+    const labelled = canShow ? boxesFor(text.length * CHARACTER + 1.2).find(isClear) : undefined;
+    const dots = boxesFor(HEIGHT);
+    const box = labelled ?? dots.find(isFree) ?? /** @type {Box} */ (dots[0]);
+    taken.push(box);
+    /** @type {Flight['look']} */
+    const look = lost > 0 ? 'lost' : message.fate === 'waiting' ? 'waiting' : 'under-way';
+    const middle = { x: box.x + box.width / 2, y: box.y + HEIGHT / 2 };
+    return [{ message, look, ...middle, start: at(edge), end: at(way - edge), text: labelled ? text : '' }];
+  });
+}
+
+/**
+ * A message that is lost in a partition heads straight for the divide, so that halfway it is just outside its region.
+ * @param {Layout} layout @param {Layout['places'][number]} from @param {Layout['places'][number]} to
+ * @returns {Point}
+ */
+function lostTowards({ places, regions, isStacked }, from, to) {
+  const region = regions.find(({ members }) => members.includes(places.indexOf(from)));
+  if (!region || region.members.includes(places.indexOf(to))) return to;
+  const [axis, extent] = isStacked ? /** @type {const} */ (['y', 'height']) : /** @type {const} */ (['x', 'width']);
+  const outside = to[axis] > from[axis] ? region[axis] + region[extent] + 1 : region[axis] - 1;
+  return { ...from, [axis]: 2 * outside - from[axis] };
+}
+
+/**
+ * How much of its way a message has gone, from 0 to 1.
+ * @param {Pick<Message, 'fate' | 'sentMs' | 'dueMs'>} message
+ * @param {number} atMs
+ */
+export function shareOf({ fate, sentMs, dueMs }, atMs) {
+  if (fate === 'waiting') return 1;
+  if (fate === 'lost' || dueMs === null) return 0.5;
+  if (dueMs <= sentMs) return 1;
+  return Math.min(1, Math.max(0, (atMs - sentMs) / (dueMs - sentMs)));
+}
+
+/** @param {Flight} flight @param {number} atMs */
+export function describeFlight({ message: { kind, from, to, dueMs, cause, words }, look }, atMs) {
+  const arrival = dueMs === null ? 'in flight' : `arrives in ${(Math.max(0, dueMs - atMs) / 1000).toFixed(2)} s`;
+  const fate = { lost: `lost${cause && `, ${cause}`}`, waiting: `waits, ${to} is paused`, 'under-way': arrival }[look];
+  return `${kind} ${from} → ${to}: ${fate}${words && ` (${words})`}`;
+}
+
+/** How many messages of each kind are drawn: "4 × RequestVote". @param {Flight[]} flights */
+export function countFlights(flights) {
+  const names = flights.map(({ message: { kind }, look }) => (look === 'under-way' ? kind : `${kind} (${look})`));
+  return [...groupBy(names, (name) => name)].map(([name, { length }]) => `${length}\u00a0×\u00a0${name}`).join(', ');
+}
+
+/** @typedef {{atMs: number, frame: {branch: number, frame: number}}} Seen */
+
+/** A flight that is on screen for less than this is replayed as an echo. */
+const GLIMPSE_MS = 250;
+
+/**
+ * The messages that have arrived since the last drawing, too fast for the eye to follow.
+ * @param {Seen & {messages: Message[], rate: number}} now
+ * @param {Seen | undefined} before
+ */
+export function tooFast({ messages, rate, frame }, before) {
+  if (rate === 0 || before?.frame.branch !== frame.branch) return [];
+  return messages.filter(
+    ({ fate, fateFrame, sentMs }) =>
+      fate === 'delivered' && (fateFrame ?? 0) > before.frame.frame && (before.atMs - sentMs) / rate < GLIMPSE_MS,
+  );
+}
+
+/** @param {Box} a @param {Box} b */
+function overlap(a, b) {
+  return a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+}
+
+/** @param {Box} box @param {Point} point */
+function gapTo({ x, y, width, height }, point) {
+  return Math.hypot(Math.max(x - point.x, 0, point.x - x - width), Math.max(y - point.y, 0, point.y - y - height));
+}
+
+/** @template T @param {T[]} items @param {(item: T) => string} keyOf */
+function groupBy(items, keyOf) {
+  /** @type {Map<string, T[]>} */
+  const groups = new Map();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return groups;
+}

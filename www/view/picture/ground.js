@@ -1,0 +1,117 @@
+/**
+ * What lies beneath the nodes of the picture: the sides of a partition, connections, and links that are cut.
+ */
+
+import { h, svg } from '../dom.js';
+
+/** @typedef {import('../../engine/messages.js').Grid} Grid */
+/** @typedef {import('./layout.js').Cut} Cut */
+/** @typedef {import('./layout.js').Layout} Layout */
+/** @typedef {import('./layout.js').Point} Point */
+/** @typedef {{a: number, b: number, look: 'open' | 'opening' | 'faulty'}} Connection */
+
+/** With more connections, only those that are opening or faulty are drawn. */
+const CONNECTIONS_MAX = 300;
+/** With more cuts, only their crosses are drawn. */
+const CUT_LINES_MAX = 60;
+const ZIGZAG_STEP = 0.8;
+
+/**
+ * The cut links; a link that is cut in both directions is listed once.
+ * @param {Cut[]} cuts
+ * @returns {(Cut & {isBothWays: boolean})[]}
+ */
+export function cutLinks(cuts) {
+  const all = new Set(cuts.map(({ from, to }) => `${from}\n${to}`));
+  const isBack = (/** @type {Cut} */ { from, to }) => all.has(`${to}\n${from}`);
+  return cuts.filter((cut) => !isBack(cut) || cut.from < cut.to).map((cut) => ({ ...cut, isBothWays: isBack(cut) }));
+}
+
+/**
+ * The connections between running nodes, by their rows. One that only one end has counts as opening.
+ * @param {Pick<Grid, 'nodes' | 'pairs'> | null | undefined} grid
+ * @param {{node: number}[]} rows
+ * @returns {Connection[]}
+ */
+export function connectionsOf(grid, rows) {
+  if (!grid) return [];
+  const rowOf = grid.nodes.map(({ node, status }) =>
+    status === 'crashed' || status === 'left' ? -1 : rows.findIndex((row) => row.node === node),
+  );
+  const all = rowOf.flatMap((a, one) =>
+    rowOf.slice(0, one).flatMap((b, other) => {
+      const ends = [grid.pairs[one]?.[other], grid.pairs[other]?.[one]].filter((pair) => pair?.holds);
+      if (a < 0 || b < 0 || ends.length === 0) return [];
+      const has = (/** @type {string} */ tone) => ends.some((pair) => pair?.tone === tone);
+      /** @type {Connection['look']} */
+      const look = has('bad') ? 'faulty' : has('joining') || ends.length === 1 ? 'opening' : 'open';
+      return [{ a, b, look }];
+    }),
+  );
+  return all.length > CONNECTIONS_MAX ? all.filter(({ look }) => look !== 'open') : all;
+}
+
+/**
+ * @param {Element} ground
+ * @param {Layout} layout
+ * @param {string[]} names
+ * @param {ReturnType<typeof cutLinks>} cuts
+ * @param {Connection[]} connections
+ */
+export function drawGround(ground, layout, names, cuts, connections) {
+  const { places, regions, width, height } = layout;
+  const sideOf = (/** @type {number} */ row) => regions.findIndex(({ members }) => members.includes(row));
+  const lines = svg('svg', { class: 'cluster-lines', viewBox: `0 0 ${width} ${height}` });
+  for (const { a, b, look } of connections) {
+    const [from, to] = [places[a], places[b]];
+    if (!from || !to || sideOf(a) !== sideOf(b)) continue;
+    lines.append(svg('path', { class: `connection is-${look}`, d: lineBetween(from, to) }));
+    if (look === 'faulty') lines.append(...cross(from, to, 0.5, 'is-faulty'));
+  }
+  for (const cut of cuts) {
+    const [a, b] = [names.indexOf(cut.from), names.indexOf(cut.to)];
+    const [from, to] = [places[a], places[b]];
+    if (!from || !to || sideOf(a) !== sideOf(b)) continue;
+    if (cuts.length <= CUT_LINES_MAX || regions.length > 0)
+      lines.append(svg('path', { class: 'cut-line', d: lineBetween(from, to) }));
+    // A one-way cut has its cross near the node that no longer hears.
+    lines.append(...cross(from, to, cut.isBothWays ? 0.5 : 0.68, ''));
+  }
+  for (const [index, region] of regions.entries()) {
+    const before = regions[index - 1];
+    if (before) lines.append(svg('path', { class: 'cluster-divide', d: zigzag(layout, before, region) }));
+  }
+  const boxes = regions.map((region) => {
+    const { length } = region.members;
+    const title = length * 2 > names.length ? 'Majority' : length * 2 < names.length ? 'Minority' : 'Half';
+    const count = h('span', { text: `${length} of ${names.length}` });
+    const box = h('div', { class: 'cluster-region' }, h('p', {}, h('b', { text: title }), ' ', count));
+    box.style.cssText = `translate: ${region.x}em ${region.y}em; width: ${region.width}em; height: ${region.height}em`;
+    return box;
+  });
+  ground.replaceChildren(...boxes, lines);
+}
+
+/** @param {Point} from @param {Point} to */
+export function lineBetween(from, to) {
+  return `M${from.x.toFixed(2)} ${from.y.toFixed(2)}L${to.x.toFixed(2)} ${to.y.toFixed(2)}`;
+}
+
+/** @param {Point} from @param {Point} to @param {number} share @param {string} look */
+function cross(from, to, share, look) {
+  const [cx, cy] = [from.x + (to.x - from.x) * share, from.y + (to.y - from.y) * share];
+  return [
+    svg('circle', { class: `cut-disc ${look}`, cx, cy, r: 0.6 }),
+    svg('path', { class: `cut-sign ${look}`, d: `M${cx - 0.22} ${cy - 0.22}l.44 .44m0 -.44l-.44 .44` }),
+  ];
+}
+
+/** @param {Layout} layout @param {Layout['regions'][number]} before @param {Layout['regions'][number]} after */
+function zigzag({ width, height, isStacked }, before, after) {
+  const middle = isStacked ? (before.y + before.height + after.y) / 2 : (before.x + before.width + after.x) / 2;
+  const points = Array.from({ length: Math.ceil((isStacked ? width : height) / ZIGZAG_STEP) + 1 }, (_, index) => {
+    const [along, across] = [index * ZIGZAG_STEP, middle + (index % 2 === 0 ? 0.22 : -0.22)];
+    return isStacked ? `${along} ${across}` : `${across} ${along}`;
+  });
+  return `M${points.join('L')}`;
+}

@@ -1,0 +1,151 @@
+/**
+ * The nodes of the picture: a disc with name and term, a timeout ring, a badge and the role.
+ */
+
+import { button, h, icon, keep, once, setAttribute, setText, svg } from '../dom.js';
+import { chipLabels, termClass } from '../parts/chip.js';
+
+/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../../engine/messages.js').Row} Row */
+/** @typedef {import('../cluster.js').ClusterData} ClusterData */
+/** @typedef {import('./layout.js').Layout} Layout */
+
+const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];
+/** @type {Record<string, import('../dom.js').IconName>} */
+const BADGES = {
+  leader: 'crown',
+  candidate: 'flag',
+  joining: 'hourglass',
+  crashed: 'bolt',
+  paused: 'pause',
+  left: 'exit',
+};
+/** From this radius on, in em, a disc has room for the term below the name. */
+const TWO_LINES_RADIUS = 1.9;
+/** A smaller disc is no target for a finger; the table has the same menus. */
+const BUTTON_RADIUS = 0.85;
+
+/** The first cell that holds a role. @param {Pick<Row, 'cells'>} row */
+function roleCell({ cells }) {
+  return cells.find(({ tone }) => ROLE_TONES.includes(tone));
+}
+
+/** Whether a node becomes leader in this frame. @param {Frame} frame */
+export function hasNewLeader({ rows }) {
+  return rows.map(roleCell).some((cell) => cell?.tone === 'leader' && cell.isChanged);
+}
+
+/**
+ * A node's status if it is down, otherwise its role.
+ * @param {Pick<Row, 'status' | 'cells'>} row
+ * @returns {{word: string, tone: string}}
+ */
+export function roleOf({ status, cells }) {
+  const cell = roleCell({ cells });
+  if (status === 'crashed' || status === 'left') return { word: status, tone: '' };
+  const role = cell === undefined ? '' : cell.values.length === 1 ? (cell.values[0] ?? '') : cell.text;
+  return { word: status === 'running' ? role : [status, role].filter(Boolean).join(', '), tone: cell?.tone ?? '' };
+}
+
+/** The colour class of a term; the first colour if there are no terms. @param {number | null} [term] */
+export function colourOf(term) {
+  return termClass(term ?? 1);
+}
+
+/** The timer that gets a ring. @param {Row} row */
+export function timeoutOf({ status, timers }) {
+  return status === 'crashed' || status === 'left' ? undefined : timers.find(({ isTimeout }) => isTimeout);
+}
+
+/**
+ * @param {Element} list
+ * @param {ClusterData} data
+ * @param {Layout} layout
+ * @param {import('../dom.js').Send} send
+ */
+export function drawNodes(list, data, layout, send) {
+  const { frame, setup, isCompact } = data;
+  const isButton = data.isInteractive && layout.radius >= BUTTON_RADIUS;
+  const termAt = setup?.columns.findIndex(({ kind }) => kind === 'term') ?? -1;
+  const termWord = setup?.columns[termAt]?.title.toLowerCase() ?? '';
+  const labels = chipLabels(frame.rows.map(({ name }) => name));
+  /** @type {HTMLElement} */ (list).style.setProperty('--radius-node', `${layout.radius}em`);
+  keep(
+    list,
+    frame.rows,
+    (row) => `${row.node}.${isButton}`,
+    (row) => {
+      const parts = nodeParts();
+      const attributes = { class: 'cluster-node', 'data-node': row.node, 'aria-haspopup': 'dialog' };
+      const node = isButton
+        ? button(send, { do: 'node-menu', node: row.node }, attributes, ...parts)
+        : h('span', { role: 'img', tabindex: isCompact || data.isInteractive ? null : 0 }, ...parts);
+      return h('li', {}, node);
+    },
+    (item, row, index) => {
+      const { x = 0, y = 0, isLabelAbove = false } = layout.places[index] ?? {};
+      item.style.translate = `${x}em ${y}em`;
+      const node = /** @type {HTMLElement} */ (item.firstElementChild);
+      const [, disc, badge, role] = /** @type {HTMLElement[]} */ ([...node.children]);
+      const [name, sub] = disc?.children ?? [];
+      if (!name || !sub || !badge || !role) return;
+      const { word, tone } = roleOf(row);
+      const number = Number(row.cells[termAt]?.values[0]);
+      const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
+      const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
+      const isFailed = row.cells.some((cell) => cell.isFailed);
+      const flags = { acted: row.acted, failed: isFailed, timed: timeoutOf(row), above: isLabelAbove };
+      const classes = Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? flag : []));
+      const toneClass = tone === '' ? [] : [`tone-${tone}`];
+      setAttribute(node, 'class', ['cluster-node', row.status, colourOf(term), ...toneClass, ...classes].join(' '));
+      const words = [row.name, word, termText, row.acted && 'just acted', isFailed && 'violates an invariant'];
+      for (const attribute of ['aria-label', 'title']) setAttribute(node, attribute, words.filter(Boolean).join(', '));
+      const inDisc = fitName(row.name, labels.get(row.name) ?? row.name, layout.radius);
+      setText(name, inDisc.text);
+      /** @type {HTMLElement} */ (name).style.fontSize = `${inDisc.size.toFixed(2)}em`;
+      setText(sub, layout.radius >= TWO_LINES_RADIUS ? termText : '');
+      setText(role, layout.hasLabels ? word : '');
+      const sign = BADGES[row.status] ?? BADGES[tone];
+      once(badge, sign ?? '', () => badge.replaceChildren(sign ? icon(sign) : ''));
+    },
+  );
+  drawRings(list, frame, data.atMs);
+}
+
+/** Shows how much of each node's timeout is left. @param {Element} list @param {ClusterData['frame']} frame @param {number} atMs */
+export function drawRings(list, { rows, timeMs }, atMs) {
+  for (const [index, row] of rows.entries()) {
+    const timer = timeoutOf(row);
+    const arc = list.children[index]?.firstElementChild?.firstElementChild?.lastElementChild;
+    if (!timer || !arc) continue;
+    const leftMs = timer.leftMs - (timer.isHeld || row.status === 'paused' ? 0 : atMs - timeMs);
+    const share = Math.min(1, Math.max(0, leftMs / Math.max(1, timer.totalMs)));
+    setAttribute(arc, 'stroke-dasharray', `${(share * 100).toFixed(1)} 100`);
+  }
+}
+
+/**
+ * The name in the largest size that fits into a disc, in em, or its short label where that would be too small.
+ * @param {string} name @param {string} short @param {number} radius
+ */
+function fitName(name, short, radius) {
+  const largest = Math.min(1.15, radius * 0.75);
+  const sizeOf = (/** @type {string} */ text) => Math.min(largest, (radius * 2.5) / text.length);
+  // A large disc breaks a name at its hyphen.
+  const lines = radius >= TWO_LINES_RADIUS ? name.split(/(?<=-)/) : [name];
+  const size = lines.length > 2 ? 0 : Math.min(lines.length > 1 ? radius * 0.35 : largest, ...lines.map(sizeOf));
+  return size >= Math.min(0.66, largest) ? { text: name, size } : { text: short, size: sizeOf(short) };
+}
+
+function nodeParts() {
+  const ring = svg('svg', { class: 'node-ring', viewBox: '-50 -50 100 100', 'aria-hidden': 'true' });
+  ring.append(svg('circle', { r: 47 }), svg('circle', { r: 47, pathLength: 100, transform: 'rotate(-90)' }));
+  return [
+    ring,
+    // The blanks keep the words apart in the accessible text.
+    h('span', { class: 'node-disc' }, h('span', { class: 'node-called' }), ' ', h('span', { class: 'node-term' })),
+    h('span', { class: 'node-badge' }),
+    ' ',
+    h('span', { class: 'node-role' }),
+  ];
+}
