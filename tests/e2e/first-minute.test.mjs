@@ -80,8 +80,8 @@ eachBrowser(
         buttons: seen('main button, .waiting').length,
       };
     }, PAGE);
-    assert.equal(found.title, 'A leader crashes, and the others carry on');
-    assert.match(found.sentence ?? '', /^Five computers .* nobody does yet\.$/);
+    assert.equal(found.title, 'First steps');
+    assert.match(found.sentence ?? '', /^Raft lets several computers, .* nobody leads yet\.$/);
     assert.deepEqual(found.heads.slice(0, 2), ['Node', 'Role']);
     assert.deepEqual(found.nodes, ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé']);
     assert.equal(found.buttons, 0, 'a button that can do nothing is not shown');
@@ -95,19 +95,24 @@ eachBrowser('one button tells the story: an election, a write, a crash, another 
   assert.deepEqual((await guide(page)).buttons, ['Watch an election']);
   await assertAccessible(page);
   await follow(page, 'Watch an election');
-  assert.match((await row(page, 'Aïcha')).join(), /leader/);
-  await follow(page, 'Next: store something');
-  assert.match((await row(page, 'Aïcha')).join(), /x=1/);
-  await follow(page, 'Next: crash Aïcha');
+  assert.match((await row(page, 'Aïcha')).join(), /candidate/);
+  await follow(page, 'Finish the election');
+  assert.match((await row(page, 'Aïcha')).join(), /leader.*x=1/);
+  await page.click('.guide-back');
+  await follow(page, 'Finish the election');
+  await follow(page, 'Crash the leader');
+  await follow(page, 'Elect a new leader');
   assert.match((await row(page, 'Noé')).join(), /leader.*x=1/);
-  await follow(page, 'Go back and crash Jean too');
+  await follow(page, 'Restart Aïcha');
+  assert.match((await row(page, 'Aïcha')).join(), /follower.*x=2/);
+  await follow(page, 'What if Jean had crashed too?');
   assert.match((await row(page, 'Noé')).join(), /leader/);
   assert.equal(await ask(page, (element) => element.status?.branches.length), 2);
-  assert.deepEqual((await guide(page)).buttons, ['Next tour: Build Raft', 'Play with this cluster', 'All tours']);
+  assert.deepEqual((await guide(page)).buttons, ['Back', 'Play with this cluster', 'All tours', 'Next tour']);
   // Whoever moves the slider reads what belongs to that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
-  await page.locator('.guide-head button').click();
+  await page.click('#explore');
   assert.equal(await page.$('[slot="guide"]'), null);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try:last-child')?.checkVisibility());
   assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Aïcha', 'Split 3 | 2']);
@@ -128,16 +133,16 @@ for (const [width, height] of [
       assert.equal(await textOf(page, '.play'), 'Next event');
       assert.doesNotMatch(await textOf(page, '.lab'), /step 0 of 0/);
       await follow(page, 'Watch an election');
-      assert.match((await row(page, 'Aïcha')).join(), /leader/);
+      assert.match((await row(page, 'Aïcha')).join(), /candidate/);
       assert.ok(await ask(page, (element) => element.paused));
-      // Four questions leave at 1 s and take half a second: their arrows are there, and stay where they are.
+      // Four requests leave at 5.93 s and take over 200 ms. They are drawn, and stay where they are.
       const [sent, later] = await ask(page, async (element) => {
         const darts = () => [...(element.shadowRoot?.querySelectorAll('.darts li') ?? [])];
         const places = () => darts().map((dart) => dart.getAttribute('style'));
         element.view = 'picture';
         await element.seek(6);
         const before = places();
-        const detail = { command: { do: 'play-until', until: '1.2s' } };
+        const detail = { command: { do: 'play-until', until: '6.1s' } };
         element.dispatchEvent(new CustomEvent('lab-command', { detail }));
         await new Promise((done) => element.addEventListener('lab-pause', done));
         await element.pause();
@@ -203,7 +208,7 @@ eachBrowser('the story is not told of a run that the reader has changed', async 
     await element.act('partition Aïcha Jean | Michel Noé Zoé');
     await element.seek('100%');
   });
-  assert.match((await guide(page)).text, /^This is your own story/);
+  assert.match((await guide(page)).text, /^The script still writes/);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
   assert.match(verdict ?? '', /^the script expected something else at frame \d+$/);
 });

@@ -37,7 +37,7 @@ eachBrowser('an element leads through a tour and on to the next, on a phone too'
       words,
       GO,
     );
-  await untilAt('Michel and Jean-Pierre run');
+  await untilAt('Michel and Jean-Pierre start');
   await assertAccessible(page, 'consensus-lab');
   const isApart = await ask(page, ({ shadowRoot }) => {
     const [walks, tabs] = ['.walks', '.tabs'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect());
@@ -45,13 +45,13 @@ eachBrowser('an element leads through a tour and on to the next, on a phone too'
   });
   assert.ok(isApart, 'the views cover no button of the player');
   await press(page, GO);
-  await untilAt('She refuses the second');
+  await untilAt('Aïcha refuses the second');
   assert.equal(await ask(page, (element) => element.branch), 1);
   await press(page, GO);
   await untilAt('2 of 4');
-  assert.match(await focused(page), /^button: Turn on/, 'Enter would go on');
+  assert.match(await focused(page), /^button: Replay with the fix/, 'Enter would go on');
   for (const place of ['3 of 4', '4 of 4']) {
-    await press(page, '[aria-label="next chapter"]');
+    await press(page, '.guide-skip');
     await untilAt(place);
   }
   await press(page, GO);

@@ -30,18 +30,18 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
   await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
   const go = '.guide[aria-label="Tour"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
-  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre run/);
+  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre start/);
   assert.equal(await ask(page, (element) => element.outcome?.standing), 'broken');
   await assertAccessible(page);
   await page.locator(go).click();
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Next');
-  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^She refuses the second/);
+  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Aïcha refuses the second/);
   assert.equal(await ask(page, (element) => element.branch), 1, 'the run as it was stands beside it');
   await page.locator(go).click();
   await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('2 of 4'));
   await page.waitForSelector(go);
   assert.ok(await page.$eval(go, (button) => button === document.activeElement), 'Enter would go on');
-  await page.locator('[aria-label="previous chapter"]').click();
+  await page.locator('.guide-back').click();
   await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('1 of 4'));
   await page.locator('#scenario').click();
   assert.match(
@@ -50,7 +50,7 @@ eachBrowser('a tour is found in the library, and its button shows what it says',
   );
   await page.keyboard.press('Escape');
   for (const place of ['2 of 4', '3 of 4', '4 of 4']) {
-    await page.locator('#lab [aria-label="next chapter"][aria-disabled="false"]').click();
+    await page.locator('#lab .guide-skip[aria-disabled="false"]').click();
     await page.waitForSelector(`#lab .guide-head ::-p-text(${place})`);
   }
   await page.locator(`#lab ${go}`).click();

@@ -26,6 +26,19 @@ for (const { id, title, chapters } of tours) {
       const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
       assert.ok(await toMoment(lab, chapter.at, ALIVE), `${where}: there is no moment “${chapter.at}”`);
       assert.ok(await tryOut(lab, chapter, ALIVE), `${where}: “${chapter.see}” does not come true`);
+      // Whatever is red after the button is named in the text that is shown then.
+      const after = chapter.say || (chapter.tries.length > 0 ? chapters[index + 1]?.text : chapter.text);
+      const { frame, branch, outcome } = lab.status();
+      const isChanged = branch !== 0;
+      if (isChanged) lab.seek((await lab.finish()).frames);
+      for (const { id, standing } of lab.frame().properties) {
+        const { title } = lab.setup.properties.find((one) => one.id === id);
+        assert.ok(standing !== 'broken' || after.includes(title), `${where}: nothing explains why ${title} fails`);
+      }
+      const failed = (isChanged ? lab.status().outcome : outcome).expectations.find(
+        (one) => one.standing === 'broken' && (isChanged || one.frame <= frame),
+      );
+      assert.ok(!failed || (!isChanged && /violat/.test(after)), `${where}: “${failed?.text}” fails unexplained`);
       lab.dispose();
     }
   });
@@ -33,11 +46,11 @@ for (const { id, title, chapters } of tours) {
 
 test('the tours lead from one to the next, and each chapter has a text', () => {
   const ids = new Set(tours.map(({ id }) => id));
-  assert.equal(tours.length, 17);
+  assert.equal(tours.length, 18);
   for (const { id, next, minutes, chapters } of tours) {
     assert.ok(next === '' || ids.has(next), `${id}: there is no tour ${next}`);
     assert.ok(minutes > 0 && chapters.length > 0, id);
-    for (const { text } of chapters) assert.notEqual(text, '', id);
+    for (const { title, text, result, say } of chapters) assert.ok(title && text && !result === !say, `${id}: ${text}`);
   }
   assert.equal(tours.filter(({ next }) => next === '').length, 1, 'one tour is the last');
 });
@@ -45,15 +58,30 @@ test('the tours lead from one to the next, and each chapter has a text', () => {
 test('the first steps say on the page what they say as a tour', () => {
   const [first] = tours;
   assert.deepEqual(
-    first?.chapters.map(({ text, button }) => ({ text, button })),
-    STEPS.map(({ text, button }) => ({ text, button })),
+    first?.chapters.map(({ at, title, text, button }) => ({ at, title, text, button })),
+    STEPS.map(({ fromMs, title, text, button }) => ({ at: `${fromMs}ms`, title, text, button })),
   );
+});
+
+test('in the first tour the node with the shortest timeout is elected, twice', async () => {
+  const lab = await openLab(scenario(tours[0].chapters[0].scenario), { seed: SEED });
+  await lab.finish();
+  for (const [fromMs, untilMs] of [
+    [STEPS[0].fromMs, STEPS[2].fromMs],
+    [STEPS[3].fromMs, STEPS[4].fromMs],
+  ]) {
+    const rowsAt = (timeMs) => lab.frame({ frame: lab.frameAt(timeMs, 'all') }).rows;
+    const leftOf = ({ timers }) => Math.min(...timers.map(({ leftMs }) => leftMs));
+    const [first] = rowsAt(fromMs).sort((a, b) => leftOf(a) - leftOf(b) || 0);
+    assert.equal(rowsAt(untilMs).find(({ cells }) => cells[0].tone === 'leader').name, first.name);
+  }
+  lab.dispose();
 });
 
 test('a line that no tour has is refused, and a rule is switched by the fewest lines', () => {
   assert.throws(
     () => readTour('a/b', 'tour  x\nchapter a/c\nsees  more\n'),
-    /has a line that no tour has, the 3th: sees/,
+    /Unknown keyword in line 3 of the tour a\/b: sees/,
   );
   const rules = ['a', 'b', 'c'].map((id) => ({
     id,
@@ -106,6 +134,9 @@ test('an element finds each tour with its protocol or without, and guesses at a 
 
 test('a chapter with nothing to say is followed by one in the same run', () => {
   for (const { id, chapters } of tours)
-    for (const [at, { say, scenario }] of chapters.entries())
-      assert.ok(say !== '' || chapters[at + 1]?.scenario === scenario, `${id}, chapter ${at + 1}`);
+    for (const [at, { say, scenario, tries }] of chapters.entries())
+      assert.ok(
+        say !== '' || tries.length === 0 || chapters[at + 1]?.scenario === scenario,
+        `${id}, chapter ${at + 1}`,
+      );
 });

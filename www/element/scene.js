@@ -35,6 +35,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {boolean} isWide - the header has space for the view tabs
  * @property {boolean} isPhone - the frame is a single column
  * @property {number} heightEm - the height of the element
+ * @property {{branch: number, frame: number, since: number} | null} since - a frame whose previous table a guide chose
  * @property {number} rowsMax - the most nodes that the run has shown
  * @property {boolean} canPicture - the run has a picture
  * @property {import('./layout.js').Tool} tool - the selected tab of the tool panel

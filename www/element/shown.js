@@ -43,6 +43,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isWide: false,
     isPhone: false,
     heightEm: 0,
+    since: null,
     rowsMax: 0,
     canPicture: isOffered(lab, 'picture'),
     tool: 'faults',

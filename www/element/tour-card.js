@@ -1,13 +1,12 @@
 /**
- * Tours beside the run, loaded when somebody takes one: a chapter comes in, a card with its sentence and one button
- * goes out. The button does something to the run, plays until that can be seen, and says what was seen.
+ * The card of a tour's chapter. Its button changes the run, plays until the effect can be seen, and then describes it.
  */
 
 import { FOLLOW } from '../run/playback.js';
 import { isSo, stopTimeMs, toMoment } from '../run/moment.js';
 import { comesTrue, turnOf } from '../run/tour.js';
 import { h, setText, show } from '../view/dom.js';
-import { guideCard, handOver } from '../view/guide.js';
+import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
@@ -43,9 +42,9 @@ function partsOf() {
   const go = h('button', { type: 'button', class: 'guide-go' });
   const more = h('button', { type: 'button', text: 'All tours' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
-  const back = h('button', { type: 'button', 'aria-label': 'previous chapter', title: 'previous chapter', text: '‹' });
-  const skip = h('button', { type: 'button', 'aria-label': 'next chapter', title: 'next chapter', text: '›' });
-  buttons.append(go, own, more, h('span', { class: 'guide-hops' }, back, skip));
+  const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
+  const skip = h('button', { type: 'button', class: 'guide-skip', text: 'Skip' });
+  buttons.append(back, skip, own, more, go);
   return { ...card, go, own, more, back, skip };
 }
 
@@ -59,14 +58,17 @@ export function createTourCard(element, tour, { at, focus }, owner) {
   /** @type {Card} */
   const card = { tour, at, owner, element, isBusy: true, hasSeen: false, tried: 0, ...partsOf() };
   card.go.addEventListener('click', () => void press(card));
-  card.back.addEventListener('click', () => turnTo(card, card.at - 1));
+  card.back.addEventListener('click', () => turnTo(card, card.hasSeen ? card.at : card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
   card.more.addEventListener('click', () => owner.library?.());
   card.end.addEventListener('click', () => card.room.remove());
   card.own.addEventListener('click', () => handOver(element, card.room));
   show(card.end, owner.library !== undefined);
   draw(card);
-  const begin = () => {
+  const begin = (/** @type {Lab} */ lab) => {
+    const [before, chapter] = [tour.chapters[at - 1], tour.chapters[at]];
+    const sinceMs = before?.say === '' && before.scenario === chapter?.scenario ? stopTimeMs(lab, before.at) : null;
+    if (sinceMs !== null) void compareWith(element, lab.frameAt(sinceMs, 'all'));
     card.isBusy = false;
     draw(card);
     if (focus) card[focus].focus({ preventScroll: true });
@@ -87,20 +89,27 @@ function turnTo(card, at, tour = card.tour.id) {
 
 /** @param {Card} card */
 function draw(card) {
-  const { tour, at, owner, element, count, text, go, more, isBusy, hasSeen } = card;
+  const { tour, at, owner, element, go, more, isBusy, hasSeen } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
-  setText(count, `${tour.title} · ${at + 1} of ${tour.chapters.length}`);
-  setText(text, hasSeen ? chapter.say : chapter.text);
-  const following = owner.tours.find(({ id }) => id === tour.next);
-  const next = isLast ? (following ? `Next tour: ${following.title}` : '') : 'Next';
-  setText(go, hasSeen ? next : buttonOf(chapter, element.lab));
+  drawGuide(card, {
+    count: chapter.part === '' ? `${tour.title} · ${at + 1} of ${tour.chapters.length}` : tour.title,
+    title: hasSeen ? chapter.result : chapter.title,
+    text: hasSeen ? chapter.say : chapter.text,
+    at,
+    parts: tour.chapters.map(({ part }) => part),
+  });
+  const hasNextTour = owner.tours.some(({ id }) => id === tour.next);
+  const next = isLast ? (hasNextTour ? 'Next tour' : '') : (!hasSeen && chapter.button) || 'Next';
+  setText(go, isOver(card) ? next : buttonOf(chapter, element.lab));
   go.toggleAttribute('data-playing', isBusy);
   go.setAttribute('aria-disabled', String(isBusy));
+  go.toggleAttribute('data-leaves', isLast && isOver(card));
   show(go, go.textContent !== '');
-  card.back.setAttribute('aria-disabled', String(isBusy || at === 0));
-  card.skip.setAttribute('aria-disabled', String(isBusy || isLast));
-  for (const button of [card.own, more]) show(button, hasSeen && isLast && owner.library !== undefined);
+  card.back.setAttribute('aria-disabled', String(isBusy || (at === 0 && !hasSeen)));
+  card.skip.setAttribute('aria-disabled', String(isBusy));
+  show(card.skip, !isLast && !isOver(card));
+  for (const button of [card.own, more]) show(button, isOver(card) && isLast && owner.library !== undefined);
 }
 
 /**
@@ -113,17 +122,22 @@ function buttonOf({ button, tries }, lab) {
   if (button !== '') return button;
   if (first.startsWith('play')) return first.endsWith('end') ? 'Play to the end' : 'Play on';
   if (!lab) return 'Try it';
-  const turn = turnOf(first, lab.setup, lab.frame({ frame: 0 }).rules);
-  if (turn.do !== 'replay') return 'Try it';
-  return first.startsWith('ladder') ? `Next card: ${turn.name}` : `Turn on “${turn.name.split(' · ')[0]}”`;
+  if (turnOf(first, lab.setup, lab.frame({ frame: 0 }).rules).do !== 'replay') return 'Try it';
+  return first.startsWith('ladder') ? 'Add the next rule' : 'Replay with the fix';
+}
+
+/** Whether the chapter's button has nothing left to do. @param {Card} card */
+function isOver({ tour, at, hasSeen }) {
+  return hasSeen || tour.chapters[at]?.tries.length === 0;
 }
 
 /** @param {Card} card */
 async function press(card) {
-  const { tour, at, owner, isBusy, hasSeen } = card;
+  const { tour, at, owner, isBusy } = card;
   const chapter = tour.chapters[at];
   if (isBusy || !chapter) return;
-  if (hasSeen) {
+  if (isOver(card)) {
+    owner.done?.(at);
     if (at === tour.chapters.length - 1) turnTo(card, 0, tour.next);
     else turnTo(card, at + 1);
     return;
@@ -131,7 +145,9 @@ async function press(card) {
   card.isBusy = true;
   draw(card);
   try {
+    const { branch, frame } = (await card.element.ready).status();
     if (!(await tryIt(card, chapter))) return;
+    if (card.element.branch === branch) await compareWith(card.element, frame);
     card.tried = 0;
     owner.done?.(at);
     // A chapter with nothing to say has played up to the next, which says it.
@@ -169,18 +185,6 @@ async function tryIt(card, { tries, see }) {
   return true;
 }
 
-/**
- * What no method of the element does.
- * @param {ConsensusLab} element
- * @param {import('../view/dom.js').PageCommand} command
- */
-async function sendCommand(element, command) {
-  /** @type {import('./listen.js').Asked} */
-  const detail = { command };
-  element.dispatchEvent(new CustomEvent('lab-command', { detail }));
-  await detail.done;
-}
-
 /** Goes there at once. @param {ConsensusLab} element @param {Lab} lab @param {() => Promise<unknown>} go */
 async function jump(element, lab, go) {
   await element.pause();
@@ -190,7 +194,7 @@ async function jump(element, lab, go) {
 
 /** Whether it has got there. @param {ConsensusLab} element @param {Lab} lab @param {string} until */
 async function playUntil(element, lab, until) {
-  if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
+  if (isAtOnce(element)) {
     const isMoment = stopTimeMs(lab, until) !== null;
     await jump(element, lab, () => (isMoment ? toMoment(lab, until, ALIVE) : comesTrue(lab, until, ALIVE)));
     return true;

@@ -11,7 +11,7 @@ import { fetchCss, lazySheet } from '../view/css.js';
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 
-const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/tour.css'));
+const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/guide.css', 'style/tour.css'));
 
 /** Where each element is in its tour. @type {WeakMap<HTMLElement, {id: string} & import('./tour-card.js').Bookmark>} */
 const places = new WeakMap();

@@ -36,7 +36,8 @@ function drawRulesOff({ lab, layout: { rulesOff: badge }, model: { frame } }) {
     const off = rulesOff(lab.setup, frame.rules);
     show(badge, off.length > 0);
     badge.title = off.map(({ title }) => `Off: ${title}`).join('\n');
-    badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }));
+    const names = h('span', { class: 'rules-named', text: off.map(({ title }) => title).join(' · ') });
+    badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }), names);
   });
 }
 

@@ -129,10 +129,9 @@
  */
 
 /**
- * A chapter of a tour. `at`: the moment with which it begins; `rules`: in the place of the scenario's; `tries`: what
- * its button does, in order; `see`: what then comes true, `say`: the same for the reader.
- * @typedef {{scenario: string, at: string, rules: string, text: string, button: string, tries: string[], see: string,
- *   say: string}} Chapter
+ * A chapter of a tour; xtask/build/tours.mjs describes the fields.
+ * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
+ *   tries: string[], see: string, result: string, say: string}} Chapter
  */
 /**
  * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep', minutes: number, next: string, chapters:

@@ -1,13 +1,12 @@
 /**
- * The guide beside the story that the page opens with: the shown moment comes in, a sentence and one button go out,
- * which plays to the next
- * moment worth a look. Whoever moves the slider gets the sentence of that moment.
+ * The guide of the story that the page opens with. Its button plays to the next moment worth a look, and its text
+ * follows the shown moment, also when the user moves the slider.
  */
 
 import { unscripted } from '../run/marks.js';
 import { CHANGE, END, OWN, STEPS } from '../text/first-steps.js';
 import { h, setText, show } from '../view/dom.js';
-import { guideCard, handOver } from '../view/guide.js';
+import { compareWith, drawGuide, guideCard, handOver, isAtOnce } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -26,11 +25,12 @@ const EVENTS_MAX = 10_000;
 function partsOf() {
   const { buttons, ...card } = guideCard('First steps');
   const go = h('button', { type: 'button', class: 'guide-go' });
-  const on = h('button', { type: 'button', text: 'Next tour: Build Raft' });
+  const on = h('button', { type: 'button', class: 'guide-next', text: 'Next tour' });
+  const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const more = h('button', { type: 'button', text: 'All tours' });
-  buttons.append(go, on, own, more);
-  return { ...card, go, on, own, more };
+  buttons.append(back, own, more, on, go);
+  return { ...card, go, back, on, own, more };
 }
 
 /**
@@ -42,6 +42,7 @@ export function createFirstSteps(element, { onNext, onLibrary, onDone }) {
   /** @type {Guide} */
   const guide = { element, untilMs: null, isStopping: false, onDone, ...partsOf() };
   guide.go.addEventListener('click', () => void next(guide));
+  guide.back.addEventListener('click', () => void goBack(guide));
   guide.on.addEventListener('click', onNext);
   guide.own.addEventListener('click', () => handOver(element, guide.room));
   guide.more.addEventListener('click', onLibrary);
@@ -69,19 +70,39 @@ function placeOf({ element }) {
 
 /** @param {Guide} guide */
 function draw(guide) {
-  const { count, text, go, on, own, more } = guide;
+  const { go, back, on, own, more } = guide;
   const { isOver, at, step, end } = placeOf(guide);
   const isPlaying = guide.untilMs !== null;
-  setText(count, `First steps · ${at + 1} of ${STEPS.length + 1}`);
-  // What is read while it plays does not change before it stops.
+  // The text stays as it is until the run stops.
   if (!isPlaying) {
-    setText(text, step?.text ?? end);
+    const count = isOver ? 'Tour · finished' : `Tour · ${at + 1} of ${STEPS.length}`;
+    drawGuide(guide, { ...(step ?? end), count, at, parts: STEPS.map(() => '') });
+    show(back, at > 0);
     setText(go, step?.button ?? '');
   }
   go.toggleAttribute('data-playing', isPlaying);
   go.setAttribute('aria-disabled', String(isPlaying));
   show(go, !isOver || isPlaying);
   for (const button of [on, own, more]) show(button, isOver && !isPlaying);
+}
+
+/** Shows the previous step. @param {Guide} guide */
+async function goBack(guide) {
+  const { element } = guide;
+  const { at, isOver } = placeOf(guide);
+  const lab = await element.ready;
+  await element.pause();
+  if (isOver) await element.show(0, 0);
+  await element.seek(lab.frameAt(STEPS[Math.max(0, at - 1)]?.fromMs ?? 0, 'all'));
+  compareWithStepBefore(guide);
+}
+
+/** @param {Guide} guide */
+function compareWithStepBefore(guide) {
+  const { element } = guide;
+  const { at, isOver } = placeOf(guide);
+  const sinceMs = isOver ? CHANGE.atMs - 1000 : STEPS[at - 1]?.fromMs;
+  if (sinceMs !== undefined && element.lab) void compareWith(element, element.lab.frameAt(sinceMs, 'all'));
 }
 
 /** Does what the button says. @param {Guide} guide */
@@ -97,11 +118,10 @@ async function next(guide) {
     await element.seek(/** @type {Lab} */ (element.lab).frameAt(CHANGE.atMs, 'all'));
     await element.act(CHANGE.line);
   }
-  if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
+  if (isAtOnce(element)) {
     await jump(guide, step.untilMs);
     return;
   }
-  setText(guide.text, step.watch);
   draw(guide);
   keepPace(guide);
   await element.play();
@@ -111,7 +131,7 @@ async function next(guide) {
 async function jump(guide, toMs) {
   const lab = /** @type {Lab} */ (guide.element.lab);
   if (lab.status().endMs < toMs) await lab.advance({ untilMs: toMs, eventsMax: EVENTS_MAX });
-  await guide.element.seek(lab.frameAt(toMs, 'key'));
+  await guide.element.seek(lab.frameAt(toMs, 'all'));
   stop(guide);
 }
 
@@ -134,7 +154,10 @@ function onFrame(guide) {
 
 /** @param {Guide} guide */
 function stop(guide) {
-  if (guide.untilMs !== null) guide.element.removeAttribute('speed');
+  if (guide.untilMs !== null) {
+    guide.element.removeAttribute('speed');
+    compareWithStepBefore(guide);
+  }
   Object.assign(guide, { untilMs: null, isStopping: false });
   draw(guide);
 }

@@ -81,6 +81,18 @@ export async function takeTour(page, id, place = { at: 0, focus: null }) {
 }
 
 /**
+ * Switches a scenario that is about to be presented to its lettered tour, if it has one.
+ * @param {Page} page
+ * @param {string} scenario - its id
+ */
+export async function takeSlides(page, scenario) {
+  if (page.shown().hasAttribute('data-guided') || page.shown().hasAttribute('data-present')) return;
+  await fetchTours(page.shelves);
+  const tour = page.shelves.tours.find(({ chapters: [first] }) => first?.part && first.scenario === scenario);
+  if (tour) await takeTour(page, tour.id);
+}
+
+/**
  * Begins a mission.
  * @param {Page} page
  * @param {string | import('./missions.js').Find} wanted - the id of one in the library, or what one is to be made of

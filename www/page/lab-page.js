@@ -14,7 +14,7 @@ import { showsTrace } from '../element/scene.js';
 import { CATALOGUE_SEED } from '../run/open.js';
 import { isLink } from '../run/link.js';
 import { isSavedRun, readRecord } from '../run/record.js';
-import { guideFirstSteps, startHere, takeMission, takeTour } from './guides.js';
+import { guideFirstSteps, startHere, takeMission, takeSlides, takeTour } from './guides.js';
 import { createLooks, createSheet, reserveHeader } from './looks.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createPicker } from './picker.js';
@@ -83,7 +83,7 @@ const sharing = createSharing(
     setUp: byId('set-up'),
     presenter: byId('present'),
   },
-  { shown, scenario: plainScenario, say },
+  { shown, scenario: plainScenario, say, openSlides: () => takeSlides(guided, plainScenario()) },
 );
 /** Moves into the Check tab of whichever run is shown. */
 const findButton = /** @type {HTMLElement} */ (

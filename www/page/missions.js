@@ -1,12 +1,11 @@
 /**
- * Missions beside the run, loaded when somebody takes one: something to bring about comes in, a slim panel goes out
- * that counts what was done and compares it with par.
+ * The card of a mission: it states the goal, counts the user's actions and compares them with par.
  */
 
 import { followMission, missionOf, missionScript, panelFor, starsFor } from '../run/mission.js';
 import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../text/missions.js';
 import { h, setText, show } from '../view/dom.js';
-import { guideCard } from '../view/guide.js';
+import { drawGuide, guideCard } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Mission} Mission */
@@ -27,17 +26,17 @@ import { guideCard } from '../view/guide.js';
 const CHANGES = ['lab-framechange', 'lab-branch', 'lab-pause', 'lab-ended'];
 
 function partsOf() {
-  const { room, count: score, end, text, buttons } = guideCard('Mission', 'Give up');
+  const { buttons, ...card } = guideCard('Mission', 'Give up');
   const hint = h('p', { class: 'guide-hint', 'aria-live': 'polite' });
   const ask = h('button', { type: 'button' });
   const look = h('button', { type: 'button', text: 'Show me' });
   const again = h('button', { type: 'button' });
   const next = h('button', { type: 'button', class: 'guide-go', text: 'Next mission' });
   const more = h('button', { type: 'button', text: 'All missions' });
-  room.classList.add('mission');
-  text.after(hint);
-  buttons.append(next, ask, look, again, more);
-  return { room, score, end, text, hint, ask, look, again, next, more };
+  card.room.classList.add('mission');
+  card.text.after(hint);
+  buttons.append(ask, look, again, more, next);
+  return { ...card, hint, ask, look, again, next, more };
 }
 
 /**
@@ -109,9 +108,13 @@ function draw({ mission, isShown, hints, ...parts }, { actions, spoiled, isDone 
   const isWon = isDone && spoiled === '';
   const all = hintsOf(mission);
   const stars = isWon && !isShown ? `${starWords(starsFor(mission, actions))} ` : '';
-  setText(parts.score, `${stars}${scoreWords(mission, actions)}`);
   const task = isShown ? `This is one way. ${mission.text}` : mission.text;
-  setText(parts.text, isWon ? doneWords(mission, actions) : spoiled === '' ? task : `${spoiled} Go back to before it.`);
+  drawGuide(parts, {
+    count: `${stars}${scoreWords(mission, actions)}`,
+    title: isWon ? 'Mission accomplished' : mission.title,
+    text: isWon ? doneWords(mission, actions) : spoiled === '' ? task : `${spoiled} Go back to before it.`,
+  });
+  setText(parts.end, isWon ? 'Explore freely' : 'Give up');
   setText(parts.hint, isWon ? '' : (all[hints - 1] ?? ''));
   setText(parts.ask, hints === 0 ? 'Hint' : `Next hint (${hints + 1} of ${all.length})`);
   show(parts.ask, !isShown && !isWon && hints < all.length);

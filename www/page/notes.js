@@ -20,11 +20,11 @@ function passOn(event) {
 }
 
 /**
- * @param {ConsensusLab} element
+ * @param {() => ConsensusLab} shown
  * @param {AbortSignal} signal
  * @returns {Window | null} null where the browser opens none
  */
-export function openNotes(element, signal) {
+export function openNotes(shown, signal) {
   const own = window.open('', 'consensus-lab-notes', 'popup,width=680,height=560');
   if (!own) return null;
   const { document: paper } = own;
@@ -42,7 +42,7 @@ export function openNotes(element, signal) {
   paper.body.replaceChildren(spent, now, why, next);
 
   function draw() {
-    const { lab } = element;
+    const { lab } = shown();
     if (!lab) return;
     const { frame, sentence, reasons } = lab.frame();
     const after = lab.neighbour(1, 'key');
@@ -54,7 +54,7 @@ export function openNotes(element, signal) {
   const tick = () => setText(spent, minutesOf(Date.now() - began));
   const ticking = setInterval(tick, 1000);
   signal.addEventListener('abort', () => clearInterval(ticking));
-  element.addEventListener('lab-framechange', draw, { signal });
+  document.addEventListener('lab-framechange', draw, { signal });
   paper.addEventListener('keydown', passOn, { signal });
   tick();
   draw();

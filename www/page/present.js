@@ -1,6 +1,6 @@
 /**
- * The run on a wall: nothing but the sentence, the table, the picture and the rail, in letters that the last row reads.
- * Keys and clickers walk, and a second window has what only the speaker reads; loaded when somebody presents.
+ * Presentation mode: the run as slides, in large type and without tools. Page Down and Page Up, which clickers send,
+ * go through the tour if one is showing, otherwise through the key moments.
  */
 
 import { controlOf } from '../element/keys.js';
@@ -8,46 +8,48 @@ import { openNotes } from './notes.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 
-/** What clickers and keyboards send. @type {Record<string, 1 | -1>} */
+/** @type {Record<string, 1 | -1>} */
 const STEPS = { PageDown: 1, PageUp: -1 };
 
-/** Ends what is presented now. @type {(() => void) | null} */
+/** Ends the presentation. @type {(() => void) | null} */
 let end = null;
 
 /**
- * Begins, or ends.
- * @param {ConsensusLab} element
+ * Starts or ends a presentation.
+ * @param {() => ConsensusLab} shown - a tour replaces the element from chapter to chapter
  * @param {(words: string) => void} say
- * @returns {boolean} whether it has begun
+ * @returns {boolean} whether it has started
  */
-export function present(element, say) {
+export function present(shown, say) {
   if (end) {
     end();
     return false;
   }
-  // A speaker sets the pace, and has no button to stop a run that plays.
-  element.pause().catch(() => {});
+  // There is no pause button on a slide.
+  shown()
+    .pause()
+    .catch(() => {});
   const opener = document.activeElement;
-  const wasLarge = element.hasAttribute('large');
+  const wasLarge = shown().hasAttribute('large');
   /** @type {ReturnType<typeof openNotes>} */
   let notes = null;
   const life = new AbortController();
   document.documentElement.toggleAttribute('data-present', true);
-  element.toggleAttribute('data-present', true);
-  element.toggleAttribute('large', true);
+  shown().toggleAttribute('data-present', true);
+  shown().toggleAttribute('large', true);
   document.documentElement.requestFullscreen?.().catch(() => {});
   end = () => {
     end = null;
     life.abort();
     notes?.close();
     document.documentElement.removeAttribute('data-blank');
-    document.documentElement.removeAttribute('data-present');
-    element.removeAttribute('data-present');
-    element.toggleAttribute('large', wasLarge);
+    for (const presented of document.querySelectorAll('consensus-lab[data-present]'))
+      presented.toggleAttribute('large', wasLarge);
+    for (const presented of document.querySelectorAll('[data-present]')) presented.removeAttribute('data-present');
     if (opener instanceof HTMLButtonElement) opener.focus();
     if (document.fullscreenElement) void document.exitFullscreen();
   };
-  /** A browser leaves the full screen where a second window opens: the talk goes on then. */
+  /** Opening the notes leaves full screen, which must not end the presentation. */
   let isOpening = false;
   const showNotes = () => {
     if (notes && !notes.closed) {
@@ -55,8 +57,8 @@ export function present(element, say) {
       return;
     }
     isOpening = document.fullscreenElement !== null;
-    notes = openNotes(element, life.signal);
-    if (!notes) say('The browser opens no window for the notes: allow it for this page.');
+    notes = openNotes(shown, life.signal);
+    if (!notes) say('The browser blocked the notes window. Allow pop-ups for this page.');
   };
   const onKey = (/** @type {KeyboardEvent} */ event) => {
     const [field] = event.composedPath();
@@ -66,13 +68,13 @@ export function present(element, say) {
     if (event.key === 'Escape') end?.();
     else if (event.key === 'b') document.documentElement.toggleAttribute('data-blank');
     else if (event.key === 'n') showNotes();
-    else if (by !== undefined) void element.step(by);
+    else if (by !== undefined) void turnSlide(shown(), by);
     else return;
     event.preventDefault();
     event.stopPropagation();
   };
   document.addEventListener('keydown', onKey, { capture: true, signal: life.signal });
-  // Who leaves the full screen has done so with Escape.
+  // The browser keeps the Escape that leaves full screen to itself.
   const onScreen = () => {
     if (document.fullscreenElement) return;
     if (isOpening) isOpening = false;
@@ -80,4 +82,25 @@ export function present(element, say) {
   };
   document.addEventListener('fullscreenchange', onScreen, { signal: life.signal });
   return true;
+}
+
+/** @param {ConsensusLab} element @param {1 | -1} by */
+async function turnSlide(element, by) {
+  const guide = element.querySelector('.guide:not(.mission)');
+  if (guide) {
+    const button = guide.querySelector(by > 0 ? '.guide-go' : '.guide-back');
+    // The last slide stays, instead of opening the next tour.
+    if (button instanceof HTMLElement && !button.hidden && !button.hasAttribute('data-leaves')) button.click();
+    return;
+  }
+  const lab = await element.ready;
+  const { frame } = lab.status();
+  const { endMs } = lab.setup;
+  // A scenario's slides end with its last key moment, although its heartbeats would go on.
+  if (by > 0 && endMs !== null) {
+    await lab.finish();
+    lab.seek(frame);
+    if (!lab.marks(0).some((mark) => mark.frame > frame && mark.timeMs <= endMs)) return;
+  }
+  await element.step(by);
 }

@@ -11,9 +11,9 @@ const PORTRAIT_COLUMNS_MAX = 6;
 /**
  * @param {Record<'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - the menu opens below `more`, or below
  *   `setUp` where the header has no space for `more`
- * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'say'>} page
+ * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'say'> & {openSlides: () => Promise<void>}} page
  */
-export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, say }) {
+export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, say, openSlides }) {
   async function copyLink() {
     const url = await shown().toURL();
     const others = (shown().status?.branches.length ?? 1) - 1;
@@ -43,7 +43,8 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
 
   async function presentRun() {
     const { present } = await import('./present.js');
-    if (present(shown(), say)) say('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
+    await openSlides();
+    if (present(shown, say)) say('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
   }
 
   presenter.addEventListener('click', () => void presentRun());

@@ -21,14 +21,17 @@ import { isSo, stopTimeMs, toMoment, untilSo } from './moment.js';
 const PATIENCE_MS = 60_000;
 
 /**
- * The scenario of a chapter, with the rules that it begins with.
- * @param {string} text
+ * The script of a chapter. The scenario's expectations stay only if they show the failure that the chapter is about;
+ * any others describe a run that the chapter's button is going to change.
+ * @param {string} text - of the scenario
  * @param {Pick<Chapter, 'rules'>} chapter
  */
 export function scriptOf(text, { rules }) {
-  if (rules === '') return text;
+  const showsFailure = rules === '' && /^\s*verdict\s+broken/m.test(text);
+  const script = showsFailure ? text : text.replace(/^[ \t]*(expect|verdict)\s.*\n?/gm, '');
+  if (rules === '') return script;
   const line = `rules      ${rules}`;
-  return /^\s*rules\s.*$/m.test(text) ? text.replace(/^\s*rules\s.*$/m, line) : `${text.trimEnd()}\n${line}\n`;
+  return /^\s*rules\s.*$/m.test(script) ? script.replace(/^\s*rules\s.*$/m, line) : `${script.trimEnd()}\n${line}\n`;
 }
 
 /**

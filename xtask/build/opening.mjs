@@ -40,7 +40,10 @@ function pageOf(setup, frame) {
   return [
     '<div class="opening">',
     `<h2>${escaped(setup.title)}</h2>`,
-    `<div class="guide"><p class="guide-head"><span>First steps · 1 of ${STEPS.length + 1}</span></p><p class="guide-text">${escaped(step?.text ?? '')}</p><p class="guide-buttons"><button type="button" class="guide-go">${escaped(step?.button ?? '')}</button></p></div>`,
+    `<div class="guide"><p class="guide-head"><span>Tour · 1 of ${STEPS.length}</span></p>`,
+    `<p class="guide-title">${escaped(step?.title ?? '')}</p>`,
+    `<p class="guide-text">${escaped(step?.text ?? '').replace(/\*\*(.+?)\*\*/g, '<b>$1</b>')}</p>`,
+    `<p class="guide-buttons"><button type="button" class="guide-go">${escaped(step?.button ?? '')}</button></p></div>`,
     '<div class="opening-table"><table>',
     `<caption>frame ${frame.frame} of ${frame.frame} · 0.00 s</caption>`,
     `<thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join('')}</tr></thead>`,

@@ -114,7 +114,9 @@ async function bundlePage() {
   const links = preloads.map((file) => `  <link rel="modulepreload" href="${file}">\n`).join('');
   writeFileSync(
     path.join(PAGE, 'page.css'),
-    readFileSync(path.join(WWW, 'page', 'page.css'), 'utf8').replace(TO_PKG, '../'),
+    readFileSync(path.join(WWW, 'page', 'page.css'), 'utf8')
+      .replace(/@import url\("(.+)"\);/g, (_, file) => readFileSync(path.join(WWW, 'page', file), 'utf8'))
+      .replace(TO_PKG, '../'),
   );
   // Their licences want to be where they are.
   copyFileSync(path.join(ROOT, 'node_modules', 'idb-keyval', 'LICENCE'), path.join(PAGE, 'LICENCE-idb-keyval'));

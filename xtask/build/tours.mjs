@@ -1,15 +1,19 @@
-// The tours through the scenarios: the files tests/scenarios/<protocol>/*.tour come in, pkg/tours.json goes out, for
-// the page's library. tests/unit/tours.test.mjs plays them.
+// Reads the tours in tests/scenarios/<protocol>/*.tour and writes pkg/tours.json. tests/unit/tours.test.mjs plays them.
 //
 //   tour      One vote each             # then level first | regular | deep, minutes N, next ID
 //   chapter   raft/r-vote-once
 //   at        failure                   # or 4.2s, end, frame 12, when CONDITION
-//   rules     ladder A8                 # in the place of the scenario's own; may be left out
-//   text      What the reader sees, and why it matters.
-//   button    Crash s1                  # may be left out where the first `try` says it
-//   try       rule vote_once on         # a script's line, or ladder A5, play until …, seek 4s, view messages
-//   see       end role Michel is leader # what then comes true; with `end`: at the end of the run
-//   say       What the reader has seen.
+//   rules     ladder A8                 # optional: replaces the scenario's rules
+//   part      d                         # optional: a letter in place of the progress bar
+//   title     Two leaders in one term
+//   text      What the reader sees, and why it matters. **Bold** marks a new term.
+//   button    Crash s1                  # optional where the first `try` names the action
+//   try       rule vote_once on         # a script line, or ladder A5, play until …, seek 4s, view messages
+//   see       end role Michel is leader # what is true afterwards; with `end`, at the end of the run
+//   result    One vote per term         # the title afterwards
+//   say       The text afterwards. It must name every invariant that is still violated.
+//
+// Without `result` and `say`, the button leads straight to the next chapter.
 
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +27,8 @@ import { writeList } from './files.mjs';
 const LIST = path.join(ROOT, 'pkg', 'tours.json');
 
 const OF_TOUR = ['tour', 'level', 'minutes', 'next'];
-const OF_CHAPTER = ['at', 'rules', 'text', 'button', 'try', 'see', 'say'];
+const OF_CHAPTER = ['at', 'rules', 'part', 'title', 'text', 'button', 'see', 'result', 'say'];
+const EMPTY_CHAPTER = { at: '', rules: '', part: '', title: '', text: '', button: '', see: '', result: '', say: '' };
 
 /**
  * @param {string} id - "raft/4-one-vote-each"
@@ -42,13 +47,12 @@ export function readTour(id, text) {
     if (word === '' || word.startsWith('#')) continue;
     const value = rest.replace(/\s+/g, ' ');
     const chapter = tour.chapters.at(-1);
-    if (word === 'chapter')
-      tour.chapters.push({ scenario: value, at: '', rules: '', text: '', button: '', tries: [], see: '', say: '' });
+    if (word === 'chapter') tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [] });
     else if (!chapter && OF_TOUR.includes(word))
       Object.assign(tour, { [word === 'tour' ? 'title' : word]: word === 'minutes' ? Number(value) : value });
     else if (chapter && word === 'try') chapter.tries.push(value);
     else if (chapter && OF_CHAPTER.includes(word)) Object.assign(chapter, { [word]: value });
-    else throw new Stop(`The tour ${id} has a line that no tour has, the ${index + 1}th: ${line}`);
+    else throw new Stop(`Unknown keyword in line ${index + 1} of the tour ${id}: ${line}`);
   }
   return tour;
 }
