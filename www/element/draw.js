@@ -4,7 +4,6 @@
 
 import { drawBar } from './bar.js';
 import { HELP } from './keys.js';
-import { shownColumns } from './columns.js';
 import { TABS, arrange } from './layout.js';
 import { loadedWorkbench } from './load-workbench.js';
 import { PANES } from './panes.js';
@@ -18,6 +17,7 @@ import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.
 import { renderColumns } from '../view/columns.js';
 import { renderHelp } from '../view/help.js';
 import { renderOutcome } from '../view/outcome.js';
+import { drawnColumns } from '../view/state.js';
 import { renderStory } from '../view/story.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -181,7 +181,7 @@ function drawTabs({ layout, shown, lab }) {
 function drawColumnMenu(scene) {
   const { layout, lab, shown, send } = scene;
   if (!layout.columnMenu.matches(':popover-open')) return;
-  const places = shownColumns(scene);
+  const places = drawnColumns(layout.panes.state) ?? [];
   const own = lab.setup.columns.slice(0, lab.setup.columns.length - shown.computed.length);
   const columns = own.map(({ title, help, isDurable }, index) => ({
     index,

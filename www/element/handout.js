@@ -3,7 +3,6 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { showsTrace } from './scene.js';
 import { stopsOf } from '../run/stops.js';
 import { clock } from '../text/words.js';
 import { h } from '../view/dom.js';
@@ -20,9 +19,9 @@ export function drawHandout({ lab, shown, layout, send }) {
     noteUsedColumns(scene);
     const table = h('div');
     const caption = `${index + 1} of ${stops.length} · frame ${at} · ${clock(frame.timeMs)}`;
-    const look = { isNarrow: false, isBeside: true, isInteractive: false, isTrace: showsTrace(lab), aheadMs: 0 };
-    renderState(table, { setup: lab.setup, frame, columns: shownColumns(scene), hidden: [], caption, ...look }, send);
-    return h('li', {}, h('p', { text: frame.sentence }), table);
+    const wishes = { columns: shownColumns(scene), isNamed: shown.named.length > 0, choice: shown.columnChoice };
+    renderState(table, { setup: lab.setup, frame, caption, ...wishes }, send);
+    return h('li', {}, h('p', { text: frame.sentence }), table, h('small', { 'aria-hidden': true, text: caption }));
   });
   layout.body.append(h('ol', { class: 'handout' }, ...sheets));
 }

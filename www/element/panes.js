@@ -2,12 +2,10 @@
  * The tabs: a scene comes in, the view of the chosen tab is rendered.
  */
 
-import { noteUsedColumns, shownColumns } from './columns.js';
 import {
   clockOf,
   isInteractive,
   showsHistory,
-  showsTrace,
   isSplit,
   isStill,
   lookOf,
@@ -15,6 +13,7 @@ import {
   placeOf,
   sinceOf,
 } from './scene.js';
+import { drawTable } from './table.js';
 import { keysUpTo } from '../run/marks.js';
 import { clock, count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
@@ -25,7 +24,6 @@ import { renderOverTime } from '../view/over-time.js';
 import { renderRelations } from '../view/relations.js';
 import { renderSpaceTime } from '../view/space-time.js';
 import { renderSheets } from '../view/sheets.js';
-import { renderState } from '../view/state.js';
 import { signsOverTime } from '../view/parts/reigns.js';
 import { stretchesBetween } from '../view/parts/stretches.js';
 
@@ -49,36 +47,7 @@ const SMALL_GRID_NODES_MAX = 16;
 
 /** @type {Record<import('../view/dom.js').Tab, (scene: Scene) => void>} */
 export const PANES = {
-  state: (scene) => {
-    const { frame, nowMs } = scene.model;
-    noteUsedColumns(scene);
-    const columns = shownColumns(scene);
-    const hidden = frame.rows.reduce(
-      (sum, row) => sum + row.cells.filter((cell, index) => cell.isChanged && !columns.includes(index)).length,
-      0,
-    );
-    const unseen = hidden === 0 || scene.shown.isNarrow ? '' : `, ${hidden} in hidden columns`;
-    const changed = frame.changed === 0 ? 'nothing changed' : `${count(frame.changed, 'change')}${unseen}`;
-    const since = sinceOf(scene.model);
-    renderState(
-      scene.layout.panes.state,
-      {
-        isPlaying: scene.model.isPlaying,
-        isSkimmed: scene.shown.isSkimmed,
-        setup: scene.lab.setup,
-        frame,
-        columns,
-        hidden: scene.lab.setup.columns.filter((_, index) => !columns.includes(index)).map((column) => column.title),
-        caption: `${placeOf(scene)} · ${clock(nowMs)} · ${changed}${since === '' ? '' : ` ${since}`}`,
-        isNarrow: scene.shown.isNarrow,
-        isBeside: isSplit(scene.shown),
-        isInteractive: isInteractive(scene),
-        isTrace: showsTrace(scene.lab),
-        aheadMs: nowMs - frame.timeMs,
-      },
-      scene.send,
-    );
-  },
+  state: drawTable,
   'over-time': (scene) => {
     const { layout, shown, model, send } = scene;
     const { status, marks } = model;

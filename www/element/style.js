@@ -13,6 +13,7 @@ export const loadStyle = lazySheet(() =>
     'style/frame.css',
     'style/story.css',
     'style/state.css',
+    'style/cells.css',
     'style/over-time.css',
     'style/relations.css',
     'style/lists.css',

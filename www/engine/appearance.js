@@ -3,6 +3,8 @@
  * cores of earlier releases and protocols that declare nothing get defaults.
  */
 
+import { nodesOf } from './script-head.js';
+
 /** @typedef {import('./shapes.js').Appearance} Appearance */
 /** @typedef {import('./messages.js').Column} Column */
 /** @typedef {import('./messages.js').Frame} Frame */
@@ -45,7 +47,7 @@ export function styledSetup(core) {
     return { ...column, kind, rank: 0, chars: 0, ...styles[place], place: place < 0 ? styles.length + index : place };
   });
   const linkRelation = appearance.linkRelation ?? setup.relations.find(({ id }) => id === 'connection')?.id ?? null;
-  return { ...setup, columns, appearance, linkRelation };
+  return { ...setup, columns, appearance, linkRelation, cast: setup.module === 'trace' ? [] : nodesOf(setup.script) };
 }
 
 /**

@@ -57,9 +57,9 @@
  * first; the page's own to say, because a core knows its own. `live`: the lines that make a live cluster of it slow
  * enough to watch, with `{node}` for its first node.
  * `core`: the absolute URL of the custom core that runs it, if one does.
- * `linkRelation`: the id of the relation whose pairs are connections.
+ * `linkRelation`: the id of the relation whose pairs are connections. `cast`: the nodes that the script names.
  * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolCard[],
- *   core?: string, appearance: import('./shapes.js').Appearance, linkRelation: string | null}} Setup
+ *   core?: string, appearance: import('./shapes.js').Appearance, linkRelation: string | null, cast: string[]}} Setup
  * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
  */
 

@@ -1,6 +1,5 @@
 /**
- * Which columns the State table has, and what stands in each: columns come in, a switch and a sentence each go out; and
- * a field in which somebody writes one more.
+ * The column menu: a checkbox and a description for each column, and a field that adds a condition as a column.
  */
 
 import { button, h, icon, keep, menuHead, setText, show } from './dom.js';
@@ -22,7 +21,10 @@ export function renderColumns(host, { columns, isAsUsual, computed, error, examp
   if (!host.firstChild) {
     host.append(
       menuHead(send, 'Columns and symbols'),
-      legend(),
+      h('p', {
+        class: 'help',
+        text: 'A yellow cell has changed, a red one shows a violation, and a hatched one was lost in a crash.',
+      }),
       ownColumns(example, send),
       h(
         'p',
@@ -67,7 +69,7 @@ function choiceOf({ index, title, help, isDurable }, send) {
         'span',
         {},
         h('b', { text: title }),
-        isDurable ? h('span', { class: 'durable-sign', text: 'disk' }) : null,
+        isDurable ? h('span', { class: 'durable-sign', text: 'on disk' }) : null,
         h('span', { class: 'empty help' }),
         h('span', { class: 'help column-help', text: help }),
       ),
@@ -101,7 +103,7 @@ function ownColumns(example, send) {
     'section',
     { class: 'own-columns' },
     h('h4', { text: 'Your columns' }),
-    h('p', { class: 'help', text: 'Write what a node may show. Each row says ✓ where it is so.' }),
+    h('p', { class: 'help', text: 'Write a condition. Each row shows ✓ where it holds.' }),
     h('ul'),
     form,
     h('p', { id: 'column-error', class: 'bad', role: 'alert' }),
@@ -140,21 +142,4 @@ function drawOwn(room, computed, error, send) {
   );
   show(list, computed.length > 0);
   setText(words, error);
-}
-
-/** What the signs of the table itself mean. */
-function legend() {
-  const line = (/** @type {Node} */ sign, /** @type {string} */ words) => [h('dt', {}, sign), h('dd', { text: words })];
-  return h(
-    'dl',
-    { class: 'legend' },
-    ...line(h('span', { class: 'durable-sign', text: 'disk' }), 'Survives a crash: it is on disk.'),
-    ...line(h('span', {}, h('del', { text: '2' }), ' → ', h('b', { text: '3' })), 'Old value → new value.'),
-    ...line(h('span', {}, h('ins', { text: '+x' }), ' ', h('del', { text: 'y' })), 'x was added, y removed.'),
-    ...line(h('span', { class: 'legend-acted', text: 'Name' }), 'This node just acted.'),
-    ...line(
-      h('span', { class: 'legend-gone' }, h('span', { class: 'visually-hidden', text: 'hatched' })),
-      'Lost in a crash.',
-    ),
-  );
 }

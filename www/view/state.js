@@ -1,58 +1,64 @@
 /**
- * The State table: a frame comes in, one row a node goes out; on a phone one column a node. Rows and cells are kept and
- * changed only where their value did, so a hundred nodes stay cheap and what has the focus keeps it.
+ * The state table: one row per node, with cells drawn by the kind that the protocol declares for their column. Rows
+ * and cells are kept between frames and redrawn only when their value changes, so dragging stays fast and focus stays.
  */
 
-import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from './dom.js';
+import { button, h, icon, keep, once, setAttribute, setText, show } from './dom.js';
+import { cellContent } from './parts/cells.js';
+import { chipLabels, termClass } from './parts/chip.js';
+import { SEQUENCE_END, TEXT_MAX, TIMER, createSurvey, observe, planColumns } from './parts/column-plan.js';
 import { createInView } from './parts/in-view.js';
-import { renderTimers } from './parts/timers.js';
-import { SMALL_DIGIT, valueParts } from './parts/was-now.js';
-import { createWidths } from './parts/widths.js';
+import { rowGroups } from './parts/row-groups.js';
+import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/sequence.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').Row} Row */
 /** @typedef {import('./dom.js').Send} Send */
+/** @typedef {import('./parts/column-plan.js').Slot} Slot */
+/** @typedef {import('./parts/sequence.js').Window} Window */
 
 /**
- * @typedef {object} StateData
+ * @typedef {object} TableData
  * @property {Setup} setup
  * @property {Frame} frame
- * @property {number[]} columns - which columns are shown
- * @property {string[]} hidden - the titles of the others
- * @property {string} caption - "frame 37 of 112, 4.12 s, 4 cells changed"
+ * @property {string} [caption] - the table's accessible name: "step 37 of 112 · 4.12 s"
+ * @property {Set<string>} [differs] - cells that differ from another run, as "node:column", by numbers or by name and id
+ * @property {() => Frame[]} [samples] - frames of the whole run, to find the widths of columns before they are needed
+ * @property {boolean} [isInteractive] - a node's name opens its menu
+ * @property {boolean} [hasColumnMenu]
  * @property {boolean} [isPlaying]
- * @property {boolean} [isSkimmed] - the timers keep their room, unseen
- * @property {boolean} isNarrow
- * @property {boolean} isBeside - the picture stands beside it
- * @property {boolean} isInteractive
- * @property {boolean} [isTrace] - nothing is known of timers
- * @property {number} aheadMs - how far the clock has run on since the frame
+ * @property {boolean} [isSkimmed] - frames pass too fast to read, so timers are not updated
+ * @property {number} [aheadMs] - how far the clock is past the frame
+ * @typedef {TableData & import('./parts/column-plan.js').Wishes} StateData
  */
 
 /**
- * A column of the table: the node's name, one of the protocol's columns, or the timers.
- * @typedef {{key: string, index: number | null}} ColumnSlot
+ * What is kept for a host between frames.
+ * @typedef {object} Table
+ * @property {HTMLTableElement} table
+ * @property {HTMLElement} foot
+ * @property {StateData} data
+ * @property {Send} send
+ * @property {import('./parts/column-plan.js').Survey} survey
+ * @property {import('./parts/in-view.js').InView} inView
+ * @property {number} room - the width of the host in em; 0 until it is known
+ * @property {Slot[]} slots
+ * @property {string} layout - identifies the slots
+ * @property {Map<string, string>} labels
+ * @property {Map<number, Window>} windows - by column
+ * @property {{frame: string, start: number} | null} paged - where the reader has moved the sequence at one frame
+ * @property {WeakMap<Element, string>} drawn - identifies what an element shows
+ * @property {Set<string>} unfolded
  */
 
-/**
- * What is remembered of a host's table: its columns, what each cell shows by a short text that stands for it, and the
- * cells whose long lists are unfolded.
- * @typedef {{columns: string, drawn: WeakMap<Element, string>, unfolded: Set<string>, widths:
- *   import('./parts/widths.js').Widths, inView: import('./parts/in-view.js').InView, linesMax: number, isTurned:
- *   boolean, isBeside: boolean}} Memory
- */
-/** @type {WeakMap<HTMLElement, Memory>} */
-const memories = new WeakMap();
+/** @type {WeakMap<HTMLElement, Table>} */
+const tables = new WeakMap();
 
-/** So many nodes of a turned table fit a phone. */
-const TURNED_IN_VIEW = 3;
-/** With more columns than this the timers do without their bars. */
-const COLUMNS_MANY = 5;
-/** So many timers stand in a row; the rest stands in the node's menu. */
-const TIMERS_MAX = 2;
-/** More nodes than this are better scrolled downwards, on a phone too. */
-const TURNED_NODES_MAX = 7;
+/** The widths in em that are assumed for a host that is not displayed. */
+const ROOM = { compact: 24.8, usual: 48 };
+/** A scrollbar that disappears frees less than this, in em, and must not change the columns. */
+const SCROLLBAR = 1.4;
 
 /**
  * @param {HTMLElement} host
@@ -60,374 +66,325 @@ const TURNED_NODES_MAX = 7;
  * @param {Send} send
  */
 export function renderState(host, data, send) {
-  const isTurned = data.isNarrow && !data.isTrace && data.frame.rows.length <= TURNED_NODES_MAX;
-  const known = memories.get(host);
-  const memory = known?.isTurned === isTurned ? known : build(host, send, isTurned);
-  const places = placesOf(data);
-  const isCrowded = data.isNarrow || data.columns.length > COLUMNS_MANY;
-  const table = /** @type {HTMLTableElement} */ (host.querySelector('table'));
-  memory.isBeside = data.isBeside;
-  memory.widths.hold(data.isPlaying ?? false);
-  if (host.classList.contains('is-crowded') !== isCrowded) {
-    host.classList.toggle('is-crowded', isCrowded);
-    memory.widths.forget();
-  }
-  setText(
-    /** @type {Element} */ (table.caption?.firstElementChild),
-    isTurned && data.frame.rows.length > TURNED_IN_VIEW
-      ? `Swipe for all ${data.frame.rows.length} nodes · ${data.caption}`
-      : data.caption,
-  );
-  const { hidden } = data;
-  setText(
-    /** @type {Element} */ (host.querySelector('.more-columns span')),
-    hidden.length === 0 ? '' : `Hidden: ${hidden.join(', ')}.`,
-  );
-  if (isTurned) {
-    drawTurned(table, places, data, memory, send);
-    followNode(host, table, data);
-    return;
-  }
-  const columns = places.map((place) => place.key).join();
-  if (memory.columns !== columns) {
-    memory.columns = columns;
-    drawHead(/** @type {HTMLElement} */ (table.tHead?.rows[0]), places, data.setup, memory);
-  }
-  for (const row of data.frame.rows)
-    memory.linesMax = Math.max(memory.linesMax, Math.min(timersMax(data), row.timers.length));
-  host.style.setProperty('--timer-lines', String(memory.linesMax));
-  const inTime = memory.inView.begin(data.frame.rows.length);
-  keep(
-    /** @type {HTMLElement} */ (table.tBodies[0]),
-    data.frame.rows,
-    (row) => row.node,
-    () => h('tr', { part: 'row' }),
-    (tr, row) => {
-      const draw = () => drawRow(tr, row, places, columns, data, memory, send);
-      // A row with other columns than the head would pull them out of shape.
-      if (memory.drawn.get(tr) === columns) inTime(tr, draw);
-      else draw();
-    },
-  );
+  const known = tables.get(host);
+  const state = known?.data.setup === data.setup && known.table.parentNode === host ? known : build(host, data, send);
+  Object.assign(state, { data, send });
+  draw(host, state);
 }
 
-/**
- * @param {HTMLElement} host
- * @param {Send} send
- * @param {boolean} isTurned
- * @returns {Memory}
- */
-function build(host, send, isTurned) {
+/** The indices of the columns that a host's table shows. @param {HTMLElement} host */
+export function drawnColumns(host) {
+  return tables.get(host)?.slots.flatMap(({ index }) => (index === TIMER ? [] : [index]));
+}
+
+/** @param {HTMLElement} host @param {StateData} data @param {Send} send */
+function build(host, data, send) {
   const table = h(
     'table',
-    { class: isTurned ? 'state turned' : 'state', part: 'table' },
-    h('caption', { part: 'caption' }, h('span')),
+    { class: 'state', part: 'table' },
+    h('caption', { part: 'caption' }, h('span', { class: 'visually-hidden' })),
+    h('colgroup'),
     h('thead', {}, h('tr', { part: 'row' })),
     h('tbody'),
   );
-  host.replaceChildren(
+  // It is as wide as the host and 1 em high, so it reports both the width and the font size.
+  const ruler = h('div', { class: 'state-ruler' });
+  const foot = h('div', { class: 'state-foot' }, h('span', { class: 'pager' }), h('span', { class: 'key' }));
+  host.replaceChildren(ruler, table, foot);
+  /** @type {Table} */
+  const state = {
     table,
-    h(
-      'p',
-      { class: 'more-columns help' },
-      h('span'),
-      ' ',
-      button(send, { do: 'column-menu' }, { class: 'link', 'aria-haspopup': 'dialog', text: 'Columns and symbols' }),
-    ),
-  );
-  /** @type {Memory} */
-  const memory = {
-    columns: '',
+    foot,
+    data,
+    send,
+    survey: createSurvey(data.setup),
+    inView: createInView(host),
+    room: 0,
+    slots: [],
+    layout: '',
+    labels: new Map(),
+    windows: new Map(),
+    paged: null,
     drawn: new WeakMap(),
     unfolded: new Set(),
-    widths: createWidths(
-      host,
-      table,
-      () => memory.unfolded.size > 0,
-      () => memory.isBeside,
-    ),
-    inView: createInView(host),
-    linesMax: 1,
-    isBeside: false,
-    isTurned,
   };
-  memories.set(host, memory);
-  return memory;
+  const everyColumn = [...data.setup.columns.keys()];
+  for (const { rows } of data.samples?.() ?? []) observe(state.survey, data.setup, rows, everyColumn);
+  /** @param {{width: number, height: number}} size */
+  const resize = ({ width, height }) => {
+    const room = width / height;
+    if (!(room > 0) || (room >= state.room - 0.1 && room < state.room + SCROLLBAR)) return false;
+    state.room = room;
+    return true;
+  };
+  table.classList.toggle('is-compact', data.isCompact ?? false);
+  if (!data.isCompact) resize(ruler.getBoundingClientRect());
+  new ResizeObserver(([entry]) => {
+    if (entry && resize(entry.contentRect)) requestAnimationFrame(() => draw(host, state));
+  }).observe(ruler);
+  tables.set(host, state);
+  return state;
 }
 
-/** How many timers stand in a row. @param {StateData} data */
-function timersMax({ isBeside, isNarrow }) {
-  return isBeside || isNarrow ? 1 : TIMERS_MAX;
-}
-
-/**
- * @param {StateData} data
- * @returns {ColumnSlot[]}
- */
-function placesOf({ setup, columns, isNarrow, isTrace }) {
-  const places = columns.map((index) => ({
-    // Another column may come to stand in the place of one that is removed.
-    key: `column-${setup.columns[index]?.id}`,
-    index: /** @type {number | null} */ (index),
-  }));
-  if (isTrace) return [{ key: 'node', index: null }, ...places];
-  // The timers belong to what a crash takes; what is on disk stands behind them. Where there is little room, what a
-  // node knows comes first.
-  const durableFrom = isNarrow ? -1 : columns.findIndex((index) => setup.columns[index]?.isDurable);
-  places.splice(durableFrom < 0 ? columns.length : durableFrom, 0, { key: 'timers', index: null });
-  return [{ key: 'node', index: null }, ...places];
-}
-
-/**
- * @param {HTMLElement} tr
- * @param {ColumnSlot[]} places
- * @param {Setup} setup
- * @param {Memory} memory
- */
-function drawHead(tr, places, setup, { widths }) {
-  keep(
-    tr,
-    places,
-    (place) => place.key,
-    (place) => {
-      const head = headOf(place, setup, 'col');
-      widths.watch(head);
-      return head;
-    },
-  );
-}
-
-/** @param {ColumnSlot} place @param {Setup} setup @param {'col' | 'row'} scope */
-function headOf({ key, index }, setup, scope) {
-  const head = h('th', { scope });
-  if (index === null) {
-    if (key === 'timers') head.className = 'timers-head';
-    head.append(key === 'node' ? 'Node' : h('span', { title: 'Timers and the time left.', text: 'Timers' }));
-    return head;
+/** @param {HTMLElement} host @param {Table} state */
+function draw(host, state) {
+  const { table, data, survey } = state;
+  const { setup, frame, isCompact = false } = data;
+  const room = state.room || (isCompact ? ROOM.compact : ROOM.usual);
+  const measured = new Set([...data.columns, ...state.slots.map(({ index }) => index)]);
+  observe(survey, setup, frame.rows, isCompact || !state.layout ? [...setup.columns.keys()] : [...measured]);
+  const { nameWidth, slots } = planColumns(setup, survey, data, frame.rows, room);
+  const layout = JSON.stringify([nameWidth, slots, survey.names, isCompact, data.isNarrow]);
+  if (layout !== state.layout) {
+    Object.assign(state, { layout, slots, labels: chipLabels(survey.names), drawn: new WeakMap() });
+    drawColumns(state, nameWidth);
   }
-  const column = setup.columns[index];
-  head.append(h('span', { title: column?.help ?? '', text: column?.title ?? '' }));
-  if (column?.isDurable) {
-    head.className = 'durable';
-    head.append(h('span', { class: 'durable-sign', title: 'Survives a crash: it is on disk.', text: 'disk' }));
-  }
-  return head;
-}
+  setText(/** @type {Element} */ (table.caption?.firstChild), data.caption ?? '');
+  drawWindows(state);
 
-/**
- * A row a field, a column a node.
- * @param {HTMLTableElement} table
- * @param {ColumnSlot[]} places
- * @param {StateData} data
- * @param {Memory} memory
- * @param {Send} send
- */
-function drawTurned(table, places, data, memory, send) {
-  const { setup, frame } = data;
-  const nodeOf = (/** @type {Row} */ row) => row.node;
-  const names = /** @type {HTMLElement} */ (table.tHead?.rows[0]);
-  if (!names.firstChild) names.append(h('th', { scope: 'row', text: 'Node' }));
-  table.style.setProperty('--nodes', String(frame.rows.length));
-  keep(
-    names,
-    frame.rows,
-    nodeOf,
-    () => h('th', { scope: 'col' }),
-    (head, row) => drawNode(head, row, data, send),
-  );
+  const inTime = state.inView.begin(frame.rows.length);
+  const groups = isCompact ? [{ title: '', rows: frame.rows }] : rowGroups(frame);
+  /** @type {(Row | string)[]} */
+  const lines = groups.flatMap(({ title, rows }) => (title ? [title, ...rows] : rows));
   keep(
     /** @type {HTMLElement} */ (table.tBodies[0]),
-    places.slice(1),
-    (place) => place.key,
-    (place) => h('tr', { part: 'row' }, headOf(place, setup, 'row')),
-    (tr, { index }) =>
-      keep(
-        tr,
-        frame.rows,
-        nodeOf,
-        () => h('td', { part: 'cell', class: index === null ? 'timers-cell' : '' }),
-        (cell, row) =>
-          index === null ? drawTimers(cell, row, data, send) : drawValue(cell, row, index, setup, memory),
-      ),
+    lines,
+    (line, place) => (typeof line === 'string' ? `side ${place}` : line.node),
+    (line) => (typeof line === 'string' ? h('tr', { class: 'side-heading' }, h('td')) : h('tr', { part: 'row' })),
+    (tr, line) => {
+      if (typeof line === 'string') {
+        setAttribute(/** @type {Element} */ (tr.firstChild), 'colspan', slots.length + 2);
+        setText(/** @type {Element} */ (tr.firstChild), line);
+      } else if (state.drawn.has(tr)) inTime(tr, () => drawRow(tr, line, state));
+      else drawRow(tr, line, state);
+    },
   );
+  drawFoot(host, state);
+  if (!isCompact && !data.isPlaying && !data.isSkimmed) revealChange(host, state);
 }
 
-/**
- * Brings the node that has acted into sight, once a frame: the reader may scroll away. Nothing jumps while it plays.
- * @param {HTMLElement} host
- * @param {HTMLTableElement} table
- * @param {StateData} data
- */
-function followNode(host, table, { frame, isPlaying }) {
-  // A cluster that only starts is seen from its first node.
-  if (isPlaying || frame.since === frame.frame || frame.rows.some((row) => row.statusWas === 'absent')) return;
-  once(table, `${frame.branch}.${frame.frame}`, () => {
-    const head = table.querySelector('thead .acted') ?? table.querySelector('thead .changed');
-    const fields = table.querySelector('th');
-    if (!head || !fields) return;
-    const { left, right } = head.getBoundingClientRect();
-    const [start, end] = [fields.getBoundingClientRect().right, host.getBoundingClientRect().right];
-    if (left < start) host.scrollLeft -= start - left;
-    else if (right > end) host.scrollLeft += right - end;
+/** @param {Table} state @param {number} nameWidth */
+function drawColumns({ table, slots, data: { setup, isCompact, isNarrow } }, nameWidth) {
+  const widths = [nameWidth, ...slots.map(({ width }) => width)];
+  const columns = widths.map((width) => {
+    const column = h('col');
+    column.style.width = `${width}em`;
+    return column;
   });
+  // The last column is empty and takes the remaining width.
+  table.querySelector('colgroup')?.replaceChildren(...columns, h('col'));
+  table.style.minWidth = `${widths.reduce((sum, width) => sum + width)}em`;
+  table.style.setProperty('--slot', `${slots.find(({ kind }) => kind === 'sequence')?.entry ?? 0}em`);
+  table.className = `state${isCompact ? ' is-compact' : ''}${isCompact || isNarrow ? ' is-tight' : ''}`;
+  const heads = slots.map(({ index, kind, title }) => {
+    const { help = '', isDurable = false } = setup.columns[index] ?? {};
+    const look = { scope: 'col', class: `kind-${kind}`, title: `${help}${isDurable ? ' Kept on disk.' : ''}` || null };
+    return h('th', look, h('span', { class: kind === 'sequence' && 'visually-hidden', text: title }));
+  });
+  const corner = h('th', { scope: 'col' }, h('span', { class: isCompact && 'visually-hidden', text: 'Node' }));
+  table.tHead?.rows[0]?.replaceChildren(corner, ...heads);
 }
 
-/**
- * @param {HTMLElement} tr
- * @param {Row} row
- * @param {ColumnSlot[]} places
- * @param {string} columns
- * @param {StateData} data
- * @param {Memory} memory
- * @param {Send} send
- */
-function drawRow(tr, row, places, columns, data, memory, send) {
-  if (memory.drawn.get(tr) !== columns) {
-    memory.drawn.set(tr, columns);
+/** Chooses the window of each sequence, and draws its indices in the heading. @param {Table} state */
+function drawWindows(state) {
+  const { frame, setup } = state.data;
+  if (state.paged?.frame !== `${frame.branch}.${frame.frame}`) state.paged = null;
+  state.windows = new Map();
+  for (const [place, { index, kind, title, width, entry }] of state.slots.entries()) {
+    if (kind !== 'sequence') continue;
+    const window = windowOf(frame.rows, index, Math.floor((width - SEQUENCE_END) / entry + 0.01), state.paged?.start);
+    state.windows.set(index, window);
+    const head = /** @type {HTMLElement} */ (state.table.tHead?.rows[0]?.cells[place + 1]);
+    once(head, `${window.indices}|${window.wide}`, () =>
+      head.replaceChildren(head.firstChild ?? '', sequenceHeading(window, title, setup.appearance.indexPrefix)),
+    );
+  }
+}
+
+/** @param {HTMLElement} tr @param {Row} row @param {Table} state */
+function drawRow(tr, row, state) {
+  const { slots, drawn, data } = state;
+  if (!drawn.has(tr)) {
+    drawn.set(tr, '');
+    if (!tr.firstChild) tr.append(h('th', { scope: 'row' }));
     keep(
       tr,
-      places,
-      (place) => place.key,
-      ({ key }) =>
-        key === 'node'
-          ? h('th', { scope: 'row' })
-          : h('td', { part: 'cell', class: key === 'timers' ? 'timers-cell' : '' }),
+      slots,
+      ({ index, title }) => `${index} ${title}`,
+      () => h('td', { part: 'cell' }),
     );
   }
-  const name = `${row.status}${row.acted ? ' acted' : ''}`;
-  if (tr.className !== name) tr.className = name;
-  places.forEach(({ key, index }, at) => {
-    const element = /** @type {HTMLElement} */ (tr.children[at]);
-    if (key === 'node') drawNode(element, row, data, send);
-    else if (index === null) drawTimers(element, row, data, send);
-    else drawValue(element, row, index, data.setup, memory);
-  });
+  setAttribute(tr, 'class', row.status);
+  const term = row.cells[data.setup.columns.findIndex(({ kind }) => kind === 'term')];
+  const hue = termClass(term ? Number(term.text) : 1);
+  drawName(/** @type {HTMLElement} */ (tr.firstChild), row, state);
+  for (const [place, slot] of slots.entries()) {
+    const td = /** @type {HTMLElement} */ (tr.children[place + 1]);
+    if (slot.index === TIMER) drawTimer(td, row, hue, state);
+    else drawCell(td, row, slot, hue, state);
+  }
 }
 
-/**
- * @param {HTMLElement} element
- * @param {Row} row
- * @param {StateData} data
- * @param {Send} send
- */
-function drawNode(element, row, data, send) {
-  if (element.dataset['isInteractive'] !== String(data.isInteractive)) {
-    element.dataset['isInteractive'] = String(data.isInteractive);
-    const name = data.isInteractive
-      ? button(
-          send,
-          { do: 'node-menu', node: row.node },
-          {
-            class: 'node-name',
-            'data-node': row.node,
-            'aria-haspopup': 'dialog',
-            title: `Actions for ${row.name}`,
-          },
-          row.name,
-          icon('more'),
-        )
+/** The role column says that a node is down. Without one, the name's cell does. */
+function drawName(/** @type {HTMLElement} */ th, /** @type {Row} */ row, /** @type {Table} */ { data, slots, send }) {
+  const isInteractive = Boolean(data.isInteractive) && !data.isCompact;
+  once(th, `${isInteractive} ${row.name}`, () => {
+    const look = {
+      class: 'node-name',
+      'data-node': row.node,
+      'aria-haspopup': 'dialog',
+      title: `Actions for ${row.name}`,
+    };
+    const name = isInteractive
+      ? button(send, { do: 'node-menu', node: row.node }, look, row.name)
       : h('span', { class: 'node-name', text: row.name });
-    element.replaceChildren(
-      name,
-      h('span', { class: 'status' }),
-      h('span', { class: 'visually-hidden', text: '(just acted)' }),
-    );
-  }
-  const [, status, acted] = /** @type {HTMLElement[]} */ ([...element.children]);
-  if (!status || !acted) return;
-  const was =
-    row.statusWas === 'absent' ? 'new' : row.statusWas !== '' && row.status === 'running' ? `was ${row.statusWas}` : '';
-  const sign = statusIcon(row.status);
-  const words = sign ? row.status : was;
-  if (status.textContent !== words) status.replaceChildren(sign ? icon(sign) : '', words);
-  setAttribute(status, 'class', `status ${sign ? row.status : 'new'}`);
-  show(status, words !== '');
-  show(acted, row.acted);
-  const name = [row.status, row.acted ? 'acted' : '', row.statusWas === '' ? '' : 'changed'].join(' ').trim();
-  if (element.className !== name) element.className = name;
+    th.replaceChildren(name, h('small', { class: 'node-status' }));
+  });
+  const isInRole = row.status !== 'paused' && slots.some(({ kind }) => kind === 'role');
+  setText(/** @type {Element} */ (th.lastChild), row.status === 'running' || isInRole ? '' : row.status);
+  setAttribute(th, 'class', !isInRole && !['', 'absent'].includes(row.statusWas) && 'changed');
 }
 
-/**
- * @param {HTMLElement} element
- * @param {Row} row
- * @param {number} index
- * @param {Setup} setup
- * @param {Memory} memory
- */
-function drawValue(element, row, index, setup, memory) {
+/** @param {HTMLElement} td @param {Row} row @param {Slot} slot @param {string} hue @param {Table} state */
+function drawCell(td, row, slot, hue, state) {
+  const { index, kind, isRoomy } = slot;
+  const { setup, differs, isCompact } = state.data;
   const cell = row.cells[index];
-  const key = `${row.node}.${index}`;
-  const isUnfolded = memory.unfolded.has(key);
-  const isDurable = setup.columns[index]?.isDurable ?? false;
-  const isSpent = !isDurable && isSpentBy(cell, row);
-  const signature =
-    `${isSpent}|${cell?.text}|${cell?.was}|${cell?.tone}|` +
-    `${cell?.isChanged}|${cell?.isFailed}|${row.status}|${isUnfolded}`;
-  if (memory.drawn.get(element) === signature) return;
-  memory.drawn.set(element, signature);
-  const isGone = row.status === 'left' || (row.status === 'crashed' && !isDurable);
-  element.className = [
-    cell?.isChanged ? 'changed' : '',
-    cell?.isFailed ? 'failed' : '',
-    isDurable ? 'durable' : '',
-    isGone ? 'gone' : '',
-    (cell?.values.length ?? 0) > 2 ? 'many' : '',
-    SMALL_DIGIT.test(cell?.text ?? '') ? 'entries' : '',
-  ]
-    .join(' ')
-    .replace(/\s+/g, ' ')
-    .trim();
-  setAttribute(element, 'part', `cell${cell?.isChanged ? ' cell-changed' : ''}${cell?.isFailed ? ' cell-failed' : ''}`);
-  // A button of this cell that has the focus has a successor in the new content.
-  const hadFocus = element.matches(':focus-within');
-  element.replaceChildren();
-  if (!cell || (cell.text === '' && !cell.isChanged)) return;
-  if (cell.isFailed)
-    element.append(
-      h('span', { class: 'failed-sign' }, icon('cross'), h('span', { class: 'visually-hidden', text: 'failure: ' })),
-    );
-  if (isSpent) return element.append(h('span', { class: 'help', text: 'no longer needed' }));
+  if (!cell) return;
+  const key = `${row.node}:${index}`;
+  const id = setup.columns[index]?.id;
+  const isDifferent = [key, `${row.node}:${id}`, `${row.name}:${id}`].some((one) => differs?.has(one));
+  const isUnfolded = state.unfolded.has(key);
+  const window = state.windows.get(index);
+  const context = [
+    row.status,
+    row.statusWas,
+    hue,
+    isDifferent,
+    isUnfolded,
+    window?.indices,
+    window?.wide,
+    window?.conflict,
+  ];
+  const signature = JSON.stringify([cell, context]);
+  if (state.drawn.get(td) === signature) return;
+  state.drawn.set(td, signature);
+
+  const isDown = row.status === 'crashed' || row.status === 'left';
+  const sequence = window && sequenceOf(cell.drawing) && sequenceCell(row, index, window, setup.appearance);
+  const isLost = isDown && kind !== 'role' && cell.text === '' && !cell.drawing?.kind.startsWith('seq');
+  const isChanged = sequence ? sequence.element.querySelector('.changed') !== null : cell.isChanged && !isLost;
+  const marks = [isChanged && 'changed', cell.isFailed && 'failed', isDifferent && 'differs', isLost && 'lost'];
+  td.className = [`kind-${kind}`, ...marks].filter(Boolean).join(' ');
+  setAttribute(td, 'part', `cell${isChanged ? ' cell-changed' : ''}${cell.isFailed ? ' cell-failed' : ''}`);
+
+  const hadFocus = td.matches(':focus-within');
+  const box = sequence?.element ?? h('div', { class: 'cell' });
+  if (cell.isFailed && !sequence?.isLocated) box.classList.add('violated');
+  else if (isChanged && !sequence) box.classList.add('changed');
+  if ((state.survey.widths.get(index)?.word ?? 0) > TEXT_MAX) box.classList.add('is-long');
   const onUnfold = () => {
-    if (isUnfolded) memory.unfolded.delete(key);
-    else memory.unfolded.add(key);
-    drawValue(element, row, index, setup, memory);
+    if (!state.unfolded.delete(key)) state.unfolded.add(key);
+    drawCell(td, row, slot, hue, state);
   };
-  element.append(...valueParts(cell, { isUnfolded, onUnfold }));
-  if (hadFocus) /** @type {HTMLElement | null} */ (element.querySelector('.fold'))?.focus();
-}
-
-/**
- * Whether a cell was emptied as its node took the lead. Struck out, the votes that it has won with would look lost.
- * @param {Row['cells'][number] | undefined} cell
- * @param {Row} row
- */
-function isSpentBy(cell, { cells }) {
-  if (!cell?.was || !['', '–'].includes(cell.text)) return false;
-  return cells.some(({ tone, isChanged }) => tone === 'leader' && isChanged);
-}
-
-/**
- * The first timers of a node, and how many more there are.
- * @param {HTMLElement} element
- * @param {Row} row
- * @param {StateData} data
- * @param {Send} send
- */
-function drawTimers(element, row, data, send) {
-  if (data.isSkimmed && element.firstChild) return;
-  if (!element.firstChild)
-    element.append(h('ul', { class: 'timers' }), h('button', { type: 'button', class: 'tiny others' }));
-  const [list, others] = /** @type {HTMLElement[]} */ ([...element.children]);
-  if (!list || !others) return;
-  renderTimers(
-    list,
-    { row, timersMax: timersMax(data), aheadMs: data.aheadMs, isInteractive: data.isInteractive && !data.isBeside },
-    send,
+  const fold = { isUnfolded, onUnfold: isCompact ? null : onUnfold };
+  if (!sequence && !isLost) box.append(...cellContent(kind, cell, { row, isRoomy, labels: state.labels, hue, fold }));
+  const remarks = [cell.isFailed && 'violation', isDifferent && 'differs', isLost && 'lost'].filter(Boolean);
+  td.replaceChildren(
+    box,
+    remarks.length > 0 ? h('span', { class: 'visually-hidden', text: ` (${remarks.join(', ')})` }) : '',
   );
-  const more = row.timers.length - timersMax(data);
-  show(others, data.isInteractive && more > 0);
-  if (more <= 0) return;
-  setText(others, `+${more}`);
-  setAttribute(others, 'aria-label', `+${more} more timers of ${row.name}, to fire or hold one`);
-  onPress(others, send, { do: 'node-menu', node: row.node });
+  if (hadFocus) /** @type {HTMLElement | null} */ (td.querySelector('.fold'))?.focus();
+}
+
+/** @param {HTMLElement} td @param {Row} row @param {string} hue @param {Table} state */
+function drawTimer(td, row, hue, { data: { isSkimmed, aheadMs = 0 } }) {
+  if (isSkimmed && td.firstChild) return;
+  if (!td.firstChild) td.append(h('div', {}, h('i', { class: 'meter' }), h('span', { class: 'timer-left' })));
+  const box = /** @type {HTMLElement} */ (td.firstChild);
+  const [meter, left] = /** @type {[HTMLElement, HTMLElement]} */ ([...box.children]);
+  const timer = row.timers.find(({ isTimeout }) => isTimeout);
+  const isDown = row.status === 'crashed' || row.status === 'left';
+  setAttribute(td, 'class', isDown ? 'kind-timer lost' : 'kind-timer');
+  setAttribute(box, 'class', `cell timeout ${hue}`);
+  setAttribute(box, 'title', timer?.title);
+  show(meter, timer !== undefined);
+  if (!timer) return setText(left, isDown ? '' : '–');
+  const leftMs = timer.isHeld ? timer.leftMs : Math.max(0, timer.leftMs - aheadMs);
+  meter.style.setProperty('--share', Math.min(1, leftMs / (timer.totalMs || 1)).toFixed(2));
+  setText(
+    left,
+    timer.isHeld ? 'held' : `${(leftMs / 1000).toFixed(timer.totalMs < 1000 ? 2 : Number(leftMs < 99_950))} s`,
+  );
+}
+
+/** The legend of the sequence, buttons that move its window, and the button of the column menu. */
+function drawFoot(/** @type {HTMLElement} */ host, /** @type {Table} */ state) {
+  const { foot, data, table, send } = state;
+  const [pager, key] = /** @type {[HTMLElement, HTMLElement]} */ ([...foot.children]);
+  const [window] = state.windows.values();
+  show(foot, !data.isCompact && (window !== undefined || Boolean(data.hasColumnMenu)));
+  if (foot.hidden) return;
+  const { committedLabel, pendingLabel, indexPrefix } = data.setup.appearance;
+  const hasStruck = table.querySelector('.entry.struck') !== null;
+  once(key, `${window !== undefined} ${hasStruck}`, () => {
+    const item = (/** @type {string} */ kind, /** @type {string} */ label) =>
+      h('span', {}, h('i', { class: `entry t0 ${kind}` }), label);
+    const items = [
+      hasStruck && item('struck', 'overwritten'),
+      item('committed', committedLabel),
+      item('', pendingLabel),
+    ];
+    key.replaceChildren(...(window ? items.flatMap((one) => one || []) : []));
+  });
+  if (data.hasColumnMenu && foot.childElementCount === 2) {
+    const look = { class: 'link', 'aria-haspopup': 'dialog', text: 'Columns' };
+    foot.append(h('span', { class: 'more-columns' }, button(send, { do: 'column-menu' }, look)));
+  } else if (!data.hasColumnMenu) foot.children[2]?.remove();
+
+  const [from = 0, to = 0] = [window?.indices[0], window?.indices.at(-1)];
+  show(pager, window !== undefined && (from > window.first || to < window.last));
+  if (!window || pager.hidden) return;
+  if (!pager.firstChild) pager.append(pageButton(host, state, -1), h('span'), pageButton(host, state, 1));
+  const [earlier, range, later] = /** @type {[Element, Element, Element]} */ ([...pager.children]);
+  setText(range, `${indexPrefix}${from}${to > from ? `–${to}` : ''} of ${window.last}`);
+  setAttribute(earlier, 'aria-disabled', from <= window.first);
+  setAttribute(later, 'aria-disabled', to >= window.last);
+}
+
+/** @param {HTMLElement} host @param {Table} state @param {-1 | 1} direction */
+function pageButton(host, state, direction) {
+  const label = direction < 0 ? 'Earlier entries' : 'Later entries';
+  const element = h(
+    'button',
+    { type: 'button', 'aria-label': label, title: label },
+    icon(direction < 0 ? 'back' : 'forward'),
+  );
+  element.addEventListener('click', () => {
+    const [{ indices } = { indices: [] }] = state.windows.values();
+    const { branch, frame } = state.data.frame;
+    state.paged = { frame: `${branch}.${frame}`, start: (indices[0] ?? 0) + direction * indices.length };
+    draw(host, state);
+  });
+  return element;
+}
+
+/** Scrolls the first violated or changed cell into view, once per frame, so that the reader can scroll away. */
+function revealChange(/** @type {HTMLElement} */ host, /** @type {Table} */ { table, data: { frame } }) {
+  // A cluster that is starting is shown from its first node.
+  if (frame.rows.some(({ statusWas }) => statusWas === 'absent')) return;
+  once(table, `${frame.branch}.${frame.frame}`, () =>
+    requestAnimationFrame(() => {
+      const cell = table.querySelector('td.failed') ?? table.querySelector('td.changed');
+      if (!cell || (host.scrollHeight <= host.clientHeight && host.scrollWidth <= host.clientWidth)) return;
+      const [at, view] = [cell.getBoundingClientRect(), host.getBoundingClientRect()];
+      const { width = 0, height = 0 } = table.querySelector('th')?.getBoundingClientRect() ?? {};
+      const by = (/** @type {number} */ before, /** @type {number} */ after) =>
+        before < 0 ? before : Math.min(before, Math.max(0, after));
+      host.scrollBy(
+        by(at.left - view.left - width, at.right - view.left - host.clientWidth),
+        by(at.top - view.top - height, at.bottom - view.top - host.clientHeight),
+      );
+    }),
+  );
 }

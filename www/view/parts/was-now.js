@@ -1,6 +1,6 @@
 /**
- * What stands in a cell: a value, or a list with what came and what went. Long lists are told by their ends until
- * somebody unfolds them.
+ * A cell as text: "was → now", or a list with its added and removed words marked. A long list shows only its ends
+ * until it is unfolded.
  */
 
 import { h, icon, toneIcon } from '../dom.js';
@@ -14,12 +14,10 @@ const WORDS_FIRST = 3;
 const WORDS_LAST = 5;
 /** Lists longer than this are compared as wholes. */
 const COMPARED_MAX = 200;
-/** What ends the word of an entry that carries a number. */
-export const SMALL_DIGIT = /[₀-₉]/;
 
 /**
  * @param {Cell} cell
- * @param {{isUnfolded: boolean, onUnfold: () => void}} fold
+ * @param {{isUnfolded: boolean, onUnfold: (() => void) | null}} fold - without `onUnfold` it has no button
  * @returns {HTMLElement[]}
  */
 export function valueParts(cell, { isUnfolded, onUnfold }) {
@@ -36,30 +34,32 @@ export function valueParts(cell, { isUnfolded, onUnfold }) {
   const sign = toneIcon(cell.tone);
   // Some texts bring a sign of their own.
   if (sign && /^[\p{L}\p{N}]/u.test(cell.text)) value.append(icon(sign));
-  if (SMALL_DIGIT.test(cell.text)) value.append(...entriesOf(cell.text));
-  else value.append(cell.text === '' ? '–' : cell.text);
-  if (!cell.isChanged || cell.was === null || cell.was === '' || cell.was === cell.text) return [value];
-  return [
-    h('del', { text: cell.was }),
+  value.append(cell.text === '' ? '–' : cell.text);
+  if (!cell.isChanged || cell.was === null || ['', '–', cell.text].includes(cell.was)) return [value];
+  return [wasPart(cell.was), value];
+}
+
+/**
+ * The earlier value and the arrow that lead to a new value.
+ * @param {string} text
+ * @param {boolean} [isAbove] - it takes a line of its own
+ */
+export function wasPart(text, isAbove = false) {
+  return h(
+    'span',
+    { class: isAbove ? 'was above' : 'was' },
+    h('del', { text }),
     h('span', { class: 'to', 'aria-hidden': true, text: ' → ' }),
     h('span', { class: 'visually-hidden', text: ' is now ' }),
-    value,
-  ];
+  );
 }
 
 /** @param {MarkedWord} word */
 function wordOf({ word, kind }) {
-  // A sign that parts a list is no entry of it: where it stands now is all there is to know.
-  if (!/[\p{L}\p{N}]/u.test(word)) return kind === 'gone' ? '' : h('span', { class: 'parting', text: word });
-  const last = word.slice(-1);
-  const shade = { 'data-shade': SMALL_DIGIT.test(last) && last.normalize('NFKD') };
-  if (kind === 'gone') return h('del', { class: 'gone', text: word, ...shade });
-  return kind === 'new' ? h('ins', { text: `+${word}`, ...shade }) : h('span', { text: word, ...shade });
-}
-
-/** A short list word by word, so that its entries look like those of a long one. @param {string} text */
-function entriesOf(text) {
-  return text.split(' ').flatMap((word, index) => [index === 0 ? '' : ' ', wordOf({ word, kind: 'same' })]);
+  // A separator is not an item, so it is never marked.
+  if (!/[\p{L}\p{N}]/u.test(word)) return kind === 'gone' ? '' : h('span', { text: word });
+  if (kind === 'gone') return h('del', { class: 'gone', text: word });
+  return kind === 'new' ? h('ins', { text: `+${word}` }) : h('span', { text: word });
 }
 
 /**
@@ -147,7 +147,7 @@ function between(before, now, marked) {
  * A long list without what has not changed in its middle, and a button in its place.
  * @param {MarkedWord[]} list
  * @param {boolean} isUnfolded
- * @param {() => void} onUnfold
+ * @param {(() => void) | null} onUnfold
  * @returns {(MarkedWord | HTMLElement)[]}
  */
 function folded(list, isUnfolded, onUnfold) {
@@ -171,9 +171,10 @@ function folded(list, isUnfolded, onUnfold) {
  * @param {string} text
  * @param {string} label
  * @param {boolean} isUnfolded
- * @param {() => void} onUnfold
+ * @param {(() => void) | null} onUnfold
  */
 function foldButton(text, label, isUnfolded, onUnfold) {
+  if (!onUnfold) return h('span', { text });
   const fold = h('button', {
     type: 'button',
     class: 'link fold',

@@ -1,0 +1,56 @@
+/**
+ * Feeds the state table and the protocol's diagrams of the Now view.
+ */
+
+import { noteUsedColumns, shownColumns } from './columns.js';
+import { isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
+import { clock, count } from '../text/words.js';
+import { renderState } from '../view/state.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+
+/** How many states of a trace are looked at to find its columns and their widths. */
+const SAMPLES = 24;
+
+/** @param {Scene} scene */
+export function drawTable(scene) {
+  const { lab, layout, model, shown, send } = scene;
+  const { frame, nowMs, isPlaying } = model;
+  noteUsedColumns(scene);
+  const changes = `${frame.changed === 0 ? 'nothing changed' : count(frame.changed, 'change')} ${sinceOf(model)}`;
+  // A trace does not declare its columns, but all its states are known. Those that it ever fills are shown at once.
+  const isTrace = showsTrace(lab);
+  const samples = isTrace ? samplesOf(scene) : [];
+  const data = {
+    setup: lab.setup,
+    frame,
+    columns: shownColumns(scene),
+    isNamed: shown.named.length > 0,
+    choice: shown.columnChoice,
+    caption: `${placeOf(scene)} · ${clock(nowMs)} · ${changes}`.trim(),
+    samples: () => samples,
+    isNarrow: shown.isNarrow,
+    isInteractive: isInteractive(scene),
+    hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
+    isPlaying,
+    isSkimmed: shown.isSkimmed,
+    aheadMs: nowMs - frame.timeMs,
+  };
+  renderState(layout.panes.state, data, send);
+}
+
+/** @type {WeakMap<object, import('../engine/messages.js').Frame[]>} */
+const sampled = new WeakMap();
+
+/** Evenly spaced frames of a trace; their columns count as used. @param {Scene} scene */
+function samplesOf({ lab, shown, model: { status } }) {
+  let frames = sampled.get(lab);
+  if (!frames) {
+    const length = Math.min(SAMPLES, status.frames + 1);
+    const at = (/** @type {number} */ place) => Math.round((place * status.frames) / Math.max(1, length - 1));
+    frames = Array.from({ length }, (_, place) => lab.frame({ frame: at(place), isTextOnly: true }));
+    sampled.set(lab, frames);
+    for (const frame of frames) noteUsedColumns({ shown, model: { frame } });
+  }
+  return frames;
+}

@@ -1,0 +1,223 @@
+/**
+ * The contents of the table's cells, by kind. Sequences are in sequence.js.
+ */
+
+import { h, icon } from '../dom.js';
+import { chip, termClass } from './chip.js';
+import { SLOTS_MAX } from './column-plan.js';
+import { valueParts, wasPart } from './was-now.js';
+
+/** @typedef {import('../../engine/messages.js').Cell} Cell */
+/** @typedef {import('../../engine/messages.js').Row} Row */
+
+/**
+ * @typedef {object} CellContext
+ * @property {Row} row
+ * @property {boolean} isRoomy
+ * @property {Map<string, string>} labels - the chip label of every node, in order
+ * @property {string} hue - the class of the row's term
+ * @property {{isUnfolded: boolean, onUnfold: (() => void) | null}} fold
+ */
+
+/** @typedef {(Node | string | false | null)[]} Content */
+
+/** How many per-node values a cell shows until it is unfolded. */
+const PEERS_MAX = 2;
+/** How many boxes a byte strip has at most; a longer record is scaled down. */
+const BOXES_MAX = 20;
+
+/** @type {Record<string, import('../dom.js').IconName>} */
+const ROLE_ICONS = { candidate: 'flag', joining: 'hourglass', crashed: 'bolt', left: 'exit', bad: 'alert' };
+
+/** @type {Record<string, (cell: Cell, context: CellContext) => Content>} */
+const KINDS = { role, term, node, nodes, tally, bytes };
+
+/**
+ * @param {string} kind
+ * @param {Cell} cell
+ * @param {CellContext} context
+ */
+export function cellContent(kind, cell, context) {
+  return (KINDS[kind] ?? text)(cell, context).flatMap((part) => part || []);
+}
+
+/** @param {string | null} value @returns {value is string} */
+function isSomething(value) {
+  return value !== null && value !== '' && value !== '–';
+}
+
+function none() {
+  return h('span', { class: 'none', text: '–' });
+}
+
+/** @param {string} words */
+function spoken(words) {
+  return h('span', { class: 'visually-hidden', text: words });
+}
+
+/** A node that is down shows that instead of a role. @param {Cell} cell @param {CellContext} context */
+function role(cell, { row, isRoomy }) {
+  const isDown = row.status === 'crashed' || row.status === 'left';
+  const word = isDown ? row.status : (cell.values[0] ?? cell.text);
+  const tone = isDown ? row.status : cell.tone;
+  const wasDown = row.statusWas === 'crashed' || row.statusWas === 'left';
+  // The text of a role may start with a symbol.
+  const was = wasDown ? row.statusWas : (cell.was?.replace(/^[^\p{L}\p{N}]+ /u, '') ?? null);
+  const sign = tone === 'leader' ? h('span', { class: 'crown' }, icon('crown')) : icon(ROLE_ICONS[tone] ?? 'ring');
+  return [
+    isSomething(was) && was !== word && wasPart(was, !isRoomy),
+    word === '' ? none() : h('span', { class: `role tone-${tone}` }, sign, word),
+  ];
+}
+
+/** @param {Cell} cell @param {CellContext} context */
+function term(cell, context) {
+  if (!/^\d+$/.test(cell.text)) return text(cell, context);
+  return [
+    isSomething(cell.was) && wasPart(cell.was),
+    h('span', { class: `term ${termClass(Number(cell.text))}` }, cell.text),
+  ];
+}
+
+/** @param {Cell} cell @param {CellContext} context */
+function node(cell, context) {
+  const { labels, isRoomy } = context;
+  if (isSomething(cell.text) && !labels.has(cell.text)) return text(cell, context);
+  const was = isSomething(cell.was) && wasPart(labels.get(cell.was) ?? cell.was);
+  if (!isSomething(cell.text)) return [was, none()];
+  const hasName = isRoomy && labels.get(cell.text) !== cell.text;
+  return [was, chip(cell.text, labels), hasName && h('span', { 'aria-hidden': true, text: cell.text })];
+}
+
+/** @param {Cell} cell @param {CellContext} context */
+function nodes(cell, { labels }) {
+  const now = new Set(cell.values);
+  const before = new Set(isSomething(cell.was) ? cell.was.split(' ') : cell.isChanged ? [] : now);
+  const removed = [...before].filter((name) => !now.has(name));
+  if (now.size + removed.length === 0) return [none()];
+  if (labels.size <= SLOTS_MAX) return [nodeSet(labels, now, new Set(removed))];
+  if (now.size + removed.length <= 5) {
+    const chips = [
+      ...[...now].map((name) => chip(name, labels)),
+      ...removed.map((name) => chip(name, labels, 'removed')),
+    ];
+    return [h('span', { class: 'node-set' }, ...chips)];
+  }
+  const names = cell.values.join(', ');
+  const [added] = cell.values.filter((name) => !before.has(name));
+  const [lost] = removed;
+  return [
+    h('span', { title: names, text: `${now.size} nodes` }, spoken(`: ${names}`)),
+    added !== undefined && now.size === before.size - removed.length + 1 && chip(added, labels),
+    lost !== undefined && removed.length === 1 && chip(lost, labels, 'removed'),
+  ];
+}
+
+/**
+ * One fixed slot per node: a chip if it is in the set, a struck chip if it was removed, and otherwise a dot.
+ * @param {Map<string, string>} labels
+ * @param {Set<string>} members
+ * @param {Set<string>} [removed]
+ */
+export function nodeSet(labels, members, removed) {
+  const slots = [...labels.keys()].map((name) => {
+    if (members.has(name)) return chip(name, labels);
+    return removed?.has(name) ? chip(name, labels, 'removed') : h('i', { class: 'node-chip empty' });
+  });
+  return h('span', { class: 'node-set' }, ...slots);
+}
+
+/** @param {Cell} cell @param {CellContext} context */
+function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy }) {
+  if (drawing?.kind !== 'tally') {
+    // Without a word, the votes that a node has just won with would look lost.
+    const hasWon = row.cells.some(({ tone, isChanged }) => tone === 'leader' && isChanged);
+    return [drawingWas ? h('span', { class: 'none', text: hasWon ? 'won, cleared' : 'cleared' }) : none()];
+  }
+  const { granted, refused, voters, quorum } = drawing;
+  const count =
+    granted.length >= quorum ? [icon('tick'), spoken('quorum reached')] : [`${granted.length} of ${quorum}`];
+  if (Math.max(voters, labels.size) > SLOTS_MAX) {
+    const meter = h('i', { class: 'meter', title: granted.join(', ') });
+    meter.style.setProperty('--share', String(granted.length / voters));
+    meter.style.setProperty('--quorum', String(quorum / voters));
+    const total = granted.length >= quorum && `${granted.length} `;
+    return [h('span', { class: `tally ${hue}` }, meter, h('span', {}, total, ...count))];
+  }
+  const open = Array.from({ length: voters - granted.length - refused.length }, () =>
+    h('i', { class: 'node-chip open' }),
+  );
+  const slots = [
+    ...granted.map((name) => chip(name, labels)),
+    ...open,
+    ...refused.map((name) => chip(name, labels, 'refused')),
+  ];
+  slots.splice(quorum, 0, h('i', { class: 'quorum' }));
+  return [
+    h('span', { class: `tally ${hue}` }, ...slots, h('span', { class: !isRoomy && 'visually-hidden' }, ...count)),
+  ];
+}
+
+/** @param {Cell} cell @param {CellContext} context */
+function bytes({ drawing }, { labels }) {
+  if (drawing?.kind !== 'bytes') return [none()];
+  const { peer, label, fields, read } = drawing;
+  const boxes = [];
+  let start = 0;
+  for (const [place, length] of fields.entries()) {
+    const count = Math.min(length, Math.max(1, BOXES_MAX - boxes.length));
+    for (let box = 1; box <= count; box += 1) {
+      const isRead = start + (box * length) / count <= read;
+      boxes.push(h('i', { class: `${place === 0 ? 't3' : 't2'}${isRead ? ' read' : ''}${box === 1 ? ' field' : ''}` }));
+    }
+    start += length;
+  }
+  return [labels.size > 2 && chip(peer, labels), h('span', { class: 'bytes' }, ...boxes), label];
+}
+
+/** @param {Cell} cell @param {CellContext} context @returns {Content} */
+function text(cell, { labels, fold }) {
+  const peers = byPeer(cell.values, labels);
+  if (!peers) return isSomething(cell.text) || isSomething(cell.was) ? valueParts(cell, fold) : [none()];
+  const before = byPeer(cell.was?.split(' ') ?? [], labels) ?? [];
+  const isOnly = (/** @type {[string, string][]} */ all, /** @type {string} */ name) =>
+    all.filter(([other]) => other === name).length === 1;
+  const all = peers.map(([name, value]) => {
+    const was = isOnly(peers, name) && isOnly(before, name) ? before.find(([other]) => other === name)?.[1] : undefined;
+    return { name, value, was: was === value ? undefined : was, isNew: cell.isChanged && was !== value };
+  });
+  const latest = new Set([...all.filter(({ isNew }) => !isNew), ...all.filter(({ isNew }) => isNew)].slice(-PEERS_MAX));
+  const shown = fold.isUnfolded ? all : all.filter((one) => latest.has(one));
+  const parts = shown.map(({ name, value, was }) =>
+    h(
+      'span',
+      { class: `peer tone-${cell.tone}` },
+      chip(name, labels),
+      was !== undefined && wasPart(was),
+      h('span', { text: value }),
+    ),
+  );
+  if (all.length <= PEERS_MAX) return parts;
+  const more = fold.isUnfolded ? 'fewer' : `+${all.length - PEERS_MAX}`;
+  if (!fold.onUnfold) return [...parts, more];
+  const toggle = h('button', {
+    type: 'button',
+    class: 'link fold',
+    'aria-expanded': String(fold.isUnfolded),
+    text: more,
+  });
+  toggle.addEventListener('click', fold.onUnfold);
+  return [...parts, toggle];
+}
+
+/**
+ * Splits values of the form "node:text"; null unless all have that form.
+ * @param {string[]} values
+ * @param {Map<string, string>} labels
+ * @returns {[string, string][] | null}
+ */
+function byPeer(values, labels) {
+  const pairs = values.map((value) => /^([^:]+):(.+)$/s.exec(value) ?? []);
+  const isAll = pairs.length > 0 && pairs.every(([, name = '']) => labels.has(name));
+  return isAll ? pairs.map(([, name = '', value = '']) => [name, value]) : null;
+}

@@ -1,0 +1,280 @@
+/**
+ * Decides which columns the table has and how wide they are, in em.
+ *
+ * The plan depends on the protocol, the script and the available width rather than on the frame, so columns stay put
+ * during a run. It changes only when a cell needs more width than was reserved, when a hidden column proves a
+ * violation, or when a column that starts to hold something fits into the space on the right.
+ */
+
+/** @typedef {import('../../engine/messages.js').Column} Column */
+/** @typedef {import('../../engine/messages.js').Row} Row */
+/** @typedef {import('../../engine/messages.js').Setup} Setup */
+
+/**
+ * A planned column. `index` is -1 for the timer. A roomy column has space for "was → now" on one line.
+ * @typedef {object} Slot
+ * @property {number} index
+ * @property {Column['kind'] | 'timer'} kind
+ * @property {string} title
+ * @property {number} width
+ * @property {boolean} isRoomy
+ * @property {number} entry - the width of one index of a sequence
+ */
+
+/**
+ * What the frames so far have shown. It only grows.
+ * @typedef {object} Survey
+ * @property {string[]} names
+ * @property {Map<number, {word: number, text: number}>} widths - a column's longest word and longest text
+ * @property {Set<number>} used - the columns that held more than zeros, in that order
+ * @property {Set<number>} failed
+ * @property {number | null} timeoutMs - the length of the first timeout
+ * @property {{expected: Set<string>, hasRequests: boolean}} script
+ */
+
+/**
+ * @typedef {object} Wishes
+ * @property {number[]} columns - those that hold something, or those that the author named
+ * @property {boolean} [isNamed] - the author named the columns, in this order
+ * @property {Map<number, boolean>} [choice] - the columns that the reader turned on or off
+ * @property {boolean} [isCompact]
+ * @property {boolean} [isNarrow]
+ */
+
+export const TIMER = -1;
+/** With more nodes than this, sets and tallies show counts instead of one slot per node. */
+export const SLOTS_MAX = 7;
+/** The longest label of an entry that is drawn whole. */
+export const LABEL_CHARS_MAX = 14;
+/** A column of text is never wider than this; only a word that is longer is broken. */
+export const TEXT_MAX = 24;
+
+const CHIP = 1.68;
+const ARROW = 1.35;
+/** How many indices of a sequence are shown at least, preferably, and at most. */
+const INDICES = { least: 2, usual: 3, preferred: 4, most: 12 };
+/** The space to the right of a sequence, for the number of later entries. */
+export const SEQUENCE_END = 0.4;
+/** The space that is kept free for a column that may be used later. */
+const RESERVE = 11;
+
+/** An estimate of a text's width in the semibold sans face, which needs no layout. @param {string} text */
+export function textWidth(text) {
+  let width = 0;
+  for (const sign of text) {
+    if (" .,:;'|!ijlI()[]{}ïí".includes(sign)) width += 0.31;
+    else if ('ftr-"'.includes(sign)) width += 0.43;
+    else if ('mwMW@%'.includes(sign)) width += 0.92;
+    else if (sign >= '\u2e80') width += 1.05;
+    else width += sign === sign.toLowerCase() ? 0.62 : 0.72;
+  }
+  return width;
+}
+
+/** @param {Setup} setup @returns {Survey} */
+export function createSurvey(setup) {
+  const lines = setup.script.split('\n').map((line) => line.trim().split(/\s+/));
+  const expected = new Set(lines.filter(([first]) => first === 'expect').flat());
+  const verbs = new Set(setup.requests.map(({ verb }) => verb));
+  const asks = lines.some(
+    ([first, ...rest]) => /^(at|every|when)$/.test(first ?? '') && rest.some((one) => verbs.has(one)),
+  );
+  const script = { expected, hasRequests: asks || setup.endMs === null };
+  return { names: [...setup.cast], widths: new Map(), used: new Set(), failed: new Set(), timeoutMs: null, script };
+}
+
+/**
+ * Adds a frame's rows to a survey.
+ * @param {Survey} survey
+ * @param {Setup} setup
+ * @param {Row[]} rows
+ * @param {number[]} measured - the columns whose widths matter
+ */
+export function observe(survey, setup, rows, measured) {
+  for (const row of rows) {
+    if (survey.names[row.node] !== row.name && !survey.names.includes(row.name)) survey.names.push(row.name);
+    survey.timeoutMs ??= row.timers.find(({ isTimeout }) => isTimeout)?.totalMs ?? null;
+    for (const [index, cell] of row.cells.entries()) {
+      if (cell.isFailed) survey.failed.add(index);
+      if (!survey.used.has(index) && cell.values.some((value) => value !== '0')) survey.used.add(index);
+    }
+    for (const index of measured) measure(survey, setup.columns[index]?.kind, index, row.cells[index]);
+  }
+  if (survey.timeoutMs !== null) survey.used.add(TIMER);
+}
+
+/**
+ * @param {Survey} survey
+ * @param {Column['kind'] | undefined} kind
+ * @param {number} index
+ * @param {Row['cells'][number] | undefined} cell
+ */
+function measure({ widths }, kind, index, cell) {
+  if (!cell || kind === 'nodes' || kind === 'tally' || kind === 'bytes') return;
+  const seen = widths.get(index) ?? { word: 0, text: 0 };
+  widths.set(index, seen);
+  if (cell.drawing?.kind === 'sequence') {
+    for (const { label, term } of cell.drawing.entries) {
+      const termWidth = term === null ? 0 : 0.75 + 0.45 * String(term).length;
+      seen.word = Math.max(seen.word, 0.88 * textWidth(label.slice(0, LABEL_CHARS_MAX)) + termWidth);
+    }
+  } else if (kind !== 'sequence') {
+    const text = (kind === 'role' ? (cell.values[0] ?? '') : cell.text).slice(0, 200);
+    seen.text = Math.max(seen.text, textWidth(text));
+    for (const word of text.split(' ')) seen.word = Math.max(seen.word, textWidth(word));
+  }
+}
+
+/**
+ * @param {Setup} setup
+ * @param {Survey} survey
+ * @param {Wishes} wishes
+ * @param {Row[]} rows
+ * @param {number} room - the width of the table's host
+ * @returns {{nameWidth: number, slots: Slot[]}}
+ */
+export function planColumns(setup, survey, wishes, rows, room) {
+  const { isCompact = false, isNarrow = false } = wishes;
+  const isTight = isCompact || isNarrow;
+  const longestName = Math.min(TEXT_MAX / 2, Math.max(isCompact ? 0 : 2.3, ...survey.names.map(textWidth)));
+  const nameWidth = longestName + (isTight ? 1 : 1.6);
+  const { ranks, late } = rankColumns(setup, survey, wishes, rows);
+  const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
+  let free = room - nameWidth - 0.4;
+
+  /** @type {ReturnType<typeof sizeOf>[]} */
+  const chosen = [];
+  // Pinned columns do not displace others: the table scrolls instead.
+  let pinned = 0;
+  for (const [index, rank] of [...ranks].sort((one, other) => one[1] - other[1])) {
+    const slot = sized(index);
+    if (rank < 0) pinned += slot.width;
+    else if (slot.width <= free || chosen.length === 0 || rank === 0) free -= slot.width;
+    else continue;
+    chosen.push(slot);
+  }
+  free -= pinned;
+
+  const sequence = chosen.find(({ kind }) => kind === 'sequence');
+  const extend = (/** @type {number} */ indices) => {
+    if (!sequence) return;
+    const more = Math.min(indices - Math.floor(sequence.width / sequence.entry), Math.floor(free / sequence.entry));
+    sequence.width += Math.max(0, more) * sequence.entry;
+    free -= Math.max(0, more) * sequence.entry;
+  };
+  if (survey.script.hasRequests) extend(INDICES.preferred);
+  const mayGrow = !sequence && !isTight && !wishes.isNamed && setup.appearance.columns.length > 0;
+  for (const slot of chosen) {
+    if (slot.roomy - slot.width > free - (mayGrow ? RESERVE : 0)) continue;
+    free -= slot.roomy - slot.width;
+    Object.assign(slot, { width: slot.roomy, isRoomy: true });
+  }
+  extend(INDICES.most);
+
+  const slots = inOrder(setup, wishes, chosen);
+  for (const slot of late.map(sized)) {
+    if (slot.width > free) continue;
+    free -= slot.width;
+    slots.push(slot);
+  }
+  return { nameWidth, slots };
+}
+
+/**
+ * The rank of each column that is wanted from the start: lower is more important, 0 is never dropped, and -1 is pinned.
+ * The `late` columns are appended where they fit.
+ * @param {Setup} setup
+ * @param {Survey} survey
+ * @param {Wishes} wishes
+ * @param {Row[]} rows
+ */
+function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
+  const { expected, hasRequests } = survey.script;
+  const { isCompact, isNarrow, isNamed, choice = new Map() } = wishes;
+  const isDeclared = appearance.columns.length > 0;
+  // A script without requests is about elections or membership, so what it asserts matters more than the log.
+  const expectedRank = hasRequests && columns.some(({ kind }) => kind === 'sequence') ? 5.5 : 2.5;
+  /** @type {Map<number, number>} */
+  const ranks = new Map();
+  for (const [index, { id, kind, rank, place, isDetail }] of columns.entries()) {
+    const isListed = wishes.columns.includes(index);
+    let own = kind === 'sequence' && !hasRequests ? 6.5 : rank || Infinity;
+    if (expected.has(id) && isDeclared) own = Math.min(own, expectedRank);
+    if (isNamed || !isDeclared) own = isListed ? Math.min(own, 9) : Infinity;
+    if (isCompact) {
+      const isChanged = rows.some(({ cells, status }) => status === 'running' && cells[index]?.isChanged);
+      if (isChanged && (isListed || !isDetail)) own = Math.min(own, 1.5 + Math.min(own, 10) / 100);
+      if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 1.2);
+    } else {
+      if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
+      if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;
+      // A column that the reader added has no place.
+      if (choice.get(index) || place < 0) own = -1;
+    }
+    if (own !== Infinity && choice.get(index) !== false) ranks.set(index, own);
+  }
+  // A script that needs to control the timers makes them outlast the run.
+  const isIdle = endMs !== null && (survey.timeoutMs ?? 0) > Math.max(2 * endMs, 30_000);
+  const hasTimer = appearance.timeoutRank > 0 && !isCompact && !isIdle && endMs !== 0;
+  if (hasTimer && isDeclared && appearance.timeoutRank <= 4)
+    ranks.set(TIMER, isNamed && !isNarrow ? 9 : appearance.timeoutRank);
+  const isLate = (/** @type {number} */ index) =>
+    !ranks.has(index) && (index === TIMER ? hasTimer : wishes.columns.includes(index) && choice.get(index) !== false);
+  return { ranks, late: [...survey.used].filter(isLate) };
+}
+
+/**
+ * From left to right. The timer follows the role and the term.
+ * @template {Slot} S
+ * @param {Setup} setup
+ * @param {Wishes} wishes
+ * @param {S[]} slots
+ */
+function inOrder({ columns }, { columns: named, isNamed }, slots) {
+  const placeOf = (/** @type {Slot} */ { index }) =>
+    isNamed && named.includes(index) ? named.indexOf(index) - named.length : (columns[index]?.place ?? 0);
+  const ordered = slots.filter(({ index }) => index !== TIMER).sort((one, other) => placeOf(one) - placeOf(other));
+  const after = ordered.findLastIndex(({ kind }) => kind === 'role' || kind === 'term');
+  return ordered.toSpliced(after < 0 ? ordered.length : after + 1, 0, ...slots.filter(({ index }) => index === TIMER));
+}
+
+/**
+ * A column at its least width, and its `roomy` width.
+ * @param {Setup} setup
+ * @param {Survey} survey
+ * @param {number} index
+ * @param {boolean} isTight
+ * @returns {Slot & {roomy: number}}
+ */
+function sizeOf(setup, { names, widths }, index, isTight) {
+  const { kind, title, chars } = setup.columns[index] ?? {
+    kind: 'timer',
+    title: setup.appearance.timeoutTitle,
+    chars: 0,
+  };
+  const { word, text } = widths.get(index) ?? { word: 0, text: 0 };
+  const padding = isTight ? 0.85 : 1.2;
+  const hasSlots = names.length <= SLOTS_MAX;
+  const entry = Math.max(3.8, word) + (isTight ? 0.85 : 1.3);
+  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.55 : text));
+  const digits = Math.max(1.65, word + 0.5);
+  const longestName = Math.min(TEXT_MAX / 3, Math.max(0, ...names.map(textWidth)));
+  const tally = names.length * CHIP + 0.4;
+  /** The least and the roomy width of the content. @type {Record<Slot['kind'], [number, number]>} */
+  const contents = {
+    text: [usual, usual > 8 ? usual : 2 * usual + ARROW],
+    role: [usual + 1.6, 2 * usual + 1 + ARROW],
+    term: [digits + word + (isTight ? 0.9 : ARROW), digits + Math.max(word, 0.62) + ARROW],
+    node: [3.7, names.every((name) => name.length <= 2) ? 4 : 4.4 + longestName],
+    nodes: hasSlots ? [names.length * CHIP - 0.1, 0] : [9, 0],
+    tally: hasSlots ? [tally, tally + 3.3] : [8, 0],
+    timer: [5.1, 8.2],
+    bytes: [15, 23],
+    sequence: [(isTight ? INDICES.least : INDICES.usual) * entry + SEQUENCE_END - padding, 0],
+  };
+  const [least, roomy] = contents[kind];
+  // A heading may wrap once.
+  const heading = 0.86 * Math.max(textWidth(title) / 1.7, ...title.split(' ').map(textWidth));
+  const width = Math.max(least, kind === 'sequence' ? 0 : heading) + padding;
+  return { index, kind, title, width, roomy: Math.max(width, roomy + padding), isRoomy: false, entry };
+}
