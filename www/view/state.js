@@ -6,7 +6,16 @@
 import { button, h, icon, keep, once, setAttribute, setText, show } from './dom.js';
 import { cellContent } from './parts/cells.js';
 import { chipLabels, termClass } from './parts/chip.js';
-import { SEQUENCE_END, TEXT_MAX, TIMER, createSurvey, observe, planColumns } from './parts/column-plan.js';
+import {
+  SEQUENCE_PADDING,
+  TEXT_MAX,
+  TIMER,
+  createSurvey,
+  indicesIn,
+  observe,
+  planColumns,
+  textWidth,
+} from './parts/column-plan.js';
 import { createInView } from './parts/in-view.js';
 import { rowGroups } from './parts/row-groups.js';
 import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/sequence.js';
@@ -59,6 +68,10 @@ const tables = new WeakMap();
 const ROOM = { compact: 24.8, usual: 48 };
 /** A scrollbar that disappears frees less than this, in em, and must not change the columns. */
 const SCROLLBAR = 1.4;
+const SAMPLE = 'candidate PreCommit x=10';
+
+/** The font's scale in the table that was measured last. */
+let lastScale = 1;
 
 /**
  * @param {HTMLElement} host
@@ -87,9 +100,15 @@ function build(host, data, send) {
     h('thead', {}, h('tr', { part: 'row' })),
     h('tbody'),
   );
-  // It is as wide as the host and 1 em high, so it reports both the width and the font size.
-  const ruler = h('div', { class: 'state-ruler' });
-  const foot = h('div', { class: 'state-foot' }, h('span', { class: 'pager' }), h('span', { class: 'key' }));
+  // The ruler is as wide as the host and 1 em high. Its text shows how wide the font is, which may load late.
+  const sample = h('span', { 'data-text': SAMPLE });
+  const ruler = h('div', { class: 'state-ruler' }, sample);
+  const foot = h(
+    'div',
+    { class: 'state-foot' },
+    h('span', { class: 'entry-pager' }),
+    h('span', { class: 'entry-key' }),
+  );
   host.replaceChildren(ruler, table, foot);
   /** @type {Table} */
   const state = {
@@ -110,18 +129,26 @@ function build(host, data, send) {
   };
   const everyColumn = [...data.setup.columns.keys()];
   for (const { rows } of data.samples?.() ?? []) observe(state.survey, data.setup, rows, everyColumn);
-  /** @param {{width: number, height: number}} size */
-  const resize = ({ width, height }) => {
-    const room = width / height;
-    if (!(room > 0) || (room >= state.room - 0.1 && room < state.room + SCROLLBAR)) return false;
+  /** Whether the width or the font has changed. */
+  const measure = () => {
+    const { width, height } = ruler.getBoundingClientRect();
+    if (!(width > 0 && height > 0)) return false;
+    const [room, scale] = [width / height, sample.getBoundingClientRect().width / height / textWidth(SAMPLE)];
+    const isAsWide = room >= state.room - 0.1 && room < state.room + SCROLLBAR;
+    if (isAsWide && Math.abs(scale - state.survey.scale) < 0.02) return false;
     state.room = room;
+    state.survey.scale = scale;
     return true;
   };
-  table.classList.toggle('is-compact', data.isCompact ?? false);
-  if (!data.isCompact) resize(ruler.getBoundingClientRect());
-  new ResizeObserver(([entry]) => {
-    if (entry && resize(entry.contentRect)) requestAnimationFrame(() => draw(host, state));
-  }).observe(ruler);
+  // Compact tables are made by the dozen while the reader scrolls, so they must not force a layout.
+  if (data.isCompact) state.survey.scale = lastScale;
+  else measure();
+  const sizes = new ResizeObserver(() => {
+    if (measure()) requestAnimationFrame(() => draw(host, state));
+    lastScale = state.survey.scale;
+  });
+  sizes.observe(ruler);
+  sizes.observe(sample);
   tables.set(host, state);
   return state;
 }
@@ -153,7 +180,7 @@ function draw(host, state) {
     (line) => (typeof line === 'string' ? h('tr', { class: 'side-heading' }, h('td')) : h('tr', { part: 'row' })),
     (tr, line) => {
       if (typeof line === 'string') {
-        setAttribute(/** @type {Element} */ (tr.firstChild), 'colspan', slots.length + 2);
+        setAttribute(/** @type {Element} */ (tr.firstChild), 'colspan', slots.length + 1);
         setText(/** @type {Element} */ (tr.firstChild), line);
       } else if (state.drawn.has(tr)) inTime(tr, () => drawRow(tr, line, state));
       else drawRow(tr, line, state);
@@ -166,15 +193,15 @@ function draw(host, state) {
 /** @param {Table} state @param {number} nameWidth */
 function drawColumns({ table, slots, data: { setup, isCompact, isNarrow } }, nameWidth) {
   const widths = [nameWidth, ...slots.map(({ width }) => width)];
-  const columns = widths.map((width) => {
+  // The last column takes the remaining width, though its cells do not grow with it.
+  const columns = widths.map((width, place) => {
     const column = h('col');
-    column.style.width = `${width}em`;
+    if (place < slots.length) column.style.width = `${width}em`;
     return column;
   });
-  // The last column is empty and takes the remaining width.
-  table.querySelector('colgroup')?.replaceChildren(...columns, h('col'));
+  table.querySelector('colgroup')?.replaceChildren(...columns);
+  table.style.setProperty('--last', `${(widths.at(-1) ?? 0) - 0.3}em`);
   table.style.minWidth = `${widths.reduce((sum, width) => sum + width)}em`;
-  table.style.setProperty('--slot', `${slots.find(({ kind }) => kind === 'sequence')?.entry ?? 0}em`);
   table.className = `state${isCompact ? ' is-compact' : ''}${isCompact || isNarrow ? ' is-tight' : ''}`;
   const heads = slots.map(({ index, kind, title }) => {
     const { help = '', isDurable = false } = setup.columns[index] ?? {};
@@ -190,9 +217,13 @@ function drawWindows(state) {
   const { frame, setup } = state.data;
   if (state.paged?.frame !== `${frame.branch}.${frame.frame}`) state.paged = null;
   state.windows = new Map();
-  for (const [place, { index, kind, title, width, entry }] of state.slots.entries()) {
+  for (const [place, slot] of state.slots.entries()) {
+    const { index, kind, title, width } = slot;
     if (kind !== 'sequence') continue;
-    const window = windowOf(frame.rows, index, Math.floor((width - SEQUENCE_END) / entry + 0.01), state.paged?.start);
+    const capacity = indicesIn(state.survey, slot);
+    const slotWidth = `${((width - SEQUENCE_PADDING) / capacity).toFixed(2)}em`;
+    if (state.table.style.getPropertyValue('--slot') !== slotWidth) state.table.style.setProperty('--slot', slotWidth);
+    const window = windowOf(frame.rows, index, capacity, state.paged?.start);
     state.windows.set(index, window);
     const head = /** @type {HTMLElement} */ (state.table.tHead?.rows[0]?.cells[place + 1]);
     once(head, `${window.indices}|${window.wide}`, () =>

@@ -23,6 +23,8 @@ import { valueParts, wasPart } from './was-now.js';
 
 /** How many per-node values a cell shows until it is unfolded. */
 const PEERS_MAX = 2;
+/** A longer earlier value of one of them is left out, because it would need a line of its own. */
+const WAS_CHARS_MAX = 8;
 /** How many boxes a byte strip has at most; a longer record is scaled down. */
 const BOXES_MAX = 20;
 
@@ -176,9 +178,11 @@ function bytes({ drawing }, { labels }) {
 }
 
 /** @param {Cell} cell @param {CellContext} context @returns {Content} */
-function text(cell, { labels, fold }) {
+function text(cell, { labels, fold, isRoomy }) {
   const peers = byPeer(cell.values, labels);
-  if (!peers) return isSomething(cell.text) || isSomething(cell.was) ? valueParts(cell, fold) : [none()];
+  const isAbove = !isRoomy && (cell.was?.length ?? 0) > 3;
+  if (!peers)
+    return isSomething(cell.text) || isSomething(cell.was) ? valueParts(cell, { ...fold, isAbove }) : [none()];
   const before = byPeer(cell.was?.split(' ') ?? [], labels) ?? [];
   const isOnly = (/** @type {[string, string][]} */ all, /** @type {string} */ name) =>
     all.filter(([other]) => other === name).length === 1;
@@ -193,7 +197,7 @@ function text(cell, { labels, fold }) {
       'span',
       { class: `peer tone-${cell.tone}` },
       chip(name, labels),
-      was !== undefined && wasPart(was),
+      was !== undefined && was.length <= WAS_CHARS_MAX && wasPart(was),
       h('span', { text: value }),
     ),
   );

@@ -18,18 +18,18 @@
  * @property {string} title
  * @property {number} width
  * @property {boolean} isRoomy
- * @property {number} entry - the width of one index of a sequence
  */
 
 /**
  * What the frames so far have shown. It only grows.
  * @typedef {object} Survey
  * @property {string[]} names
+ * @property {number} scale - how much wider the reader's font is than `textWidth` estimates
  * @property {Map<number, {word: number, text: number}>} widths - a column's longest word and longest text
  * @property {Set<number>} used - the columns that held more than zeros, in that order
  * @property {Set<number>} failed
  * @property {number | null} timeoutMs - the length of the first timeout
- * @property {{expected: Set<string>, hasRequests: boolean}} script
+ * @property {{expected: string[], hasRequests: boolean}} script
  */
 
 /**
@@ -50,11 +50,13 @@ export const LABEL_CHARS_MAX = 14;
 export const TEXT_MAX = 24;
 
 const CHIP = 1.68;
-const ARROW = 1.35;
-/** How many indices of a sequence are shown at least, preferably, and at most. */
-const INDICES = { least: 2, usual: 3, preferred: 4, most: 12 };
-/** The space to the right of a sequence, for the number of later entries. */
-export const SEQUENCE_END = 0.4;
+const ARROW = 1.55;
+/** The widths of a sequence: in a tight table, at least, preferably (four indices), and at most. */
+const SEQUENCE = { tight: 9.4, least: 17.2, preferred: 20.4, most: 62 };
+/** The part of a sequence's width that its indices cannot use. */
+export const SEQUENCE_PADDING = 0.4;
+/** The order in which kinds of columns get their roomy widths. */
+const ROOMY_FIRST = ['term', 'tally', 'text', 'role', 'node', 'bytes', 'timer'];
 /** The space that is kept free for a column that may be used later. */
 const RESERVE = 11;
 
@@ -74,13 +76,21 @@ export function textWidth(text) {
 /** @param {Setup} setup @returns {Survey} */
 export function createSurvey(setup) {
   const lines = setup.script.split('\n').map((line) => line.trim().split(/\s+/));
-  const expected = new Set(lines.filter(([first]) => first === 'expect').flat());
+  const expected = lines.filter(([first]) => first === 'expect').flat();
   const verbs = new Set(setup.requests.map(({ verb }) => verb));
   const asks = lines.some(
     ([first, ...rest]) => /^(at|every|when)$/.test(first ?? '') && rest.some((one) => verbs.has(one)),
   );
   const script = { expected, hasRequests: asks || setup.endMs === null };
-  return { names: [...setup.cast], widths: new Map(), used: new Set(), failed: new Set(), timeoutMs: null, script };
+  return {
+    names: [...setup.cast],
+    scale: 1,
+    widths: new Map(),
+    used: new Set(),
+    failed: new Set(),
+    timeoutMs: null,
+    script,
+  };
 }
 
 /**
@@ -137,7 +147,7 @@ export function planColumns(setup, survey, wishes, rows, room) {
   const { isCompact = false, isNarrow = false } = wishes;
   const isTight = isCompact || isNarrow;
   const longestName = Math.min(TEXT_MAX / 2, Math.max(isCompact ? 0 : 2.3, ...survey.names.map(textWidth)));
-  const nameWidth = longestName + (isTight ? 1 : 1.6);
+  const nameWidth = longestName * survey.scale + (isTight ? 1.15 : 1.6);
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
   let free = room - nameWidth - 0.4;
@@ -156,20 +166,23 @@ export function planColumns(setup, survey, wishes, rows, room) {
   free -= pinned;
 
   const sequence = chosen.find(({ kind }) => kind === 'sequence');
-  const extend = (/** @type {number} */ indices) => {
-    if (!sequence) return;
-    const more = Math.min(indices - Math.floor(sequence.width / sequence.entry), Math.floor(free / sequence.entry));
-    sequence.width += Math.max(0, more) * sequence.entry;
-    free -= Math.max(0, more) * sequence.entry;
+  /** @param {Slot | undefined} slot @param {number} width */
+  const widen = (slot, width) => {
+    if (!slot) return;
+    const more = Math.max(0, Math.min(free, width - slot.width));
+    slot.width += more;
+    free -= more;
   };
-  if (survey.script.hasRequests) extend(INDICES.preferred);
+  if (survey.script.hasRequests) widen(sequence, SEQUENCE.preferred);
   const mayGrow = !sequence && !isTight && !wishes.isNamed && setup.appearance.columns.length > 0;
-  for (const slot of chosen) {
-    if (slot.roomy - slot.width > free - (mayGrow ? RESERVE : 0)) continue;
-    free -= slot.roomy - slot.width;
-    Object.assign(slot, { width: slot.roomy, isRoomy: true });
+  for (const kind of isCompact ? [] : ROOMY_FIRST) {
+    const group = chosen.filter((slot) => slot.kind === kind);
+    const more = group.reduce((sum, slot) => sum + slot.roomy - slot.width, 0);
+    if (more > free - (mayGrow ? RESERVE : 0)) continue;
+    free -= more;
+    for (const slot of group) Object.assign(slot, { width: slot.roomy, isRoomy: true });
   }
-  extend(INDICES.most);
+  if (!isCompact) widen(sequence, SEQUENCE.most);
 
   const slots = inOrder(setup, wishes, chosen);
   for (const slot of late.map(sized)) {
@@ -177,7 +190,19 @@ export function planColumns(setup, survey, wishes, rows, room) {
     free -= slot.width;
     slots.push(slot);
   }
+  const share = isCompact ? Math.min(3, free / slots.length) : 0;
+  for (const slot of slots) widen(slot, slot.width + share);
   return { nameWidth, slots };
+}
+
+/**
+ * How many indices a sequence shows: as many as its longest label allows.
+ * @param {Survey} survey
+ * @param {Slot} slot
+ */
+export function indicesIn({ widths, scale }, { index, width }) {
+  const label = scale * (widths.get(index)?.word || 3.6);
+  return Math.max(1, Math.floor((width - SEQUENCE_PADDING) / Math.max(4.1, label + 0.8)));
 }
 
 /**
@@ -193,18 +218,23 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
   const { isCompact, isNarrow, isNamed, choice = new Map() } = wishes;
   const isDeclared = appearance.columns.length > 0;
   // A script without requests is about elections or membership, so what it asserts matters more than the log.
-  const expectedRank = hasRequests && columns.some(({ kind }) => kind === 'sequence') ? 5.5 : 2.5;
+  const isAboutLog = hasRequests && columns.some(({ kind }) => kind === 'sequence');
   /** @type {Map<number, number>} */
   const ranks = new Map();
   for (const [index, { id, kind, rank, place, isDetail }] of columns.entries()) {
     const isListed = wishes.columns.includes(index);
     let own = kind === 'sequence' && !hasRequests ? 6.5 : rank || Infinity;
-    if (expected.has(id) && isDeclared) own = Math.min(own, expectedRank);
+    // The last assertions of a script tend to be its point.
+    const recency = 1 - (expected.lastIndexOf(id) + 1) / (expected.length + 1);
+    if (recency < 1 && isDeclared && !isCompact && !(isAboutLog && isDetail))
+      own = Math.min(own, (isAboutLog ? 5 : 2) + recency);
     if (isNamed || !isDeclared) own = isListed ? Math.min(own, 9) : Infinity;
     if (isCompact) {
-      const isChanged = rows.some(({ cells, status }) => status === 'running' && cells[index]?.isChanged);
-      if (isChanged && (isListed || !isDetail)) own = Math.min(own, 1.5 + Math.min(own, 10) / 100);
-      if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 1.2);
+      const isChanged = rows.some(
+        ({ cells, status }) => (status === 'running' || kind === 'role') && cells[index]?.isChanged,
+      );
+      if (isChanged && !isDetail) own = 0.5 + Math.min(own, 10) / 100;
+      if (rows.some(({ cells }) => cells[index]?.isFailed)) own = 0.2;
     } else {
       if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
       if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;
@@ -246,35 +276,34 @@ function inOrder({ columns }, { columns: named, isNamed }, slots) {
  * @param {boolean} isTight
  * @returns {Slot & {roomy: number}}
  */
-function sizeOf(setup, { names, widths }, index, isTight) {
+function sizeOf(setup, { names, widths, scale }, index, isTight) {
   const { kind, title, chars } = setup.columns[index] ?? {
     kind: 'timer',
     title: setup.appearance.timeoutTitle,
     chars: 0,
   };
-  const { word, text } = widths.get(index) ?? { word: 0, text: 0 };
+  const [word, text] = [scale * (widths.get(index)?.word ?? 0), scale * (widths.get(index)?.text ?? 0)];
   const padding = isTight ? 0.85 : 1.2;
   const hasSlots = names.length <= SLOTS_MAX;
-  const entry = Math.max(3.8, word) + (isTight ? 0.85 : 1.3);
-  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.55 : text));
+  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.58 * scale : text));
   const digits = Math.max(1.65, word + 0.5);
-  const longestName = Math.min(TEXT_MAX / 3, Math.max(0, ...names.map(textWidth)));
+  const longestName = scale * Math.min(TEXT_MAX / 3, Math.max(0, ...names.map(textWidth)));
   const tally = names.length * CHIP + 0.4;
   /** The least and the roomy width of the content. @type {Record<Slot['kind'], [number, number]>} */
   const contents = {
-    text: [usual, usual > 8 ? usual : 2 * usual + ARROW],
-    role: [usual + 1.6, 2 * usual + 1 + ARROW],
-    term: [digits + word + (isTight ? 0.9 : ARROW), digits + Math.max(word, 0.62) + ARROW],
+    text: [usual > 2 ? usual : 2 * usual + ARROW, usual > 8 ? usual : 2 * usual + ARROW],
+    role: [usual + 1.6, 1.9 * usual + 1.6 + ARROW],
+    term: [digits + word + (isTight ? 1 : 1.35), digits + Math.max(word, 0.62) + ARROW],
     node: [3.7, names.every((name) => name.length <= 2) ? 4 : 4.4 + longestName],
     nodes: hasSlots ? [names.length * CHIP - 0.1, 0] : [9, 0],
-    tally: hasSlots ? [tally, tally + 3.3] : [8, 0],
-    timer: [5.1, 8.2],
-    bytes: [15, 23],
-    sequence: [(isTight ? INDICES.least : INDICES.usual) * entry + SEQUENCE_END - padding, 0],
+    tally: hasSlots ? [tally, tally + 3.2 * scale] : [8, 0],
+    timer: [2.3 + 2.6 * scale, 8.2],
+    bytes: [(isTight ? 5 : 8) + 7 * scale, 23],
+    sequence: [(isTight ? SEQUENCE.tight : SEQUENCE.least) - padding, 0],
   };
   const [least, roomy] = contents[kind];
   // A heading may wrap once.
-  const heading = 0.86 * Math.max(textWidth(title) / 1.7, ...title.split(' ').map(textWidth));
+  const heading = 0.86 * scale * Math.max(textWidth(title) / 1.7, ...title.split(' ').map(textWidth));
   const width = Math.max(least, kind === 'sequence' ? 0 : heading) + padding;
-  return { index, kind, title, width, roomy: Math.max(width, roomy + padding), isRoomy: false, entry };
+  return { index, kind, title, width, roomy: Math.max(width, roomy + padding), isRoomy: false };
 }

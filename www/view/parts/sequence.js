@@ -48,8 +48,9 @@ function isSame(one, other) {
  * @param {number} column
  */
 function sequencesOf({ cells, status }, column) {
+  const isIntact = status === 'crashed' && !(cells[column]?.isChanged && cells[column].text !== '');
   const [now, was] = [sequenceOf(cells[column]?.drawing), sequenceOf(cells[column]?.drawingWas)];
-  return { now, was: now && (status !== 'crashed' || cells[column]?.text) ? was : null };
+  return { now, was: now && !isIntact ? was : null };
 }
 
 /**
@@ -203,7 +204,7 @@ export function sequenceCell(row, column, { indices, wide, conflict }, words) {
 
 /** @param {string} label */
 function shortened(label) {
-  return label.length > LABEL_CHARS_MAX ? `${label.slice(0, LABEL_CHARS_MAX - 2).toWellFormed()}…` : label;
+  return label.length > LABEL_CHARS_MAX ? `${[...label].slice(0, LABEL_CHARS_MAX - 2).join('')}…` : label;
 }
 
 /** Entries without a term take the first hue, and index 0 is grey. @param {Entry} entry @param {number} index */

@@ -17,10 +17,11 @@ const COMPARED_MAX = 200;
 
 /**
  * @param {Cell} cell
- * @param {{isUnfolded: boolean, onUnfold: (() => void) | null}} fold - without `onUnfold` it has no button
+ * @param {{isUnfolded: boolean, onUnfold: (() => void) | null, isAbove?: boolean}} look - without `onUnfold` a folded
+ *   list has no button; `isAbove` is that of `wasPart`
  * @returns {HTMLElement[]}
  */
-export function valueParts(cell, { isUnfolded, onUnfold }) {
+export function valueParts(cell, { isUnfolded, onUnfold, isAbove }) {
   const list = listOf(cell);
   if (list)
     return [
@@ -36,7 +37,7 @@ export function valueParts(cell, { isUnfolded, onUnfold }) {
   if (sign && /^[\p{L}\p{N}]/u.test(cell.text)) value.append(icon(sign));
   value.append(cell.text === '' ? '–' : cell.text);
   if (!cell.isChanged || cell.was === null || ['', '–', cell.text].includes(cell.was)) return [value];
-  return [wasPart(cell.was), value];
+  return [wasPart(cell.was, isAbove), value];
 }
 
 /**
