@@ -1,6 +1,6 @@
 /**
- * Loads the code and style of the tool panel and the history. Only `controls="full"` shows them, so an ordinary embed
- * never downloads them.
+ * Loads the code and style of the tool panel, the history and the protocol diagrams. Only `controls="full"` shows them,
+ * so an ordinary embed never downloads them.
  */
 
 import { inTime } from '../engine/engine-error.js';
@@ -19,4 +19,22 @@ export async function loadWorkbench() {
     return { draw: drawWorkbench, sheet: await loadWorkbenchStyle() };
   };
   workbench ??= await inTime(load(), 'The lab could not be loaded.');
+}
+
+/** @type {((scene: import('./scene.js').Scene) => void) | null} */
+let diagrams = null;
+
+/** What draws the diagrams, or null before it has loaded. */
+export function loadedDiagrams() {
+  return diagrams;
+}
+
+/** Does nothing for a protocol without diagrams. @param {import('../engine/messages.js').Setup} setup */
+export async function loadDiagrams({ appearance }) {
+  const load = async () => {
+    const { drawDiagrams, loadStyle } = await import('./diagrams.js');
+    const sheet = await loadStyle();
+    return (/** @type {import('./scene.js').Scene} */ scene) => drawDiagrams(scene, sheet);
+  };
+  if (appearance.hasDiagrams) diagrams ??= await inTime(load(), 'The diagrams could not be loaded.');
 }

@@ -3,7 +3,7 @@
  * stands in the element as soon as one is known.
  */
 
-import { loadWorkbench } from './load-workbench.js';
+import { loadDiagrams, loadWorkbench } from './load-workbench.js';
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadWritten } from '../engine/catalogue.js';
@@ -52,6 +52,7 @@ export async function openRun(host, given, show, signal) {
         .split('/')
         .pop(),
   );
+  if (workbench) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
   const stops = await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
   await workbench?.catch((error) => {

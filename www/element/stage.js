@@ -10,7 +10,7 @@ import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
-import { loadWorkbench, loadedWorkbench } from './load-workbench.js';
+import { loadDiagrams, loadWorkbench, loadedWorkbench } from './load-workbench.js';
 import { readLook, readPart } from './look.js';
 import { createMenus } from './menus.js';
 import { createPlayer } from './player.js';
@@ -93,7 +93,9 @@ export function createStage(host, root, given, opened, signal) {
     if (!signal.aborted && base && sheet) root.adoptedStyleSheets = [...new Set([base, sheet, ...others])];
   };
   const needWorkbench = () => {
-    if (shown.controls === 'full') loadWorkbench().then(adoptWorkbench).then(drawing.request, showError);
+    if (shown.controls !== 'full') return;
+    loadWorkbench().then(adoptWorkbench).then(drawing.request, showError);
+    if (lab.setup.appearance.hasDiagrams) loadDiagrams(lab.setup).then(drawing.request, showError);
   };
   adoptWorkbench();
   root.replaceChildren(layout.body);

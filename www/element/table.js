@@ -3,6 +3,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
+import { loadedDiagrams } from './load-workbench.js';
 import { isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
 import { clock, count } from '../text/words.js';
 import { renderState } from '../view/state.js';
@@ -37,6 +38,7 @@ export function drawTable(scene) {
     aheadMs: nowMs - frame.timeMs,
   };
   renderState(layout.panes.state, data, send);
+  loadedDiagrams()?.(scene);
 }
 
 /** @type {WeakMap<object, import('../engine/messages.js').Frame[]>} */

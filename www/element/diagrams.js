@@ -1,0 +1,32 @@
+/**
+ * Mounts a protocol's diagrams in the Now view. This module and its style are loaded only for protocols that have some.
+ */
+
+import { isSplit } from './scene.js';
+import { fetchCss, lazySheet } from '../view/css.js';
+import { renderDiagrams } from '../view/diagrams.js';
+import { h } from '../view/dom.js';
+
+export const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/diagrams.css'));
+
+/**
+ * Phases go below the picture where that is beside the table, and everything else below the table.
+ * @param {import('./scene.js').Scene} scene
+ * @param {CSSStyleSheet} sheet
+ */
+export function drawDiagrams({ lab, layout, model, shown }, sheet) {
+  const isShown = lab.setup.appearance.hasDiagrams && shown.controls === 'full';
+  if (shown.isSkimmed || !(isShown || layout.diagrams.firstChild)) return;
+  const root = /** @type {ShadowRoot} */ (layout.body.getRootNode());
+  if (root.adoptedStyleSheets?.includes(sheet) === false) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
+  const side = /** @type {HTMLElement} */ (
+    layout.side.querySelector('.side-diagrams') ?? layout.side.appendChild(h('div', { class: 'side-diagrams' }))
+  );
+  const all = isShown ? lab.diagrams() : [];
+  const beside = all.filter(({ body }) => body.kind === 'phases' && isSplit(shown) && !shown.isPhone);
+  const data = { frame: model.frame, indexPrefix: lab.setup.appearance.indexPrefix };
+  renderDiagrams(layout.diagrams, { ...data, diagrams: all.filter((one) => !beside.includes(one)) });
+  // Where they do not fit they scroll, which the keyboard must be able to do.
+  for (const host of [layout.diagrams, side]) host.tabIndex = 0;
+  renderDiagrams(side, { ...data, diagrams: beside });
+}
