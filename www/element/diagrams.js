@@ -10,7 +10,7 @@ import { h } from '../view/dom.js';
 export const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/diagrams.css'));
 
 /**
- * Phases go below the picture where that is beside the table, and everything else below the table.
+ * Where the picture is beside the table, the first narrow diagram goes below it. The others go below the table.
  * @param {import('./scene.js').Scene} scene
  * @param {CSSStyleSheet} sheet
  */
@@ -23,10 +23,11 @@ export function drawDiagrams({ lab, layout, model, shown }, sheet) {
     layout.side.querySelector('.side-diagrams') ?? layout.side.appendChild(h('div', { class: 'side-diagrams' }))
   );
   const all = isShown ? lab.diagrams() : [];
-  const beside = all.filter(({ body }) => body.kind === 'phases' && isSplit(shown) && !shown.isPhone);
+  const narrow = all.filter(({ body }) => body.kind === 'phases' || body.kind === 'tree');
+  const beside = isSplit(shown) && !shown.isPhone ? narrow.slice(0, 1) : [];
   const data = { frame: model.frame, indexPrefix: lab.setup.appearance.indexPrefix };
   renderDiagrams(layout.diagrams, { ...data, diagrams: all.filter((one) => !beside.includes(one)) });
-  // Where they do not fit they scroll, which the keyboard must be able to do.
-  for (const host of [layout.diagrams, side]) host.tabIndex = 0;
+  // Where it does not fit it scrolls, which the keyboard must be able to do.
+  side.tabIndex = 0;
   renderDiagrams(side, { ...data, diagrams: beside });
 }

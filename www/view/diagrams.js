@@ -18,8 +18,8 @@ import { wireDiagram } from './parts/wire.js';
  * @property {string} indexPrefix - "Block "
  */
 
-/** The distances in a tree, in pixels at its natural size. */
-const TREE = { level: 64, gap: 8, radius: 17 };
+/** A tree of more nodes than this grows from left to right, where its leaves need less space. */
+const UPRIGHT_MAX = 12;
 
 /**
  * @param {HTMLElement} host
@@ -38,7 +38,7 @@ export function renderDiagrams(host, { diagrams, frame, indexPrefix }) {
         const caption = h('figcaption', {}, h('b', { text: title }), ' ', h('span', { text: note }));
         if (body.kind === 'blocks') figure.replaceChildren(caption, blocks(body, indexPrefix, fresh));
         else if (body.kind === 'phases') figure.replaceChildren(caption, phases(body, labels));
-        else if (body.kind === 'tree') figure.replaceChildren(caption, tree(body));
+        else if (body.kind === 'tree') figure.replaceChildren(caption, tree(body), unreached(body, labels));
         else if (body.kind === 'wire') figure.replaceChildren(...wireDiagram(body), caption);
       }),
   );
@@ -115,10 +115,9 @@ function phases({ nodes, phases: all }, labels) {
 }
 
 /**
- * Places a tree: leaves from left to right, and each parent above the middle of its children. Nodes that are not
- * connected to the root follow in a row of their own.
+ * Places the nodes that are connected to the root: leaves side by side, and each parent in the middle of its children.
  * @param {Body<'tree'>['nodes']} nodes
- * @returns {Map<string, {column: number, level: number}>}
+ * @returns {Map<string, {lane: number, level: number}>}
  */
 export function placeTree(nodes) {
   /** @type {ReturnType<typeof placeTree>} */
@@ -126,64 +125,56 @@ export function placeTree(nodes) {
   let leaves = 0;
   /** @param {string} name @param {number} level @returns {number} */
   const place = (name, level) => {
-    places.set(name, { column: 0, level });
+    places.set(name, { lane: 0, level });
     const children = nodes.filter((node) => node.parent === name && !places.has(node.name));
-    const columns = children.map((child) => place(child.name, level + 1));
-    const column = columns.length > 0 ? (Math.min(...columns) + Math.max(...columns)) / 2 : leaves++;
-    places.set(name, { column, level });
-    return column;
+    const lanes = children.map((child) => place(child.name, level + 1));
+    const lane = lanes.length > 0 ? (Math.min(...lanes) + Math.max(...lanes)) / 2 : leaves++;
+    places.set(name, { lane, level });
+    return lane;
   };
   if (nodes[0]) place(nodes[0].name, 0);
-  const rest = nodes.filter(({ name }) => !places.has(name));
-  const width = Math.max(leaves, Math.min(rest.length, 13));
-  const level = Math.max(0, ...[...places.values()].map((one) => one.level)) + 1;
-  for (const one of places.values()) one.column += (width - leaves) / 2;
-  for (const [index, { name }] of rest.entries()) {
-    const line = Math.floor(index / width);
-    const margin = (width - Math.min(width, rest.length - line * width)) / 2;
-    places.set(name, { column: margin + (index % width), level: level + 0.7 * line });
-  }
   return places;
 }
 
-/** @param {Body<'tree'>} body */
+/** Lengths are pixels at the tree's natural size. @param {Body<'tree'>} body */
 function tree({ nodes }) {
   const places = placeTree(nodes);
-  const half = Math.max(TREE.radius, ...nodes.map(({ name }) => 6 * textWidth(name) + 5));
+  const isUpright = nodes.length <= UPRIGHT_MAX;
+  const ry = isUpright ? 16 : 8;
+  const rx = Math.max(16, ...nodes.map(({ name }) => 6 * textWidth(name) + 5));
   const at = (/** @type {string} */ name) => {
-    const { column = 0, level = 0 } = places.get(name) ?? {};
-    return { x: (column + 0.5) * (2 * half + TREE.gap), y: TREE.radius + 4 + level * TREE.level };
+    const { lane = 0, level = 0 } = places.get(name) ?? {};
+    const [column, row] = isUpright ? [lane, level] : [level, lane];
+    return { x: 2 + rx + column * (2 * rx + (isUpright ? 10 : 56)), y: 2 + ry + row * (2 * ry + (isUpright ? 26 : 2.5)) };
   };
-  const points = nodes.map(({ name }) => at(name));
-  const width = Math.max(...points.map(({ x }) => x)) + half + TREE.gap / 2;
-  const height = Math.max(...points.map(({ y }) => y)) + TREE.radius + 4;
-  const words = nodes.slice(1).map(({ name, parent, isReached }) => {
-    if (isReached) return `${name} from ${parent}`;
-    return parent ? `${name} awaits it from ${parent}` : `${name} not reached`;
-  });
-  const drawing = svg('svg', {
-    viewBox: `0 0 ${width} ${height}`,
-    class: 'tree t1',
-    role: 'img',
-    'aria-label': words.join('; '),
-  });
+  const placed = nodes.filter(({ name }) => places.has(name));
+  const width = Math.max(...placed.map(({ name }) => at(name).x)) + rx + 2;
+  const height = Math.max(...placed.map(({ name }) => at(name).y)) + ry + 2;
+  const words = placed.map(({ name, parent, isReached }) =>
+    parent ? `${name} ${isReached ? 'got' : 'awaits'} it from ${parent}` : `${name} started it`,
+  );
+  const drawing = svg('svg', { viewBox: `0 0 ${width} ${height}`, class: 'tree t1', role: 'img', 'aria-label': words.join('; ') });
   drawing.style.maxWidth = `${width / 13}em`;
-  for (const [index, { name, parent, isReached }] of nodes.entries()) {
+  for (const { name, parent, isReached } of placed) {
     const { x, y } = at(name);
-    const group = svg('g', { class: index === 0 ? 'root' : isReached ? 'reached' : 'waiting' });
+    const group = svg('g', { class: parent ? (isReached ? 'reached' : 'waiting') : 'root' });
     if (parent) {
       const from = at(parent);
-      const [x1, y1, y2] = [from.x, from.y + TREE.radius, y - TREE.radius - 2];
-      const middle = (y1 + y2) / 2;
-      group.append(svg('path', { d: `M${x1} ${y1}C${x1} ${middle} ${x} ${middle - 6} ${x} ${y2}m-3.5-5 3.5 5 3.5-5` }));
+      const d = isUpright
+        ? `M${from.x} ${from.y + ry}v10H${x}V${y - ry - 2}m-3.5-4.5 3.5 4.5 3.5-4.5`
+        : `M${from.x + rx} ${from.y}h24V${y}H${x - rx - 2}m-4.5-3.5 4.5 3.5-4.5 3.5`;
+      group.append(svg('path', { d }));
     }
     const label = svg('text', { x, y });
     label.textContent = name;
-    group.append(
-      svg('rect', { x: x - half, y: y - TREE.radius, width: 2 * half, height: 2 * TREE.radius, rx: TREE.radius }),
-      label,
-    );
+    group.append(svg('rect', { x: x - rx, y: y - ry, width: 2 * rx, height: 2 * ry, rx: ry }), label);
     drawing.append(group);
   }
   return drawing;
+}
+
+/** @param {Body<'tree'>} body @param {Map<string, string>} labels */
+function unreached({ nodes }, labels) {
+  const chips = nodes.flatMap(({ name, parent, isReached }) => (parent || isReached ? [] : chip(name, labels)));
+  return h('p', { class: 'unreached', hidden: chips.length === 0 }, 'Not reached: ', ...chips);
 }
