@@ -145,7 +145,6 @@ eachBrowser('what has the focus keeps it while the run goes on, and passes it on
     const lost = [];
     for (const selector of [
       '.state tbody tr:nth-child(3) .node-name',
-      '.state .force',
       '.play',
       '.pane-state',
       '.story .strike button',
@@ -162,8 +161,7 @@ eachBrowser('what has the focus keeps it while the run goes on, and passes it on
         if (root.activeElement !== part) isKept = false;
       }
       // These stay whatever happens.
-      if (!isKept && !/force|strike|try/.test(selector))
-        lost.push(`${selector} went to ${root.activeElement?.className}`);
+      if (!isKept && !/strike|try/.test(selector)) lost.push(`${selector} went to ${root.activeElement?.className}`);
     }
     return [...new Set(lost)];
   });
@@ -248,7 +246,6 @@ async function inView(page) {
         .length,
       columns: [...root.querySelectorAll('.state thead th')]
         .filter((head) => {
-          // The names of the fields lie over the nodes that were scrolled away.
           const { x, y, width, height } = head.getBoundingClientRect();
           return head.contains(root.elementFromPoint(x + width / 2, y + height / 2));
         })
@@ -318,12 +315,8 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       // peers.
       await runOn(page, 3000);
       const { rows, columns, more, onBar } = await inView(page);
-      assert.ok(rows >= least.rows, `${rows} fields are in view`);
-      assert.deepEqual(
-        { heads: columns.length, hasMore: Boolean(more) },
-        { heads: 1 + 3, hasMore: true },
-        `${columns}`,
-      );
+      assert.ok(rows >= least.rows, `${rows} nodes are in view`);
+      assert.ok(columns.length >= 3 && !more, `${columns} fit without scrolling`);
       assert.equal(onBar.sentences.length, 1);
       assert.equal(onBar.suggestions.length, 2);
       await setStage(page);

@@ -189,51 +189,35 @@ eachBrowser('nothing that opens leaves the window, at any width', async ({ open 
 });
 
 eachBrowser('a button that is scrolled or tabbed to does not lie under the column that stays', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/story-first-minute`, { width: 320, height: 700 });
+  const page = await open(`${PAGE}#pocket/p-30-09-nodes`, { width: 320, height: 700 });
   await untilHead(page);
   await ask(page, async (element) => {
     await element.pause();
-    await element.seek(39);
+    await element.lab?.finish();
+    await element.seek(Number.MAX_SAFE_INTEGER);
   });
-  const tables = { '.state.turned': 320, '.state:not(.turned)': 540 };
-  for (const [table, width] of Object.entries(tables)) {
-    await resize(page, { width, height: 700 });
-    const shown = await page.waitForSelector(`consensus-lab >>> ${table}`);
-    const found = await shown?.evaluate(async (part) => {
-      const pane = /** @type {HTMLElement} */ (part.parentElement);
+  const fold = await page.waitForSelector('consensus-lab >>> .state .fold');
+  const isCovered = () =>
+    fold?.evaluate(
+      (one) =>
+        one.getBoundingClientRect().left <
+        Number(one.closest('tr')?.firstElementChild?.getBoundingClientRect().right) - 1,
+    );
+  const scrollAway = () =>
+    fold?.evaluate(async (one) => {
+      const pane = /** @type {HTMLElement} */ (one.closest('.pane'));
       // With any font, each column can be scrolled out of view.
       pane.append(Object.assign(document.createElement('hr'), { style: 'width: 300%' }));
+      one.closest('tr')?.querySelector('button')?.focus();
       pane.scrollLeft = pane.scrollWidth;
       await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-      const buttons = [...part.querySelectorAll('tr > :not(:first-child) button')].filter((one) =>
-        one.checkVisibility(),
-      );
-      const covered = buttons.filter((one) => {
-        pane.scrollLeft = pane.scrollWidth;
-        one.scrollIntoView({ block: 'center', inline: 'nearest' });
-        const edge = part.querySelector('tbody th')?.getBoundingClientRect().right ?? Infinity;
-        return one.getBoundingClientRect().left < edge - 1;
-      });
-      return { hasButtons: buttons.length > 0, covered: covered.map((one) => one.textContent) };
     });
-    assert.deepEqual(found, { hasButtons: true, covered: [] }, table);
-  }
-  await resize(page, { width: 320, height: 700 });
-  const name = await page.waitForSelector('consensus-lab >>> .turned .node-name', { visible: true });
-  await name?.evaluate(async (first) => {
-    first.parentElement?.nextElementSibling?.querySelector('button')?.focus();
-    /** @type {Element} */ (first.closest('.pane')).scrollLeft = 40;
-    await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-  });
-  await page.keyboard.down('Shift');
+  await scrollAway();
+  await fold?.evaluate((one) => one.scrollIntoView({ block: 'center', inline: 'nearest' }));
+  assert.equal(await isCovered(), false);
+  await scrollAway();
   await page.keyboard.press('Tab');
-  await page.keyboard.up('Shift');
-  const reached = await name?.evaluate((first) => {
-    const edge = first.closest('tr')?.firstElementChild?.getBoundingClientRect().right ?? Infinity;
-    const { activeElement } = /** @type {ShadowRoot} */ (first.getRootNode());
-    return { hasFocus: activeElement === first, isCovered: first.getBoundingClientRect().left < edge - 1 };
-  });
-  assert.deepEqual(reached, { hasFocus: true, isCovered: false });
+  assert.deepEqual([await fold?.evaluate((one) => one.matches(':focus')), await isCovered()], [true, false]);
 });
 
 eachBrowser('what a scenario claims does not widen a narrow window', async ({ open }) => {
@@ -284,19 +268,14 @@ eachBrowser('on the lab’s own page keys work at once, and a branch can be dele
   assert.equal(await lanes(), 2);
 });
 
-eachBrowser('a phone turns the table and follows who acts; a wide screen lists ten moments', async ({ open }) => {
+eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten moments', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`, { width: 360, height: 740 });
   await untilHead(page);
   await ask(page, (element) => element.seek(66));
   await drawn(page);
-  assert.match((await textsOf(page, '.state thead th')).join(), /^Node,Aïcha.*,Jean.*,Michel.*,Noé.*,Zoé/);
-  const roles = await textsOf(page, '.state tbody tr:first-child > *');
-  assert.match(roles.join(), /^Role,,. follower,. follower,[^,]*leader,. follower$/);
-  const right = await ask(
-    page,
-    ({ shadowRoot }) => shadowRoot?.querySelector('th.acted')?.getBoundingClientRect().right,
-  );
-  assert.ok(Number(right) <= 360, `Noé's column ends at ${right} px`);
+  assert.deepEqual(await textsOf(page, '.state .role'), ['crashed', 'follower', 'follower', 'leader', 'follower']);
+  const right = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state')?.getBoundingClientRect().right);
+  assert.ok(Number(right) <= 360, `the table ends at ${right} px`);
   await resize(page, { width: 1920, height: 1080 });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.state tbody .node-name').length === 5);
   await view(page, 'over-time');

@@ -66,7 +66,10 @@ eachBrowser('chosen frames are walked like slides, and all are printed', async (
   const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39', speed: 'top' }, 700);
   await ask(page, (element) => element.setAttribute('columns', 'term,role'));
   await drawn(page);
-  assert.match((await textsOf(page, '.state thead th')).join().replace(',Timers', ''), /^Node,Term[^,]*,Role$/);
+  assert.match(
+    (await textsOf(page, '.state thead th')).join().replace(',Election timeout', ''),
+    /^Node,Term[^,]*,Role$/,
+  );
   await ask(page, (element) => element.removeAttribute('columns'));
   assert.deepEqual(await textsOf(page, '.place > *'), ['0.00 s', 'slide 1 of 3']);
   await press(page, '.play');

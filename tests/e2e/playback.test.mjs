@@ -131,13 +131,13 @@ eachBrowser('a fast drag hides the timers, and they are right where it rests', a
     const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
     Object.assign(part('.rail input'), { value: 300 }).dispatchEvent(new Event('input'));
     await drawn;
-    const { visibility } = getComputedStyle(part('.state .timers'));
+    const { visibility } = getComputedStyle(part('.state .timeout'));
     return { visibility, caption: part('.state caption').textContent, frame: element.frame };
   });
   assert.equal(dragged.visibility, 'hidden');
   assert.match(dragged.caption, new RegExp(`^step ${dragged.frame} `));
   await until(page, ({ shadowRoot }) =>
-    shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true }),
+    shadowRoot?.querySelector('.state .timeout')?.checkVisibility({ visibilityProperty: true }),
   );
   const rested = await textsOf(page, timers);
   await ask(page, (element) => element.seek(element.frame));
@@ -153,13 +153,13 @@ eachBrowser('25 nodes at top speed keep the focus and print whole; their history
     const script = `protocol raft\nspacing 0ms\nseed 1\nnodes ${names.join(' ')}`;
     Object.assign(element, { autoplay: false, engine: 'in-page', speed: 'top', script });
     await element.ready;
-    /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.state .force'))?.focus();
+    /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.state .node-name'))?.focus();
     await element.play();
   });
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-skimmed] .pane:focus'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-skimmed] .node-name:focus'));
   const isPrinted = await ask(page, ({ shadowRoot }) => {
     dispatchEvent(new Event('beforeprint'));
-    return shadowRoot?.querySelector('.state .timers')?.checkVisibility({ visibilityProperty: true });
+    return shadowRoot?.querySelector('.state .timeout')?.checkVisibility({ visibilityProperty: true });
   });
   assert.equal(isPrinted, true);
   await view(page, 'over-time');

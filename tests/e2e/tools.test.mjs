@@ -142,7 +142,7 @@ eachBrowser('a condition becomes a column that each node answers, then and now',
   assert.deepEqual(await answers(), ['✗ → is now ✓', '✗', '✗', '✗', '✗']);
   await ask(page, (element) => element.seek(66));
   // Whoever has crashed answers nothing.
-  assert.deepEqual(await answers(), ['', '✗', '✗', '✗ → is now ✓', '✗']);
+  assert.deepEqual(await answers(), ['(lost)', '✗', '✗', '✗ → is now ✓', '✗']);
   await ask(page, (element) => element.seek(12));
   assert.deepEqual(await answers(), ['✗ → is now ✓', '✗', '✗', '✗', '✗']);
   await press(page, '.more-columns button');

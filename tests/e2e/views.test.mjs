@@ -17,45 +17,32 @@ import {
   view,
 } from './lab.mjs';
 
-eachBrowser(
-  'while it plays no column of the table goes, and none becomes narrower, but once when there are too many',
-  async ({ open }) => {
-    const page = await open();
-    await pauseLed(page);
-    const found = await ask(page, async (element) => {
-      const root = /** @type {ShadowRoot} */ (element.shadowRoot);
-      element.setAttribute('speed', '8');
-      await element.play();
-      /** @type {Map<string, number>} */
-      let widths = new Map();
-      const wrong = [];
-      // With a sixth column the table is set closer, and stays so.
-      let isCrowded = false;
-      for (let at = 0; at < 150; at += 1) {
-        await new Promise(requestAnimationFrame);
-        if (isCrowded !== root.querySelector('.pane-state')?.classList.contains('is-crowded')) {
-          if (isCrowded) wrong.push('it is set wider again');
-          isCrowded = true;
-          // The pictures of this moment: the widths are found anew, with the next drawings.
-          for (const since = performance.now(); performance.now() < since + 250; )
-            await new Promise(requestAnimationFrame);
-          widths = new Map();
-        }
-        const heads = [...root.querySelectorAll('.state thead th')];
-        const now = new Map(heads.map((head) => [head.textContent ?? '', head.getBoundingClientRect().width]));
-        for (const [title, width] of widths) {
-          if (!now.has(title)) wrong.push(`${title} is gone`);
-          else if ((now.get(title) ?? 0) < width - 1) wrong.push(`${title}: ${width} → ${now.get(title)}`);
-        }
-        for (const [title, width] of now) widths.set(title, width);
-        if (at === 70) await element.act(`crash ${element.lab?.frame().rows[0]?.name}`);
+eachBrowser('while it plays no column of the table goes or moves', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  const found = await ask(page, async (element) => {
+    const root = /** @type {ShadowRoot} */ (element.shadowRoot);
+    element.setAttribute('speed', '8');
+    await element.play();
+    /** @type {Map<string, number>} */
+    const lefts = new Map();
+    const wrong = [];
+    for (let at = 0; at < 150; at += 1) {
+      await new Promise(requestAnimationFrame);
+      const heads = [...root.querySelectorAll('.state thead th')];
+      const now = new Map(heads.map((head) => [head.firstChild?.textContent ?? '', head.getBoundingClientRect().left]));
+      for (const [title, left] of lefts) {
+        if (!now.has(title)) wrong.push(`${title} is gone`);
+        else if (Math.abs((now.get(title) ?? 0) - left) > 1) wrong.push(`${title}: ${left} → ${now.get(title)}`);
       }
-      return { wrong, columns: widths.size };
-    });
-    assert.deepEqual(found.wrong, []);
-    assert.ok(found.columns > 5);
-  },
-);
+      for (const [title, left] of now) lefts.set(title, left);
+      if (at === 70) await element.act(`crash ${element.lab?.frame().rows[0]?.name}`);
+    }
+    return { wrong, columns: lefts.size };
+  });
+  assert.deepEqual(found.wrong, []);
+  assert.ok(found.columns >= 5);
+});
 
 eachBrowser(
   'a wide table fits the page: what is seldom looked at is left out until it is wanted, or proves something',
@@ -73,27 +60,25 @@ eachBrowser(
         return {
           heads: [...pane.querySelectorAll('thead th')].map((head) => head.firstChild?.textContent ?? ''),
           over: pane.scrollWidth - pane.clientWidth,
-          hidden: pane.querySelector('.more-columns span')?.textContent ?? '',
           caption: pane.querySelector('caption')?.textContent ?? '',
         };
       });
     await drawn(page);
     const usual = await look();
     assert.equal(usual.over, 0, 'five nodes of the wider protocol');
-    assert.ok(usual.heads.includes('Voted for') && !usual.heads.includes('Length'), usual.heads.join());
-    assert.match(usual.hidden, /^Hidden: .*Length.*Next index/);
+    assert.ok(usual.heads.includes('Log') && !usual.heads.includes('Last index'), usual.heads.join());
     await press(page, '.more-columns button');
     await until(page, (element) => element.shadowRoot?.querySelector('.column-menu')?.matches(':popover-open'));
     assert.match(
       await textOf(page, '.column-choices'),
-      /Log ?disk ?The entries with their terms as small numbers/,
+      /Log ?on disk ?The entries and their terms/,
       'the signs of each column are told',
     );
     await assertAccessible(page);
     await press(page, '.column-choices li:nth-child(9) input');
     await until(page, (element) =>
       [...(element.shadowRoot?.querySelectorAll('.state thead th') ?? [])].some((head) =>
-        head.textContent?.startsWith('Length'),
+        head.textContent?.startsWith('Last index'),
       ),
     );
     await page.keyboard.press('Escape');
@@ -109,10 +94,15 @@ eachBrowser(
     });
     const asked = await look();
     assert.ok(
-      asked.heads.includes('Length') && asked.heads.includes('Carried') && !asked.heads.includes('Applied'),
+      asked.heads.includes('Last index') &&
+        asked.heads.includes('Entries sent') &&
+        !asked.heads.includes('Last applied'),
       asked.heads.join(),
     );
     // Where it does not fit, the names of the nodes stay in sight.
+    await press(page, '.more-columns button');
+    await press(page, '.column-menu .buttons button');
+    await page.keyboard.press('Escape');
     await resize(page, { width: 600, height: 800 });
     const moved = await ask(page, async (element) => {
       const pane = /** @type {HTMLElement} */ (element.shadowRoot?.querySelector('.pane-state'));

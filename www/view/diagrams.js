@@ -145,7 +145,10 @@ function tree({ nodes }) {
   const at = (/** @type {string} */ name) => {
     const { lane = 0, level = 0 } = places.get(name) ?? {};
     const [column, row] = isUpright ? [lane, level] : [level, lane];
-    return { x: 2 + rx + column * (2 * rx + (isUpright ? 10 : 56)), y: 2 + ry + row * (2 * ry + (isUpright ? 26 : 2.5)) };
+    return {
+      x: 2 + rx + column * (2 * rx + (isUpright ? 10 : 56)),
+      y: 2 + ry + row * (2 * ry + (isUpright ? 26 : 2.5)),
+    };
   };
   const placed = nodes.filter(({ name }) => places.has(name));
   const width = Math.max(...placed.map(({ name }) => at(name).x)) + rx + 2;
@@ -153,7 +156,12 @@ function tree({ nodes }) {
   const words = placed.map(({ name, parent, isReached }) =>
     parent ? `${name} ${isReached ? 'got' : 'awaits'} it from ${parent}` : `${name} started it`,
   );
-  const drawing = svg('svg', { viewBox: `0 0 ${width} ${height}`, class: 'tree t1', role: 'img', 'aria-label': words.join('; ') });
+  const drawing = svg('svg', {
+    viewBox: `0 0 ${width} ${height}`,
+    class: 'tree t1',
+    role: 'img',
+    'aria-label': words.join('; '),
+  });
   drawing.style.maxWidth = `${width / 13}em`;
   for (const { name, parent, isReached } of placed) {
     const { x, y } = at(name);

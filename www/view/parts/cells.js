@@ -76,7 +76,7 @@ function role(cell, { row, isRoomy }) {
 function term(cell, context) {
   if (!/^\d+$/.test(cell.text)) return text(cell, context);
   return [
-    isSomething(cell.was) && wasPart(cell.was),
+    isSomething(cell.was) && wasPart(cell.was, cell.was.length + cell.text.length > 2),
     h('span', { class: `term ${termClass(Number(cell.text))}` }, cell.text),
   ];
 }
@@ -180,7 +180,7 @@ function bytes({ drawing }, { labels }) {
 /** @param {Cell} cell @param {CellContext} context @returns {Content} */
 function text(cell, { labels, fold, isRoomy }) {
   const peers = byPeer(cell.values, labels);
-  const isAbove = !isRoomy && (cell.was?.length ?? 0) > 3;
+  const isAbove = !isRoomy && (cell.was?.length ?? 0) + cell.text.length > 4;
   if (!peers)
     return isSomething(cell.text) || isSomething(cell.was) ? valueParts(cell, { ...fold, isAbove }) : [none()];
   const before = byPeer(cell.was?.split(' ') ?? [], labels) ?? [];

@@ -52,11 +52,11 @@ export const TEXT_MAX = 24;
 const CHIP = 1.68;
 const ARROW = 1.55;
 /** The widths of a sequence: in a tight table, at least, preferably (four indices), and at most. */
-const SEQUENCE = { tight: 9.4, least: 17.2, preferred: 20.4, most: 62 };
+const SEQUENCE = { tight: 9.2, least: 17.2, preferred: 20.4, most: 62 };
 /** The part of a sequence's width that its indices cannot use. */
 export const SEQUENCE_PADDING = 0.4;
 /** The order in which kinds of columns get their roomy widths. */
-const ROOMY_FIRST = ['term', 'tally', 'text', 'role', 'node', 'bytes', 'timer'];
+const ROOMY_FIRST = ['tally', 'text', 'role', 'node', 'bytes', 'timer'];
 /** The space that is kept free for a column that may be used later. */
 const RESERVE = 11;
 
@@ -76,7 +76,7 @@ export function textWidth(text) {
 /** @param {Setup} setup @returns {Survey} */
 export function createSurvey(setup) {
   const lines = setup.script.split('\n').map((line) => line.trim().split(/\s+/));
-  const expected = lines.filter(([first]) => first === 'expect').flat();
+  const expected = lines.filter((words) => words[0] === 'expect' && words.at(-1) !== 'nothing').flat();
   const verbs = new Set(setup.requests.map(({ verb }) => verb));
   const asks = lines.some(
     ([first, ...rest]) => /^(at|every|when)$/.test(first ?? '') && rest.some((one) => verbs.has(one)),
@@ -224,10 +224,14 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
   for (const [index, { id, kind, rank, place, isDetail }] of columns.entries()) {
     const isListed = wishes.columns.includes(index);
     let own = kind === 'sequence' && !hasRequests ? 6.5 : rank || Infinity;
+    // Tallies belong together, so no other column is ranked between them.
+    if (kind === 'tally') own = columns.find((one) => one.kind === kind)?.rank || Infinity;
     // The last assertions of a script tend to be its point.
     const recency = 1 - (expected.lastIndexOf(id) + 1) / (expected.length + 1);
-    if (recency < 1 && isDeclared && !isCompact && !(isAboutLog && isDetail))
-      own = Math.min(own, (isAboutLog ? 5 : 2) + recency);
+    // A detail that the protocol styles repeats what a log or a role shows.
+    const isRepeated = isAboutLog && isDetail && place < appearance.columns.length;
+    if (recency < 1 && isDeclared && !isCompact && !isRepeated)
+      own = Math.min(own, (isAboutLog ? 5 - Number(isDetail) : 2) + recency);
     if (isNamed || !isDeclared) own = isListed ? Math.min(own, 9) : Infinity;
     if (isCompact) {
       const isChanged = rows.some(
@@ -285,19 +289,20 @@ function sizeOf(setup, { names, widths, scale }, index, isTight) {
   const [word, text] = [scale * (widths.get(index)?.word ?? 0), scale * (widths.get(index)?.text ?? 0)];
   const padding = isTight ? 0.85 : 1.2;
   const hasSlots = names.length <= SLOTS_MAX;
-  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.58 * scale : text));
-  const digits = Math.max(1.65, word + 0.5);
+  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.6 * scale : text));
+  const term = Math.max(word + 0.5, 1.65 + 0.62 * scale + (isTight ? 1 : 1.35));
+  const number = chars > 0 ? Math.min(5.1, 1.2 * chars * scale + ARROW) : 4.3;
   const longestName = scale * Math.min(TEXT_MAX / 3, Math.max(0, ...names.map(textWidth)));
   const tally = names.length * CHIP + 0.4;
   /** The least and the roomy width of the content. @type {Record<Slot['kind'], [number, number]>} */
   const contents = {
-    text: [usual > 2 ? usual : 2 * usual + ARROW, usual > 8 ? usual : 2 * usual + ARROW],
+    text: [Math.max(usual, number), chars > 3 && usual <= 8 ? 2 * usual + ARROW : 0],
     role: [usual + 1.6, 1.9 * usual + 1.6 + ARROW],
-    term: [digits + word + (isTight ? 1 : 1.35), digits + Math.max(word, 0.62) + ARROW],
+    term: [term, 0],
     node: [3.7, names.every((name) => name.length <= 2) ? 4 : 4.4 + longestName],
     nodes: hasSlots ? [names.length * CHIP - 0.1, 0] : [9, 0],
     tally: hasSlots ? [tally, tally + 3.2 * scale] : [8, 0],
-    timer: [2.3 + 2.6 * scale, 8.2],
+    timer: [(isTight ? 1.7 : 2.3) + 2.6 * scale, 8.2],
     bytes: [(isTight ? 5 : 8) + 7 * scale, 23],
     sequence: [(isTight ? SEQUENCE.tight : SEQUENCE.least) - padding, 0],
   };

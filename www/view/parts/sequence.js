@@ -182,7 +182,7 @@ export function sequenceCell(row, column, { indices, wide, conflict }, words) {
     const note = (/** @type {string} */ text, kind = '') => slot.append(h('span', { class: `note ${kind}`, text }));
     if (entry || struck) say(` ${words.indexPrefix}${index}: `);
     const lacks = index === violated?.index && !struck && violated.entry.isCommitted && !isSame(entry, violated.entry);
-    if (lacks && (!entry || wide.includes(index))) note(`lacks ${shortened(violated.entry.label)}`, 'lacks');
+    if (lacks && (!entry || wide.includes(index))) note(`lacks ${shortened(violated.entry.label)} `, 'lacks');
     if (struck) {
       slot.append(entryBox(struck, index, 'struck'));
       say(entry ? ' overwritten by ' : ' removed');
