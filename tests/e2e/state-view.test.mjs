@@ -1,8 +1,8 @@
 // The state table by itself, and the protocols' diagrams in the page.
 
 import assert from 'node:assert/strict';
-import { eachBrowser } from './harness.mjs';
-import { ask, assertAccessible, drawn, textOf, textsOf, untilHead } from './lab.mjs';
+import { assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, drawn, textOf, textsOf, untilHead } from './lab.mjs';
 
 /** @typedef {typeof import('../fixture/state-view.js').stage} Stage */
 
