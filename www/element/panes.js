@@ -2,7 +2,7 @@
  * The tabs: a scene comes in, the view of the chosen tab is rendered.
  */
 
-import { clockOf, isInteractive, showsHistory, isSplit, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { clockOf, isInteractive, showsHistory, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { drawTable } from './table.js';
 import { keysUpTo } from '../run/marks.js';
 import { clock, count } from '../text/words.js';
