@@ -110,7 +110,15 @@ pub fn entries(text: &str) -> Result<Vec<Entry>, FormError> {
     }
     let entries = columns(text)?;
     // A log also prints maps, such as the operations in its analysis, so they only count if there are no columns.
-    if entries.is_empty() && text.contains(":process") { maps(text) } else { Ok(entries) }
+    if entries.is_empty() && text.contains(":process") {
+        return maps(text);
+    }
+    match lines(text).position(|line| entries.is_empty() && line.contains(":invoke")) {
+        Some(index) => {
+            Err(FormError::invalid(index + 1, "expected PROCESS :invoke :F VALUE, separated by tabs or spaces"))
+        }
+        None => Ok(entries),
+    }
 }
 
 fn maps(text: &str) -> Result<Vec<Entry>, FormError> {
@@ -189,10 +197,18 @@ fn columns(text: &str) -> Result<Vec<Entry>, FormError> {
             return Err(FormError::invalid(line, "a second test starts here: judge one test at a time"));
         }
         if !text.trim_start().starts_with(';') {
-            entries.extend(column_entry(line, text)?);
+            entries.extend(column_entry(line, &without_colours(text))?);
         }
     }
     Ok(entries)
+}
+
+/// Removes the colour codes of console output, such as `ESC[32m`.
+fn without_colours(line: &str) -> String {
+    let mut parts = line.trim_end_matches('\0').split("\u{1b}[");
+    let first = parts.next();
+    let after_codes = parts.map(|part| part.split_once(|c: char| c.is_ascii_alphabetic()).map_or("", |(_, text)| text));
+    first.into_iter().chain(after_codes).collect()
 }
 
 /// The first word and what follows it.

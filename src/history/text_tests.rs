@@ -45,6 +45,7 @@ fn every_layout_gives_the_same_verdict_with_every_line_ending() {
         ("", odd, ""),
         ("\u{feff}", "$p\t$t\t$f\t$v", ""),
         ("", "$p\t$t\t$f\t$v\tsome \"error", ""),
+        ("", "\u{1b}[1;32m$p\t$t\t$f\t$v\u{1b}[0m", ""),
         ("", "INFO  jepsen.util - $p   $t $f   $v", ""),
         ("", "2026-01-05 10:00:00,000{GMT}\tINFO\t[jepsen worker 0] jepsen.print: $p\t$t\t$f\t$v", ""),
         ("", "[x] INFO [10:00] jepsen worker 0 - jepsen.util $p\t$t\t$f\t$v", "\n{:process 0, :type :ok, :f :read}"),
@@ -158,6 +159,7 @@ fn a_malformed_history_is_refused_with_its_line_and_cause() {
         (format!("{first}{{:value [1}}]"), "brackets do not match"),
         (format!("{first}{{:value {}", "[".repeat(1_000_000)), "nested too deeply"),
         (format!("{first}{{:value {} 1}}", "#a ".repeat(100_000)), "nested too deeply"),
+        ("Title\n0,:invoke,:read,nil".to_owned(), "tabs or spaces"),
         ("0\t:invoke\t:read\tnil\n0\t:ok\t:read".to_owned(), "cut off"),
         ("0\t:invoke\t:read\tnil\nINFO jepsen.core: Running test:".to_owned(), "a second test"),
     ] {
@@ -165,7 +167,7 @@ fn a_malformed_history_is_refused_with_its_line_and_cause() {
         assert!(message.starts_with("Line 2: ") && message.contains(cause), "{message}");
     }
     assert!(refusal("[{\"process\": 0}]").contains("this is JSON"));
-    assert!(!refusal("0 :invoke :\u{1b}[2J nil").contains('\u{1b}'));
+    assert!(!refusal("0 :invoke :\u{1b}c nil").contains('\u{1b}'));
 }
 
 /// This would take hours if an operation that failed or timed out made the later ones slower.
@@ -177,6 +179,28 @@ fn a_long_sequential_history_with_failures_and_timeouts_is_judged() {
         format!("{n} :invoke :write {n}\n{n} {outcome} :write {n}\n-1 :invoke :read nil\n-1 :ok :read {seen}\n")
     };
     assert_eq!(judge_text(&(0..10_000).map(operation).collect::<String>()), Ok((Linearizable, 17_500)));
+}
+
+/// Jepsen's register tests use five values, so hundreds of timed-out updates allow more orders than can be listed.
+#[test]
+fn a_long_history_with_many_timeouts_on_few_values_is_judged() {
+    let mut state = 1_u64;
+    let mut draw = |bound: u64| {
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (state >> 33) % bound
+    };
+    let (mut text, mut held) = ("0 :invoke :write 0\n0 :ok :write 0\n".to_owned(), 0);
+    for _ in 0..5_000 {
+        let (from, to, is_write) = (draw(5), draw(5), draw(2) == 0);
+        let update = if is_write { format!(":write {to}") } else { format!(":cas [{from} {to}]") };
+        let (applies, times_out) = (is_write || from == held, draw(20) == 0);
+        if applies && (!times_out || draw(2) == 0) {
+            held = to;
+        }
+        let outcome = [":fail", ":ok", ":info"][if times_out { 2 } else { usize::from(applies) }];
+        text += &format!("0 :invoke {update}\n0 {outcome} {update}\n1 :invoke :read nil\n1 :ok :read {held}\n");
+    }
+    assert_eq!(verdict(&text), Ok(Linearizable));
 }
 
 proptest::proptest! {

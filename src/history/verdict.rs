@@ -8,9 +8,14 @@ use std::sync::Arc;
 
 use super::FormError;
 use super::calls::{Action, Call, History};
+use super::checker::Limits;
 use super::jepsen::{EntryKind, NIL};
 use super::model::{CasRegister, Invocation, Model, Response, TextAnswered, TextAsked, TextStore};
 use super::recorded::{Judgement, Linearization, OFFLINE, Operation, linearize};
+
+/// A first search keeps only a few candidates, so its cost per response is bounded. It usually finds an order even when
+/// there are too many timed-out operations to keep track of every order.
+const NARROW: Limits = Limits { steps_max: 256, steps_after_cut_max: 64, candidates_max: 16, ..OFFLINE };
 
 /// Checks a history in one of Jepsen's formats. Returns the verdict, whose position is a line, and the number of
 /// operations that did not fail.
@@ -82,7 +87,9 @@ impl History {
 
 fn check<M: Model>(operations: Operations<M>) -> (Judgement, Vec<usize>) {
     let (indices, operations): (Vec<_>, Vec<_>) = operations.into_iter().unzip();
-    let Linearization { judgement, order } = linearize(&operations, &OFFLINE);
+    let quick = linearize(&operations, &NARROW);
+    let is_decided = !matches!(quick.judgement, Judgement::Unchecked(_));
+    let Linearization { judgement, order } = if is_decided { quick } else { linearize(&operations, &OFFLINE) };
     let event = |position: usize| position.saturating_sub(2) / 2;
     (map_position(judgement, event), order.into_iter().filter_map(|index| indices[index]).collect())
 }
