@@ -176,5 +176,5 @@ function drawChoices(body, { lab, model: { frame, isPlaying }, send }) {
 function choiceTitle({ line, title }, rows) {
   const [, word, name] = /^force (\S+) at (\S+)$/.exec(line) ?? [];
   const timer = rows.find((row) => row.name === name)?.timers.find((one) => one.word === word);
-  return timer ? `${name}’s timer “${timer.title}” fires` : title;
+  return timer ? `${name}: ${timer.title}` : title;
 }
