@@ -175,6 +175,19 @@ impl<O: Transition, C> Checker<O, C> {
         dropped
     }
 
+    /// Records that one of these equal pending updates has not taken effect and never will. `ids` are as for
+    /// [`Self::respond`].
+    pub fn fail(&mut self, ids: &[u64], limits: &Limits) {
+        let Some(&last) = ids.last() else { return };
+        let mut explained = Vec::new();
+        for candidate in &self.candidates {
+            let without_effect = ids.iter().filter(|&&id| candidate.output(id).is_none());
+            explained.extend(without_effect.map(|&id| candidate.clone().completed(id, last)));
+        }
+        self.pending.retain(|pending| pending.id != last);
+        self.keep(explained, limits);
+    }
+
     /// Records that a pending update has either taken effect by now or never will. Returns what [`Self::respond`] does.
     pub fn expire(&mut self, id: u64, limits: &Limits) -> Vec<C> {
         let mut candidates = self.candidates.clone();

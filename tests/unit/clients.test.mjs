@@ -32,3 +32,13 @@ test('a page of a long history has the shown frame and the calls that overlap it
   assert.deepEqual(shape(101), [80, 120, 22, 1]);
   assert.deepEqual(shape(1001), [961, 1001, 21, 0]);
 });
+
+test('each outcome has its own label, and an empty value differs from no answer', () => {
+  const label = (standing, answer, fits = true) => labelOf({ ...call('r', 'a'), standing, answer, fits });
+  assert.equal(label('open', ''), 'r → no answer yet');
+  assert.equal(label('done', 'nothing'), 'r → empty value');
+  assert.equal(label('done', ''), 'r → empty value');
+  assert.equal(label('unknown', 'timeout'), 'r → outcome unknown: timeout');
+  assert.equal(label('refused', 'x is not 1'), 'r → refused: x is not 1');
+  assert.equal(label('refused', 'x is not 1', false), 'r → refused: x is not 1, which no order explains');
+});

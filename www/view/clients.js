@@ -1,7 +1,6 @@
 /**
- * What clients asked and were answered: the requests of a branch come in; a lane for each client goes out, with a bar
- * from each question to its answer, numbered in an order that explains all answers. The axis counts
- * frames: by the clock most requests are too short to show which of them overlap.
+ * The Clients view: a lane for each client, with a bar from each request to its answer, numbered in an order that
+ * explains the answers. The axis counts frames, because by the clock most requests are too short to show overlaps.
  */
 
 import { button, h, icon, keep, once, setText } from './dom.js';
@@ -22,19 +21,23 @@ import { pageOf } from './parts/calls-page.js';
  * @property {(timeMs: number) => string} clock
  */
 
-/** A bar is at least so wide, in percent of the lane, and two that would touch stand in rows of their own. */
+/** The minimum width of a bar, in percent of the lane. Bars that would touch get separate rows. */
 const WIDTH_MIN = 3;
-/** About so much of a lane a letter takes, in percent. */
+/** The approximate width of a character, in percent of the lane. */
 const CHAR_WIDTH = 0.8;
-/** So many faults are drawn and listed, the last ones. */
+/** Only this many of the latest faults are drawn and listed. */
 const FAULTS_MAX = 100;
+/** The results that stand for no value; see `Answer::EMPTY`. */
+const EMPTY = ['', 'nothing'];
 
-/** What became of a request, in words. @param {ClientCall} call */
+/** The outcome of a request, as text. @param {ClientCall} call */
 function fateOf({ standing, answer, fits }) {
   if (standing === 'open') return 'no answer yet';
-  if (standing === 'unheard') return 'nobody heard it';
-  if (standing === 'refused') return `refused: ${answer}`;
-  return fits ? answer : `${answer}, which no order explains`;
+  if (standing === 'unheard') return 'the node was down';
+  if (standing === 'unknown') return `outcome unknown: ${answer}`;
+  const result = EMPTY.includes(answer) ? 'empty value' : answer;
+  const text = standing === 'refused' ? `refused: ${answer}` : result;
+  return fits ? text : `${text}, which no order explains`;
 }
 
 /**
@@ -72,7 +75,7 @@ export function renderClients(host, data, send) {
   if (calls === null) return;
   const span = { first: page.first, last: Math.max(1, frames) };
   lanes.style.setProperty('--now', `${percentOf(frame, span).toFixed(2)}%`);
-  const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing[0]).join('')}`;
+  const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing).join()}`;
   once(lanes, drawn, () => {
     keep(
       lanes,
@@ -103,11 +106,11 @@ function summary(calls) {
   const misfits = calls.filter(({ fits }) => !fits).length;
   const order = calls.some(({ place }) => place !== null)
     ? misfits === 0
-      ? ' The numbers are an order that explains all answers.'
+      ? ' The numbers show an order that explains the answers.'
       : ' The numbers are the longest order that fits; ' +
         `${misfits === 1 ? 'one answer fits' : `${misfits} answers fit`} no order.`
     : '';
-  return `Each bar goes from a question to its answer. Click one to see the answer.${order}`;
+  return `Each bar goes from a request to its answer. Click one to see the answer.${order}`;
 }
 
 /** What a bar says; the node too where its lane does not. @param {ClientCall} call */

@@ -136,7 +136,8 @@ impl<P: Presentation> Clients<P> {
             // Of equal requests the oldest is answered first, unless the newest is rejected as it arrives.
             let is_rejected = answer.kind() == AnswerKind::Failed && matches!(step.action, Action::Request { .. });
             let mut waiting = self.waiting.iter();
-            let Some(index) = (if is_rejected { waiting.rposition(is_meant) } else { waiting.position(is_meant) }) else {
+            let Some(index) = (if is_rejected { waiting.rposition(is_meant) } else { waiting.position(is_meant) })
+            else {
                 continue;
             };
             let call = &mut self.calls[self.waiting.remove(index)];
@@ -212,7 +213,8 @@ impl<P: Presentation> Clients<P> {
         let held_after: HeldAfter<'_> = &|at, held, answer| P::held_after(&self.asked[at].1, held, answer);
         let recorded = |operation: &Operation| {
             let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
-            let is_read = P::is_read(request) || self.result_frame(operation.call).is_some() && call.standing == "refused";
+            let is_read =
+                P::is_read(request) || self.result_frame(operation.call).is_some() && call.standing == "refused";
             let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
             // Within a frame, the request comes before the answers.
             history::Operation::<Store<'_>> {
@@ -313,6 +315,38 @@ mod tests {
             let places: Vec<usize> = clients.calls.iter().filter_map(|call| call.place).collect();
             assert_eq!(places, (31..=60).chain(1..=30).collect::<Vec<_>>(), "{transport}");
         }
+    }
+
+    #[test]
+    fn a_write_with_an_unknown_outcome_may_explain_a_read() {
+        let told =
+            told("at 100ms force no_leader at a\nat 2s write x=1 to a\nat 2.015s cut a\nat 30s read x at b\nrun 31s");
+        assert_eq!(told, "1 write x=1 at a: unknown the leader stepped down\n2 read x at b: done 1");
+    }
+
+    #[test]
+    fn a_failed_comparison_is_ordered_and_checked() {
+        let start = "at 500ms force no_leader at a\nat 2s write x=1 to a\n";
+        for transport in ["direct", "sockets"] {
+            let told =
+                told(&format!("transport {transport}\n{start}at 7s cas x 1 2 at b\nat 7.005s cas x 1 3 at c\nrun 9s"));
+            assert!(told.ends_with("2 cas x 1 2 at b: done x=2\n3 cas x 1 3 at c: refused x is not 1"), "{told}");
+        }
+        let duplicated = "at 3s cas x 1 2 at c\nat 3.001s duplicate ClientRequest c -> a\n\
+            at 3.035s drop ClientResponse a -> c nth 1\nrun 5s";
+        let told = told(&format!("rules -client_sessions\n{start}{duplicated}"));
+        assert!(told.ends_with("-! cas x 1 2 at c: refused x is not 1"), "{told}");
+    }
+
+    #[test]
+    fn a_request_that_was_lost_in_a_crash_gets_no_later_answer() {
+        let lines = "at 100ms force no_leader at a\nat 2s write x=1 to b\nat 2.015s crash b\nat 2.5s restart b\n\
+            at 2.5s write x=1 to b\nat 4s read x at a\nrun 5s";
+        let told = told(lines);
+        assert_eq!(
+            told,
+            "1 write x=1 at b: open \n- write x=1 at b: refused this node is not the leader\n2 read x at a: done 1"
+        );
     }
 
     #[test]

@@ -10,7 +10,7 @@ use super::note::Note;
 use super::numbers::{Index, Term};
 use super::params::Params;
 use super::rules::Rules;
-use super::script::{word_of, write};
+use super::script::{entry_word, write};
 
 /// How many entries a message names before it counts the others.
 const ENTRIES_NAMED_MAX: usize = 6;
@@ -192,6 +192,12 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         Note::DropsRequest { leader: None } => format!("{me} drops the request: it knows of no leader."),
         Note::BringsAnswer { leader } => format!("{me} passes {}’s answer to its client.", name(leader)),
         Note::GetsNoAnswer => format!("{me} has waited too long for a leader’s answer and tells its client so."),
+        Note::GivesUpPending => {
+            format!("{me} tells its waiting clients that the outcome of their requests is unknown.")
+        }
+        Note::CountsOldAck(from) => {
+            format!("{me} counts {}’s old acknowledgement for a duplicated read and all reads before it.", name(from))
+        }
         Note::HasLease { key } => format!("{me} reads {key} at once: a majority heard it lately (thesis §6.4.1)."),
         Note::LeaseEnds { round } => format!("{me} sent round {round} so long ago that it vouches for nothing."),
         Note::ConfirmsRead { key } => format!("{me} asks a majority whether it still leads before it reads {key}."),
@@ -224,6 +230,13 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         Note::Unexplained { node, request, result } => {
             format!(
                 "{}’s answer to “{}” is out of date: no order of the requests makes “{result}” right.",
+                name(node),
+                write(request, roster)
+            )
+        }
+        Note::RefusalTookEffect { node, request } => {
+            format!(
+                "{} refused “{}”, but an earlier answer shows that it took effect.",
                 name(node),
                 write(request, roster)
             )
@@ -326,8 +339,7 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
             format!("{} in term {}", if response.vote_granted { "✓ yes" } else { "✗ no" }, response.term)
         }
         Message::AppendEntries(message) => {
-            let words: Vec<String> =
-                message.entries.iter().take(ENTRIES_NAMED_MAX).map(|entry| word_of(&entry.command)).collect();
+            let words: Vec<String> = message.entries.iter().take(ENTRIES_NAMED_MAX).map(entry_word).collect();
             let more = message.entries.len().saturating_sub(ENTRIES_NAMED_MAX);
             let entries = match (message.entries.is_empty(), more) {
                 (true, _) => "no entries".to_owned(),
@@ -355,7 +367,7 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
         Message::TimeoutNow { term } => format!("run for leader now, after term {term}"),
         Message::ClientRequest { request, .. } => write(request, roster),
         Message::ClientResponse { answer: Answer::Done(result), .. } => format!("done: {result}"),
-        Message::ClientResponse { answer: Answer::Refused(why), .. } => format!("refused: {why}"),
+        Message::ClientResponse { answer, .. } => answer.to_string(),
     }
 }
 

@@ -66,7 +66,7 @@ use crate::view::{
 };
 use consensus_lab_api::registry::Registration;
 
-use clients::{client, reads};
+use clients::{answers, client, reads};
 use elections::{election, roles, transfer, votes};
 use replication::{commit, entries, followers, install, send};
 
@@ -208,6 +208,7 @@ fn end_timer(ctx: &Context<Raft>, state: &mut State, timer: Timer, out: &mut Eff
         Timer::Sticky => state.is_sticky = false,
         Timer::Lease(round) => reads::lease_ends(state, round, out),
         Timer::Transfer => transfer::fail(state, out),
+        answers::PENDING_TIMER => answers::give_up_pending(state, out),
         Timer::Answer(ticket) => client::answer_stays_out(state, ticket, out),
         Timer::Saved(index) => commit::count_saved(ctx, state, index, out),
     }
@@ -362,6 +363,7 @@ impl Exhibit for Raft {
             Timer::Sticky => "leader stickiness".to_owned(),
             Timer::Lease(round) => format!("lease of round {round}"),
             Timer::Transfer => "transfer timeout".to_owned(),
+            &answers::PENDING_TIMER => "timeout of pending writes".to_owned(),
             Timer::Answer(ticket) => format!("timeout of request {ticket}"),
             Timer::Saved(index) => format!("disk write of entry {index}"),
         }
@@ -377,7 +379,9 @@ impl Exhibit for Raft {
 
     fn client_of(request: &Request) -> Option<&str> {
         match request {
-            Request::Write { session, .. } | Request::Read { session, .. } => Some(&session.as_ref()?.client),
+            Request::Write { session, .. } | Request::Read { session, .. } | Request::CompareAndSet { session, .. } => {
+                Some(&session.as_ref()?.client)
+            }
             Request::Transfer { .. } | Request::Change(_) | Request::Compact { .. } => None,
         }
     }
@@ -386,8 +390,12 @@ impl Exhibit for Raft {
         matches!(request, Request::Read { .. })
     }
 
+    fn is_failed_comparison(request: &Request, why: &str) -> bool {
+        properties::is_failed_comparison(request, why)
+    }
+
     fn takes_effect_once(request: &Request) -> bool {
-        matches!(request, Request::Write { session: Some(_), .. })
+        matches!(request, Request::Write { session: Some(_), .. } | Request::CompareAndSet { session: Some(_), .. })
     }
 
     fn key_of(request: &Request) -> Option<Arc<str>> {

@@ -167,7 +167,8 @@ pub enum Timer {
     Lease(u64),
     /// A leadership transfer has taken too long.
     Transfer,
-    /// The answer to what was handed on with this ticket has stayed out too long.
+    /// The request that was forwarded with this ticket has timed out. With 0: a former leader stops waiting for the
+    /// outcome of its entries.
     Answer(u64),
     /// The log up to this index is safe on the node's own disk.
     Saved(Index),
@@ -223,6 +224,17 @@ pub enum Request {
     Compact {
         /// The last entry that the log forgets; `None` for all that the snapshot covers (§7).
         up_to: Option<Index>,
+    },
+    /// Set a key if it holds the expected value. The comparison is made when the entry is applied.
+    CompareAndSet {
+        /// The key.
+        key: Arc<str>,
+        /// What it has to hold; [`Answer::EMPTY`] for no value.
+        expected: Arc<str>,
+        /// What it holds afterwards.
+        value: Arc<str>,
+        /// As for [`Request::Write`].
+        session: Option<ClientSession>,
     },
 }
 

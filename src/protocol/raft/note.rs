@@ -197,6 +197,8 @@ pub enum Note {
         leader: NodeId,
     },
     GetsNoAnswer,
+    GivesUpPending,
+    CountsOldAck(NodeId),
     HasLease {
         key: Arc<str>,
     },
@@ -257,5 +259,9 @@ pub enum Note {
     StillHandsOver {
         leader: NodeId,
         to: NodeId,
+    },
+    RefusalTookEffect {
+        node: NodeId,
+        request: Request,
     },
 }

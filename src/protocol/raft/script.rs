@@ -6,9 +6,9 @@ use crate::node::{NodeId, Roster};
 
 use super::clients::client;
 use super::message::{Change, Request};
-use super::storage::entry::{ClientSession, Command};
+use super::storage::entry::{ClientSession, Command, Entry};
 
-const EXPECTED: &str = "Write “write 1”, “write x=1”, “write x+=1”, each with “as alice#1” if a client is to be known, “read x”, \
+const EXPECTED: &str = "Write “write 1”, “write x=1”, “write x+=1”, “cas x 1 2”, each with “as alice#1” if a client is to be known, “read x”, \
      “transfer to <node>”, “add <node>”, “learn <node>”, “remove <node>”, “members <node>…”, “members <node>… | <learner>…”, “settle”, “compact” or “compact up to <index>”.";
 
 /// Behind it stand those that are to learn; no node has such a name.
@@ -24,6 +24,13 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
         ["write", command] => Request::Write { command: command_of(command)?, session: None },
         ["write", command, "as", client] => {
             Request::Write { command: command_of(command)?, session: Some(session_of(client)?) }
+        }
+        ["cas", key, expected, value] => compare_and_set([key, expected, value], None),
+        ["cas", key, expected, value, "as", client] => {
+            compare_and_set([key, expected, value], Some(session_of(client)?))
+        }
+        ["cas", ..] => {
+            return Err("Write a key, the value that it has to hold and the new value, like: cas x 1 2".to_owned());
         }
         ["read"] => Request::Read { key: Arc::from(Command::PLAIN_KEY), session: None },
         ["read", key] => Request::Read { key: Arc::from(*key), session: None },
@@ -57,6 +64,10 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
     Ok(request)
 }
 
+fn compare_and_set([key, expected, value]: [&str; 3], session: Option<ClientSession>) -> Request {
+    Request::CompareAndSet { key: key.into(), expected: expected.into(), value: value.into(), session }
+}
+
 fn command_of(word: &str) -> Result<Command, String> {
     if let Some((key, by)) = word.split_once("+=") {
         let by = by.parse().map_err(|_| format!("“{by}” is no number that can be added."))?;
@@ -82,6 +93,10 @@ pub fn write(request: &Request, roster: &Roster) -> String {
         Request::Write { command, session: Some(session) } => {
             format!("write {} as {}#{}", word_of(command), session.client, session.serial)
         }
+        Request::CompareAndSet { key, expected, value, session: None } => format!("cas {key} {expected} {value}"),
+        Request::CompareAndSet { key, expected, value, session: Some(session) } => {
+            format!("cas {key} {expected} {value} as {}#{}", session.client, session.serial)
+        }
         Request::Read { key, session: None } => format!("read {key}"),
         Request::Read { key, session: Some(session) } => format!("read {key} as {}#{}", session.client, session.serial),
         Request::Transfer { to } => format!("transfer to {}", roster.name(*to)),
@@ -100,8 +115,15 @@ pub fn write(request: &Request, roster: &Roster) -> String {
     }
 }
 
-/// A command in a word, as the log shows it.
-pub fn word_of(command: &Command) -> String {
+/// An entry as the log shows it. A compare-and-set of `x` from 1 to 2 is `x=1->2`.
+pub fn entry_word(entry: &Entry) -> String {
+    match (&entry.command, entry.expected()) {
+        (Command::Write { key: Some(key), value }, Some(expected)) => format!("{key}={expected}->{value}"),
+        (command, _) => word_of(command),
+    }
+}
+
+fn word_of(command: &Command) -> String {
     match command {
         Command::Noop => "∅".to_owned(),
         Command::Write { key: Some(key), value } => format!("{key}={value}"),
@@ -123,6 +145,8 @@ mod tests {
             "write 1",
             "write x=1",
             "write x+=3 as alice#7",
+            "cas x 1 2",
+            "cas x nothing 2 as alice#7",
             "read x",
             "transfer to b",
             "add a",
@@ -142,6 +166,10 @@ mod tests {
         for line in [
             "write",
             "write =1",
+            "cas x 1",
+            "cas x 1 2 3",
+            "cas x 1 2 as alice#0",
+            "cas x=1 2 3",
             "write x=",
             "write x+=y",
             "write 1 as alice",

@@ -11,6 +11,7 @@ use super::Raft;
 use super::members::membership::Membership;
 use super::message::{Change, Request};
 use super::numbers::{Index, Term};
+use super::replication::catch_up::CatchUp;
 use super::storage::disk::{Applied, Persistent, Snapshot, Write, follow_snapshot};
 use super::storage::entry::{Command, Entry};
 use super::storage::log::Log;
@@ -18,6 +19,10 @@ use super::storage::store::{Part, Store};
 
 /// The most requests whose outcome a node waits for.
 pub const PENDING_MAX: usize = 1_024;
+
+/// Each generation of a node's disk numbers its forwarded requests from another multiple of this, so that a late answer
+/// from before a wipe matches no new request.
+const TICKETS_PER_DISK: u64 = 1_000_000_000;
 
 /// What a node is in its own eyes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -180,6 +185,10 @@ pub struct State {
     pub incoming: Option<Incoming>,
     /// The change of members that it carries out.
     pub changing: Option<Changing>,
+    /// The followers that a leader is bringing up to date with a snapshot.
+    pub(crate) catching_up: SortedMap<NodeId, CatchUp>,
+    /// With the rule `reuse_read_id`: the round that first confirmed each forwarded read, by node and ticket.
+    pub(crate) read_rounds: SortedMap<(NodeId, u64), u64>,
 }
 
 impl State {
@@ -216,12 +225,14 @@ impl State {
             pending: SortedMap::new(),
             reads: Vec::new(),
             lease_over: 0,
-            tickets: disk.tickets,
+            tickets: disk.tickets.max(u64::from(ctx.disk_generation) * TICKETS_PER_DISK),
             handed_on: SortedMap::new(),
             transfer: None,
             is_sticky: false,
             incoming: None,
             changing: None,
+            catching_up: SortedMap::new(),
+            read_rounds: SortedMap::new(),
         }
     }
 

@@ -6,7 +6,7 @@ use crate::view::{Column, Content, FactForm, Opening, Pair, Relation, RequestFor
 
 use super::Raft;
 use super::numbers::Index;
-use super::script::{word_of, write};
+use super::script::{entry_word, write};
 use super::state::{Progress, Role};
 
 type Node<'a> = Showing<'a, Raft>;
@@ -322,6 +322,13 @@ pub static REQUESTS: &[RequestForm] = &[
     },
     RequestForm { verb: "read", line: "read {key}", title: "Read", help: "What a key holds.", example: "" },
     RequestForm {
+        verb: "cas",
+        line: "cas {key} {expected} {new}",
+        title: "Compare and set",
+        help: "Sets the key to the new value if it holds the expected one. A key without a value holds “nothing”.",
+        example: "",
+    },
+    RequestForm {
         verb: "transfer",
         line: "transfer to {node}",
         title: "Hand over",
@@ -384,7 +391,7 @@ fn log(node: &Node<'_>) -> Content {
         if index == node.state.commit_index + 1 && node.rules.commits() {
             text.push_str("┃ ");
         }
-        let word = word_of(&entry.command);
+        let word = entry_word(entry);
         text.push_str(&word);
         push_digits(&mut text, entry.term, '₀');
         text.push(' ');
@@ -444,7 +451,7 @@ fn waits(node: &Node<'_>) -> Content {
     let state = node.state;
     let entries = state.pending.iter().filter_map(|(index, pending)| {
         let entry = state.log.get(*index).filter(|entry| entry.term == pending.term);
-        Some(word_of(&entry?.command))
+        entry.map(entry_word)
     });
     let reads = state.reads.iter().map(|read| format!("read {}", read.key));
     let handed_on = state.handed_on.values().map(|request| write(request, node.roster));

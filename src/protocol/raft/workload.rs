@@ -13,6 +13,10 @@ pub const WORKLOAD: Workload = Workload {
         // A retry at another node must not take effect twice.
         (3, "write {key}+=1 as {client}#{serial} to {node}; write {key}+=1 as {client}#{serial} to {other}"),
         (6, "read {key} at {node}"),
+        // These have a key of their own with few values, so that comparisons often succeed.
+        (2, "cas r {nothing|1|2} {1|2} at {node}"),
+        (1, "cas r 1 2 as {client}#{serial} at {node}; cas r 1 2 as {client}#{serial} at {other}"),
+        (1, "read r at {node}"),
         (1, "transfer to {other} at {node}"),
         (1, "compact at {node}"),
     ],

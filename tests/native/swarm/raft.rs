@@ -22,6 +22,7 @@ const PARAMS: &str = "heartbeat=40ms no_leader=120ms spread=120ms election=60ms 
 const WRITE: &str = "write {key}={n} as {client}#{serial} to {node}; write {key}={n} as {client}#{serial} to {other}";
 const ADD: &str = "write z+=1 as {client}#{serial} to {node}; write z+=1 as {client}#{serial} to {other}";
 const READ: &str = "read {x|x|y|y|z} at {node}";
+const CAS: &str = "cas r {nothing|1|2} {1|2} at {node}";
 const OPERATE: &str = "{compact|transfer to {other}} at {node}";
 const CHANGE: &str = "{remove {other}|learn {other}|add {other}|members {nodes}} at {node}";
 
@@ -76,9 +77,7 @@ impl Inspector<Raft> for Leaders {
             let has_log = other.log.digest_at(last) == Some(digest) || other.log.base().index >= last;
             has_log && other.current_term >= own.current_term && matches!(other.role, Role::Follower | Role::Leader)
         };
-        // The numbers of forwarded requests start again with the disk, so an old answer would fit a new request.
         let is_safe = own.role != Role::Leader
-            && own.handed_on.is_empty()
             && world.machines().all(|(_, machine)| machine.status() == Status::Running)
             && states(world).all(|(other, state)| other == *node || replaces(state));
         self.wipes += u64::from(is_safe);
@@ -172,6 +171,16 @@ fn it_holds_with_slow_disks_drifting_clocks_and_crashes_within_a_step() {
             inspect(&raft(nodes, Profile::TIMING, ""), EVENTS / 4, &Leaders::default(), |run| committed(&run.world));
         assert!(runs.iter().sum::<u64>() > 100, "entries committed: {runs:?}");
     }
+}
+
+#[test]
+fn comparisons_are_linearizable_although_requests_are_duplicated() {
+    let network = "latency=3ms jitter=20ms loss=3% duplication=20% reordering=50%";
+    let mut swarm = raft(3, Profile { network, ..Profile::BUSY }, "");
+    swarm.workload.actions = &[(3, CAS), (1, "read r at {node}")];
+    inspect(&swarm, EVENTS / 4, &disagreement, |_| ());
+    swarm.rules = "-client_sessions".to_owned();
+    assert_finds(&swarm, &["linearizability"], 20);
 }
 
 #[test]

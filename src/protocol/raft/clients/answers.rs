@@ -1,61 +1,122 @@
-//! Answers: what came of a request goes out to whoever waits for it, here or through the node that was asked.
+//! Answers to clients, sent directly or through the node that forwarded the request.
+//!
+//! A plain refusal promises that the request never takes effect. Wherever the node cannot know that, the answer is
+//! [`Answer::unknown`].
 
 use crate::Raft;
-use crate::message::Message;
-use crate::node::{Answer, Effects};
-use crate::state::{Origin, State};
+use crate::message::{Message, Timer};
+use crate::node::{Answer, Context, Delay, Effects};
+use crate::note::Note;
+use crate::numbers::Index;
+use crate::state::{Origin, Pending, Role, State};
+use crate::storage::entry::{Command, Entry};
 use crate::storage::store::{CLIENTS_MAX, Outcome};
 
 type Out = Effects<Raft>;
 
+/// Runs while a former leader waits for the outcome of its entries. Tickets start at 1, so this number is free.
+pub const PENDING_TIMER: Timer = Timer::Answer(0);
+
 /// Answers a client, here or through the node that it asked.
 pub fn reply(origin: Origin, answer: Answer, out: &mut Out) {
-    match (origin, answer) {
-        (Origin::Here(request), Answer::Done(result)) => out.done(request, result),
-        (Origin::Here(request), Answer::Refused(why)) => out.refuse(request, why),
-        (Origin::There { node, ticket }, answer) => out.send(node, Message::ClientResponse { ticket, answer }),
+    match origin {
+        Origin::Here(request) => out.reply(request, answer),
+        Origin::There { node, ticket } => out.send(node, Message::ClientResponse { ticket, answer }),
     }
 }
 
-/// Refuses a request.
+/// Rejects an update. If it was forwarded, the network may have duplicated it, and only this copy is rejected.
 pub fn refuse(origin: Origin, why: &str, out: &mut Out) {
-    reply(origin, Answer::Refused(why.to_owned()), out);
+    let answer = match origin {
+        Origin::Here(_) => Answer::Refused(why.to_owned()),
+        Origin::There { .. } => Answer::unknown(&[why, " (a duplicate of the forwarded request may succeed)"].concat()),
+    };
+    reply(origin, answer, out);
 }
 
-/// An entry was applied: who waits for it learns what came of it. `None`: it was another entry, so what is waited for
-/// is lost.
-pub fn applied(origin: Origin, outcome: Option<Outcome>, out: &mut Out) {
-    let lost = || Answer::Refused("another entry has taken its place".to_owned());
-    reply(origin, outcome.map_or_else(lost, answer_of), out);
-}
-
-/// A snapshot has brought more than is applied here: what became of the entries that it covers is not known here.
-pub fn jumped(state: &mut State, out: &mut Out) {
-    let applied = state.store.applied_index();
-    while let Some(index) = state.pending.first().map(|(index, _)| *index).filter(|index| *index <= applied) {
-        if let Some(pending) = state.pending.remove(&index) {
-            refuse(pending.origin, "it may be done or not: a snapshot covers its place", out);
-        }
+/// Answers the client that waits for the index at which `entry` was applied.
+pub fn applied(Pending { term, origin }: Pending, entry: &Entry, outcome: Outcome, out: &mut Out) {
+    if term != entry.term {
+        return refuse(origin, "another entry has taken its place", out);
     }
-}
-
-/// A change is not carried on here: another takes its place, or the leader leads no more.
-pub fn give_up_change(state: &mut State, why: &str, out: &mut Out) {
-    if let Some(changing) = state.changing.take() {
-        refuse(changing.origin, why, out);
-    }
-}
-
-fn answer_of(outcome: Outcome) -> Answer {
-    match outcome {
+    // A refusal that the store repeats for every copy of the request is definite even if the request was forwarded.
+    let answer = match outcome {
         Outcome::Holds { key, value } => Answer::Done([&*key, "=", &*value].concat()),
-        Outcome::Nothing => Answer::Done("done".to_owned()),
+        Outcome::Nothing => match (&entry.command, entry.expected()) {
+            (Command::Write { key: Some(key), .. }, Some(expected)) => Answer::Refused(mismatch(key, expected)),
+            _ => Answer::Done("done".to_owned()),
+        },
         Outcome::Full => Answer::Refused("the store is full".to_owned()),
-        Outcome::NoNumber { key } => Answer::Refused(format!("{key} holds no number that can grow")),
-        Outcome::Overtaken => Answer::Refused("the client has sent a later command already".to_owned()),
-        Outcome::NoSession => Answer::Refused("the client is not known: it begins with number 1".to_owned()),
+        Outcome::NoNumber { key } => {
+            let why = format!("{key} holds no number that can grow");
+            if entry.session.is_none() {
+                return refuse(origin, &why, out);
+            }
+            Answer::Refused(why)
+        }
+        Outcome::Overtaken => Answer::unknown("the client has sent a later command already"),
+        Outcome::NoSession => return refuse(origin, "the client is not known: it begins with number 1", out),
         Outcome::Crowded => Answer::Refused(format!(
             "{CLIENTS_MAX} clients number their commands, and none may be forgotten: write without a number, or as one of them"
         )),
+    };
+    reply(origin, answer, out);
+}
+
+/// Why a compare-and-set failed.
+pub fn mismatch(key: &str, expected: &str) -> String {
+    [key, " is not ", expected].concat()
+}
+
+/// A leader has stepped down. Its entries may still be committed, so it waits an election timeout for their outcome.
+pub fn await_pending(ctx: &Context<Raft>, state: &State, out: &mut Out) {
+    if !state.pending.is_empty() {
+        out.set_timer(PENDING_TIMER, Delay::exactly(ctx.params.no_leader_ms));
+    }
+}
+
+/// Ends that wait if no client is left.
+pub fn stop_waiting(state: &State, out: &mut Out) {
+    if state.pending.is_empty() {
+        out.cancel_timer(PENDING_TIMER);
+    }
+}
+
+/// Tells the clients of a former leader that the outcome of their entries is unknown. If the node leads again, the
+/// entries of its new term keep waiting.
+pub fn give_up_pending(state: &mut State, out: &mut Out) {
+    let own_term = (state.role == Role::Leader).then_some(state.current_term);
+    if give_up(state, &|_, pending| Some(pending.term) != own_term, "the leader stepped down", out) {
+        out.note(Note::GivesUpPending);
+    }
+}
+
+/// A snapshot was installed. It does not say which entries it covers.
+pub fn jumped(state: &mut State, out: &mut Out) {
+    let applied = state.store.applied_index();
+    give_up(state, &|index, _| index <= applied, "it may be done or not: a snapshot covers its place", out);
+}
+
+/// Answers the matching clients that the outcome is unknown. Returns whether there were any.
+fn give_up(state: &mut State, matches: &dyn Fn(Index, &Pending) -> bool, why: &str, out: &mut Out) -> bool {
+    let count = state.pending.len();
+    state.pending.retain(|index, pending| {
+        let is_match = matches(*index, pending);
+        if is_match {
+            reply(pending.origin.clone(), Answer::unknown(why), out);
+        }
+        !is_match
+    });
+    let has_answered = state.pending.len() < count;
+    if has_answered {
+        stop_waiting(state, out);
+    }
+    has_answered
+}
+
+/// This node stops driving a membership change. Its first steps may be in the log, and a successor may complete it.
+pub fn give_up_change(state: &mut State, why: &str, out: &mut Out) {
+    if let Some(changing) = state.changing.take() {
+        reply(changing.origin, Answer::unknown(why), out);
     }
 }

@@ -1,4 +1,4 @@
-//! Clients: a request comes in at any node, the leader's answer goes out at the node that was asked.
+//! Client requests. The leader handles them; any other node forwards them to the leader and relays its answer.
 
 use std::sync::Arc;
 
@@ -26,11 +26,24 @@ type Out = Effects<Raft>;
 pub fn request(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: &mut Out) {
     if let Err(why) = check(&request) {
         out.note(Note::BadRequest);
-        return refuse(origin, why, out);
+        return reply(origin, Answer::Refused(why.to_owned()), out);
     }
+    let term = ctx.rules.entry_term(state.current_term);
     match (state.role, request) {
         (_, Request::Compact { up_to }) => snapshot::take(ctx, state, origin, up_to, out),
-        (Role::Leader, Request::Write { command, session }) => write(ctx, state, origin, command, session, out),
+        (Role::Leader, Request::Write { command, session }) => {
+            let entry = Entry::new(term, command, ctx.rules.logged(session));
+            write(ctx, state, origin, entry, out);
+        }
+        (Role::Leader, Request::CompareAndSet { key, expected, value, session }) => {
+            // Without a session, a duplicate of a forwarded request would report a mismatch that the original caused.
+            let session = session.or_else(|| match origin {
+                Origin::There { node, ticket } => Some(ClientSession::of_forwarder(node, ticket)),
+                Origin::Here(_) => None,
+            });
+            let entry = Entry::compare_and_set(term, key, expected, value, ctx.rules.logged(session));
+            write(ctx, state, origin, entry, out);
+        }
         (Role::Leader, Request::Read { key, .. }) => read(ctx, state, origin, key, out),
         (Role::Leader, Request::Transfer { to }) => transfer(ctx, state, origin, to, out),
         (Role::Leader, Request::Change(change)) => change_members(ctx, state, origin, change, out),
@@ -55,6 +68,10 @@ pub fn check(request: &Request) -> Result<(), &'static str> {
             };
             is_command && is_session(session.as_ref())
         }
+        Request::CompareAndSet { key, .. } if key.contains('=') => return Err("A key cannot contain “=”."),
+        Request::CompareAndSet { key, expected, value, session } => {
+            is_word(key) && is_word(expected) && is_word(value) && is_session(session.as_ref())
+        }
         Request::Read { key, session } => is_word(key) && is_session(session.as_ref()),
         Request::Change(Change::Replace { voters, .. }) if voters.is_empty() => {
             return Err("A cluster needs at least one member.");
@@ -64,14 +81,7 @@ pub fn check(request: &Request) -> Result<(), &'static str> {
     if are_words { Ok(()) } else { Err("Keys, values and clients' names have 1 to 40 characters.") }
 }
 
-fn write(
-    ctx: &Ctx,
-    state: &mut State,
-    origin: Origin,
-    command: Command,
-    session: Option<ClientSession>,
-    out: &mut Out,
-) {
+fn write(ctx: &Ctx, state: &mut State, origin: Origin, entry: Entry, out: &mut Out) {
     if !ctx.rules.stores_writes() {
         out.note(Note::WriteVanishes);
         return refuse(origin, "the leader does not store what is written", out);
@@ -83,7 +93,6 @@ fn write(
     if state.log.len() as u64 >= LOG_ENTRIES_MAX || state.pending.len() >= PENDING_MAX {
         return refuse(origin, "too much is waiting or kept already", out);
     }
-    let entry = Entry::new(ctx.rules.entry_term(state.current_term), command, ctx.rules.logged(session));
     propose(ctx, state, Some(origin), entry, out);
 }
 
@@ -112,7 +121,7 @@ fn change_members(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, 
     }
 }
 
-/// A node that does not lead hands a request on, once.
+/// Forwards a request to the leader, unless it has been forwarded already.
 fn hand_on(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: &mut Out) {
     let leader = state.leader.filter(|leader| *leader != ctx.me);
     match (leader, origin) {
@@ -133,13 +142,17 @@ fn hand_on(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
         }
         (leader, origin) => {
             out.note(Note::DropsRequest { leader });
-            refuse(origin, "this node is not the leader", out);
+            let why = "this node is not the leader";
+            if matches!(request, Request::Read { .. }) {
+                reply(origin, Answer::Refused(why.to_owned()), out);
+            } else {
+                refuse(origin, why, out);
+            }
         }
     }
 }
 
-/// The leader has not answered in time: it is gone, or follows another, or a message was lost. The client is told;
-/// whoever numbers its commands may ask again without harm.
+/// A forwarded request has timed out, so its outcome is unknown. A client with a session can safely retry.
 pub fn answer_stays_out(state: &mut State, ticket: u64, out: &mut Out) {
     if state.handed_on.contains_key(&ticket) {
         out.note(Note::GetsNoAnswer);
@@ -149,11 +162,11 @@ pub fn answer_stays_out(state: &mut State, ticket: u64, out: &mut Out) {
 
 fn give_up_answer(state: &mut State, ticket: u64, out: &mut Out) {
     if let Some(request) = state.handed_on.remove(&ticket) {
-        refuse(Origin::Here(request), "the leader has not answered: it may be done or not", out);
+        out.reply(request, Answer::unknown("the leader has not answered: it may be done or not"));
     }
 }
 
-/// The answer to a request that was handed on.
+/// Relays the answer to a forwarded request.
 pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answer: Answer, out: &mut Out) {
     match state.handed_on.remove(&ticket) {
         Some(request) => {
@@ -169,9 +182,10 @@ pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answ
 mod tests {
     use super::*;
     use crate::Rules;
+    use crate::clients::answers::PENDING_TIMER;
     use crate::elections::election::become_leader;
     use crate::elections::roles::become_follower;
-    use crate::node::{Event, RuleBook};
+    use crate::node::{AnswerKind, Event, RuleBook};
     use crate::storage::store::CLIENTS_MAX;
     use crate::tests::fixture::{Bench, answer, heartbeat, sent};
 
@@ -280,6 +294,61 @@ mod tests {
         let last = bench.state.log.last_index();
         assert!(matches!(bench.ask("write x=1"), Some(Answer::Refused(_))));
         assert_eq!(bench.state.log.last_index(), last);
+    }
+
+    /// The answer that a step sends to a forwarding node.
+    fn relayed(effects: &[crate::node::Effect<Raft>]) -> Option<Answer> {
+        sent(effects).into_iter().find_map(|(_, message)| match message {
+            Message::ClientResponse { answer, .. } => Some(answer.clone()),
+            _ => None,
+        })
+    }
+
+    fn forwarded(bench: &Bench, ticket: u64, line: &str) -> Message {
+        let request = crate::script::read(&line.split(' ').collect::<Vec<_>>(), &bench.ctx.roster).expect(line);
+        Message::ClientRequest { ticket, request }
+    }
+
+    #[test]
+    fn a_forwarded_update_is_never_definitely_rejected() {
+        let mut leader = Bench::leader(3, 3, &[]);
+        leader.ask("transfer to n1");
+        for mut bench in [Bench::new(3, 3, &[]), leader] {
+            for line in ["write x=1", "write x=1 as c#1", "cas x 1 2", "remove n2", "transfer to n0"] {
+                assert_eq!(bench.ask(line).map(|it| it.kind()), Some(AnswerKind::Failed), "{line}");
+                let answer = relayed(&bench.receive(2, forwarded(&bench, 1, line)));
+                assert_eq!(answer.map(|it| it.kind()), Some(AnswerKind::Unknown), "{line}");
+            }
+        }
+        let mut follower = Bench::new(3, 3, &[]);
+        let answer = relayed(&follower.receive(2, forwarded(&follower, 1, "read x")));
+        assert_eq!(answer.map(|it| it.kind()), Some(AnswerKind::Failed), "a read has no effect");
+    }
+
+    #[test]
+    fn copies_of_a_forwarded_comparison_get_the_same_answer() {
+        let mut bench = Bench::leader(3, 1, &[]);
+        let mut ask = |ticket, line| relayed(&bench.receive(2, forwarded(&bench, ticket, line))).expect(line);
+        for _ in 0..2 {
+            assert_eq!(ask(7, "cas x nothing 1"), Answer::Done("x=1".to_owned()));
+        }
+        assert_eq!(ask(8, "cas x 2 3"), Answer::Refused("x is not 2".to_owned()));
+        assert_eq!(ask(9, "write x=2"), Answer::Done("x=2".to_owned()));
+        assert_eq!(ask(8, "cas x 2 3"), Answer::Refused("x is not 2".to_owned()));
+        assert_eq!(ask(7, "cas x nothing 1").kind(), AnswerKind::Unknown, "its result is forgotten");
+    }
+
+    #[test]
+    fn a_deposed_leader_waits_for_the_outcome_and_then_gives_up() {
+        let mut bench = Bench::leader(4, 3, &[]);
+        assert_eq!((bench.ask("write x=1"), bench.ask("add n3")), (None, None));
+        let effects = bench.receive(1, heartbeat(2));
+        assert_eq!(answer(&effects).map(|it| it.kind()), Some(AnswerKind::Unknown), "the change may be completed");
+        assert_eq!(bench.state.pending.len(), 1);
+        assert!(effects.iter().any(|it| matches!(it, crate::node::Effect::SetTimer { timer: PENDING_TIMER, .. })));
+        let effects = bench.event(Event::Timer(PENDING_TIMER));
+        assert_eq!(answer(&effects), Some(Answer::unknown("the leader stepped down")));
+        assert!(bench.state.pending.is_empty());
     }
 
     #[test]

@@ -1,17 +1,14 @@
-//! Reads: a question comes in, and what the store holds goes out once the leader knows that it still leads (thesis
-//! §6.4).
+//! Reads. A leader answers one from its store once a majority has confirmed that it still leads (thesis §6.4).
 
 use std::sync::Arc;
 
 use crate::Raft;
-use crate::node::{Answer, Context, Effects};
+use crate::collections::SortedMap;
+use crate::node::{Answer, Context, Effects, NodeId};
 use crate::note::Note;
 use crate::state::{Origin, PENDING_MAX, Read, Role, State};
 
 use super::answers::reply;
-
-/// The answer to a read of a key that holds nothing.
-pub const NOTHING: &str = "nothing";
 
 /// A leader is asked what a key holds. Whether a new round has to go out, which a majority must answer first.
 pub fn begin(ctx: &Context<Raft>, state: &mut State, key: Arc<str>, origin: Origin, out: &mut Effects<Raft>) -> bool {
@@ -37,8 +34,32 @@ pub fn begin(ctx: &Context<Raft>, state: &mut State, key: Arc<str>, origin: Orig
         return false;
     }
     out.note(Note::ConfirmsRead { key: Arc::clone(&key) });
-    state.reads.push(Read { key, origin, index, round: state.round + 1 });
+    let round = state.round + 1;
+    if let Some(id) = ctx.rules.read_id(&origin) {
+        state.read_rounds.get_or_insert_with(id, || round);
+        if state.read_rounds.len() > PENDING_MAX {
+            state.read_rounds.retain(|_, first| round - *first < PENDING_MAX as u64);
+        }
+    }
+    state.reads.push(Read { key, origin, index, round });
     true
+}
+
+/// The round that a follower's answer to `round` counts for: that round itself, unless a waiting read shares its id with
+/// an earlier copy. Reads are queued in the order of their rounds, so a later round confirms all reads before it too.
+pub fn acknowledged_round(
+    ctx: &Context<Raft>,
+    state: &State,
+    from: NodeId,
+    round: u64,
+    out: &mut Effects<Raft>,
+) -> u64 {
+    let first_round = |read: &Read| state.read_rounds.get(&ctx.rules.read_id(&read.origin)?);
+    let Some(copy) = state.reads.iter().rfind(|read| read.round > round && first_round(read) == Some(&round)) else {
+        return round;
+    };
+    out.note(Note::CountsOldAck(from));
+    copy.round
 }
 
 /// Whether a majority answered a round so lately that it can have elected nobody else (thesis §6.4.1).
@@ -84,13 +105,14 @@ pub fn answer_confirmed(ctx: &Context<Raft>, state: &mut State, out: &mut Effect
 
 /// A leader that leads no more answers no reads.
 pub fn give_up(state: &mut State, out: &mut Effects<Raft>) {
+    state.read_rounds = SortedMap::new();
     for read in std::mem::take(&mut state.reads) {
         reply(read.origin, Answer::Refused("the leader stepped down before it was sure".to_owned()), out);
     }
 }
 
 fn value(state: &State, key: &str) -> Answer {
-    Answer::Done(state.store.value(key).map_or_else(|| NOTHING.to_owned(), |value| value.to_string()))
+    Answer::Done(state.store.value(key).map_or_else(|| Answer::EMPTY.to_owned(), |value| value.to_string()))
 }
 
 #[cfg(test)]
@@ -111,7 +133,7 @@ mod tests {
     }
 
     fn nothing() -> Option<Answer> {
-        Some(Answer::Done(NOTHING.to_owned()))
+        Some(Answer::Done(Answer::EMPTY.to_owned()))
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! out, and a leader's first messages.
 
 use crate::Raft;
+use crate::clients::answers::give_up_pending;
 use crate::message::{Message, RequestVote, Timer};
 use crate::node::{Context, Effects, NodeId};
 use crate::note::Note;
@@ -157,7 +158,8 @@ pub fn check_quorum(ctx: &Ctx, state: &mut State, out: &mut Out) {
     if !hears_majority && ctx.rules.checks_quorum() {
         out.note(Note::LosesQuorum);
         become_follower(ctx, state, None, out);
-        return;
+        // Its clients have waited an election timeout already, and no news is to be expected.
+        return give_up_pending(state, out);
     }
     state.is_sticky = ctx.rules.is_leader_sticky(hears_majority);
     state.progress.values_mut().for_each(|progress| progress.is_active = false);

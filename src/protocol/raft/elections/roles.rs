@@ -2,7 +2,7 @@
 //! its role, goes out.
 
 use crate::Raft;
-use crate::clients::answers::give_up_change;
+use crate::clients::answers::{await_pending, give_up_change};
 use crate::clients::reads;
 use crate::collections::SortedMap;
 use crate::message::Timer;
@@ -82,6 +82,9 @@ pub fn become_follower(ctx: &Ctx, state: &mut State, leader: Option<NodeId>, out
     if state.role == Role::Follower {
         return;
     }
+    if state.role == Role::Leader {
+        await_pending(ctx, state, out);
+    }
     leave_role(state, out);
     state.role = Role::Follower;
     if ctx.rules.forgets_vote() {
@@ -116,6 +119,7 @@ pub fn leave_role(state: &mut State, out: &mut Out) {
             out.cancel_timer(Timer::Quorum);
             state.is_sticky = false;
             state.progress = SortedMap::new();
+            state.catching_up = SortedMap::new();
             transfer::end(state, out);
             reads::give_up(state, out);
             give_up_change(state, "the leader stepped down: look who the members are", out);

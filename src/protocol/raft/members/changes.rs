@@ -190,6 +190,7 @@ fn has_learned(ctx: &Ctx, state: &State, node: NodeId) -> bool {
 /// A leader sends to the new members from here on, and to no others.
 fn follow_members(ctx: &Ctx, state: &mut State, members: &Membership) {
     state.progress.retain(|node, _| members.contains(*node));
+    state.catching_up.retain(|node, _| members.contains(*node));
     let next_index = state.log.last_index() + 1;
     for node in members.others(ctx.me) {
         state.progress.get_or_insert_with(node, || Progress::new(next_index));

@@ -3,16 +3,19 @@
 //! Linearizability is local, so each key is checked alone. This module knows what the checker does not: which request
 //! an answer belongs to, that a client's numbered commands take effect in order and at most once, and that a stopped
 //! node answers nothing.
+//!
+//! A request whose outcome is unknown may take effect at any later time. One that has definitely failed must never
+//! take effect, unless another attempt with the same session is still open.
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::clients::reads::NOTHING;
+use crate::clients::answers::mismatch;
 use crate::collections::SortedMap;
 use crate::history::{Checker, Limits, Pending, Transition};
 use crate::message::Request;
-use crate::node::{Answer, NodeId};
+use crate::node::{Answer, AnswerKind, NodeId};
 use crate::storage::entry::{ClientSession, Command};
 
 const LIMITS: Limits = Limits::ONLINE;
@@ -33,8 +36,8 @@ pub enum Linearizability {
     Holds,
     /// There was too much of this key to be looked at.
     Unchecked(Arc<str>),
-    /// No order explains this answer.
-    Broken { node: NodeId, request: Request, result: String },
+    /// No order explains this answer. Without a `result`, it is a refusal of a request that has taken effect.
+    Broken { node: NodeId, request: Request, result: Option<String> },
 }
 
 /// What a request does to a key.
@@ -43,24 +46,28 @@ enum Operation {
     Read,
     Write(Arc<str>),
     Increase(u32),
+    CompareAndSet { expected: Arc<str>, value: Arc<str> },
 }
 
 impl Transition for Operation {
     type State = Value;
-    /// What the key holds afterwards.
-    type Output = Value;
+    /// What the key holds afterwards; `None` if a comparison failed.
+    type Output = Option<Value>;
     type Trail = ();
 
-    fn apply(&self, before: &Value) -> Option<(Value, Value)> {
+    fn apply(&self, before: &Value) -> Option<(Value, Option<Value>)> {
         let after = match self {
             Self::Read => before.clone(),
-            Self::Write(value) => Some(Arc::clone(value)),
+            Self::CompareAndSet { expected, .. } if before.as_deref().unwrap_or(Answer::EMPTY) != &**expected => {
+                return Some((before.clone(), None));
+            }
+            Self::Write(value) | Self::CompareAndSet { value, .. } => Some(Arc::clone(value)),
             Self::Increase(by) => {
                 let number = before.as_ref().map_or(Some(0_u64), |value| value.parse().ok());
                 Some(Arc::from(number?.checked_add((*by).into())?.to_string()))
             }
         };
-        Some((after.clone(), after))
+        Some((after.clone(), Some(after)))
     }
 
     fn is_read(&self) -> bool {
@@ -74,6 +81,8 @@ struct Caller {
     session: Option<ClientSession>,
     /// The nodes that were asked and may still answer.
     asked: Vec<NodeId>,
+    /// Whether an attempt has ended with an unknown outcome.
+    is_uncertain: bool,
 }
 
 type Open = Pending<Operation, Caller>;
@@ -86,19 +95,12 @@ struct Register {
     dropped_reads: SortedMap<NodeId, u32>,
 }
 
-/// A client's last command.
+/// A client's last command that has a result.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Client {
     serial: u64,
     key: Arc<str>,
     operation: Operation,
-}
-
-/// A request that nobody asked before, and what its client had asked last until then.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct New {
-    number: u64,
-    before: Option<Client>,
 }
 
 /// What clients asked and were answered.
@@ -107,9 +109,6 @@ pub struct History {
     registers: SortedMap<Arc<str>, Register>,
     clients: SortedMap<Arc<str>, Client>,
     count: u64,
-    /// The request that the next state comes of, and the one that the present state came of, if it was new.
-    asked: Option<New>,
-    just_asked: Option<New>,
     judgement: Linearizability,
 }
 
@@ -121,7 +120,6 @@ impl History {
 
     /// A client asks.
     pub fn ask(&mut self, node: NodeId, request: &Request) {
-        self.asked = None;
         let Some((key, operation, session)) = parts(request) else { return };
         if self.judgement != Linearizability::Holds {
             return;
@@ -139,28 +137,17 @@ impl History {
             self.judgement = Linearizability::Unchecked(key);
             return;
         }
-        let before = session.and_then(|session| {
-            let client = Client { serial: session.serial, key: Arc::clone(&key), operation: operation.clone() };
-            self.clients.insert(Arc::clone(&session.client), client)
-        });
         self.count += 1;
-        self.asked = Some(New { number: self.count, before });
-        let caller = Caller { session: session.cloned(), asked: vec![node] };
+        let caller = Caller { session: session.cloned(), asked: vec![node], is_uncertain: false };
         let register = self.registers.get_or_insert_with(Arc::clone(&key), Register::default);
         if !register.invoke(self.count, operation, caller) {
             self.judgement = Linearizability::Unchecked(key);
         }
     }
 
-    /// A node has a new state: what it answers now, it answers on the spot.
-    pub fn go_on(&mut self) {
-        self.just_asked = self.asked.take();
-    }
-
     /// A client gets an answer.
     pub fn answer(&mut self, node: NodeId, request: &Request, answer: &Answer) {
         let Some((key, operation, session)) = parts(request) else { return };
-        let just_asked = self.just_asked.as_ref().map(|new| new.number);
         let Some(register) = self.registers.get_mut(&*key).filter(|_| self.judgement == Linearizability::Holds) else {
             return;
         };
@@ -177,60 +164,70 @@ impl History {
             }
             return;
         };
-        match answer {
-            // Nothing was done with it yet.
-            Answer::Refused(_) if just_asked == Some(number) => {
-                register.checker.cancel(number);
-                let before = self.just_asked.take().and_then(|new| new.before);
-                match (session, before) {
-                    (Some(session), Some(before)) => _ = self.clients.insert(Arc::clone(&session.client), before),
-                    (Some(session), None) => _ = self.clients.remove(&*session.client),
-                    (None, _) => {}
-                }
-            }
-            Answer::Refused(_) => register.lose_answer(number, node),
-            // This may answer a dropped read. Either way, one read fewer is pending.
-            Answer::Done(_) if is_unsure => register.checker.cancel(number),
-            Answer::Done(result) => {
-                let accepts = |after: &Value| is_result(&key, &operation, after, result);
-                let dropped = register.checker.respond(&meant, &accepts, &LIMITS);
-                register.count_dropped(&dropped);
-                if register.checker.witness().is_none() {
-                    self.judgement = if register.checker.is_exhaustive() {
-                        Linearizability::Broken { node, request: request.clone(), result: result.clone() }
-                    } else {
-                        Linearizability::Unchecked(key)
-                    };
-                }
-                if let Some(session) = session {
-                    self.go_past(session);
-                }
-            }
+        let has_result = answer.kind() == AnswerKind::Done || is_failed_comparison(request, answer.text());
+        // The answer may belong to a dropped read. Either way, one read fewer is pending.
+        if operation.is_read() && (is_unsure || !has_result) {
+            return register.checker.cancel(number);
+        }
+        if has_result {
+            let accepts = |output: &Option<Value>| is_result(&key, &operation, output, answer.text());
+            let dropped = register.checker.respond(&meant, &accepts, &LIMITS);
+            register.count_dropped(&dropped);
+        } else if session.is_some() {
+            register.end_attempt(number, node, answer.kind());
+        } else if answer.kind() == AnswerKind::Failed {
+            register.checker.fail(&meant, &LIMITS);
+        } else {
+            register.mark_uncertain(&meant);
+        }
+        if session.is_none() {
+            register.abandon_if_all_uncertain(&meant);
+        }
+        if register.checker.witness().is_none() {
+            self.judgement = if register.checker.is_exhaustive() {
+                let result = has_result.then(|| answer.text().to_owned());
+                Linearizability::Broken { node, request: request.clone(), result }
+            } else {
+                Linearizability::Unchecked(key)
+            };
+        } else if let Some(session) = session.filter(|_| has_result) {
+            self.clients.insert(Arc::clone(&session.client), Client { serial: session.serial, key, operation });
+            self.go_past(session);
         }
     }
 
-    /// A node ends: it answers nothing that it was asked.
+    /// A node stops: the outcome of everything that it was asked is unknown.
     pub fn end(&mut self, node: NodeId) {
         for register in self.registers.values_mut() {
             register.dropped_reads.remove(&node);
-            for number in register.ids(&|open| open.caller.asked.contains(&node)) {
-                register.lose_answer(number, node);
+            for id in register.ids(&|open| open.caller.asked.contains(&node)) {
+                let Some(caller) = register.checker.caller_mut(id) else { continue };
+                caller.asked.retain(|asked| *asked != node);
+                caller.is_uncertain = true;
+                // A command with a session may be sent again.
+                if caller.session.is_none() {
+                    register.checker.abandon(id, &LIMITS);
+                }
             }
         }
     }
 
-    /// Whether a client's command has no new number. The same command, sent again, takes effect once. What a client
-    /// should not send with that number may take effect too, and its answer tells nothing.
+    /// Handles a command whose number is not new, and returns whether it was one. A retry takes effect once. Another
+    /// command with a used number may take effect too, and its answer is not checked.
     fn is_repeated(&mut self, node: NodeId, session: &ClientSession, key: &Arc<str>, operation: &Operation) -> bool {
-        let Some(client) = self.clients.get(&*session.client).filter(|client| client.serial >= session.serial) else {
+        let has_number = |open: &Open| open.caller.session.as_ref() == Some(session);
+        let last = self.clients.get(&*session.client).filter(|last| last.serial >= session.serial);
+        if last.is_none() && !self.registers.values().any(|register| register.checker.pending().iter().any(has_number))
+        {
             return false;
-        };
-        let is_same = client.serial == session.serial && client.key == *key && client.operation == *operation;
+        }
+        let is_completed =
+            last.is_some_and(|last| last.serial == session.serial && last.key == *key && last.operation == *operation);
         let register = self.registers.get_or_insert_with(Arc::clone(key), Register::default);
-        let equal = register.ids(&|open| open.caller.session.as_ref() == Some(session) && open.operation == *operation);
+        let equal = register.ids(&|open| has_number(open) && open.operation == *operation);
         match equal.first().and_then(|&id| register.checker.caller_mut(id)) {
             Some(caller) => caller.asked.push(node),
-            None if is_same => {}
+            None if is_completed => {}
             None => _ = register.checker.invoke_abandoned(operation.clone(), &LIMITS),
         }
         true
@@ -286,15 +283,30 @@ impl Register {
         }
     }
 
-    /// Records that `node` will not answer a request.
-    fn lose_answer(&mut self, id: u64, node: NodeId) {
+    /// One attempt at a command with a session has ended without a result. The command has failed once all have.
+    fn end_attempt(&mut self, id: u64, node: NodeId, kind: AnswerKind) {
         let Some(caller) = self.checker.caller_mut(id) else { return };
-        if let Some(index) = caller.asked.iter().position(|asked| *asked == node) {
-            caller.asked.remove(index);
+        let Some(index) = caller.asked.iter().position(|asked| *asked == node) else { return };
+        caller.asked.remove(index);
+        caller.is_uncertain |= kind == AnswerKind::Unknown;
+        if caller.asked.is_empty() && !caller.is_uncertain {
+            self.checker.fail(&[id], &LIMITS);
         }
-        // A command with a session may be sent again.
-        if caller.asked.is_empty() && caller.session.is_none() {
-            self.checker.abandon(id, &LIMITS);
+    }
+
+    /// One of these equal updates has an unknown outcome. It is not known which, so all stay pending for now. The oldest
+    /// is marked, because an answer removes the newest.
+    fn mark_uncertain(&mut self, ids: &[u64]) {
+        let unmarked = self.ids(&|open| ids.contains(&open.id) && !open.caller.is_uncertain);
+        if let Some(caller) = unmarked.first().and_then(|&id| self.checker.caller_mut(id)) {
+            caller.is_uncertain = true;
+        }
+    }
+
+    /// Abandons these equal updates once none of them can be answered any more.
+    fn abandon_if_all_uncertain(&mut self, ids: &[u64]) {
+        if self.checker.pending().iter().all(|open| !ids.contains(&open.id) || open.caller.is_uncertain) {
+            ids.iter().for_each(|&id| self.checker.abandon(id, &LIMITS));
         }
     }
 }
@@ -310,8 +322,17 @@ fn parts(request: &Request) -> Option<(Arc<str>, Operation, Option<&ClientSessio
         Request::Write { command: Command::Increase { key, by }, session } => {
             Some((Arc::clone(key), Operation::Increase(*by), session.as_ref()))
         }
+        Request::CompareAndSet { key, expected, value, session } => {
+            let operation = Operation::CompareAndSet { expected: Arc::clone(expected), value: Arc::clone(value) };
+            Some((Arc::clone(key), operation, session.as_ref()))
+        }
         _ => None,
     }
+}
+
+/// Whether this is the refusal of a compare-and-set that found another value.
+pub fn is_failed_comparison(request: &Request, why: &str) -> bool {
+    matches!(request, Request::CompareAndSet { key, expected, .. } if why == mismatch(key, expected))
 }
 
 /// The key that a request is about.
@@ -322,15 +343,16 @@ pub fn key_of(request: &Request) -> Option<Arc<str>> {
 /// What the key holds after a request that finds it so; `None` where it cannot have this answer.
 pub fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Value> {
     let (key, operation, _) = parts(request)?;
-    let (after, _) = operation.apply(&held.map(Arc::from))?;
-    answer.is_none_or(|result| is_result(&key, &operation, &after, result)).then_some(after)
+    let (after, output) = operation.apply(&held.map(Arc::from))?;
+    answer.is_none_or(|result| is_result(&key, &operation, &output, result)).then_some(after)
 }
 
-/// Whether an answer tells what a key held after a request. An answer that tells nothing of it fits whatever it held.
-fn is_result(key: &str, operation: &Operation, after: &Value, result: &str) -> bool {
-    let held = after.as_deref();
+/// Whether an answer agrees with an operation's output. A result that names no value agrees with any.
+fn is_result(key: &str, operation: &Operation, output: &Option<Value>, result: &str) -> bool {
+    let held = output.as_ref().and_then(|after| after.as_deref());
     match operation {
-        Operation::Read => held.unwrap_or(NOTHING) == result,
+        Operation::Read => held.unwrap_or(Answer::EMPTY) == result,
+        Operation::CompareAndSet { expected, .. } if result == mismatch(key, expected) => output.is_none(),
         _ => match result.split_once('=') {
             Some((told, value)) if told == key => held == Some(value),
             _ => true,

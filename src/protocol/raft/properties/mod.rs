@@ -19,7 +19,7 @@ use super::state::{Role, State};
 use history::{History, Linearizability};
 use log_digests::{LogDigests, Mark};
 
-pub use history::{held_after, key_of};
+pub use history::{held_after, is_failed_comparison, key_of};
 
 /// The most terms whose leader, and whose committed index, is remembered; the oldest are forgotten first.
 const TERMS_MAX: usize = 256;
@@ -66,8 +66,9 @@ pub static PROPERTIES: &[Property<Raft>] = &[
         id: "linearizability",
         title: "Linearizability",
         help: "There is an order of the clients’ requests that explains each answer, and in which a request that was \
-               answered before another was asked comes first. A client that numbers its commands has them carried out in \
-               that order, each once; without numbers a request that the network doubles may be carried out twice.",
+               answered before another was asked comes first. A request that was definitely refused has no effect. \
+               A client that numbers its commands has them carried out in that order, each once; without numbers a \
+               write that the network doubles may be carried out twice.",
         demand: Demand::Always,
         check: &linearizability,
     },
@@ -158,10 +159,7 @@ impl Observer {
     pub fn see(&mut self, observation: Observation<'_, Raft>) {
         match observation {
             Observation::Asked { node, request } => self.history.ask(node, request),
-            Observation::State { node, state } => {
-                self.history.go_on();
-                self.look(node, state);
-            }
+            Observation::State { node, state } => self.look(node, state),
             Observation::Answered { node, request, answer } => self.history.answer(node, request, answer),
             Observation::Ended { node } => {
                 self.nodes.remove(&node);
@@ -373,7 +371,10 @@ fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
         Linearizability::Holds => Finding::Holds,
         Linearizability::Unchecked(key) => Finding::Unchecked { why: Note::TooManyOrders { key: key.clone() } },
         Linearizability::Broken { node, request, result } => Finding::Broken {
-            why: Note::Unexplained { node: *node, request: request.clone(), result: result.clone() },
+            why: match result {
+                Some(result) => Note::Unexplained { node: *node, request: request.clone(), result: result.clone() },
+                None => Note::RefusalTookEffect { node: *node, request: request.clone() },
+            },
             cells: cluster.state(*node).map(|_| (*node, "store")).into_iter().collect(),
         },
     }

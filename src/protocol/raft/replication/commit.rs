@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::Raft;
-use crate::clients::answers::{applied, refuse, reply};
+use crate::clients::answers::{applied, reply, stop_waiting};
 use crate::clients::reads;
 use crate::members::changes;
 use crate::message::Timer;
@@ -30,7 +30,8 @@ pub fn propose(ctx: &Ctx, state: &mut State, origin: Option<Origin>, entry: Entr
     match origin {
         Some(origin) if ctx.rules.commits() => {
             if let Some(lost) = state.pending.insert(index, Pending { term, origin }) {
-                refuse(lost.origin, "it may be done or not: another entry stands at its place here", out);
+                let why = "it may be done or not: another entry stands at its place here";
+                reply(lost.origin, Answer::unknown(why), out);
             }
         }
         Some(origin) => reply(origin, Answer::Done("stored".to_owned()), out),
@@ -91,18 +92,21 @@ pub fn apply(ctx: &Ctx, state: &mut State, out: &mut Out) {
 
 fn apply_committed(state: &mut State, out: &mut Out) {
     let store = Arc::make_mut(&mut state.store);
+    let mut was_deposed = false;
     while store.applied_index() < state.commit_index {
         let index = store.applied_index() + 1;
         let Some(entry) = state.log.get(index) else { break };
         out.apply(Applied::Entry { index, entry: entry.clone() });
-        let pending = state.pending.remove(&index);
-        match pending {
+        match state.pending.remove(&index) {
             None => store.apply_unasked(entry),
-            Some(Pending { term, origin }) => {
-                let outcome = store.apply(entry);
-                applied(origin, (term == entry.term).then_some(outcome), out);
+            Some(pending) => {
+                was_deposed |= state.role != Role::Leader || pending.term != state.current_term;
+                applied(pending, entry, store.apply(entry), out);
             }
         }
+    }
+    if was_deposed {
+        stop_waiting(state, out);
     }
 }
 

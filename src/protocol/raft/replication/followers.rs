@@ -13,7 +13,7 @@ use crate::state::{Progress, Role, State};
 
 use super::commit::{advance_change, advance_commit_index};
 use super::send::{broadcast, for_follower, push_to};
-use super::snapshot;
+use super::{catch_up, snapshot};
 
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
@@ -75,7 +75,7 @@ pub fn handle_install_snapshot_response(
     if update_term(ctx, state, response.term, TermSource::Answer, out) {
         return;
     }
-    let sent = state.snapshot.as_ref().map(|snapshot| (snapshot.last.index, snapshot.store.parts_count()));
+    let sent = catch_up::snapshot_for(state, from).map(|snapshot| (snapshot.last.index, snapshot.store.parts_count()));
     let Some((last, count)) = sent else { return out.note(Note::AnswerIsLate(from)) };
     let is_too_much = response.last_included_index == last && u64::from(response.received) > count as u64;
     let is_sound = response.last_included_index <= state.log.last_index() && !is_too_much;
@@ -83,16 +83,18 @@ pub fn handle_install_snapshot_response(
     let Some(progress) = take_answer(ctx, state, from, answer, out) else { return };
     if response.done {
         progress.snapshot_offset = None;
+        catch_up::installed(state, from);
         let note = Note::HasSnapshot { follower: from, last: response.last_included_index };
         agrees(ctx, state, from, response.last_included_index, note, out);
         return send_on(ctx, state, from, out);
     }
     let Some(offset) = progress.snapshot_offset else { return out.note(Note::AnswerIsLate(from)) };
-    // What is asked for of an earlier snapshot begins anew with the latest one.
+    // An answer about another snapshot restarts the transfer of this one.
     let wanted = if response.last_included_index == last { response.received } else { 0 };
     out.note(Note::HasPieces { follower: from, received: response.received });
+    progress.snapshot_offset = Some(wanted);
+    catch_up::continue_transfer(state, from);
     if wanted != offset {
-        progress.snapshot_offset = Some(wanted);
         for_follower(state, from, |state, progress| _ = snapshot::send(ctx, state, (from, progress), out));
     }
 }
@@ -117,16 +119,19 @@ fn take_answer<'a>(
 ) -> Option<&'a mut Progress> {
     let round = state.round;
     let is_late = state.role != Role::Leader || ctx.rules.is_of_other_term(state.current_term, answer.term);
-    let Some(progress) = state.progress.get_mut(&from).filter(|_| !is_late) else {
+    if is_late || !state.progress.contains_key(&from) {
         out.note(Note::AnswerIsLate(from));
         return None;
-    };
+    }
     if answer.round > round || !answer.is_sound {
         out.note(Note::BadAnswer(from));
         return None;
     }
+    catch_up::heard(state, from);
+    let acknowledged = reads::acknowledged_round(ctx, state, from, answer.round, out);
+    let progress = state.progress.get_mut(&from)?;
     progress.is_active = true;
-    progress.round = progress.round.max(answer.round);
+    progress.round = progress.round.max(acknowledged);
     if answer.round <= progress.lost_in {
         out.note(Note::AnswerIsLate(from));
         return None;
@@ -150,6 +155,7 @@ fn agrees(ctx: &Ctx, state: &mut State, from: NodeId, index: Index, note: Note, 
         // If it was being sent a snapshot, it needs it no longer.
         progress.snapshot_offset = None;
     }
+    catch_up::matched(state, from, match_index);
     if match_index > state.commit_index {
         advance_commit_index(ctx, state, out);
     }

@@ -12,7 +12,7 @@ use crate::state::{Progress, Role, State};
 use crate::storage::entry::Entry;
 use crate::storage::log::Log;
 
-use super::snapshot;
+use super::{catch_up, snapshot};
 
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
@@ -22,6 +22,7 @@ pub fn replicate(ctx: &Ctx, state: &mut State, out: &mut Out) {
     let (Role::Leader, Some(delay)) = (state.role, ctx.rules.next_heartbeat(ctx.params.heartbeat_ms)) else { return };
     out.set_timer(Timer::Replicate, delay);
     out.note(Note::Replicates(state.progress.len()));
+    catch_up::tick(state, &ctx.params);
     broadcast(ctx, state, out);
 }
 

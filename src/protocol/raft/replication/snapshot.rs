@@ -13,6 +13,8 @@ use crate::storage::disk::Snapshot;
 use crate::storage::log::Base;
 use crate::storage::store::Part;
 
+use super::catch_up;
+
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
 
@@ -40,7 +42,7 @@ pub fn take_if_due(ctx: &Ctx, state: &mut State, out: &mut Out) {
     let is_early = ctx.buggify.takes("a snapshot is taken early", state.store.applied_index());
     let compact_at = if is_early { 1 } else { ctx.params.compact };
     if let Some(kept) = ctx.rules.kept_entries(applied, compact_at, is_sending) {
-        compact(ctx, state, kept, out);
+        compact(ctx, state, kept.max(catch_up::needed_entries(state)), out);
     }
 }
 
@@ -75,7 +77,7 @@ pub fn send(ctx: &Ctx, state: &State, (node, progress): (NodeId, &mut Progress),
         out.note(Note::SendsNoSnapshot(node));
         return false;
     }
-    let Some(snapshot) = &state.snapshot else { return false };
+    let Some(snapshot) = catch_up::snapshot_for(state, node) else { return false };
     let offset = *progress.snapshot_offset.get_or_insert(0);
     let skipped = usize::try_from(offset).unwrap_or(usize::MAX);
     let parts: Arc<[Part]> = snapshot.store.parts().skip(skipped).take(ctx.rules.parts_max(ctx.params.chunk)).collect();

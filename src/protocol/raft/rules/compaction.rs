@@ -19,7 +19,7 @@ impl Rules {
     }
 
     /// Whether a snapshot is due, and how many of the applied entries stay in the log then, so that a follower that is
-    /// a little behind needs no snapshot. While a snapshot goes to a follower the next one waits, but not for ever.
+    /// a little behind needs no snapshot. While a snapshot is being sent, the next one waits four times as long.
     pub fn kept_entries(&self, applied: u64, compact: u32, is_sending: impl Fn() -> bool) -> Option<u64> {
         let compact = u64::from(compact);
         let is_due = self.compacts() && applied >= compact && (applied >= compact * 4 || !is_sending());

@@ -65,7 +65,7 @@ rule_book! {
     mod no_op;
     mod client_sessions;
     mod read_index;
-    mod lease_read;
+    mod lease_read + reuse_read_id;
     mod pre_vote;
     mod check_quorum;
     mod leader_stickiness;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::members::membership::Membership;
-use crate::node::fingerprint_of;
+use crate::node::{NodeId, fingerprint_of};
 use crate::numbers::{TERM_MAX, Term};
 
 /// The most characters of a key, of a value and of a client's name.
@@ -61,6 +61,21 @@ pub struct ClientSession {
     pub serial: u64,
 }
 
+impl ClientSession {
+    /// Starts the name of a forwarding node's session. No client of a script can have such a name.
+    const FORWARDER: char = '#';
+
+    /// The session of a node that forwards a request for a client without one.
+    pub(crate) fn of_forwarder(node: NodeId, ticket: u64) -> Self {
+        Self { client: format!("{}{}", Self::FORWARDER, node.0).into(), serial: ticket }
+    }
+
+    /// Whether this can be the first command of its session. A node's tickets also count requests without a session.
+    pub(crate) fn may_begin(&self) -> bool {
+        self.serial <= 1 || self.client.starts_with(Self::FORWARDER)
+    }
+}
+
 /// One entry of a log. Clones share what was asked for: it stands in logs, on disks and in messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Entry {
@@ -71,20 +86,74 @@ pub struct Entry {
 
 /// What an entry asks for, and for whom.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "(Command, Option<ClientSession>)", into = "(Command, Option<ClientSession>)")]
+#[serde(from = "(WireCommand, Option<ClientSession>)", into = "(WireCommand, Option<ClientSession>)")]
 pub struct Proposal {
     /// What the store is asked for.
     pub command: Command,
     /// Who asks, if that is to be known.
     pub session: Option<ClientSession>,
-    /// The fingerprint of both, found once: an entry is hashed in every log and on every disk that it comes to.
+    expected: Option<Arc<str>>,
+    /// The fingerprint of the other fields, cached because an entry is hashed in every log and on every disk.
     digest: u64,
 }
 
 impl From<(Command, Option<ClientSession>)> for Proposal {
     fn from((command, session): (Command, Option<ClientSession>)) -> Self {
         let digest = fingerprint_of(&(&command, &session));
-        Self { command, session, digest }
+        Self { command, session, expected: None, digest }
+    }
+}
+
+impl Proposal {
+    /// For a compare-and-set, the value that the key has to hold for the [`Command::Write`] to be carried out.
+    pub fn expected(&self) -> Option<&str> {
+        self.expected.as_deref()
+    }
+
+    fn compare_and_set(key: Arc<str>, expected: Arc<str>, value: Arc<str>, session: Option<ClientSession>) -> Self {
+        let write = Self::from((Command::Write { key: Some(key), value }, session));
+        Self { digest: fingerprint_of(&(write.digest, &expected)), expected: Some(expected), ..write }
+    }
+}
+
+/// A serialized command with its condition. The variants of [`Command`] keep their encoding, because stored links
+/// compare how many bytes the sockets have carried.
+#[derive(Serialize, Deserialize)]
+enum WireCommand {
+    Noop,
+    Write { key: Option<Arc<str>>, value: Arc<str> },
+    Increase { key: Arc<str>, by: u32 },
+    Change(Box<Membership>),
+    CompareAndSet { key: Arc<str>, expected: Arc<str>, value: Arc<str> },
+}
+
+impl From<(WireCommand, Option<ClientSession>)> for Proposal {
+    fn from((command, session): (WireCommand, Option<ClientSession>)) -> Self {
+        let command = match command {
+            WireCommand::Noop => Command::Noop,
+            WireCommand::Write { key, value } => Command::Write { key, value },
+            WireCommand::Increase { key, by } => Command::Increase { key, by },
+            WireCommand::Change(members) => Command::Change(members),
+            WireCommand::CompareAndSet { key, expected, value } => {
+                return Self::compare_and_set(key, expected, value, session);
+            }
+        };
+        Self::from((command, session))
+    }
+}
+
+impl From<Proposal> for (WireCommand, Option<ClientSession>) {
+    fn from(proposal: Proposal) -> Self {
+        let command = match (proposal.command, proposal.expected) {
+            (Command::Write { key: Some(key), value }, Some(expected)) => {
+                WireCommand::CompareAndSet { key, expected, value }
+            }
+            (Command::Noop, _) => WireCommand::Noop,
+            (Command::Write { key, value }, _) => WireCommand::Write { key, value },
+            (Command::Increase { key, by }, _) => WireCommand::Increase { key, by },
+            (Command::Change(members), _) => WireCommand::Change(members),
+        };
+        (command, proposal.session)
     }
 }
 
@@ -107,6 +176,17 @@ impl Entry {
         Self { term, proposal: Arc::new(Proposal::from((command, session))) }
     }
 
+    /// An entry that sets `key` to `value` if it holds `expected` when the entry is applied.
+    pub fn compare_and_set(
+        term: Term,
+        key: Arc<str>,
+        expected: Arc<str>,
+        value: Arc<str>,
+        session: Option<ClientSession>,
+    ) -> Self {
+        Self { term, proposal: Arc::new(Proposal::compare_and_set(key, expected, value, session)) }
+    }
+
     /// Whether a cluster of so many nodes that there ever were can have it.
     pub fn is_sound(&self, nodes: usize) -> bool {
         let is_sound = match &self.command {
@@ -116,7 +196,7 @@ impl Entry {
             Command::Change(members) => members.is_sound(nodes),
         };
         let is_named = self.session.as_ref().is_none_or(|session| is_short(&session.client));
-        is_sound && is_named && self.term <= TERM_MAX
+        is_sound && is_named && self.expected().is_none_or(is_short) && self.term <= TERM_MAX
     }
 }
 

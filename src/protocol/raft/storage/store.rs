@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::entry::{ClientSession, Command, Entry, is_short};
 use crate::collections::SortedMap;
+use crate::node::Answer;
 use crate::numbers::Index;
 
 /// The most keys that the store holds.
@@ -34,7 +35,7 @@ pub enum Outcome {
         /// The key that was to be increased.
         key: Arc<str>,
     },
-    /// The command was for the cluster and not for the store.
+    /// The store is unchanged: the command was for the cluster, or a compare-and-set found another value.
     Nothing,
     /// The client has sent later commands already: what came of this one is forgotten.
     Overtaken,
@@ -123,23 +124,23 @@ impl Store {
     fn advance(&mut self, entry: &Entry, is_asked_for: bool) -> Option<Outcome> {
         self.applied_index += 1;
         match &entry.session {
-            Some(session) => Some(self.apply_once(session, &entry.command)),
-            None => self.carry_out(&entry.command, is_asked_for),
+            Some(session) => Some(self.apply_once(session, entry)),
+            None => self.carry_out(entry, is_asked_for),
         }
     }
 
     /// Applies a command of a client that numbers them.
-    fn apply_once(&mut self, session: &ClientSession, command: &Command) -> Outcome {
+    fn apply_once(&mut self, session: &ClientSession, entry: &Entry) -> Outcome {
         let client = self.clients.get(&*session.client);
         match client.map(|client| (client.serial.cmp(&session.serial), client)) {
             Some((Ordering::Equal, client)) => return client.outcome.clone(),
             Some((Ordering::Greater, _)) => return Outcome::Overtaken,
             Some((Ordering::Less, _)) => {}
             None if self.clients.len() >= CLIENTS_MAX => return Outcome::Crowded,
-            None if session.serial > 1 => return Outcome::NoSession,
+            None if !session.may_begin() => return Outcome::NoSession,
             None => {}
         }
-        let outcome = self.carry_out(command, true).unwrap_or(Outcome::Nothing);
+        let outcome = self.carry_out(entry, true).unwrap_or(Outcome::Nothing);
         let client = Client { serial: session.serial, outcome: outcome.clone() };
         self.clients.insert(Arc::clone(&session.client), client);
         outcome
@@ -174,10 +175,14 @@ impl Store {
         store
     }
 
-    fn carry_out(&mut self, command: &Command, is_asked_for: bool) -> Option<Outcome> {
+    fn carry_out(&mut self, entry: &Entry, is_asked_for: bool) -> Option<Outcome> {
         let told = |outcome| is_asked_for.then_some(outcome);
-        match command {
+        let differs = |key: &str| {
+            entry.expected().is_some_and(|expected| self.value(key).map_or(Answer::EMPTY, |held| held) != expected)
+        };
+        match &entry.command {
             Command::Noop | Command::Change(_) => told(Outcome::Nothing),
+            Command::Write { key: Some(key), .. } if differs(key) => told(Outcome::Nothing),
             Command::Write { key: Some(key), value } => self.set(key, value, is_asked_for),
             Command::Write { key: None, value } => self.set(&Arc::from(Command::PLAIN_KEY), value, is_asked_for),
             Command::Increase { key, by } => {

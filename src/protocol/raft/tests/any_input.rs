@@ -82,6 +82,9 @@ fn request() -> BoxedStrategy<Request> {
     prop_oneof![
         6 => (command(), session()).prop_map(|(command, session)| Request::Write { command, session }),
         2 => word().prop_map(|key| Request::Read { key: key.as_str().into(), session: None }),
+        2 => (word(), word(), word(), session()).prop_map(|(key, expected, value, session)| {
+            Request::CompareAndSet { key: key.into(), expected: expected.into(), value: value.into(), session }
+        }),
         1 => node().prop_map(|to| Request::Transfer { to }),
         1 => node().prop_map(|node| Request::Change(Change::Add(node))),
         1 => node().prop_map(|node| Request::Change(Change::Remove(node))),

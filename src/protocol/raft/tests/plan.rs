@@ -84,7 +84,7 @@ fn write(node: &mut Bench, value: &str) -> Vec<Effect<Raft>> {
 }
 
 fn values(node: &Bench) -> Vec<String> {
-    node.state.log.iter().map(|(_, entry)| script::word_of(&entry.command)).collect()
+    node.state.log.iter().map(|(_, entry)| script::entry_word(entry)).collect()
 }
 
 #[test]

@@ -6,7 +6,7 @@ const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 
 /// A history line by line: `a: write x=1` asks, `a: write x=1 -> x=1` answers what was asked before, `-> no`
-/// refuses, `a: write x=1 => no` asks and is refused on the spot, `a ends`.
+/// refuses, `-> ?` leaves the outcome unknown, `a: write x=1 => no` asks and is answered at once, `a ends`.
 fn played(lines: &[&str]) -> History {
     let mut history = History::default();
     for line in lines {
@@ -27,9 +27,12 @@ fn played(lines: &[&str]) -> History {
                 (line, None)
             }
         };
-        history.go_on();
         match answer {
             Some("no") => history.answer(node, &request_of(asked), &Answer::Refused("no".to_owned())),
+            Some("?") => history.answer(node, &request_of(asked), &Answer::unknown("timeout")),
+            Some(why) if why.contains(" is not ") => {
+                history.answer(node, &request_of(asked), &Answer::Refused(why.to_owned()));
+            }
             Some(result) => history.answer(node, &request_of(asked), &Answer::Done(result.to_owned())),
             None => {}
         }
@@ -113,12 +116,56 @@ fn a_node_that_was_asked_the_same_twice_may_answer_either() {
 }
 
 #[test]
-fn a_refusal_on_the_spot_is_sure_and_a_late_one_is_not() {
+fn a_refused_write_must_not_take_effect_and_an_unknown_one_may() {
     let read = ["b: read x", "b: read x -> 1"];
     assert!(!is_explained(&[&["a: write x=1 => no"][..], &read].concat()));
     let again = ["a: write x=1 as c#1 => no", "b: write x=1 as c#1"];
     assert!(is_explained(&[&again[..], &read].concat()), "what is asked again is asked");
-    assert!(is_explained(&[&["a: write x=1", "a: write x=1 -> no"][..], &read].concat()));
+    for write in ["a: write x=1", "a: write x=1 as c#1"] {
+        let (refused, unknown) = (format!("{write} -> no"), format!("{write} -> ?"));
+        assert_holds_until(&[write, &refused, read[0]], read[1]);
+        assert_holds_until(&[write, read[0], read[1]], &refused);
+        assert!(is_explained(&[write, &unknown, read[0], "b: read x -> nothing", read[0], read[1]]));
+        assert!(is_explained(&[write, read[0], read[1], &unknown]));
+    }
+}
+
+#[test]
+fn a_refusal_speaks_for_its_own_attempt_only() {
+    let (first, second) = ("a: write x=1 as c#1", "b: write x=1 as c#1 => no");
+    let read = ["b: read x", "b: read x -> 1"];
+    assert!(is_explained(&[first, second, read[0], read[1]]));
+    assert!(is_explained(&[first, "a: write x=1 as c#1 -> ?", second, read[0], read[1]]));
+    assert!(is_explained(&[first, "a ends", second, read[0], read[1]]));
+    assert_holds_until(&[first, second, "a: write x=1 as c#1 -> no", read[0]], read[1]);
+}
+
+#[test]
+fn the_outcomes_of_equal_writes_may_come_in_either_order() {
+    let twice = ["a: write x+=1", "b: read x => 1", "a: write x+=1"];
+    let (refused, unknown) = ("a: write x+=1 -> no", "a: write x+=1 -> ?");
+    for answers in [[unknown, refused], [refused, unknown]] {
+        assert_holds_until(&[&twice[..], &answers].concat(), "b: read x => 2");
+    }
+    assert!(is_explained(&[&twice[..], &[unknown, "a: write x+=1 -> x=1", "b: read x => 2"]].concat()));
+    assert_holds_until(&[&twice[..], &[refused]].concat(), refused);
+}
+
+#[test]
+fn exactly_one_of_two_competing_comparisons_succeeds() {
+    let both = ["a: write x=1 => x=1", "a: cas x 1 2", "b: cas x 1 3"];
+    let won = [&both[..], &["a: cas x 1 2 -> x=2"]].concat();
+    assert_holds_until(&won, "b: cas x 1 3 -> x=3");
+    assert_holds_until(&[&won[..], &["b: cas x 1 3 -> x is not 1"]].concat(), "b: read x => 3");
+    assert_holds_until(&[&both[..], &["a: cas x 1 2 -> x is not 1"]].concat(), "b: cas x 1 3 -> x is not 1");
+}
+
+#[test]
+fn a_comparison_is_checked_against_the_value() {
+    assert_holds_until(&["a: cas x 1 2 => x is not 1", "a: cas x nothing 2 => x=2"], "a: cas x 1 2 => x=2");
+    assert_holds_until(&["a: write x=1 => x=1", "a: cas x 1 2 => no"], "a: cas x 1 2 => x is not 1");
+    let retried = ["a: cas x 1 2 as c#1 => x is not 1", "a: write x=1 => x=1", "b: cas x 1 2 as c#1 => x is not 1"];
+    assert_holds_until(&retried, "b: read x => 2");
 }
 
 #[test]
