@@ -54,6 +54,8 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
 
     /// The number of rules.
     fn rule_count(rules: &Self::Rules) -> usize;
+    /// See [`RuleBook::is_added`].
+    fn is_added_rule(rules: &Self::Rules, index: usize) -> bool;
     /// See [`RuleBook::is_on`].
     fn is_on(rules: &Self::Rules, index: usize) -> bool;
     /// See [`RuleBook::switch`].
@@ -127,6 +129,9 @@ impl<P: Protocol> Model for P {
     }
     fn rule_count(_: &P::Rules) -> usize {
         P::Rules::cards().len()
+    }
+    fn is_added_rule(_: &P::Rules, index: usize) -> bool {
+        P::Rules::is_added(index)
     }
     fn is_on(rules: &P::Rules, index: usize) -> bool {
         rules.is_on(index)

@@ -60,6 +60,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn write(&self, disk: &mut Memory, write: Value) {
         disk.get_mut::<P, P::Durable>().apply(write.take::<P, _>());
     }
+    fn is_added_rule(&self, index: usize) -> bool {
+        P::Rules::is_added(index)
+    }
     fn is_on(&self, switches: &Rules, index: usize) -> bool {
         rules::<P>(switches).is_on(index)
     }

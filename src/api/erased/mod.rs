@@ -47,6 +47,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn waits_for_disk(&self, timer: &Timer) -> bool;
     fn new_disk(&self) -> Memory;
     fn write(&self, disk: &mut Memory, write: Value);
+    fn is_added_rule(&self, index: usize) -> bool;
     fn is_on(&self, rules: &Rules, index: usize) -> bool;
     fn switch(&self, rules: &mut Rules, index: usize, is_on: bool);
     fn param_cards(&self, params: &Value) -> Vec<ParamCard>;
@@ -120,6 +121,9 @@ impl Model for Erased {
     }
     fn rule_count(rules: &Rules) -> usize {
         rules.info.rules.len()
+    }
+    fn is_added_rule(rules: &Rules, index: usize) -> bool {
+        rules.switches.protocol().is_added_rule(index)
     }
     fn is_on(rules: &Rules, index: usize) -> bool {
         rules.switches.protocol().is_on(rules, index)

@@ -71,6 +71,12 @@ pub trait RuleBook: Data + Default {
         Self::cards().len()
     }
 
+    /// Whether the rule at this index was added after a release. Random faults leave such a rule alone, so that a
+    /// stored script draws the same rules as before.
+    fn is_added(_index: usize) -> bool {
+        false
+    }
+
     /// The place of the rule with this id.
     fn find(id: &str) -> Option<usize> {
         Self::cards().iter().position(|card| card.id == id)
@@ -165,6 +171,7 @@ impl RuleBook for () {
 ///
 /// A new field in `Switches` breaks code that names all of them. So a rule that is added after a release is written
 /// after the one that it follows, as `mod vote_once + new_rule;`. It has no field there; [`RuleBook::switch`] sets it.
+/// See also [`RuleBook::is_added`].
 #[macro_export]
 macro_rules! rule_book {
     ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(mod $rule:ident $(+ $added:ident)*;)+) => {
@@ -233,6 +240,11 @@ macro_rules! rule_book {
             $(fn groups() -> &'static [$crate::node::RuleGroup] {
                 $groups
             })?
+
+            fn is_added(index: usize) -> bool {
+                let added: &[&str] = &[$($($added::CARD.id,)*)+];
+                Self::CARDS.get(index).is_some_and(|card| added.contains(&card.id))
+            }
 
             fn is_on(&self, index: usize) -> bool {
                 [$(self.$rule, $(self.$added,)*)+].get(index).copied().unwrap_or(false)

@@ -6,7 +6,7 @@ use crate::view::{Appearance, CellKind, ColumnStyle, Drawing, MessageShape, Mess
 
 use super::Raft;
 use super::message::Message;
-use super::script::word_of;
+use super::script::entry_word;
 use super::storage::entry::Command;
 use super::table::ENTRIES_SHOWN;
 
@@ -36,15 +36,15 @@ pub fn drawing(node: &Showing<'_, Raft>, column: &str) -> Option<Drawing> {
 }
 
 /// The label of an entry in the table and in the picture.
-pub fn entry_label(command: &Command) -> String {
-    if *command == Command::Noop { "no-op".to_owned() } else { word_of(command) }
+pub fn entry_label(entry: &Entry) -> String {
+    if entry.command == Command::Noop { "no-op".to_owned() } else { entry_word(entry) }
 }
 
 fn log(node: &Showing<'_, Raft>) -> Drawing {
     let log = &node.state.log;
     let first = (log.last_index() + 1).saturating_sub(ENTRIES_SHOWN).max(log.first_index());
     let entries = log.iter_from(first).map(|(index, entry)| SequenceEntry {
-        label: entry_label(&entry.command),
+        label: entry_label(entry),
         term: Some(entry.term),
         is_committed: index <= node.state.commit_index,
     });

@@ -312,7 +312,7 @@ pub fn label(message: &Message) -> String {
             match message.entries.len() {
                 0 => "heartbeat",
                 1 => {
-                    let label = crate::appearance::entry_label(&message.entries[0].command);
+                    let label = crate::appearance::entry_label(&message.entries[0]);
                     return if label.len() <= LABEL_BYTES_MAX { label } else { format!("entry {}", index(1)) };
                 }
                 count => return format!("entries {}–{}", index(1), index(count)),

@@ -173,7 +173,8 @@ impl Faults {
                 Action::Link { links: vec![link], settings: if is_mended { Vec::new() } else { settings } }
             }
             _ => {
-                let rule = self.place(P::rule_count(world.rules()))?;
+                let rules = || (0..P::rule_count(world.rules())).filter(|rule| !P::is_added_rule(world.rules(), *rule));
+                let rule = rules().nth(self.place(rules().count())?)?;
                 Action::Switch { rule, on: !P::is_on(world.rules(), rule) }
             }
         })

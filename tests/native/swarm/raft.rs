@@ -239,7 +239,7 @@ finds! {
     without_read_index: busy("-read_index"), ["linearizability"], 20;
     without_durable_log: busy("-durable_log"), ["leader_completeness", "linearizability"], 60;
     without_ignore_stale: raft(5, Profile::STALE_LEADERS, "-ignore_stale"),
-        ["log_matching", "leader_completeness", "linearizability"], 60;
+        ["log_matching", "leader_completeness", "state_machine_safety", "linearizability"], 60;
     without_durable_vote: restarts("-durable_vote"), ["election_safety"], 60;
     without_check_vote_term: late_votes("-check_vote_term"), ["election_safety"], 60;
     without_own_term_commit: figure_8("-own_term_commit"), ["leader_completeness", "state_machine_safety"], 60;

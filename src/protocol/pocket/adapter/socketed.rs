@@ -144,6 +144,10 @@ impl<P: Protocol> RuleBook for RulesOf<P> {
         cached::<Self, _>("cards", || [P::Rules::cards(), Rules::cards()].concat())
     }
 
+    fn is_added(index: usize) -> bool {
+        index.checked_sub(P::Rules::cards().len()).map_or_else(|| P::Rules::is_added(index), Rules::is_added)
+    }
+
     fn is_on(&self, index: usize) -> bool {
         match index.checked_sub(P::Rules::cards().len()) {
             None => self.inner.is_on(index),
