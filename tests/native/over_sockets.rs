@@ -125,6 +125,8 @@ const RAFT: &[&str] = &[
     "c-10-outgoing-member-needs-a-snapshot",
     "c-12-yes-of-an-earlier-term",
     "c-25-caught-up-by-the-older-term",
+    "c-41-refused-and-yet-done",
+    "c-43-duplicated-read",
     "d-chaos",
     "d-drop-every",
     "d-torn-flush",

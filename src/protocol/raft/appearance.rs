@@ -7,7 +7,7 @@ use crate::view::{Appearance, CellKind, ColumnStyle, Drawing, MessageShape, Mess
 use super::Raft;
 use super::message::Message;
 use super::script::entry_word;
-use super::storage::entry::Command;
+use super::storage::entry::{Command, Entry};
 use super::table::ENTRIES_SHOWN;
 
 const COLUMNS: &[ColumnStyle] = &[
