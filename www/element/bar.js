@@ -2,7 +2,7 @@
  * Draws the bar at the bottom of the element: the player, its menu and the timeline.
  */
 
-import { frameOf, isInteractive, isStill, isTimeless, placeOf, termColumn } from './scene.js';
+import { clockOf, frameOf, isInteractive, isStill, isTimeless, placeOf, termColumn } from './scene.js';
 import { axisOf, momentAt, positionOf } from '../run/axis.js';
 import { createEras } from '../run/eras.js';
 import { FOLLOW } from '../run/playback.js';
@@ -82,7 +82,7 @@ function drawTimeline(scene, stops) {
       place,
       momentAt: (at) => momentAt(axis, at),
       now: { frame: status.frame, timeMs: nowMs },
-      words: `${placeOf(scene)}, ${clock(nowMs)}: ${model.narrated.sentence}`,
+      words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.narrated.sentence}`,
       marks,
       eras: () => erasOf(status, marks),
       hits: shown.found?.branch === status.branch ? shown.found.hits : stops,

@@ -7,12 +7,12 @@ import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
 import { loadedWorkbench } from './load-workbench.js';
 import { PANES } from './panes.js';
-import { hasTools, isInteractive, isOffered, isSplit, lookOf, sinceOf, titleOf } from './scene.js';
+import { hasTools, isInteractive, isOffered, isSplit, lookOf, sinceOf, timeAndFrame, titleOf } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
 import { stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
-import { MARKS, clock, count } from '../text/words.js';
+import { MARKS, count } from '../text/words.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
 import { renderColumns } from '../view/columns.js';
 import { renderHelp } from '../view/help.js';
@@ -100,9 +100,9 @@ function drawStory(scene) {
     layout.story,
     {
       narrated,
-      when: whenOf(model),
+      when: whenOf(scene),
       isSkimmed: shown.isSkimmed,
-      smaller: stopsOf(shown, model.status).length > 0 ? '' : smallerOf(model),
+      smaller: stopsOf(shown, model.status).length > 0 ? '' : smallerOf(scene),
       look: lookOf(narrated.mark),
       suggestions: suggestionsOf(scene),
       struck: shown.struck.get(model.status.branch) ?? null,
@@ -121,24 +121,24 @@ function drawStory(scene) {
 
 /**
  * The moment that is told, in the words in which the table's heading says what is marked.
- * @param {import('../run/view-model.js').ViewModel} model
+ * @param {Scene} scene
  */
-function whenOf(model) {
-  const { narrated, smaller } = model;
+function whenOf(scene) {
+  const { narrated, smaller } = scene.model;
   if (narrated.frame === 0) return 'at the start';
-  return smaller === 0 ? `at ${clock(narrated.timeMs)} (frame ${narrated.frame})` : sinceOf(model);
+  return smaller === 0 ? `at ${timeAndFrame(scene.lab, narrated.timeMs, narrated.frame)}` : sinceOf(scene);
 }
 
 /**
  * What is marked beside what is told: the smaller steps after a key frame that is still told, or before the one that
  * is.
- * @param {import('../run/view-model.js').ViewModel} model
+ * @param {Scene} scene
  */
-function smallerOf(model) {
-  const { frame, narrated, smaller } = model;
+function smallerOf(scene) {
+  const { frame, narrated, smaller } = scene.model;
   if (smaller > 0) return `${count(smaller, 'minor step')} since then.`;
   const before = frame.frame - frame.since - 1;
-  return before <= 0 || narrated.frame === 0 ? '' : `Marks include ${count(before, 'minor step')}, ${sinceOf(model)}.`;
+  return before <= 0 || narrated.frame === 0 ? '' : `Marks include ${count(before, 'minor step')}, ${sinceOf(scene)}.`;
 }
 
 /** @param {Scene} scene */

@@ -5,7 +5,7 @@
 import { clockOf, isInteractive, showsHistory, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { drawTable } from './table.js';
 import { keysUpTo } from '../run/marks.js';
-import { clock, count } from '../text/words.js';
+import { count } from '../text/words.js';
 import { renderClients } from '../view/clients.js';
 import { NODES_MAX, renderCluster } from '../view/cluster.js';
 import { renderLogs } from '../view/logs.js';
@@ -59,7 +59,7 @@ export const PANES = {
         branch: nameOf(status, status.branch),
         nodes: model.frame.rows.map(({ node, name }) => ({ node, name })),
         isNarrow: shown.isNarrow,
-        clock,
+        clock: clockOf(scene.lab),
         look: lookOf,
       },
       send,
@@ -97,7 +97,7 @@ export const PANES = {
       since: model.frame.since,
       ...(shown.sheetNode === '' ? {} : { node: Number(shown.sheetNode) }),
     });
-    const since = sinceOf(model);
+    const since = sinceOf(scene);
     const changed = listing.changed === 0 ? 'no row changed' : `${count(listing.changed, 'row')} changed`;
     renderSheets(
       layout.panes.inside,
@@ -107,7 +107,7 @@ export const PANES = {
         listing,
         nodes: model.frame.rows.map(({ node, name }) => ({ node, name })),
         node: shown.sheetNode,
-        caption: `${placeOf(scene)} · ${clock(model.nowMs)} · ${changed}${since === '' ? '' : ` ${since}`}`,
+        caption: `${placeOf(scene)} · ${clockOf(scene.lab)(model.nowMs)} · ${changed}${since === '' ? '' : ` ${since}`}`,
         isNarrow: shown.isNarrow,
       },
       send,
@@ -120,7 +120,7 @@ export const PANES = {
         messages: scene.lab.messages(MESSAGES),
         inFlight: scene.model.frame.inFlight,
         isInteractive: isInteractive(scene),
-        clock,
+        clock: clockOf(scene.lab),
       },
       scene.send,
     );
@@ -138,7 +138,7 @@ export const PANES = {
         rate: model.isPlaying && !isStill() ? model.rate : 0,
         // Who wants no motion sees the messages go on with the frames only.
         atMs: isStill() ? frame.timeMs : nowMs,
-        caption: `${placeOf(scene)} · ${clock(nowMs)}`,
+        caption: `${placeOf(scene)} · ${clockOf(scene.lab)(nowMs)}`,
         setup: lab.setup,
         links: hasLinks ? lab.grid(linkRelation) : null,
         isInteractive: isInteractive(scene),
@@ -169,7 +169,7 @@ export const PANES = {
             .map(({ node, status: turn }) => ({ frame: moment.frame, node, status: turn })),
         ),
         isNarrow: shown.isNarrow,
-        clock,
+        clock: clockOf(scene.lab),
       },
       send,
     );
@@ -217,7 +217,7 @@ export const PANES = {
         branch: status.branch,
         node: shown.logNode,
         nodes: frame.rows.map(({ node, name }) => ({ node, name })),
-        clock,
+        clock: clockOf(scene.lab),
         look: lookOf,
       },
       send,

@@ -203,10 +203,22 @@ export function frameOf({ model: { status, isToRun } }) {
 /**
  * From when on the table's marks tell, where that is more than the shown frame: in the table's heading and in the story
  * the same words.
- * @param {import('../run/view-model.js').ViewModel} model
+ * @param {Pick<Scene, 'lab' | 'model'>} scene
  */
-export function sinceOf({ frame, narrated, sinceMs }) {
-  return sinceMs === null ? '' : `since ${clock(sinceMs)} (frame ${narrated === frame ? frame.since : narrated.frame})`;
+export function sinceOf({ lab, model: { frame, narrated, sinceMs } }) {
+  return sinceMs === null
+    ? ''
+    : `since ${timeAndFrame(lab, sinceMs, narrated === frame ? frame.since : narrated.frame)}`;
+}
+
+/**
+ * "1.50 s (frame 9)", or "step 9" in a trace.
+ * @param {Pick<Lab, 'setup'>} lab
+ * @param {number} timeMs
+ * @param {number} frame
+ */
+export function timeAndFrame(lab, timeMs, frame) {
+  return showsTrace(lab) ? `step ${grouped(frame)}` : `${clock(timeMs)} (frame ${frame})`;
 }
 
 /** @param {Status} status @param {number} id */

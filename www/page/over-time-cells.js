@@ -3,7 +3,8 @@
  */
 
 import { createMarks, keysUpTo } from '../run/marks.js';
-import { clock, count } from '../text/words.js';
+import { clockOf } from '../element/scene.js';
+import { count } from '../text/words.js';
 import { SIGNS_MAX, folded } from '../view/over-time.js';
 import { signsOverTime } from '../view/parts/reigns.js';
 
@@ -34,7 +35,7 @@ export function overTimeCells(lab, isExpected) {
   const failures = new Set(marks.flatMap(({ kind, frame }) => (kind === 'failure' ? [frame] : [])));
   const shown = folded({ moments, nodes, failures }, nodes.length > NODES_MAX).slice(-ROWS_MAX);
   const rows = shown.map((moment) => [
-    `${clock(moment.timeMs)}${failures.has(moment.frame) ? ' ✗' : ''}`,
+    `${clockOf(lab)(moment.timeMs)}${failures.has(moment.frame) ? ' ✗' : ''}`,
     moment.sentence + (moment.also.length === 0 ? '' : ` Then the same at ${count(moment.also.length, 'more node')}.`),
     changesOf(moment, nodes),
     ...columns.map(({ node }) => signs.get(moment.frame)?.find((one) => one.node === node)?.word ?? ''),

@@ -5,6 +5,7 @@
 import { chaptersDone, starsWon } from './done.js';
 import { missionEntry, scenarioEntry, tourEntry } from './library.js';
 import { loadEngine } from '../run/open.js';
+import { clockOf } from '../element/scene.js';
 import { clock, count } from '../text/words.js';
 
 /** @typedef {import('../run/open.js').Scenario & {group?: string}} Scenario */
@@ -128,7 +129,7 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
 function wordsOf({ element, draft }) {
   const status = element.lab?.status();
   const holds = [
-    `paused at ${clock(status?.timeMs ?? 0)}`,
+    `paused at ${(element.lab ? clockOf(element.lab) : clock)(status?.timeMs ?? 0)}`,
     ...((status?.branches.length ?? 1) > 1 ? [count(status?.branches.length ?? 1, 'branch', 'branches')] : []),
     ...(draft === null ? [] : ['your unsaved script']),
   ];

@@ -3,7 +3,8 @@
  */
 
 import { worthMost } from '../text/slides.js';
-import { clock, count } from '../text/words.js';
+import { clockOf } from '../element/scene.js';
+import { count } from '../text/words.js';
 import { hasNewLeader } from '../view/cluster.js';
 import { h, setText } from '../view/dom.js';
 
@@ -33,7 +34,7 @@ export function fillSlides(room, lab, onChosen) {
       if (!chosen.delete(frame)) chosen.add(frame);
       tell();
     });
-    return h('li', {}, h('label', {}, box, ` ${clock(timeMs)} ${words}`));
+    return h('li', {}, h('label', {}, box, ` ${clockOf(lab)(timeMs)} ${words}`));
   });
   const list = h('ul', { class: 'moments', tabindex: '0', 'aria-label': 'Moments' }, ...items);
   const form = h(
