@@ -18,6 +18,8 @@ pub struct Document {
     /// Whether every state must have all `variables`.
     pub requires_variables: bool,
     pub states: Vec<IndexedState>,
+    /// The text is only a list of objects, which need not be states.
+    pub is_bare_list: bool,
     pub status: Status,
     pub rows: RowSource,
     /// The state that follows the last one, in an infinite behaviour.

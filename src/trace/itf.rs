@@ -23,6 +23,7 @@ pub fn read(object: &Object<'_>) -> Result<Document, TraceError> {
         },
         variables: object.variables()?,
         requires_variables: true,
+        is_bare_list: false,
         states: index_states(&mut require("states")?)?,
         status: match text("status") {
             "violation" => Status::Violation,

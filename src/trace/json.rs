@@ -124,7 +124,8 @@ impl<'t> Reader<'t> {
         self.expect(None, "the end of the text")
     }
 
-    fn skip(&mut self, skipped: &[u8]) -> (usize, Option<u8>) {
+    /// Moves past these bytes, and returns the position and the value of the next one.
+    pub fn skip(&mut self, skipped: &[u8]) -> (usize, Option<u8>) {
         let bytes = self.text.as_bytes();
         self.at += bytes[self.at..].iter().take_while(|byte| skipped.contains(byte)).count();
         (self.at, bytes.get(self.at).copied())

@@ -106,12 +106,11 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     if is_history(text) {
         return history::read(text);
     }
-    let document = starts_like_json(text).then(|| document::read(text));
-    // A specification may have variables that look like a log's event, and a log's first line may look like a list.
-    let is_document = |document: &document::Document| text.contains("\"vars\"") && !document.states.is_empty();
-    match document {
-        Some(Ok(document)) if is_document(&document) => states::read(text, &document),
-        Some(document) if !log_lines::has_event(text) => states::read(text, &document?),
+    let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);
+    match starts_like_json(text).then(|| document::read(text)) {
+        // A specification may have variables that look like a log's event.
+        Some(Ok(document)) if !document.is_bare_list => states::read(text, &document),
+        Some(document) if !is_log() => states::read(text, &document?),
         _ => etcd::read(text),
     }
 }

@@ -22,6 +22,9 @@ pub fn has_event(text: &str) -> bool {
 
 /// Calls `each` for every event, and returns the notices.
 pub fn read(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> {
+    if !has_event(text) && is_reformatted(text) {
+        return read_reformatted(text, each);
+    }
     let (mut foreign, mut damaged) = (Skipped::default(), Skipped::default());
     let mut cut_off = None;
     let mut lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()).peekable();
@@ -38,6 +41,37 @@ pub fn read(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> 
     let foreign = foreign.notice("without a trace event", "");
     let damaged = damaged.notice("with an event that is cut off or invalid JSON", " This may affect the verdicts.");
     Ok([foreign, damaged, cut_off].into_iter().flatten().collect())
+}
+
+/// Whether a text is a log whose records span several lines, as after `jq .` or `jq -s .`.
+pub fn is_reformatted(text: &str) -> bool {
+    let is_event = |record: Json<'_>| record.field("event").is_some_and(|event| event.field("nid").is_some());
+    records(text).any(|record| record.is_ok_and(is_event))
+}
+
+/// The values of a text, or the items of its array. Ends after the first error.
+fn records(text: &str) -> impl Iterator<Item = Result<Json<'_>, TraceError>> {
+    let mut reader = Some(Reader::new(text));
+    std::iter::from_fn(move || {
+        reader.as_mut()?.skip(b" \t\n\r[,]").1?;
+        let record = reader.as_mut()?.value();
+        reader.take_if(|_| record.is_err());
+        Some(record)
+    })
+}
+
+fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> {
+    let (mut foreign, mut counted, mut line) = (Skipped::default(), 0, 1);
+    for record in records(text) {
+        let record = record?;
+        line += text[counted..record.at].matches('\n').count() as u32;
+        counted = record.at;
+        match event_of(&record) {
+            Some(event) => each(text, event, line)?,
+            None => foreign.add(line),
+        }
+    }
+    Ok(foreign.notice("starting a record without a trace event", "").into_iter().collect())
 }
 
 /// Returns whether the line has an event, and whether it has invalid JSON. It can have both: a restarted program

@@ -213,7 +213,7 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
     let (title, words) = match document.status {
         Status::Ok => return,
         Status::Unknown => {
-            let notice = "This file does not say whether it is a counterexample: it has no “status”. Apalache and \
+            let notice = "This file does not say whether it is a counterexample: it has no known “status”. Apalache and \
                           “quint verify” write none.";
             return trace.notices.push(notice.to_owned());
         }

@@ -43,7 +43,7 @@ pub fn read_states(text: &str, states: Vec<IndexedState>) -> Result<Document, Tr
     {
         variables.extend(fields.into_iter().map(|(name, _)| name.into_owned()).filter(|name| !name.starts_with('#')));
     }
-    Ok(Document { variables, requires_variables: true, states, ..recorded_by_tlc() })
+    Ok(Document { variables, requires_variables: true, states, is_bare_list: true, ..recorded_by_tlc() })
 }
 
 fn recorded_by_tlc() -> Document {

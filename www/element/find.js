@@ -5,7 +5,8 @@
 
 import { note } from './shown.js';
 import { findNext } from '../run/moment.js';
-import { clock, count } from '../text/words.js';
+import { clockOf } from './scene.js';
+import { count } from '../text/words.js';
 import { h, icon, setText, show } from '../view/dom.js';
 
 /**
@@ -192,7 +193,7 @@ async function runTo(search) {
   setText(form.run, RUN);
   if (found !== undefined) {
     await walk.seek(lab.status().frame);
-    note(shown, found !== null ? `Found at ${clock(found)}.` : stop.aborted ? 'Stopped.' : missed);
+    note(shown, found !== null ? `Found at ${clockOf(lab)(found)}.` : stop.aborted ? 'Stopped.' : missed);
     await look(search);
   }
   drawing.request();

@@ -34,6 +34,7 @@ const RESTARTS: &[&str] = &["InitState 2 0 0 0 Follower 1", "ApplyConfChange 2 0
 fn a_restart_must_keep_what_another_node_has_received() {
     let loads = |state| violated(&[VOTES, RECEIVED, RESTARTS, &[state]]);
     assert_eq!(loads("BecomeFollower 2 2 1 1 Follower 1"), NONE);
+    assert_eq!(violated(&[VOTES, RECEIVED, &RESTARTS[1..], &["BecomeFollower 2 2 1 1 Follower 1"]]), NONE);
     assert_eq!(loads("BecomeFollower 2 1 0 1 Follower 1"), ["terms_grow"]);
     assert_eq!(loads("BecomeFollower 2 0 0 0 Follower 0"), ["terms_grow"]);
     assert_eq!(loads("BecomeFollower 2 2 0 1 Follower 1"), ["one_vote"]);
@@ -112,4 +113,17 @@ fn a_prefix_may_look_like_json_and_a_comment_is_not_an_event() {
         assert_eq!(read(&text).map(|trace| trace.moments.len()), Ok(2), "{prefix}");
     }
     assert!(!is_trace(&format!("protocol raft\n# {first}\n")));
+}
+
+#[test]
+fn a_log_that_was_reformatted_has_the_same_states() {
+    let original = read(ETCD).expect("it is a log");
+    let records: Vec<String> = ETCD.lines().map(|line| line.replace(",\"", ",\n  \"")).collect();
+    for text in
+        [records.join("\n"), format!("[{}]", records.join(",\n")), format!("[{}]", ETCD.trim().replace('\n', ","))]
+    {
+        let trace = read(&text).expect("it is still a log");
+        assert_eq!((trace.moments.len(), &trace.envelopes), (original.moments.len(), &original.envelopes));
+        assert_eq!(trace.laws, original.laws);
+    }
 }
