@@ -269,14 +269,23 @@ export function focused(page) {
   });
 }
 
-/** Drops a file on the lab's page. @param {Page} page @param {string} text */
-export async function drop(page, text) {
+/**
+ * Drops a file on the lab's page.
+ * @param {Page} page
+ * @param {string} text
+ * @param {string[]} [others] - the names of more files that are dropped with it
+ */
+export async function drop(page, text, others = []) {
   await untilHead(page);
-  await page.evaluate((content) => {
-    const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File([content], 'dropped.txt'));
-    document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
-  }, text);
+  await page.evaluate(
+    (content, names) => {
+      const dataTransfer = new DataTransfer();
+      for (const name of names) dataTransfer.items.add(new File([content], name));
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    text,
+    ['dropped.txt', ...others],
+  );
 }
 
 /**

@@ -70,3 +70,16 @@ eachBrowser('an embed snippet keeps a script that contains an end tag', async ({
   }, snippet);
   assert.deepEqual([title, text.trim()], ['A </script> in a title', script]);
 });
+
+eachBrowser('an untitled trace has its file’s name, steps for times, and no verdict', async ({ open }) => {
+  const page = await open(PAGE);
+  await drop(page, await sample(page, 'cases/itf-two-change.itf.json'), ['second.json', 'third.json']);
+  await until(page, (element) => element.lab?.setup.module === 'trace');
+  assert.match(await page.$eval('#said', (said) => said.textContent), /Not opened: second\.json, third\.json/);
+  assert.equal(await textOf(page, '.title'), 'dropped.txt');
+  await ask(page, (element) => element.seek(2));
+  await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
+  for (const part of ['.story', '.pane-state']) assert.doesNotMatch(await textOf(page, part), /\d\.\d\d s/, part);
+  assert.match(await textOf(page, '.story'), /step 2/);
+  assert.match(await textOf(page, '.outcome:not(.holds)'), /nothing to check/i);
+});

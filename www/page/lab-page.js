@@ -289,8 +289,12 @@ function comeBack(id) {
   return true;
 }
 
-/** Opens the user's file: a saved run, a trace, or a script. @param {string} text */
-async function openFile(text) {
+/**
+ * Opens the user's file: a saved run, a trace, or a script.
+ * @param {string} text
+ * @param {string} name
+ */
+async function openFile(text, name) {
   if (isSavedRun(text)) return openSavedRun(text);
   const found = await examine(text);
   if ('mistake' in found) {
@@ -298,6 +302,7 @@ async function openFile(text) {
     return;
   }
   run(text, { isEdited: true, scenario: OWN });
+  shown().dataset['file'] = name;
   // A trace opens paused at its first state.
   if (found.isTrace) shown().removeAttribute('autoplay');
 }
@@ -485,7 +490,8 @@ document.addEventListener('lab-error', (event) => {
 });
 receiveFiles({
   field: byId('file'),
-  onText: (text) => void openFile(text),
+  onFile: (text, name) => void openFile(text, name),
+  say,
   showError: (message) => editor.showError({ message, detail: null }),
 });
 nodesField.addEventListener('change', () => void setNodes());

@@ -11,13 +11,15 @@ const BYTES_MAX = 64 * 2 ** 20;
 /**
  * @param {object} options
  * @param {HTMLInputElement} options.field - which the browser lets people choose a file with
- * @param {(text: string) => void} options.onText
+ * @param {(text: string, name: string) => void} options.onFile
+ * @param {(words: string) => void} options.say
  * @param {(words: string) => void} options.showError
  */
-export function receiveFiles({ field, onText, showError }) {
+export function receiveFiles({ field, onFile, say, showError }) {
   /** @param {File | null | undefined} file */
   const read = async (file) => {
     if (!file) return;
+    const onText = (/** @type {string} */ text) => onFile(text, file.name);
     if (file.size > BYTES_MAX) {
       showError(`${file.name} has ${Math.ceil(file.size / 2 ** 20)} MB, and 64 is the most that is opened.`);
       return;
@@ -45,7 +47,9 @@ export function receiveFiles({ field, onText, showError }) {
       event.preventDefault();
       // The script editor would write the text where it was dropped.
       event.stopPropagation();
-      void read(event.dataTransfer?.files[0]);
+      const [first, ...others] = event.dataTransfer?.files ?? [];
+      if (others.length > 0) say(`One file opens at a time. Not opened: ${others.map(({ name }) => name).join(', ')}.`);
+      void read(first);
     },
     { capture: true },
   );

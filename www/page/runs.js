@@ -23,6 +23,7 @@ const NODES_KEPT_MAX = 8;
 
 /** Attributes that belong to one run, and are not cloned. */
 const REFLECTED = [
+  'data-file',
   'data-guided',
   'ready',
   'paused',
