@@ -66,9 +66,9 @@ eachBrowser('an embed snippet keeps a script that contains an end tag', async ({
   const [title, text] = await page.evaluate(async (html) => {
     document.body.prepend(document.createRange().createContextualFragment(html));
     const element = /** @type {import('../../www/element.js').ConsensusLab} */ (document.body.firstElementChild);
-    return [(await element.ready).setup.title, element.script];
+    return [(await element.ready).setup.title, element.firstElementChild?.textContent];
   }, snippet);
-  assert.deepEqual([title, text.trim()], ['A </script> in a title', script]);
+  assert.deepEqual([title, text], ['A </script> in a title', script]);
 });
 
 eachBrowser('an untitled trace has its file’s name, steps for times, and no verdict', async ({ open }) => {
