@@ -24,8 +24,9 @@ eachBrowser.main('a trace that is dropped on the page is a run that nobody can c
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   const table = await textOf(page, '.pane-state table');
   assert.match(table, /world.*free.*held/, 'what was and what is');
-  for (const id of ['edit', 'find', 'nodes-tool', 'seed-tool', 'protocol-tool'])
+  for (const id of ['edit', 'nodes-tool', 'seed-tool', 'protocol-tool'])
     assert.equal(await page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden), true, id);
+  assert.equal(await page.$eval('#find', (tool) => tool.checkVisibility()), false);
   assert.deepEqual(await textsOf(page, '.panel:not([hidden]) summary'), []);
   const refused = await ask(page, (element) => element.act('crash worker').catch((error) => error.message));
   assert.match(String(refused), /can be looked at, not changed/);

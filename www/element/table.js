@@ -4,8 +4,8 @@
 
 import { noteUsedColumns, shownColumns } from './columns.js';
 import { loadedDiagrams } from './load-workbench.js';
-import { isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
-import { clock, count } from '../text/words.js';
+import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
+import { count } from '../text/words.js';
 import { renderState } from '../view/state.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -18,7 +18,7 @@ export function drawTable(scene) {
   const { lab, layout, model, shown, send } = scene;
   const { frame, nowMs, isPlaying } = model;
   noteUsedColumns(scene);
-  const changes = `${frame.changed === 0 ? 'nothing changed' : count(frame.changed, 'change')} ${sinceOf(model)}`;
+  const changes = `${frame.changed === 0 ? 'nothing changed' : count(frame.changed, 'change')} ${sinceOf(scene)}`;
   // A trace does not declare its columns, but all its states are known. Those that it ever fills are shown at once.
   const isTrace = showsTrace(lab);
   const samples = isTrace ? samplesOf(scene) : [];
@@ -28,7 +28,7 @@ export function drawTable(scene) {
     columns: shownColumns(scene),
     isNamed: shown.named.length > 0,
     choice: shown.columnChoice,
-    caption: `${placeOf(scene)} · ${clock(nowMs)} · ${changes}`.trim(),
+    caption: `${placeOf(scene)} · ${clockOf(lab)(nowMs)} · ${changes}`.trim(),
     samples: () => samples,
     isNarrow: shown.isNarrow,
     isInteractive: isInteractive(scene),

@@ -19,13 +19,12 @@ export function receiveFiles({ field, onFile, say, showError }) {
   /** @param {File | null | undefined} file */
   const read = async (file) => {
     if (!file) return;
-    const onText = (/** @type {string} */ text) => onFile(text, file.name);
     if (file.size > BYTES_MAX) {
       showError(`${file.name} has ${Math.ceil(file.size / 2 ** 20)} MB, and 64 is the most that is opened.`);
       return;
     }
     try {
-      onText(await readText(file, file.name));
+      onFile(await readText(file, file.name), file.name);
     } catch (error) {
       showError(error instanceof DOMException ? `${file.name} cannot be read.` : sentenceOf(error));
     }
