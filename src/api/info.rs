@@ -4,7 +4,7 @@ use crate::node::{
     Demand, ParamBook, ParamCard, ParamError, Property, Protocol, Roster, RuleBook, RuleCard, RulePreset,
 };
 use crate::view::{
-    Appearance, Card3, Column, ColumnCard, Domain, Exhibit, FactForm, Opening, Proof, RequestForm, Sheet, SheetCard,
+    Appearance, Card3, Column, ColumnCard, Domain, Exhibit, FactForm, Opening, Proof, RequestForm, RoleInfo, Sheet, SheetCard,
     SheetColumn, Workload,
 };
 
@@ -64,6 +64,7 @@ pub struct ProtocolInfo {
     pub sheets: Vec<SheetCard>,
     pub properties: Vec<PropertyInfo>,
     pub requests: &'static [RequestForm],
+    pub roles: &'static [RoleInfo],
     pub openings: &'static [Opening],
     pub facts: &'static [FactForm],
     pub workload: Workload,
@@ -114,6 +115,7 @@ impl ProtocolInfo {
             sheets: Vec::new(),
             properties: P::properties().iter().map(PropertyInfo::from).collect(),
             requests: P::requests(),
+            roles: P::roles(),
             openings: &[],
             facts: &[],
             workload: P::workload(),

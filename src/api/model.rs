@@ -15,7 +15,9 @@ use crate::node::{
     ParamCard, ParamError, Protocol, Roster, RuleBook,
 };
 use crate::registry::Registry;
-use crate::view::{Content, Diagram, Drawing, Exhibit, MessageStyle, Pace, Pair, RunView, SheetRows, Showing};
+use crate::view::{
+    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, RoundTrips, RunView, SheetRows, Showing, Warning,
+};
 
 pub(crate) mod sealed {
     pub trait Sealed {}
@@ -238,8 +240,8 @@ pub trait Presentation: Model {
     fn pair(node: &Showing<'_, Self>, relation: usize, other: NodeId) -> Pair;
     /// Adds a node's rows of a sheet.
     fn rows(node: &Showing<'_, Self>, sheet: usize, rows: &mut SheetRows);
-    /// See [`Exhibit::hindrances`].
-    fn hindrances(rules: &Self::Rules, params: &Self::Params, pace: Pace) -> Vec<String>;
+    /// See [`Exhibit::warnings`].
+    fn warnings(rules: &Self::Rules, params: &Self::Params, trips: &RoundTrips) -> Vec<Warning>;
     /// See [`Exhibit::read_request`].
     ///
     /// # Errors
@@ -274,8 +276,8 @@ impl<P: Exhibit> Presentation for P {
     fn rows(node: &Showing<'_, P>, sheet: usize, rows: &mut SheetRows) {
         (P::sheets()[sheet].rows)(node, rows);
     }
-    fn hindrances(rules: &P::Rules, params: &P::Params, pace: Pace) -> Vec<String> {
-        P::hindrances(rules, params, pace)
+    fn warnings(rules: &P::Rules, params: &P::Params, trips: &RoundTrips) -> Vec<Warning> {
+        P::warnings(rules, params, trips)
     }
     fn read_request(_: &P::Rules, words: &[&str], roster: &Roster) -> Result<P::Request, String> {
         P::read_request(words, roster)

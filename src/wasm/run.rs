@@ -74,6 +74,11 @@ macro_rules! export_core {
                 shown(&self.lab.setup())
             }
 
+            /// The roles that an action can name in place of a node.
+            pub fn roles(&self) -> Result<JsValue, JsValue> {
+                shown(&self.lab.roles())
+            }
+
             pub fn status(&mut self) -> Result<JsValue, JsValue> {
                 shown(&self.lab.status())
             }

@@ -17,6 +17,7 @@ mod over_sockets;
 mod papers;
 mod raft_cold_start;
 mod random;
+mod recovery;
 mod registry;
 mod same_everywhere;
 mod scenarios;

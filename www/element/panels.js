@@ -75,7 +75,8 @@ const SECTIONS = {
     draw: (body, scene) => {
       const { lab, model, send } = scene;
       const [names, all] = [named(scene, 'running'), model.frame.rows.map((row) => row.name)];
-      renderRequests(body, { requests: lab.setup.requests, names, all, isInteractive: true }, send);
+      const { requests, roles } = lab.setup;
+      renderRequests(body, { requests, roles, standing: model.frame.standing, names, all, isInteractive: true }, send);
     },
   },
   ladder: {

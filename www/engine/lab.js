@@ -135,7 +135,9 @@ async function openWith(script, options) {
   const restored = isStored ? guarded(() => loaded.glue.restoreScript(text, settings)) : { script: text, warnings: [] };
   const core = guarded(() => watched(() => new loaded.glue.Core(restored.script, options.seed, true), onBreak));
   const protocols = custom ? cardsWith(custom) : cards;
-  const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core), protocols });
+  // A trace has no roles, and neither has a module that was built with an earlier version.
+  const roles = 'roles' in core ? core.roles() : [];
+  const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core), protocols, roles });
   if (own) setup.core = own.url;
   const { columns } = setup;
   drive = createDrive(core);

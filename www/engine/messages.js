@@ -59,7 +59,8 @@
  * `core`: the absolute URL of the custom core that runs it, if one does.
  * `linkRelation`: the id of the relation whose pairs are connections. `cast`: the nodes that the script names.
  * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolCard[],
- *   core?: string, appearance: import('./shapes.js').Appearance, linkRelation: string | null, cast: string[]}} Setup
+ *   core?: string, appearance: import('./shapes.js').Appearance, linkRelation: string | null, cast: string[],
+ *   roles: string[]}} Setup
  * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
  */
 

@@ -343,7 +343,9 @@ function reroll() {
  * @param {string} script
  */
 function madeOf(scenario, script) {
-  return scenario === '' ? `title A live cluster\n${without(/^(title|seed|run|expect|verdict|at)\b/, script)}` : script;
+  return scenario === ''
+    ? `title A live cluster\n${without(/^(title|seed|run|expect|verdict|at|every)\b/, script)}`
+    : script;
 }
 
 /** @param {RegExp} head @param {string} script */

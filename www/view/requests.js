@@ -1,48 +1,106 @@
 /**
- * What a person can ask of the cluster: request forms come in, a small form each goes out, which sends the line with
- * its blanks filled; and a form that starts a new node.
+ * The request forms: one per request of the protocol, which sends it once or periodically to a node or a role; the
+ * requests that are repeating, each with a button to stop it; and a form that starts a new node.
  */
 
-import { h } from './dom.js';
+import { button, h, keep, onPress, setText } from './dom.js';
 
 /** @typedef {{verb: string, line: string, title: string, help: string}} RequestForm */
 /** @typedef {import('./dom.js').Send} Send */
+/** @typedef {import('../engine/messages.js').StandingFault} StandingFault */
+/** @typedef {{names: string[], roles: string[]}} Targets */
+
+/**
+ * @typedef {object} RequestsData
+ * @property {RequestForm[]} requests
+ * @property {string[]} names - of the running nodes
+ * @property {string[]} all - the names of all nodes that ever existed
+ * @property {string[]} [roles] - that a request can name in place of a node
+ * @property {StandingFault[]} [standing] - includes the requests that are repeating
+ * @property {boolean} isInteractive
+ */
 
 /** Blanks that take a node's name. */
 const NODE_BLANKS = new Set(['node', 'at', 'to', 'from', 'peer']);
+
+/** The periods that a form offers. */
+const PERIODS = ['100ms', '500ms', '1s', '5s'];
 
 /** Names offered for new nodes, in this order. */
 const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
 
 /**
  * @param {HTMLElement} host
- * @param {{requests: RequestForm[], names: string[], all: string[], isInteractive: boolean}} data - `names`: of the
- *   nodes that run; `all`: of all that ever were
+ * @param {RequestsData} data
  * @param {Send} send
  */
-export function renderRequests(host, { requests, names, all, isInteractive }, send) {
-  const signature = [requests.map(({ line }) => line).join('|'), names.join('|'), all.length, isInteractive].join('#');
-  if (host.dataset['drawn'] === signature) return;
-  host.dataset['drawn'] = signature;
-  const typed = [...host.querySelectorAll('input')].map((field) => field.value);
-  host.replaceChildren(
-    ...(isInteractive
-      ? [...requests.map((request) => requestForm(request, names, send)), spawnForm(names, all, send)]
-      : []),
-  );
-  // What was typed stays while nodes come and go.
-  host.querySelectorAll('input').forEach((field, index) => {
-    const before = typed[index];
-    if (before && !field.classList.contains('new-name')) field.value = before;
+export function renderRequests(host, { requests, names, all, roles = [], standing = [], isInteractive }, send) {
+  const signature = [requests.map(({ line }) => line), names, roles, all.length, isInteractive].join('#');
+  if (host.dataset['drawn'] !== signature) {
+    host.dataset['drawn'] = signature;
+    // A node that is named like a role hides that role.
+    const targets = { names, roles: roles.filter((role) => !all.includes(role)) };
+    const forms = requests.map((request) => requestForm(request, targets, send));
+    const repeating = h('div', { class: 'repeating' });
+    replaceKeepingInput(host, isInteractive ? [...forms, repeating, spawnForm(names, all, send)] : []);
+  }
+  const list = host.querySelector('.repeating');
+  if (list instanceof HTMLElement) renderRepeating(list, standing, send);
+}
+
+/**
+ * Replaces the forms, and keeps what was typed or chosen as far as it is still on offer.
+ * @param {HTMLElement} host
+ * @param {HTMLElement[]} children
+ */
+function replaceKeepingInput(host, children) {
+  const fields = () =>
+    /** @type {(HTMLInputElement | HTMLSelectElement)[]} */ ([
+      ...host.querySelectorAll('input:not(.new-name), select'),
+    ]);
+  const values = fields().map((field) => field.value);
+  host.replaceChildren(...children);
+  fields().forEach((field, index) => {
+    const value = values[index];
+    const isOffered = field instanceof HTMLInputElement || [...field.options].some((option) => option.value === value);
+    if (value && isOffered) field.value = value;
   });
 }
 
 /**
- * @param {RequestForm} request
- * @param {string[]} names
+ * @param {HTMLElement} list
+ * @param {StandingFault[]} standing
  * @param {Send} send
  */
-function requestForm({ line, title, help }, names, send) {
+function renderRepeating(list, standing, send) {
+  keep(
+    list,
+    standing.filter(({ undo }) => undo.startsWith('cancel every ')),
+    ({ words }) => words,
+    () => h('p', { class: 'request' }, h('code', {}), button(send, '', { class: 'quiet', text: 'Stop' })),
+    (item, { words, undo }) => {
+      const [line, stop] = /** @type {HTMLElement[]} */ ([...item.children]);
+      if (!line || !stop) return;
+      setText(line, words);
+      stop.setAttribute('aria-label', `Stop: ${words}`);
+      onPress(stop, send, undo);
+    },
+  );
+}
+
+/** @param {string} label @param {Targets} targets */
+function targetSelect(label, { names, roles }) {
+  const option = (/** @type {string} */ value) => h('option', { value, text: value });
+  const byRole = roles.length === 0 ? [] : [h('optgroup', { label: 'By role' }, ...roles.map(option))];
+  return h('select', { 'aria-label': label }, ...names.map(option), ...byRole);
+}
+
+/**
+ * @param {RequestForm} request
+ * @param {Targets} targets
+ * @param {Send} send
+ */
+function requestForm({ line, title, help }, targets, send) {
   /** @type {(string | HTMLInputElement | HTMLSelectElement)[]} */
   const parts = [];
   const form = h('form', { class: 'request', title: help });
@@ -58,11 +116,7 @@ function requestForm({ line, title, help }, names, send) {
       if (words !== '') form.append(h('span', { class: 'between', text: words }));
     } else {
       const field = NODE_BLANKS.has(blank)
-        ? h(
-            'select',
-            { 'aria-label': `${title}: ${blank}` },
-            ...names.map((name) => h('option', { value: name, text: name })),
-          )
+        ? targetSelect(`${title}: ${blank}`, targets)
         : h('input', {
             type: 'text',
             size: 10,
@@ -75,11 +129,17 @@ function requestForm({ line, title, help }, names, send) {
       form.append(field);
     }
   }
-  form.append(h('button', { type: 'submit', class: 'quiet', text: 'Send', 'aria-label': `Send: ${title}` }));
+  const period = h(
+    'select',
+    { 'aria-label': `${title}: how often` },
+    h('option', { value: '', text: 'once' }),
+    ...PERIODS.map((time) => h('option', { value: `every ${time} `, text: `every ${time}` })),
+  );
+  form.append(period, h('button', { type: 'submit', class: 'quiet', text: 'Send', 'aria-label': `Send: ${title}` }));
   form.addEventListener('submit', (event) => {
     event.preventDefault();
     send(
-      parts
+      [period.value, ...parts]
         .map((part) => (typeof part === 'string' ? part : part.value.trim()))
         .join('')
         .trim(),

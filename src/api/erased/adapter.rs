@@ -12,7 +12,9 @@ use crate::node::{
     ClusterView, Context, Disk, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamBook, ParamCard,
     ParamError, Roster, RuleBook,
 };
-use crate::view::{Content, Diagram, Drawing, Exhibit, MessageStyle, Pace, Pair, RunView, SheetRows, Showing};
+use crate::view::{
+    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, RoundTrips, RunView, SheetRows, Showing, Warning,
+};
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
 
@@ -133,8 +135,8 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn rows(&self, node: &Showing<'_, Erased>, sheet: usize, rows: &mut SheetRows) {
         <P as Presentation>::rows(&showing(node), sheet, rows);
     }
-    fn hindrances(&self, switches: &Rules, params: &Value, pace: Pace) -> Vec<String> {
-        P::hindrances(rules::<P>(switches), params.get::<P, _>(), pace)
+    fn warnings(&self, switches: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning> {
+        P::warnings(rules::<P>(switches), params.get::<P, _>(), trips)
     }
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String> {
         P::read_request(words, roster).map(Value::new::<P, _>)

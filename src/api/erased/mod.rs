@@ -20,7 +20,9 @@ use crate::node::{
     Roster,
 };
 use crate::registry::Registry;
-use crate::view::{Content, Diagram, Drawing, Exhibit, MessageStyle, Pace, Pair, RunView, SheetRows, Showing};
+use crate::view::{
+    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, RoundTrips, RunView, SheetRows, Showing, Warning,
+};
 
 pub(crate) use convert::write_call;
 pub use value::{Memory, Rules, Timer, Value};
@@ -68,7 +70,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn diagrams(&self, run: &RunView<'_, Erased>) -> Vec<Diagram>;
     fn pair(&self, node: &Showing<'_, Erased>, relation: usize, other: NodeId) -> Pair;
     fn rows(&self, node: &Showing<'_, Erased>, sheet: usize, rows: &mut SheetRows);
-    fn hindrances(&self, rules: &Rules, params: &Value, pace: Pace) -> Vec<String>;
+    fn warnings(&self, rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning>;
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String>;
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
@@ -195,8 +197,8 @@ impl Presentation for Erased {
     fn rows(node: &Showing<'_, Self>, sheet: usize, rows: &mut SheetRows) {
         node.state.protocol().rows(node, sheet, rows);
     }
-    fn hindrances(rules: &Rules, params: &Value, pace: Pace) -> Vec<String> {
-        params.protocol().hindrances(rules, params, pace)
+    fn warnings(rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning> {
+        params.protocol().warnings(rules, params, trips)
     }
     fn read_request(rules: &Rules, words: &[&str], roster: &Roster) -> Result<Value, String> {
         rules.switches.protocol().read_request(words, roster)

@@ -6,7 +6,9 @@ mod compat;
 mod diagram;
 mod domain;
 mod frame;
+mod role;
 mod sheet;
+mod warning;
 mod workload;
 
 use std::any::Any;
@@ -28,7 +30,9 @@ pub use frame::{
     Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome, Param,
     Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer, VerdictCard,
 };
+pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
+pub use warning::{RoundTrips, Warning};
 pub use workload::Workload;
 
 #[doc(hidden)]
@@ -278,9 +282,24 @@ pub trait Exhibit: Protocol {
         10_000
     }
 
-    /// What may keep the nodes from ever agreeing, in sentences: a wait that is shorter than what is waited for.
+    /// Timeouts that are too short for a network of this pace, a sentence each. For warnings that depend on disks or
+    /// single links, implement [`warnings`](Self::warnings) instead.
     fn hindrances(_rules: &Self::Rules, _params: &Self::Params, _pace: Pace) -> Vec<String> {
         Vec::new()
+    }
+
+    /// What keeps one node from making progress, given its own parameters, links and disk. By default, the
+    /// [`hindrances`](Self::hindrances) at the pace of its fastest majority.
+    fn warnings(rules: &Self::Rules, params: &Self::Params, trips: &RoundTrips) -> Vec<Warning> {
+        if trips.nodes() < 2 {
+            return Vec::new();
+        }
+        Self::hindrances(rules, params, trips.quorum(trips.nodes() / 2 + 1)).into_iter().map(Warning::Quorum).collect()
+    }
+
+    /// The values of the column `role` that an action can name as its target.
+    fn roles() -> &'static [RoleInfo] {
+        &[]
     }
 
     /// The columns of the table, in their order.

@@ -102,8 +102,9 @@ impl<P: Presentation> Clients<P> {
                 return Poll::Ready(mem::take(&mut self.calls));
             }
             // While nobody waits for an answer, the frames before the next request need not be played.
-            let is_request =
-                |at: &usize| timeline.entry(*at).is_some_and(|entry| matches!(entry.action, Action::Request { .. }));
+            let is_request = |at: &usize| {
+                timeline.entry(*at).is_some_and(|entry| matches!(entry.action, Action::Request { .. } | Action::Befall))
+            };
             let is_shown = timeline.position().branch == self.cursor.position().branch;
             let may_skip = is_shown && self.waiting.is_empty();
             let frame = if may_skip { (frame..self.last).find(is_request).unwrap_or(self.last) } else { frame };

@@ -78,6 +78,11 @@ pub trait Lab {
     /// What does not change while the run lasts.
     fn setup(&self) -> Setup;
 
+    /// The roles that an action can name in place of a node.
+    fn roles(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// Where the run stands, and its branches.
     fn status(&mut self) -> LabStatus;
 

@@ -130,6 +130,10 @@ impl Lab for Opened {
         }
     }
 
+    fn roles(&self) -> Vec<&'static str> {
+        self.info.roles.iter().map(|role| role.word).collect()
+    }
+
     fn status(&mut self) -> LabStatus {
         let timeline = &self.session.timeline;
         let position = timeline.position();
@@ -196,7 +200,7 @@ impl Lab for Opened {
             params: frame::param_values(Erased::param_cards(world.params())),
             network: frame::params(&world.network().options),
             cuts: frame::cuts(world),
-            standing: standing(world),
+            standing: standing(&self.session.scenario, world),
             in_flight: world.network().envelopes_len(),
         }
     }

@@ -2,19 +2,27 @@
 
 use crate::model::Presentation;
 use crate::node::{NodeId, write_duration_ms};
-use crate::scenario::{hindrances, write_action};
+use crate::scenario::{Scenario, warnings, write_action};
 use crate::view::StandingFault;
 use crate::world::{Action, CLOCK_RIGHT, Machine, Status, World};
 
 /// Every fault that stands, those of the network first.
-pub fn standing<P: Presentation>(world: &World<P>) -> Vec<StandingFault> {
+pub fn standing<P: Presentation>(scenario: &Scenario, world: &World<P>) -> Vec<StandingFault> {
     let line = |action: &Action<P>| write_action(world, action);
     let of_all = |does: &Action<P>, undoes: &Action<P>| fault(line(does), line(undoes), String::new());
+    let nodes = scenario.cast(world.roster()).len();
     let mut all: Vec<StandingFault> =
-        hindrances(world).into_iter().map(|words| fault(words, String::new(), String::new())).collect();
+        warnings(world, nodes).into_iter().map(|words| fault(words, String::new(), String::new())).collect();
     if let Some((_, seed, until_ms)) = world.chaos() {
         let words = format!("Faults at random, from seed {seed}, until {}", write_duration_ms(until_ms));
         all.push(fault(words, line(&Action::Calm), String::new()));
+    }
+    for repeat in world.repeats() {
+        let cancel = Action::Cancel { only: Some((repeat.every_ms, repeat.text.clone())) };
+        let workload = of_all(&Action::Repeat { repeat: Box::new(repeat.clone()) }, &cancel);
+        if !all.contains(&workload) {
+            all.push(workload);
+        }
     }
     for ((from, to), own) in world.network().own_options() {
         let settings = own.settings().map(|(id, value)| (id.to_owned(), value.to_owned())).collect();

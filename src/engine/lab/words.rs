@@ -232,6 +232,13 @@ fn happened<P: Presentation>(step: &Step<P>, world: &World<P>) -> String {
         }
         Action::Calm => "The faults at random end.".to_owned(),
         Action::Befall => "Chance strikes, and there is nobody whom it could hit.".to_owned(),
+        Action::Repeat { repeat } => {
+            let (period, count) = (seconds(repeat.every_ms), repeat.count());
+            format!("A client starts to send “{}” every {period}, up to request {count}.", repeat.text)
+        }
+        Action::Cancel { only: None } => "All repeated requests stop.".to_owned(),
+        Action::Cancel { only: Some((_, text)) } => format!("The client stops sending “{text}”."),
+        Action::Skip { text, why } => format!("The client skips “{text}”. {why}"),
         Action::Switch { rule, on } => {
             let title = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.title);
             format!("The rule “{title}” is turned {}.", if *on { "on" } else { "off" })

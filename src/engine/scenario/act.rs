@@ -3,21 +3,39 @@
 use super::aliases::is_old_timer_word;
 use super::diagnostic::{Diagnostic, choices, quoted};
 use super::lexer::{Line, Word};
-use super::parsed_action::{EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
+use super::parsed_action::{COUNTER, EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
+use super::roles::{Choice, bind};
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
 use crate::model::Presentation;
 use crate::network::{Envelope, EnvelopeId, MessageKind, Payload, Trap, Treatment, Who, write_percent};
 use crate::node::{NodeId, Roster, write_duration_ms};
-use crate::world::{Action, CrashCause, Status, World};
+use crate::world::{Action, CrashCause, Repeat, Status, World};
 
 /// Reads one action line of a script, as typed or clicked in a page: what it would do in this world, now.
 ///
 /// A line is one action. A node that is spawned so is configured with itself and all nodes that have not left.
 ///
 /// # Errors
-/// A line that is no action, or one about something that is not there.
+/// A line that is no action, one about something that is not there, or a role that does not identify a node now.
 pub fn read_line<P: Presentation>(world: &World<P>, line: &str) -> Result<Action<P>, Diagnostic> {
+    read_choosing(world, line, Choice::First, &|_| false)
+}
+
+/// The n-th request of a workload.
+fn read_repeated<P: Presentation>(world: &World<P>, text: &str, nth: u32) -> Result<Action<P>, String> {
+    let line = text.replace(COUNTER, &nth.to_string());
+    let turn = Choice::Turn(nth.saturating_sub(1) as usize);
+    read_choosing(world, &line, turn, &|_| false).map_err(|diagnostic| diagnostic.message)
+}
+
+/// As [`read_line`]. `starts_later` says whether a word is the name of a node that has not started, and so no role.
+pub(super) fn read_choosing<P: Presentation>(
+    world: &World<P>,
+    line: &str,
+    choice: Choice,
+    starts_later: &dyn Fn(&str) -> bool,
+) -> Result<Action<P>, Diagnostic> {
     if line.len() > super::LINE_BYTES_MAX {
         return Err(Diagnostic::plain(format!("A line has at most {} bytes.", super::LINE_BYTES_MAX)));
     }
@@ -33,7 +51,15 @@ pub fn read_line<P: Presentation>(world: &World<P>, line: &str) -> Result<Action
     let vocabulary = Vocabulary::of(&P::info(world.rules()));
     let known = Known { vocabulary: &vocabulary, roster: world.roster() };
     let parsed = known.parse_action(&mut line.reader())?;
-    resolve(world, &line, parsed)
+    let roles = line.roles.take();
+    if let Some(name) = line.words.iter().find(|word| roles.contains(&word.column) && starts_later(word.text)) {
+        known.node_called(&line, *name)?;
+    }
+    if roles.is_empty() || matches!(parsed, ParsedAction::Repeat { .. } | ParsedAction::Cancel(_)) {
+        return resolve(world, &line, parsed);
+    }
+    let bound = bind(world, &vocabulary, &line, &roles, choice)?;
+    resolve(world, &bound, known.parse_action(&mut bound.reader())?)
 }
 
 /// The action that a parsed one comes to in a world.
@@ -70,6 +96,10 @@ fn resolve<P: Presentation>(
         ParsedAction::ParamAt { node, setting } => Action::ParamAt { node, setting },
         ParsedAction::Chaos { chaos, seed, for_ms } => Action::Chaos { chaos, seed, for_ms },
         ParsedAction::Calm => Action::Calm,
+        ParsedAction::Repeat { text, every_ms, for_ms } => {
+            Action::Repeat { repeat: Box::new(Repeat { text: text.into(), every_ms, for_ms, read: read_repeated }) }
+        }
+        ParsedAction::Cancel(only) => Action::Cancel { only: only.map(|(every_ms, text)| (every_ms, text.into())) },
         ParsedAction::Cut(links) => Action::Cut { links },
         ParsedAction::Heal(links) => Action::Heal { links },
         ParsedAction::Partition(groups) => Action::Partition { groups },
@@ -170,6 +200,15 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             format!("chaos seed={seed}{settings} for {}", write_duration_ms(*for_ms))
         }
         Action::Calm => "calm".to_owned(),
+        Action::Repeat { repeat } => {
+            let end = repeat.for_ms.map_or_else(String::new, |for_ms| format!(" for {}", write_duration_ms(for_ms)));
+            format!("every {} {}{end}", write_duration_ms(repeat.every_ms), repeat.text)
+        }
+        Action::Cancel { only: None } => "cancel every".to_owned(),
+        Action::Cancel { only: Some((every_ms, text)) } => {
+            format!("cancel every {} {text}", write_duration_ms(*every_ms))
+        }
+        Action::Skip { text, .. } => format!("# skipped: {text}"),
         // What chance will do is in its dice; no line brings it forward.
         Action::Befall => "befall".to_owned(),
         Action::Restart { node } => format!("restart {}", name(node)),

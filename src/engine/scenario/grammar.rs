@@ -33,8 +33,11 @@ pub(super) const HEADS: [(&str, &str); 11] = [
 ];
 
 /// The lines that a script has as often as it wants.
-pub(super) const OTHERS: [(&str, &str); 2] =
-    [("at", "What is done at a time or a frame"), ("expect", "What should be so")];
+pub(super) const OTHERS: [(&str, &str); 3] = [
+    ("at", "What is done at a time or a frame"),
+    ("every", "A request that a client sends periodically"),
+    ("expect", "What should be so"),
+];
 
 /// Reads a script and checks it. Nothing is run. `over` replaces the transport that the script names.
 ///
@@ -110,7 +113,7 @@ impl<'a> Draft<'a> {
         let Some(head) = head else { return };
         line.words[0].text = head;
         match (head, self.heads.get(head)) {
-            ("at", _) => self.plan.push(line),
+            ("at" | "every", _) => self.plan.push(line),
             ("expect", _) => self.expects.push(line),
             (_, Some(first)) => {
                 let number = first.number.unwrap_or_default();
@@ -299,13 +302,14 @@ impl<'a> Draft<'a> {
         mistakes: &mut Mistakes,
     ) -> (Vec<PlannedAction>, Vec<PlannedAction>) {
         let mut timed = self.first_spawns(networks, spacing_ms);
+        let started_ms = timed.last().map_or(0, PlannedAction::time_ms);
         let mut framed: Vec<PlannedAction> = Vec::new();
         let mut frames = SortedSet::new();
         for line in &self.plan {
             if mistakes.is_full() {
                 break;
             }
-            let Some(planned) = mistakes.note(planned(known, line)) else { continue };
+            let Some(planned) = mistakes.note(planned(known, line, started_ms)) else { continue };
             match planned.at {
                 At::Time(_) => timed.push(planned),
                 At::Frame(frame) if frames.insert(frame) => framed.push(planned),
@@ -482,10 +486,10 @@ fn unknown(line: &Line<'_>, word: Word<'_>) -> Diagnostic {
     line.wrong(word, format!("No line starts with {}: expected {list}.", quoted(word.text)), all())
 }
 
-/// Reads an `at` line.
-fn planned(known: Known<'_>, line: &Line<'_>) -> Result<PlannedAction, Diagnostic> {
+/// Reads an `at` line, or an `every` line, which takes effect at `started_ms`, when the first nodes have started.
+fn planned(known: Known<'_>, line: &Line<'_>, started_ms: u64) -> Result<PlannedAction, Diagnostic> {
     let mut words = line.reader();
-    let at = at(&mut words)?;
+    let at = if line.words[0].text == "every" { At::Time(started_ms) } else { at(&mut words)? };
     let said: Vec<&str> = words.rest().iter().map(|word| word.text).collect();
     let planned = PlannedAction { at, line: line.number.unwrap_or_default(), words: said.join(" ").into() };
     words.clone().word("an action, like: crash NODE")?;
@@ -502,6 +506,7 @@ fn spawned<'a>(line: &Line<'a>, known: Option<&Vocabulary>) -> Option<Word<'a>> 
     let mut words = line.reader();
     let verb = match at(&mut words) {
         Ok(_) => words.word("an action").ok()?,
+        Err(_) if line.words[0].text == "every" => return None,
         Err(_) => return line.words.iter().skip_while(|word| word.text != "spawn").nth(1).copied(),
     };
     let is_request = known.is_some_and(|known| known.requests.iter().any(|form| form.verb == verb.text));

@@ -1,48 +1,108 @@
-//! Settings with which nobody can agree on anything: rules, parameters and a network come in, sentences go out.
+//! Configuration warnings: settings with which a cluster cannot make progress.
+//!
+//! The protocol judges each node by its own parameters and by its round trips, which include per-link options and
+//! per-node disks. Crashes and cut links are not considered: they are the faults that a run is about.
 
-use super::plan::{PlannedAction, Scenario};
+use super::plan::Scenario;
+use super::run::play_up_to;
+use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::model::Presentation;
-use crate::node::Roster;
-use crate::view::Pace;
-use crate::world::{Action, Status, World};
+use crate::network::Options;
+use crate::node::{NodeId, Roster};
+use crate::view::{RoundTrips, Warning};
+use crate::world::{Own, Status, World};
 
-/// What keeps the nodes of a world from agreeing, as it stands.
+/// A share of 100%, in parts per million.
+const ALWAYS: u32 = 1_000_000;
+
+/// The verbs of the actions that can change a warning.
+const SETTING_VERBS: [&str; 8] = ["network", "link", "disk", "param", "rule", "spawn", "leave", "restart"];
+
+/// Why the nodes of a world cannot make progress with its current settings, a sentence each.
 pub fn hindrances<P: Presentation>(world: &World<P>) -> Vec<String> {
-    let nodes = world.machines().filter(|(_, machine)| machine.status() != Status::Left).count();
-    of_settings(world, nodes)
+    warnings(world, world.roster().len())
+}
+
+/// As [`hindrances`], for a cluster of `count` nodes. Those that have not started yet have the common settings.
+pub(crate) fn warnings<P: Presentation>(world: &World<P>, count: usize) -> Vec<String> {
+    let has_left = |node: &NodeId| world.machine(*node).is_some_and(|machine| machine.status() == Status::Left);
+    let nodes: Vec<NodeId> = (0..u16::MAX).take(count).map(NodeId).filter(|node| !has_left(node)).collect();
+    let own_links: SortedSet<NodeId> = world.network().own_options().flat_map(|((from, to), _)| [from, to]).collect();
+    let is_ordinary = |node: &NodeId| {
+        !own_links.contains(node) && world.machine(*node).is_none_or(|machine| *machine.own() == Own::default())
+    };
+    // Nodes without settings of their own are all alike, so one stands for them.
+    let ordinary = nodes.iter().copied().find(is_ordinary);
+    let mut of_quorum: Option<Vec<String>> = None;
+    let mut of_link = Vec::new();
+    for me in ordinary.into_iter().chain(nodes.iter().copied().filter(|node| !is_ordinary(node))) {
+        let peers: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != me).collect();
+        let times: Vec<(u64, u64)> = peers.iter().map(|peer| round_trip_ms(world, me, *peer)).collect();
+        let params = world.context(me).map_or_else(|| world.params().clone(), |ctx| ctx.params);
+        let slowest = peers.iter().zip(&times).max_by_key(|(_, (network_ms, _))| *network_ms);
+        let place = match slowest.filter(|(peer, _)| Some(me) != ordinary && world.machine(**peer).is_some()) {
+            Some((peer, _)) => format!("Between {} and {}: ", world.roster().name(me), world.roster().name(*peer)),
+            None => String::new(),
+        };
+        let (mut quorum, mut link) = (Vec::new(), Vec::new());
+        for warning in P::warnings(world.rules(), &params, &RoundTrips::new(&times)) {
+            match warning {
+                Warning::Link(text) => link.push(format!("{place}{text}")),
+                other => quorum.push(other.into()),
+            }
+        }
+        // The node that is best off decides what the cluster can do.
+        if of_quorum.as_ref().is_none_or(|best| quorum.len() < best.len()) {
+            of_quorum = Some(quorum);
+        }
+        if of_link.is_empty() {
+            of_link = link;
+        }
+    }
+    of_quorum.into_iter().flatten().chain(of_link).collect()
+}
+
+/// The round trip between two nodes in the network, and the time that both their disks take to flush.
+fn round_trip_ms<P: Presentation>(world: &World<P>, one: NodeId, other: NodeId) -> (u64, u64) {
+    let one_way_ms = |link| match world.network().options_on(link) {
+        Options { loss: ALWAYS.., .. } => u64::MAX,
+        Options { latency_ms, .. } => latency_ms,
+    };
+    let disk_ms = |node| world.machine(node).and_then(|machine| machine.own().disk_ms).unwrap_or(world.disk_ms());
+    (one_way_ms((one, other)).saturating_add(one_way_ms((other, one))), disk_ms(one) + disk_ms(other))
 }
 
 impl Scenario {
-    /// What keeps its nodes from agreeing with the settings of the whole cluster: those that it begins with, or else
-    /// those that its timed lines leave at the end.
+    /// Why its nodes cannot make progress with the settings that it begins with, or else with those that it ends with.
+    /// Settings that a later line takes back are temporary faults, and get no warning.
     pub fn hindrances(&self) -> Vec<String> {
-        let nodes = self.cast(&Roster::default()).len();
         let Ok(beginning) = self.beginning::<Erased>(0) else { return Vec::new() };
-        // Only the settings change in this world: nobody runs in it.
-        let mut world = World::new(beginning);
-        let first = of_settings(&world, nodes);
+        let world = World::new(beginning);
+        let first = warnings(&world, self.cast(&Roster::default()).len());
         if !first.is_empty() {
             return first;
         }
-        let mut planned: Vec<&PlannedAction> = self.timed.iter().collect();
-        planned.sort_by_key(|planned| planned.time_ms());
-        for planned in planned {
-            if let Ok(action @ (Action::Network { .. } | Action::Param { .. } | Action::Switch { .. })) =
-                self.read_line(&world, &planned.words)
-            {
-                // What is refused here is refused in the run, which says so.
+        let last = self.with_last_settings(world).map(|world| hindrances(&world)).unwrap_or_default();
+        last.into_iter().map(|text| format!("With the last settings: {text}")).collect()
+    }
+
+    /// A world with the settings of the end of the run. The run is played only if they depend on it.
+    fn with_last_settings(&self, mut world: World<Erased>) -> Option<World<Erased>> {
+        let is_setting = |line: &str| line.split(' ').next().is_some_and(|verb| SETTING_VERBS.contains(&verb));
+        let roles = self.info().ok()?.roles;
+        let has_role = |line: &str| line.split(' ').any(|word| roles.iter().any(|role| role.word == word));
+        let settings = || self.timed.iter().map(|planned| &*planned.words).filter(|line| is_setting(line));
+        if settings().any(has_role) || self.framed.iter().any(|planned| is_setting(&planned.words)) {
+            let (timeline, _) = play_up_to::<Erased>(self, self.seed.unwrap_or(1), usize::MAX).ok()?;
+            return Some(timeline.world().clone());
+        }
+        for line in settings() {
+            // The run itself reports a line that fails. Here a restart fails too, as crashes are left out.
+            if let Ok(action) = self.read_line(&world, line) {
                 let _ = world.apply(0, action);
             }
         }
-        of_settings(&world, nodes).into_iter().map(|words| format!("With the last settings: {words}")).collect()
+        Some(world)
     }
-}
-
-fn of_settings<P: Presentation>(world: &World<P>, nodes: usize) -> Vec<String> {
-    // Who is alone waits for nobody.
-    if nodes < 2 {
-        return Vec::new();
-    }
-    P::hindrances(world.rules(), world.params(), Pace { answer_ms: 2 * world.network().options.latency_ms, nodes })
 }

@@ -25,6 +25,8 @@ pub(super) struct Line<'a> {
     sought: RefCell<Sought>,
     /// What can be read and is probably not meant.
     warnings: RefCell<Vec<Diagnostic>>,
+    /// The columns of the words that were read as roles in place of nodes.
+    pub roles: RefCell<Vec<u32>>,
 }
 
 impl<'a> Word<'a> {
@@ -61,8 +63,8 @@ impl<'a> Line<'a> {
             words.push(Word { text: &text[from..], column: at_column });
         }
         let text = text.trim();
-        let (sought, warnings) = Default::default();
-        (!words.is_empty()).then_some(Self { number, text, words, sought, warnings })
+        let (sought, warnings, roles) = Default::default();
+        (!words.is_empty()).then_some(Self { number, text, words, sought, warnings, roles })
     }
 
     /// A diagnostic about one word of it, or about its end.

@@ -17,6 +17,8 @@
 //! seed       42
 //! at 4.2s    leave d              # before any event that falls due at 4.2s or later
 //! at frame 90  crash b            # as what leads to frame 90
+//! at 5s      pause host           # a role stands for the node that has it then
+//! every 1s   set n {n} at member  # a client workload
 //! run        12s
 //! expect     at 7.1s members c e lacks d
 //! expect     from 4s until 9s not host some is d
@@ -64,6 +66,7 @@ mod lint;
 mod opening;
 mod parsed_action;
 mod plan;
+mod roles;
 mod run;
 mod script_cursor;
 mod sift;
@@ -85,6 +88,7 @@ pub use evaluation::{showing, showing_as};
 pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Operator, When, Who};
 pub use grammar::read_with;
 pub use hindrance::hindrances;
+pub(crate) use hindrance::warnings;
 pub use judge::Judge;
 pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;

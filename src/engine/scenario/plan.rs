@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use super::act::read_choosing;
 use super::diagnostic::Diagnostic;
 use super::expectation::Expectation;
 use super::lexer::Line;
 use super::parsed_action::{Known, TIME_MS_MAX};
+use super::roles::Choice;
 use super::switches::read_switches;
 use super::vocabulary::Vocabulary;
 use crate::collections::SortedMap;
@@ -246,7 +248,8 @@ impl Scenario {
     /// # Errors
     /// As `read_line`.
     pub fn read_line<P: Presentation>(&self, world: &World<P>, line: &str) -> Result<Action<P>, Diagnostic> {
-        let mut action = super::read_line(world, line)?;
+        let starts_later = |name: &str| self.cast(world.roster()).find(name).is_some();
+        let mut action = read_choosing(world, line, Choice::First, &starts_later)?;
         if let Action::Spawn { name, cluster, .. } = &mut action
             && let Some(network) = self.networks.iter().find(|network| network.contains(name))
         {

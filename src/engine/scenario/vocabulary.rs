@@ -2,7 +2,7 @@
 
 use crate::info::ProtocolInfo;
 use crate::node::{ParamCard, ParamError, Roster, RuleCard, RulePreset};
-use crate::view::RequestForm;
+use crate::view::{RequestForm, RoleInfo};
 
 /// What the network itself sends, as scripts call it.
 pub(super) const NETWORK_KINDS: [&str; 4] = ["dial", "accept", "refuse", "close"];
@@ -24,6 +24,7 @@ pub(super) struct Vocabulary {
     pub presets: &'static [RulePreset],
     pub params: Vec<ParamCard>,
     pub requests: &'static [RequestForm],
+    pub roles: &'static [RoleInfo],
     /// Tries a value for a parameter.
     pub try_param: fn(&str, &str) -> Result<(), ParamError>,
     /// Tries the words of a request, and gives them as they are written.
@@ -45,9 +46,15 @@ impl Vocabulary {
             presets: info.presets,
             params: info.params.clone(),
             requests: info.requests,
+            roles: info.roles,
             try_param: info.try_param,
             try_request: info.try_request,
         }
+    }
+
+    /// The role with this word.
+    pub fn role(&self, word: &str) -> Option<RoleInfo> {
+        self.roles.iter().copied().find(|role| role.word == word)
     }
 
     /// The ids of its rules.

@@ -4,16 +4,13 @@
 mod answers;
 mod envelopes;
 
-use crate::node::{NodeId, Roster, write_duration_ms};
-use crate::view::Pace;
+use crate::node::{NodeId, Roster};
 
 use super::ledger::block::BlockError;
 use super::ledger::contracts::ContractError;
 use super::ledger::transaction::{Call, TransactionId};
 use super::message::{LIST_MAX, Stage, TableError, Timer};
 use super::note::Note;
-use super::params::Params;
-use super::rules::Rules;
 
 pub use answers::{
     CLOSED, EQUIVOCATES, FORGED, POOL_IS_FULL, RequestError, TAMPERED, block_errors, dials, proof, refusal,
@@ -92,14 +89,6 @@ pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
         Timer::Standing => ("standing", "asks who was not heard"),
     };
     (word.to_owned(), title.to_owned())
-}
-
-/// A wait with which candidates stand again before they are answered.
-pub fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-    let wait_ms = u64::from(rules.grown(params.election(), u8::MAX).max_ms);
-    let [wait, answer] = [wait_ms, pace.answer_ms].map(write_duration_ms);
-    let words = format!("Elections may never end: a candidate waits {wait} at most, and an answer takes {answer}.");
-    (wait_ms < pace.answer_ms).then_some(words).into_iter().collect()
 }
 
 /// A note as a sentence with the node as its subject.
@@ -318,6 +307,11 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         Note::NothingStored { height } => {
             format!("A transaction waits, and no block follows the one of height {height}.")
         }
+        Note::LeaderOutOfReach { leader, node } => format!(
+            "Not checked: it-chain assumes that the leader reaches every node directly, and {} does not reach {}.",
+            name(leader),
+            name(node)
+        ),
         Note::LeadersDiffer { one, one_leader, other, other_leader } => {
             format!(
                 "{} follows {}, {} follows {}.",

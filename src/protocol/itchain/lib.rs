@@ -29,6 +29,7 @@ mod rules;
 mod script;
 mod state;
 mod table;
+mod warnings;
 mod workload;
 
 #[cfg(test)]
@@ -41,7 +42,7 @@ use strum::VariantNames;
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation,
+    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, RoleInfo, RoundTrips, Warning, Proof, Relation,
     RequestForm, RunView, Sheet, Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
@@ -242,7 +243,23 @@ impl Exhibit for ItChain {
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-        explain::hindrances(rules, params, pace)
+        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
+    }
+
+    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
+        warnings::warnings(rules, params, trips)
+    }
+
+    fn roles() -> &'static [RoleInfo] {
+        const {
+            &[
+                RoleInfo::unique("leader"),
+                RoleInfo::shared("peer"),
+                RoleInfo::shared("candidate"),
+                RoleInfo::shared("ticking"),
+                RoleInfo::shared("leaderless"),
+            ]
+        }
     }
 
     fn columns() -> &'static [Column<Self>] {

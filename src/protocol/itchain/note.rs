@@ -285,6 +285,11 @@ pub enum Note {
     NothingStored {
         height: Height,
     },
+    /// The assumption of `same_leader` fails: the latest leader has no direct link to a node.
+    LeaderOutOfReach {
+        leader: NodeId,
+        node: NodeId,
+    },
     LeadersDiffer {
         one: NodeId,
         one_leader: Option<NodeId>,

@@ -3,12 +3,13 @@
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{ClusterView, Demand, Finding, NodeId, Observation, Property};
+use crate::node::{Answer, ClusterView, Demand, Finding, NodeId, Observation, Property};
 
 use super::ItChain;
 use super::agreement::consensus::REPRESENTATIVES_MIN;
 use super::ledger::chain::Chain;
 use super::ledger::transaction::TransactionId;
+use super::message::Request;
 use super::note::Note;
 use super::params::{Engine, Params};
 use super::peers::gateway::longest_redial_ms;
@@ -28,7 +29,7 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
     Property {
         id: "same_leader",
         title: "The same leader",
-        help: "All nodes that reach each other follow one and the same leader.",
+        help: "All nodes that reach each other follow the same leader. Assumes that the latest leader has a direct link to each of them.",
         demand: Demand::Settles(&settle_ms),
         check: &same_leader,
     },
@@ -75,9 +76,7 @@ pub struct Observer {
     /// The longest chain that was seen first, and at whom.
     longest: Chain,
     holder: Option<NodeId>,
-    /// How many transactions each node has published.
-    published: SortedMap<NodeId, u64>,
-    /// Those that are not stored yet.
+    /// The transactions whose ids clients were given, and that are not stored yet.
     open: SortedSet<TransactionId>,
     /// What nodes that have crashed since had in their pools.
     resting: SortedMap<NodeId, SortedSet<TransactionId>>,
@@ -94,6 +93,12 @@ impl Observer {
                     self.resting.insert(node, pool);
                 }
             }
+            // The answer waits for the disk. A transaction that a crash takes before then was never promised.
+            Observation::Answered { node, request: Request::Invoke(_), answer: Answer::Done(id) } => {
+                let serial = id.rsplit('#').next().and_then(|serial| serial.parse().ok());
+                let id = serial.map(|serial| TransactionId { publisher: node, serial });
+                self.open.extend(id.filter(|id| self.open.len() < OPEN_MAX && !self.longest.has(*id)));
+            }
             Observation::Asked { .. } | Observation::Answered { .. } => {}
         }
     }
@@ -109,15 +114,6 @@ impl Observer {
             }
             self.longest = own.clone();
             self.holder = Some(node);
-        }
-        let published = self.published.get(&node).copied().unwrap_or(0);
-        for serial in published + 1..=state.txpool.serial {
-            if self.open.len() < OPEN_MAX {
-                self.open.insert(TransactionId { publisher: node, serial });
-            }
-        }
-        if state.txpool.serial > published {
-            self.published.insert(node, state.txpool.serial);
         }
         let pool: SortedSet<TransactionId> = state.txpool.pool.keys().copied().collect();
         if pool.is_empty() {
@@ -162,25 +158,34 @@ fn one_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
 }
 
 fn same_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
+    let mut finding = Finding::Holds;
     for group in cluster.groups().iter().filter(|group| group.len() > 1) {
         let states: Vec<(NodeId, &State)> =
             group.iter().filter_map(|node| Some((*node, cluster.state(*node)?))).collect();
-        for (place, (one, state)) in states.iter().enumerate() {
+        for (place, &(one, state)) in states.iter().enumerate() {
             // Nodes that were never brought together owe each other nothing.
             let knows = |(other, _): &&(NodeId, &State)| state.peers.table().contains(other);
             let differs = |other: &&(NodeId, &State)| knows(other) && other.1.leader() != state.leader();
-            if let Some((other, theirs)) = states[place + 1..].iter().find(differs) {
-                let why = Note::LeadersDiffer {
-                    one: *one,
-                    one_leader: state.leader(),
-                    other: *other,
-                    other_leader: theirs.leader(),
+            for &(other, theirs) in states[place + 1..].iter().filter(differs) {
+                let cut_off = out_of_reach(cluster, (one, state), theirs);
+                let Some(why) = cut_off.or_else(|| out_of_reach(cluster, (other, theirs), state)) else {
+                    let why =
+                        Note::LeadersDiffer { one, one_leader: state.leader(), other, other_leader: theirs.leader() };
+                    return Finding::Broken { why, cells: vec![(one, "leader"), (other, "leader")] };
                 };
-                return Finding::Broken { why, cells: vec![(*one, "leader"), (*other, "leader")] };
+                finding = Finding::Unchecked { why };
             }
         }
     }
-    Finding::Holds
+    finding
+}
+
+/// The reason, if `node` cannot be expected to follow the leader of `ahead`. Only a leader announces itself, so a node
+/// without a direct link to it may never hear of it. A crashed leader, or one of an earlier term, is no excuse.
+fn out_of_reach(cluster: &ClusterView<'_, ItChain>, (node, state): (NodeId, &State), ahead: &State) -> Option<Note> {
+    let leader = ahead.peers.leader.filter(|leader| state.peers.leader.is_none_or(|own| own.term <= leader.term))?.node;
+    let is_linked = (cluster.reaches)(leader, node) && (cluster.reaches)(node, leader);
+    (!is_linked && cluster.state(leader).is_some()).then_some(Note::LeaderOutOfReach { leader, node })
 }
 
 fn available(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {

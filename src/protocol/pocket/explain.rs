@@ -7,36 +7,16 @@ use super::adapter::null_sink::TextNote;
 use super::error::SocketError;
 use super::limits::ConfigField;
 use super::net::{NetTimer, Reply};
-use super::params::Params;
 use super::request::{fault_word, hex};
-use super::rules::{OPENING_DOUBLINGS_MAX, Rules};
 use super::socket::SocketTimer;
 use super::wire::decoded::{Decoded, header_words};
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload};
 use super::wire::handshake::HELLO_BYTES;
 use super::wire::{HEADER_BYTES, Header, Wire};
-use crate::node::{Answer, NodeId, Roster, write_duration_ms};
-use crate::view::Pace;
+use crate::node::{Answer, NodeId, Roster};
 
 pub use cells::{error_name, error_word, kind_word, read_name, read_words, reply_name, tone, write_name, write_words};
 pub use notes::net_note;
-
-/// Waits with which no hello and no answer comes in time. `asks`: whether anybody sends requests over the sockets.
-pub fn hindrances(rules: &Rules, params: &Params, pace: Pace, asks: bool) -> Vec<String> {
-    let hello_ms = u64::from(rules.opening_ms(params.handshake_ms, OPENING_DOUBLINGS_MAX));
-    let [idle_ms, request_ms] = [params.idle_ms, params.request_ms].map(u64::from);
-    let [answer, hello, idle, request] = [pace.answer_ms, hello_ms, idle_ms, request_ms].map(write_duration_ms);
-    let all = [
-        (hello_ms < pace.answer_ms).then(|| {
-            format!("No socket can open: a node waits {hello} at most for a hello, and an answer takes {answer}.")
-        }),
-        (idle_ms > 0 && idle_ms < pace.answer_ms)
-            .then(|| format!("No socket lasts: it ends after {idle} of silence, and an answer takes {answer}.")),
-        (asks && request_ms < pace.answer_ms)
-            .then(|| format!("No request is answered in time: a node waits {request}, and an answer takes {answer}.")),
-    ];
-    all.into_iter().flatten().collect()
-}
 
 /// The answer to an order.
 pub fn answer(reply: &Reply, roster: &Roster) -> Answer {

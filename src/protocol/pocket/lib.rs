@@ -28,6 +28,7 @@ pub mod rules;
 #[doc(hidden)]
 pub mod socket;
 mod table;
+mod warnings;
 #[doc(hidden)]
 pub mod wire;
 mod workload;
@@ -43,7 +44,7 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening,
-    Pace, Proof, Relation, RequestForm, RunView, Sheet, Showing, Workload,
+    Pace, RoleInfo, RoundTrips, Warning, Proof, Relation, RequestForm, RunView, Sheet, Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -91,8 +92,16 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
     }
 
     fn hindrances(rules: &RulesOf<P>, params: &ParamsOf<P>, pace: Pace) -> Vec<String> {
-        let own = explain::hindrances(&rules.net, &params.net, pace, P::KEY == NullSink::KEY);
-        P::hindrances(&rules.inner, &params.inner, pace).into_iter().chain(own).collect()
+        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
+    }
+
+    fn warnings(rules: &RulesOf<P>, params: &ParamsOf<P>, trips: &RoundTrips) -> Vec<Warning> {
+        let own = warnings::warnings(&rules.net, &params.net, trips, P::KEY == NullSink::KEY);
+        P::warnings(&rules.inner, &params.inner, trips).into_iter().chain(own).collect()
+    }
+
+    fn roles() -> &'static [RoleInfo] {
+        P::roles()
     }
 
     fn columns() -> &'static [Column<Self>] {
@@ -303,10 +312,6 @@ impl Exhibit for NullSink {
 
     fn patience_ms((): &()) -> u64 {
         0
-    }
-
-    fn hindrances((): &(), (): &(), _: Pace) -> Vec<String> {
-        Vec::new()
     }
 
     fn columns() -> &'static [Column<Self>] {

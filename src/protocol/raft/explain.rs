@@ -1,15 +1,12 @@
 //! The words of Raft on a page: a sentence a note. Another language is one more such file.
 
 use crate::collections::SortedSet;
-use crate::node::{Answer, NodeId, Roster, write_duration_ms};
-use crate::view::Pace;
+use crate::node::{Answer, NodeId, Roster};
 
 use super::members::membership::Membership;
 use super::message::Message;
 use super::note::Note;
 use super::numbers::{Index, Term};
-use super::params::Params;
-use super::rules::Rules;
 use super::script::{entry_word, write};
 
 /// How many entries a message names before it counts the others.
@@ -18,33 +15,6 @@ const ENTRIES_NAMED_MAX: usize = 6;
 const NAMED_MAX: usize = 5;
 /// How many members a sentence names before it counts the others.
 const MEMBERS_NAMED_MAX: usize = 3;
-
-/// Waits with which nobody is elected, or nobody leads for long (§5.6).
-pub fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-    let longest_ms = |least_ms| u64::from(rules.waiting_time(least_ms, params, pace.nodes).max_ms);
-    let (election_ms, no_leader_ms) = (longest_ms(params.election_ms), longest_ms(params.no_leader_ms));
-    let heartbeat_ms = u64::from(params.heartbeat_ms);
-    // A leader looks whom it has heard each time that a follower would miss it, and needs two looks in a row.
-    let looks_ms = 2 * u64::from(params.no_leader_ms);
-    let answer = write_duration_ms(pace.answer_ms);
-    let all = [
-        (rules.asks_for_votes() && rules.stands_again() && election_ms < pace.answer_ms).then(|| {
-            let wait = write_duration_ms(election_ms);
-            format!("Nobody can win an election: a candidate waits {wait} at most, and an answer takes {answer}.")
-        }),
-        (rules.watches_leader() && no_leader_ms < heartbeat_ms).then(|| {
-            let [wait, heartbeat] = [no_leader_ms, heartbeat_ms].map(write_duration_ms);
-            format!("Nobody leads for long: a follower waits {wait} at most, and a leader speaks every {heartbeat}.")
-        }),
-        (rules.checks_quorum() && looks_ms < pace.answer_ms).then(|| {
-            let wait = write_duration_ms(looks_ms);
-            format!(
-                "Nobody leads for long: a leader waits {wait} for a majority’s answers, and an answer takes {answer}."
-            )
-        }),
-    ];
-    all.into_iter().flatten().collect()
-}
 
 /// A note as a sentence with the node as its subject.
 pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {

@@ -48,6 +48,7 @@ mod script;
 mod state;
 mod storage;
 mod table;
+mod warnings;
 mod workload;
 
 #[cfg(test)]
@@ -61,7 +62,7 @@ use crate::node::{
     Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
+    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, RoleInfo, RoundTrips, Warning, Proof, Relation, RequestForm,
     Showing, Workload,
 };
 use consensus_lab_api::registry::Registration;
@@ -232,7 +233,22 @@ impl Exhibit for Raft {
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-        explain::hindrances(rules, params, pace)
+        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
+    }
+
+    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
+        warnings::warnings(rules, params, trips)
+    }
+
+    fn roles() -> &'static [RoleInfo] {
+        const {
+            &[
+                RoleInfo::unique("leader"),
+                RoleInfo::shared("follower"),
+                RoleInfo::shared("candidate"),
+                RoleInfo::shared("pre-candidate"),
+            ]
+        }
     }
 
     fn columns() -> &'static [Column<Self>] {

@@ -1,12 +1,9 @@
 //! The words of WaterCraft on a page: a sentence a note, an answer a request. Another language is one more such file.
 
-use crate::node::{NodeId, Roster, write_duration_ms};
-use crate::view::Pace;
+use crate::node::{NodeId, Roster};
 
 use super::message::{KEY_CHARS_MAX, KEYS_MAX, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
 use super::note::Note;
-use super::params::Params;
-use super::rules::Rules;
 
 /// How many nodes a sentence names before it counts the others.
 const NAMED_MAX: usize = 3;
@@ -25,6 +22,7 @@ pub enum RequestError {
     Connected(NodeId),
     Dials(NodeId),
     RegisterIsFull,
+    TooManySets,
 }
 
 /// What came of a request.
@@ -35,17 +33,6 @@ pub enum Success {
     Dials(NodeId),
     AskedHost(NodeId),
     Set,
-}
-
-/// A patience with which every host seems to be silent.
-pub fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-    let patience_ms = u64::from(params.patience().max_ms);
-    let gives_up = rules.leaves_host(true) && patience_ms < pace.answer_ms;
-    let [patience, answer] = [patience_ms, pace.answer_ms].map(write_duration_ms);
-    let words = format!(
-        "Hosts may be left too soon: a node waits {patience} for a sign of life, and an answer takes {answer}."
-    );
-    gives_up.then_some(words).into_iter().collect()
 }
 
 /// A note as a sentence with the node as its subject.
@@ -132,6 +119,7 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         Note::Hears(author) => format!("{me} receives a message from {}.", name(author)),
         Note::Relays { author, to } => format!("{me} relays the message from {} to {}.", name(author), peers(*to)),
         Note::AsksToSet(host) => format!("{me} asks its host {} to set a key.", name(host)),
+        Note::GivesUpSet(key) => format!("{me} stops waiting for a host to set {key}: the outcome is unknown."),
         Note::SetsKey { key, by } => format!("{me} sets {key} for {} and tells everybody.", name(by)),
         Note::RegisterIsFull(by) => format!("{me} does not set a key for {}: the register is full.", name(by)),
         Note::IsNoHost(from) => format!("{me} is not the host that {} takes it for.", name(from)),
@@ -145,6 +133,11 @@ pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
             format!("{}, {}.", takes(*one, *one_host, roster), takes(*other, *other_host, roster))
         }
         Note::HasNoHost(node) => format!("{} has no host.", name(node)),
+        Note::NoDirectLink { host, node } => format!(
+            "Not checked: WaterCraft assumes a direct link from the host to every node, and {} has none to {}.",
+            name(host),
+            name(node)
+        ),
         Note::GoneHost { node, host } => {
             format!("{} accepts {} as host, but that node is not there.", name(node), name(host))
         }
@@ -177,6 +170,7 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
         RequestError::NoSuchNode => "There is no such node.".to_owned(),
         RequestError::Connected(peer) => format!("{me} has a connection with {} already.", roster.name(peer)),
         RequestError::Dials(peer) => format!("{me} dials {} already.", roster.name(peer)),
+        RequestError::TooManySets => format!("{me} has too many sets waiting for its host. Try again later."),
         RequestError::RegisterIsFull => format!("The register holds {KEYS_MAX} keys and is full. Set one of those."),
     }
 }

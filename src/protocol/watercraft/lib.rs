@@ -29,6 +29,7 @@ mod state;
 mod table;
 mod tick;
 mod users;
+mod warnings;
 mod workload;
 
 #[cfg(test)]
@@ -38,7 +39,7 @@ use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, Workload,
+    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, RoleInfo, RoundTrips, Warning, Proof, Relation, RequestForm, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -147,7 +148,15 @@ impl Exhibit for WaterCraft {
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-        explain::hindrances(rules, params, pace)
+        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
+    }
+
+    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
+        warnings::warnings(rules, params, trips)
+    }
+
+    fn roles() -> &'static [RoleInfo] {
+        const { &[RoleInfo::unique("host"), RoleInfo::shared("member"), RoleInfo::shared("joining")] }
     }
 
     fn columns() -> &'static [Column<Self>] {

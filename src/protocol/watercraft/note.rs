@@ -137,6 +137,8 @@ pub enum Note {
         to: u32,
     },
     AsksToSet(NodeId),
+    /// Stops waiting for a set of this key, and answers that its outcome is unknown.
+    GivesUpSet(String),
     SetsKey {
         key: String,
         by: NodeId,
@@ -156,6 +158,11 @@ pub enum Note {
         other_host: Option<NodeId>,
     },
     HasNoHost(NodeId),
+    /// The assumption of `one_host` fails: a host and a node of its network have no direct link.
+    NoDirectLink {
+        host: NodeId,
+        node: NodeId,
+    },
     /// A node takes one for its host that is not there.
     GoneHost {
         node: NodeId,

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, SortedSet};
 use crate::node::{ClusterView, Connection, Demand, Finding, NodeId, Property};
 
 use super::WaterCraft;
@@ -23,14 +23,14 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
     Property {
         id: "one_host",
         title: "One host",
-        help: "All nodes of a network that reach each other take one and the same node for the host.",
+        help: "All nodes of a network that reach each other have the same host. Assumes that the host has a direct link to each of them.",
         demand: Demand::Settles(&settle_ms),
         check: &one_host,
     },
     Property {
         id: "full_tables",
         title: "Full tables",
-        help: "Every node knows exactly the running nodes of its network that reach it.",
+        help: "Every node knows exactly the running nodes of its network that reach it. Nodes without a direct link to the host, and that host, are exempt.",
         demand: Demand::Settles(&settle_ms),
         check: &full_tables,
     },
@@ -122,52 +122,82 @@ fn network_of(cluster: &ClusterView<'_, WaterCraft>, node: NodeId) -> Vec<NodeId
     group.into_iter().flatten().copied().filter(is_in).collect()
 }
 
+/// The pairs of a host and a node of its network that have no direct link. Nodes relay neither pings nor lists, so
+/// such a node keeps learning of the host from others, and giving it up.
+fn missing_links<'a>(
+    cluster: &'a ClusterView<'_, WaterCraft>,
+    network: &'a [NodeId],
+) -> impl Iterator<Item = (NodeId, NodeId)> + 'a {
+    let hosts = network.iter().filter(|node| is_host(cluster, **node));
+    let pairs = hosts.flat_map(move |host| network.iter().map(move |node| (*host, *node)));
+    pairs.filter(|(host, node)| !(cluster.reaches)(*host, *node) || !(cluster.reaches)(*node, *host))
+}
+
+fn is_host(cluster: &ClusterView<'_, WaterCraft>, node: NodeId) -> bool {
+    cluster.state(node).is_some_and(|state| state.role(node) == Role::Host)
+}
+
 fn one_host(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
     // Networks only ever grow as long as nothing comes from outside: two hosts in one stay two.
-    if let Some((node, before @ Finding::Broken { why, .. })) = cluster.since {
+    if let Some((node, before @ Finding::Broken { why, .. })) = cluster.since
+        && !is_host(cluster, node)
+    {
         match why {
             Note::TwoHosts { one, other, .. } if node != *one && node != *other => return before.clone(),
             Note::HasNoHost(one) if node != *one => return before.clone(),
             _ => {}
         }
     }
+    let mut finding = Finding::Holds;
     for network in networks(cluster) {
-        let hosts = || network.iter().filter_map(|node| Some((*node, cluster.state(*node)?.settled_host())));
-        let Some((one, one_host)) = hosts().next() else { continue };
-        if let Some((other, other_host)) = hosts().find(|(_, host)| *host != one_host) {
-            let why = Note::TwoHosts { one, one_host, other, other_host };
-            return Finding::Broken { why, cells: vec![(one, "host"), (other, "host")] };
-        }
-        match one_host {
-            Some(host) if network.contains(&host) => {}
-            Some(host) => {
-                let why = Note::GoneHost { node: one, host };
-                return Finding::Broken { why, cells: vec![(one, "host")] };
-            }
-            None => {
-                return Finding::Broken { why: Note::HasNoHost(one), cells: vec![(one, "host")] };
-            }
-        }
+        let Some(violation) = host_violation(cluster, &network) else { continue };
+        let Some((host, node)) = missing_links(cluster, &network).next() else { return violation };
+        finding = Finding::Unchecked { why: Note::NoDirectLink { host, node } };
     }
-    Finding::Holds
+    finding
+}
+
+fn host_violation(cluster: &ClusterView<'_, WaterCraft>, network: &[NodeId]) -> Option<Finding<WaterCraft>> {
+    let hosts = || network.iter().filter_map(|node| Some((*node, cluster.state(*node)?.settled_host())));
+    let (one, one_host) = hosts().next()?;
+    if let Some((other, other_host)) = hosts().find(|(_, host)| *host != one_host) {
+        let why = Note::TwoHosts { one, one_host, other, other_host };
+        return Some(Finding::Broken { why, cells: vec![(one, "host"), (other, "host")] });
+    }
+    let why = match one_host {
+        Some(host) if network.contains(&host) => return None,
+        Some(host) => Note::GoneHost { node: one, host },
+        None => Note::HasNoHost(one),
+    };
+    Some(Finding::Broken { why, cells: vec![(one, "host")] })
 }
 
 fn full_tables(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
-    let wrong = |network: &[NodeId], node: NodeId| {
+    let wrong = |network: &[NodeId], exempt: &[NodeId], node: NodeId| {
         let listed = cluster.state(node)?.listed();
-        if **listed == *network {
+        if **listed == *network || exempt.binary_search(&node).is_ok() {
             return None;
         }
-        let (missing, extra) = (without(network, listed), without(listed, network));
-        Some(Finding::Broken { why: Note::WrongTable { node, missing, extra }, cells: vec![(node, "knows")] })
+        let (missing, extra) = (without(&without(network, listed), exempt), without(listed, network));
+        let is_wrong = !missing.is_empty() || !extra.is_empty();
+        let why = Note::WrongTable { node, missing, extra };
+        is_wrong.then(|| Finding::Broken { why, cells: vec![(node, "knows")] })
+    };
+    let exempt_in = |network: &[NodeId]| {
+        let exempt: SortedSet<NodeId> = missing_links(cluster, network).flat_map(|(host, node)| [host, node]).collect();
+        exempt.iter().copied().collect::<Vec<_>>()
     };
     // A table that was wrong most often still is.
-    if let Some((_, Finding::Broken { why: Note::WrongTable { node, .. }, .. })) = cluster.since
-        && let Some(still) = wrong(&network_of(cluster, *node), *node)
-    {
-        return still;
+    if let Some((_, Finding::Broken { why: Note::WrongTable { node, .. }, .. })) = cluster.since {
+        let network = network_of(cluster, *node);
+        if let Some(still) = wrong(&network, &exempt_in(&network), *node) {
+            return still;
+        }
     }
-    let find = |network: Vec<NodeId>| network.iter().find_map(|node| wrong(&network, *node));
+    let find = |network: Vec<NodeId>| {
+        let exempt = exempt_in(&network);
+        network.iter().find_map(|node| wrong(&network, &exempt, *node))
+    };
     networks(cluster).into_iter().find_map(find).unwrap_or(Finding::Holds)
 }
 

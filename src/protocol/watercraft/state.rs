@@ -15,6 +15,7 @@ use super::message::List;
 use super::params::HostPolicy;
 use super::peers::digest::Digested;
 use super::users::held::Held;
+use super::users::pending::Pending;
 
 /// The most peers that a node counts.
 pub const PEERS_MAX: usize = NODES_MAX;
@@ -127,6 +128,8 @@ pub struct State {
     pub register: Held,
     /// Which hosts too many could not reach.
     pub replaced: Replaced,
+    /// The sets that wait for the host, the oldest first.
+    pub(crate) pending: Vec<Pending>,
 }
 
 impl State {
@@ -150,6 +153,7 @@ impl State {
             received: Vec::new(),
             register: Held::default(),
             replaced: Replaced::default(),
+            pending: Vec::new(),
         }
     }
 

@@ -9,10 +9,12 @@ use super::message::{Message, Timer};
 use super::note::Note;
 use super::peers::members::{Acquaintance, broadcast, part_with, ping, refresh, remove, send_over, settle};
 use super::state::{Previously, Role, State};
+use super::users::pending;
 
 /// A STEP is over.
 pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     out.set_timer(Timer::Tick, ctx.params.step());
+    pending::tick(ctx, state, out);
     if state.role(ctx.me) == Role::Joining {
         tick_as_newcomer(ctx, state, out);
     }

@@ -47,7 +47,8 @@ impl<M: Clone + Hash> Network<M> {
         Ok(())
     }
 
-    pub(super) fn options_on(&self, link: (NodeId, NodeId)) -> Options {
+    /// The options in force on a link, one way.
+    pub fn options_on(&self, link: (NodeId, NodeId)) -> Options {
         self.own_options.get(&link).map_or_else(|| self.options.clone(), |own| own.over(&self.options))
     }
 

@@ -211,7 +211,7 @@ impl<P: Model> ObservedWorld<P> {
             Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => {
                 is_by_hand.then_some(KeyKind::Action)
             }
-            Action::Befall => None,
+            Action::Befall | Action::Skip { .. } => None,
             _ => Some(KeyKind::Action),
         };
         if outside.is_some() {

@@ -1,10 +1,13 @@
 //! Everything that can be done to a world, and why it is refused.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::disk::LOST_WRITES_MAX;
 use super::fault_weights::Chaos;
+use super::repeat::{REPEATS_MAX, Repeat};
 use crate::model::Model;
 use crate::network::{EnvelopeId, MessageKind, TRAPS_MAX, Trap, Who};
 use crate::node::{NodeId, ParamError, RosterError};
@@ -230,8 +233,25 @@ pub enum Action<P: Model> {
     },
     /// Faults at random end, and nothing is mended.
     Calm,
-    /// The next of the faults at random happens.
+    /// The next random fault or repeated request happens, whichever is due first.
     Befall,
+    /// A client starts to send a request periodically.
+    Repeat {
+        /// The request and its period.
+        repeat: Box<Repeat<P>>,
+    },
+    /// Repeated requests stop.
+    Cancel {
+        /// The period and text of those that stop; `None` for all.
+        only: Option<(u64, Arc<str>)>,
+    },
+    /// A repeated request is due and cannot be sent. Nothing changes.
+    Skip {
+        /// The request and its target, as a script writes them.
+        text: Arc<str>,
+        /// The reason, as a sentence.
+        why: String,
+    },
 }
 
 /// What ended a node.
@@ -312,6 +332,15 @@ pub enum ActionError {
     /// The action needs an [`Action::Chaos`] that goes on.
     #[error("No faults at random go on.")]
     IsCalm,
+    /// [`REPEATS_MAX`] workloads are in progress.
+    #[error("At most {REPEATS_MAX} requests can repeat at a time. Stop them with: cancel every")]
+    TooManyRepeats,
+    /// The period of an [`Action::Repeat`] is zero, or longer than the workload.
+    #[error("The period must be at least 1ms, and no longer than the time after “for”.")]
+    BadPeriod,
+    /// No workload matches an [`Action::Cancel`].
+    #[error("No such request is being repeated.")]
+    NoSuchRepeat,
     /// The message has arrived, is lost, or never was.
     #[error("This message is not in flight.")]
     NoSuchEnvelope,

@@ -102,6 +102,9 @@ impl<P: Model> World<P> {
             | Action::Fire { .. }
             | Action::Request { .. }
             | Action::Flush { .. }
+            | Action::Repeat { .. }
+            | Action::Cancel { .. }
+            | Action::Skip { .. }
             | Action::Befall => {}
         }
         None
@@ -137,8 +140,11 @@ impl<P: Model> World<P> {
         }
     }
 
-    /// The next of the faults at random; [`Action::Befall`] where there is nobody whom it could hit.
+    /// The next repeated request or random fault; [`Action::Befall`] for a fault that finds no target.
     pub(super) fn befall(&mut self) -> Action<P> {
+        if let Some(index) = self.due_repeat() {
+            return self.take_request(index);
+        }
         let Some(mut storm) = self.storm.take() else { return Action::Befall };
         storm.number = self.network.number();
         let what = storm.next(self, self.now_ms);

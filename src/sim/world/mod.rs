@@ -14,6 +14,7 @@ mod machine;
 mod parts;
 mod preview;
 mod random_faults;
+mod repeat;
 mod timers;
 mod validate;
 
@@ -25,6 +26,7 @@ use crate::network::{Arrival, Cause, Dice, Envelope, EnvelopeId, Network, Option
 use crate::node::{Answer, Context, Effects, Event, KeyFields, NodeId, Protocol, Roster, fingerprint_of, start, step};
 
 use random_faults::Storm;
+use repeat::Repeating;
 
 pub use action::{Action, ActionError, COUNTED_MAX, CrashCause};
 pub use disk::{Flush, LOST_WRITES_MAX};
@@ -32,6 +34,7 @@ pub use fault_weights::{Chaos, Weights};
 pub use machine::{Alarm, CLOCK_RANGE, CLOCK_RIGHT, Machine, Own, Status};
 pub use parts::InFlight;
 pub use random_faults::{Faults, mending};
+pub use repeat::{REPEATS_MAX, REPETITIONS_MAX, ReadRepeated, Repeat};
 
 #[doc(hidden)]
 pub use compat::*;
@@ -78,6 +81,7 @@ pub struct World<P: Model> {
     disk_ms: u64,
     /// The faults at random that go on.
     storm: Option<Box<Storm>>,
+    repeats: Vec<Repeating<P>>,
 }
 
 /// What one action did.
@@ -114,7 +118,11 @@ impl<P: Model> Step<P> {
     pub fn is_from_outside(&self) -> bool {
         let is_its_own = matches!(
             self.action,
-            Action::Deliver { .. } | Action::Fire { .. } | Action::Request { .. } | Action::Flush { .. }
+            Action::Deliver { .. }
+                | Action::Fire { .. }
+                | Action::Request { .. }
+                | Action::Flush { .. }
+                | Action::Skip { .. }
         );
         !is_its_own || self.is_cut_short
     }
@@ -163,6 +171,7 @@ impl<P: Model> World<P> {
             params: beginning.params,
             disk_ms: 0,
             storm: None,
+            repeats: Vec::new(),
         }
     }
 
@@ -237,9 +246,10 @@ impl<P: Model> World<P> {
         self.flushes.iter().map(|(&(due_ms, number), &node)| (due_ms, number, node))
     }
 
-    /// When the next of the faults at random happens, and by which number in the world's numbering.
+    /// When the next random fault or repeated request is due, and its number in the world's numbering.
     pub fn next_fault(&self) -> Option<(u64, u64)> {
-        self.storm.as_ref().map(|storm| (storm.due_ms(), storm.number))
+        let fault = self.storm.as_ref().map(|storm| (storm.due_ms(), storm.number));
+        self.repeats.iter().map(|repeating| repeating.due).chain(fault).min()
     }
 
     /// What surrounds a node's step now.
@@ -261,6 +271,9 @@ impl<P: Model> World<P> {
     pub fn fingerprint(&self) -> u64 {
         let machines: Vec<u64> = self.machines.iter().map(|machine| machine.fingerprint()).collect();
         let print = fingerprint_of(&(machines, self.network.fingerprint(), &self.rules, &self.params));
+        let print = self.repeats.iter().fold(print, |print, Repeating { repeat, sent, .. }| {
+            fingerprint_of(&(print, &*repeat.text, repeat.every_ms, repeat.count(), sent))
+        });
         // A world in which all machines and links are alike has the print that it always had.
         let links: Vec<_> = self.network.own_options().collect();
         let is_own = |machine: &Machine<P>| machine.own != Own::default();
@@ -325,6 +338,16 @@ impl<P: Model> World<P> {
                 self.flush(node, &mut step);
                 None
             }
+            // Clients are no faults, so the time that liveness properties have to converge runs on.
+            Action::Repeat { repeat } => {
+                self.start_repeat(*repeat);
+                None
+            }
+            Action::Cancel { only } => {
+                self.repeats.retain(|repeating| !repeating.repeat.matches(only.as_ref()));
+                None
+            }
+            Action::Skip { .. } => None,
             other => {
                 self.disturbed_ms = self.now_ms;
                 if let Some(started) = self.disturb(other, &mut step) {

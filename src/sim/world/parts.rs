@@ -22,6 +22,7 @@ impl<P: Model> World<P> {
         let mut hollow = self.clone();
         hollow.network.take_envelopes();
         (hollow.alarms, hollow.flushes, hollow.storm) = (SortedMap::new(), SortedMap::new(), None);
+        hollow.repeats.clear();
         hollow
     }
 

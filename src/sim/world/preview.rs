@@ -26,6 +26,9 @@ impl<P: Model> World<P> {
 
     /// What [`Action::Befall`] would come to at a time; `None` where it hits nobody. Nothing changes.
     pub fn preview_fault(&self, at_ms: u64) -> Option<Action<P>> {
+        if let Some(index) = self.due_repeat() {
+            return Some(self.next_request(index));
+        }
         let drawn = self.storm.clone()?.next(self, at_ms.max(self.now_ms))?;
         self.check(&drawn).is_ok().then_some(drawn)
     }

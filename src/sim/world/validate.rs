@@ -1,6 +1,6 @@
 //! Whether an action can be taken. Every error is found here, so that taking an action cannot fail halfway.
 
-use super::{Action, ActionError, CHAOS_MS_MAX, CLOCK_RANGE, COUNTED_MAX, CrashCause, Status, World};
+use super::{Action, ActionError, CHAOS_MS_MAX, CLOCK_RANGE, COUNTED_MAX, CrashCause, REPEATS_MAX, Status, World};
 use crate::collections::SortedSet;
 use crate::model::Model;
 use crate::network::{DELAY_MS_MAX, ENVELOPES_MAX, Payload, TRAPS_MAX, Treatment};
@@ -156,7 +156,14 @@ impl<P: Model> World<P> {
                     Ok(())
                 }
             }
-            Action::Calm | Action::Befall => self.storm.as_ref().map_or(Err(ActionError::IsCalm), |_| Ok(())),
+            Action::Calm => self.storm.as_ref().map_or(Err(ActionError::IsCalm), |_| Ok(())),
+            Action::Befall => self.next_fault().map_or(Err(ActionError::IsCalm), |_| Ok(())),
+            Action::Repeat { repeat } if repeat.every_ms == 0 || repeat.count() == 0 => Err(ActionError::BadPeriod),
+            Action::Repeat { .. } if self.repeats.len() >= REPEATS_MAX => Err(ActionError::TooManyRepeats),
+            Action::Cancel { only } if !self.repeats().any(|repeat| repeat.matches(only.as_ref())) => {
+                Err(ActionError::NoSuchRepeat)
+            }
+            Action::Repeat { .. } | Action::Cancel { .. } | Action::Skip { .. } => Ok(()),
             Action::ParamAt { node, setting } => {
                 let machine = machine_of(*node)?;
                 let attempt = |setting| machine.own.check_param::<P>(&self.params, setting);

@@ -324,7 +324,10 @@ fn a_fault_says_what_and_to_whom() {
             "at 1s link b -> c losses=5%",
             "Line 4, column 19: There is no network option “losses”: expected latency, …. Did you mean “loss”?",
         ),
-        ("at 1s link b -> c default now", "Line 4, column 19: There is no node “default”: expected b, c or d."),
+        (
+            "at 1s link b -> c default now",
+            "Line 4, column 19: There is no node “default”: expected b, c or d. The roles are: host, member, joining.",
+        ),
         ("at 1s param step=2s by d", "Line 4, column 21: Expected “at” and not “by”."),
         (
             "at 1s drop every WC_PONG b -> any",

@@ -62,3 +62,53 @@ fn a_leader_that_speaks_too_seldom_is_warned_of() {
     assert_eq!(told("protocol raft\nnodes a b c\nparams heartbeat=10s"), [words]);
     assert!(told("protocol raft\nnodes a\nparams heartbeat=10s").is_empty());
 }
+
+fn warnings(script: &str) -> Vec<String> {
+    read(script).expect("it reads").hindrances()
+}
+
+#[test]
+fn slow_disks_and_links_get_a_warning_if_no_quorum_is_left() {
+    let raft = |lines: &str| fares(&format!("protocol raft\nspacing 0ms\n{lines}"), "write x=1 to b", "store b is x=1");
+    let at = |nodes: &str, line: &str| {
+        nodes.split(' ').map(|node| format!("at 0s {}\n", line.replace('_', node))).collect::<String>()
+    };
+    assert_eq!([raft("at 0s disk latency=1s"), raft("at 0s disk latency=3s")], [(false, true), (true, false)]);
+    for line in ["disk latency=6s at _", "link _ latency=5s", "link _ loss=100%"] {
+        assert_eq!([raft(&at("d e", line)), raft(&at("c d e", line))], [(false, true), (true, false)], "{line}");
+    }
+    let words = "With the last settings: Nobody can win an election: a candidate waits 5.5s at most, \
+                 and an answer takes 6.04s with both disk writes.";
+    assert_eq!(warnings("protocol raft\nnodes a b c\nat 9s disk latency=3s"), [words]);
+    assert_eq!(warnings("protocol raft\nnodes a b c\nat frame 9 disk latency=3s"), [words]);
+    assert!(warnings("protocol raft\nnodes a b c\nat 9s disk latency=3s\nat 20s disk default").is_empty());
+    assert!(warnings("protocol itchain\nnodes a b c d\nat 1s disk latency=30s")[0].contains("Elections may never"));
+    let lossy = "protocol itchain\nnodes a b c d e\nat 1s link d loss=100%\nat 1s link e loss=100%";
+    assert_eq!(warnings(lossy), ["With the last settings: No block can be stored: no node reaches a quorum."]);
+}
+
+#[test]
+fn parameters_of_single_nodes_get_a_warning_if_no_node_can_lead() {
+    let slow = |node: &str| format!("at 1s param heartbeat=10s at {node}\n");
+    assert!(warnings(&format!("protocol raft\nnodes a b\n{}", slow("a"))).is_empty());
+    assert_eq!(warnings(&format!("protocol raft\nnodes a b\n{}{}", slow("a"), slow("b"))).len(), 1);
+}
+
+#[test]
+fn one_slow_link_gets_a_warning_where_no_quorum_hides_it() {
+    let words = "With the last settings: Between b and c: Hosts may be left too soon: \
+                 a node waits 2.5s for a sign of life, and an answer takes 4s.";
+    assert_eq!(warnings("protocol watercraft\nnodes b c d\nat 3s link host - c latency=2s"), [words]);
+    let sockets = warnings("protocol pocket\nnodes a b c\nat 3s link a - c latency=9s");
+    assert!(sockets.iter().any(|text| text.contains("Between a and c: No request is answered")), "{sockets:?}");
+}
+
+#[test]
+fn it_chain_warns_of_too_few_nodes() {
+    let words = |nodes| format!("No block can be stored: PBFT needs 4 nodes, and the cluster has {nodes}.");
+    assert_eq!(warnings("protocol itchain\nnodes a"), [words(1)]);
+    assert_eq!(warnings("protocol itchain\ntransport sockets\nnodes a b c"), [words(3)]);
+    assert!(warnings("protocol itchain\nnodes a b c d\nat 5s leave d")[0].ends_with(&words(3)));
+    assert!(warnings("protocol itchain\nnodes a b c\nat 5s spawn d through a").is_empty());
+    assert!(warnings("protocol itchain\nnodes a\nparams engine=solo").is_empty());
+}

@@ -8,9 +8,11 @@ mod hindrances;
 mod judgements;
 mod lints;
 mod openings;
+mod roles;
 mod round_trips;
 mod sifting;
 mod typing;
+mod workloads;
 mod writer;
 
 /// A script with every word of the grammar.

@@ -117,10 +117,10 @@ fn what_may_follow_is_offered() {
     let lines =
         |line: &str| inserts(&format!("protocol raft\nnodes Jean Zoé\n{line}\nexpect role Jean is leader")).join(" ");
     for (line, expected) in [
-        ("at 4s crash ¦", "Jean Zoé"),
-        ("at 4s crash Je¦", "Jean Zoé"),
+        ("at 4s crash ¦", "Jean Zoé leader follower candidate pre-candidate"),
+        ("at 4s crash Je¦", "Jean Zoé leader follower candidate pre-candidate"),
         ("at 4s cut Jean ¦", "- ->"),
-        ("at 4s cut Jean - ¦", "Zoé"),
+        ("at 4s cut Jean - ¦", "Zoé leader follower candidate pre-candidate"),
         ("at 4s crash Jean ¦", "losing tearing after"),
         ("at 4s rule vote_once ¦", "on off"),
         ("at 4s write x=1 ¦", "to at"),

@@ -25,7 +25,7 @@ pub const TIME_MS_MAX: u64 = 365 * 24 * 60 * 60 * 1_000;
 pub(super) const RESERVED: [&str; 10] = ["everyone", "nobody", "some", "any", "is", "has", "lacks", "starts", ">", "<"];
 
 /// The verbs that every protocol has, each with what it does.
-pub(super) const VERBS: [(&str, &str); 30] = [
+pub(super) const VERBS: [(&str, &str); 33] = [
     ("spawn", "Starts a new node"),
     ("leave", "Leaves without telling anyone"),
     ("crash", "Loses all but its disk"),
@@ -34,6 +34,7 @@ pub(super) const VERBS: [(&str, &str); 30] = [
     ("pause", "Stands still and keeps its memory"),
     ("resume", "Goes on after a pause"),
     ("cut", "Cuts a link, or all of a node"),
+    ("isolate", "Cuts all links of a node"),
     ("heal", "Mends what was cut"),
     ("partition", "Cuts the network into groups"),
     ("merge", "Makes all links whole"),
@@ -56,7 +57,15 @@ pub(super) const VERBS: [(&str, &str); 30] = [
     ("flush", "Makes the oldest waiting writes safe"),
     ("chaos", "Draws faults from a seed for a time"),
     ("calm", "Ends the faults at random"),
+    ("every", "Sends a request periodically"),
+    ("cancel", "Stops requests that are sent periodically"),
 ];
+
+/// Verbs that were not reserved in the first releases. A protocol's own request of the same name takes precedence.
+const UNRESERVED: [&str; 3] = ["isolate", "every", "cancel"];
+
+/// Stands for the number of a request in a workload, counted from 1.
+pub(super) const COUNTER: &str = "{n}";
 
 /// What is done to one machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -174,6 +183,14 @@ pub(super) enum ParsedAction<'a> {
         words: Vec<&'a str>,
         node: NodeId,
     },
+    /// A request with its target, as text: both are read again for each repetition.
+    Repeat {
+        text: String,
+        every_ms: u64,
+        for_ms: Option<u64>,
+    },
+    /// The period and text of the workload to stop; `None` for all.
+    Cancel(Option<(u64, String)>),
 }
 
 /// What is known where a line is read.
@@ -187,8 +204,8 @@ impl<'k> Known<'k> {
     /// Reads an action to its end.
     pub fn parse_action<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
         let verb = words.peek().ok_or_else(|| Diagnostic::plain("Expected an action."))?;
-        if !is_verb(verb.text) {
-            return self.request(words);
+        if !is_verb(verb.text) || (UNRESERVED.contains(&verb.text) && self.is_request(verb.text)) {
+            return self.request(words, false);
         }
         words.word("an action")?;
         let machine = |words: &mut Reader<'_, 'a>, what| Ok(ParsedAction::Machine(what, self.node(words)?));
@@ -212,6 +229,7 @@ impl<'k> Known<'k> {
             "disk" => self.disk(words)?,
             "clock" => ParsedAction::Clock { node: self.node(words)?, speed: speed(words)? },
             "cut" => ParsedAction::Cut(self.links(words)?),
+            "isolate" => ParsedAction::Cut(self.links_of(self.node(words)?)),
             "heal" => ParsedAction::Heal(self.links(words)?),
             "link" => self.link(words)?,
             "partition" => self.partition(words)?,
@@ -228,6 +246,8 @@ impl<'k> Known<'k> {
             "param" => self.param(words)?,
             "chaos" => chaos(words)?,
             "calm" => ParsedAction::Calm,
+            "every" => self.repeat(words)?,
+            "cancel" => self.cancel(words)?,
             _ => {
                 let (id, value) = network_setting(words)?;
                 ParsedAction::Network { id, value }

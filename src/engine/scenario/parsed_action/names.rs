@@ -3,14 +3,43 @@
 use super::{Known, RESERVED};
 use crate::node::{NodeId, RulePreset};
 use crate::scenario::completion::List;
-use crate::scenario::diagnostic::{Diagnostic, choices, quoted};
+use crate::scenario::diagnostic::{Diagnostic, choices, nearest, quoted};
 use crate::scenario::lexer::{Line, Reader, Word};
 
+/// Shorter words are not taken for attempts at a role.
+const ROLE_BYTES_MIN: usize = 4;
+
 impl Known<'_> {
-    /// Reads the name of a node.
+    /// Reads the target of an action: see [`target_called`](Self::target_called).
     pub fn node(self, words: &mut Reader<'_, '_>) -> Result<NodeId, Diagnostic> {
         let name = words.word("a node's name")?;
-        self.node_called(words.line, name)
+        self.target_called(words.line, name)
+    }
+
+    /// The node with this name. A role is recorded in the line and gives a placeholder that no other word has.
+    pub fn target_called(self, line: &Line<'_>, name: Word<'_>) -> Result<NodeId, Diagnostic> {
+        if self.is_role(name.text) {
+            let mut roles = line.roles.borrow_mut();
+            roles.push(name.column);
+            return Ok(NodeId(u16::MAX.saturating_sub(u16::try_from(roles.len()).unwrap_or(u16::MAX))));
+        }
+        self.node_called(line, name).map_err(|error| {
+            let roles: Vec<&str> = self.vocabulary.roles.iter().map(|role| role.word).collect();
+            line.seek_words(name, &roles);
+            let nearest = error.nearest.or_else(|| nearest(name.text, roles.iter().copied()));
+            // A long word that resembles nothing may be a role of another protocol.
+            let message = if nearest.is_none() && !roles.is_empty() && name.text.len() >= ROLE_BYTES_MIN {
+                format!("{} The roles are: {}.", error.message, roles.join(", "))
+            } else {
+                error.message
+            };
+            Diagnostic { message, nearest, ..error }
+        })
+    }
+
+    /// Whether a word is a role. A node's name takes precedence.
+    pub fn is_role(self, word: &str) -> bool {
+        self.vocabulary.role(word).is_some() && self.roster.find(word).is_none()
     }
 
     /// The node with this name.

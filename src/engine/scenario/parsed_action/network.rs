@@ -17,8 +17,7 @@ impl Known<'_> {
             words.line.seek_words(sign, &["-", "->"]);
         }
         if is_end_of_links(words) {
-            let others = self.roster.ids().filter(|other| *other != one);
-            return Ok(others.flat_map(|other| [(one, other), (other, one)]).collect());
+            return Ok(self.links_of(one));
         }
         let mut links = self.pair(words, one)?;
         while !is_end_of_links(words) {
@@ -26,6 +25,11 @@ impl Known<'_> {
             links.extend(self.pair(words, one)?);
         }
         Ok(links)
+    }
+
+    /// All links of a node, both ways.
+    pub(super) fn links_of(self, one: NodeId) -> Vec<(NodeId, NodeId)> {
+        self.roster.ids().filter(|other| *other != one).flat_map(|other| [(one, other), (other, one)]).collect()
     }
 
     fn pair(self, words: &mut Reader<'_, '_>, one: NodeId) -> Result<Vec<(NodeId, NodeId)>, Diagnostic> {
@@ -51,7 +55,7 @@ impl Known<'_> {
                 groups.push(Vec::new());
                 continue;
             }
-            let node = self.node_called(words.line, word)?;
+            let node = self.target_called(words.line, word)?;
             if !seen.insert(node) {
                 return Err(words.line.diagnose(Some(word), format!("{} stands in two groups.", word.text)));
             }

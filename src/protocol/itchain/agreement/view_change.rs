@@ -58,6 +58,7 @@ pub fn give_up(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     }
     bus.note(Note::GivesUpOn(state.leader()));
     share_transactions(ctx, state, bus);
+    ask_for_missed_leader(state, bus);
     match said {
         Some(term) if term == state.peers.ballot.term && !is_given_up(ctx, state, term) => {
             let next = state.peers.ballot.voted_for.unwrap_or(ctx.me);
@@ -178,6 +179,16 @@ fn wait(ctx: &Context<ItChain>, state: &mut State, is_anew: bool, bus: &mut Bus<
 fn is_given_up(ctx: &Context<ItChain>, state: &State, term: Term) -> bool {
     let said = state.consensus.given_up.values().filter(|said| said.term >= term).count();
     u32::try_from(said).unwrap_or(u32::MAX) >= ctx.rules.quorum(state.peers.table().len())
+}
+
+/// Votes of a later term show that others follow a leader whose announcement never arrived here. They are asked who it is.
+fn ask_for_missed_leader(state: &State, bus: &mut Bus<'_>) {
+    let later = state.consensus.early.iter().filter(|(_, early)| early.id.term > state.term());
+    let mut voters: Vec<NodeId> = later.map(|((voter, _), _)| *voter).collect();
+    voters.dedup();
+    if !voters.is_empty() {
+        bus.deliver_all(&voters, &Message::RequestLeader);
+    }
 }
 
 /// What waits for a block goes to everybody: who has nothing to wait for gives up on nobody.

@@ -48,10 +48,12 @@ impl Net {
         if let Some(why) = self.obstacle(env, to) {
             return Err(why);
         }
-        match self.best_with(env, to) {
-            Some(id) => Ok(id),
-            None => self.dial(env, to, Owner::Pool, acts),
+        let Some(best) = self.best_with(env, to) else { return self.dial(env, to, Owner::Pool, acts) };
+        // The probe either ends the socket that was passed over, or puts it back into use.
+        if let Some(stale) = self.first_with(env, to, false).filter(|id| *id != best) {
+            self.probe_now(env, stale, acts);
         }
+        Ok(best)
     }
 
     /// Why nothing can be written to a node at all.
@@ -63,9 +65,14 @@ impl Net {
         }
     }
 
-    /// The best socket with a node: one that is ready before one that is not; of two crossed ones that which the
-    /// smaller name dialled, so both ends take the same.
+    /// The socket for writing to a node. One that may be stale is the last choice.
     pub(super) fn best_with(&self, env: &Env<'_>, to: NodeId) -> Option<SocketId> {
+        self.first_with(env, to, true)
+    }
+
+    /// The first usable socket with a node: open ones before opening ones, and of two crossed ones the one that the
+    /// smaller name dialled. Unless `avoids_stale`, both ends come to the same order.
+    fn first_with(&self, env: &Env<'_>, to: NodeId, avoids_stale: bool) -> Option<SocketId> {
         let usable = self.sockets.iter().filter(|(_, pooled)| {
             let socket = &pooled.socket;
             let can_write = socket.is_opening() || socket.is_writable();
@@ -74,7 +81,7 @@ impl Net {
         });
         let place = |(id, pooled): &(&SocketId, &Pooled)| {
             let dialler = pooled.socket.over().map_or(env.me, |over| over.dialler);
-            (!pooled.is_open(), env.roster.rank(dialler), **id)
+            (avoids_stale && pooled.may_be_stale, !pooled.is_open(), env.roster.rank(dialler), **id)
         };
         usable.min_by_key(place).map(|(id, _)| *id)
     }
@@ -117,6 +124,7 @@ impl Net {
             heard: 0,
             is_told: false,
             silence: Silence::None,
+            may_be_stale: false,
             waiting: VecDeque::new(),
         };
         self.sockets.insert(id, pooled);
@@ -175,7 +183,13 @@ impl Net {
             self.oldest_dial(peer)
         } else if self.status == NetStatus::Listening {
             self.uses += 1;
+            let open = self.sockets.values_mut().filter(|pooled| is_open_with(pooled, peer));
+            open.for_each(|pooled| pooled.may_be_stale = true);
             let id = self.add(env, Some(peer), Some(Kind::Inbound), Owner::Pool, acts).ok();
+            // A stale socket must not fill the pool for ever.
+            if let Some(stale) = self.first_with(env, peer, false).filter(|_| id.is_none()) {
+                self.probe_now(env, stale, acts);
+            }
             acts.extend(id.map(|_| Act::Note(NetNote::Accepts { peer })));
             id
         } else {
@@ -272,7 +286,7 @@ impl Net {
     fn settle_crossed(&mut self, env: &Env<'_>, peer: NodeId, acts: &mut Acts) {
         let ids: Vec<SocketId> =
             self.sockets.iter().filter(|(_, pooled)| is_open_with(pooled, peer)).map(|(id, _)| *id).collect();
-        let Some(best) = self.best_with(env, peer) else { return };
+        let Some(best) = self.first_with(env, peer, false) else { return };
         for id in ids.into_iter().filter(|id| *id != best) {
             let Some(pooled) = self.sockets.get_mut(&id) else { continue };
             let is_mine = pooled.socket.kind() == Kind::Outbound && pooled.owner == Owner::Pool && !pooled.retires;

@@ -25,20 +25,25 @@ impl Net {
     pub(super) fn probe(&mut self, env: &Env<'_>, id: SocketId, acts: &mut Acts) {
         let Some(pooled) = self.sockets.get_mut(&id).filter(|pooled| pooled.is_open()) else { return };
         let (peer, over) = (pooled.socket.peer(), pooled.socket.over());
-        let Counters { bytes_in: hears, bytes_out: at, .. } = pooled.socket.counters();
+        let hears = pooled.socket.counters().bytes_in;
         let is_held_up = is_held_up(pooled);
         match (pooled.silence, over.filter(|_| pooled.socket.has_peer())) {
             (Silence::Asked { heard }, Some(_)) if heard == hears => {
                 acts.push(Act::Note(NetNote::IsGone { id, peer }));
                 self.with(env, id, acts, |socket, out| socket.close(CloseCause::PeerGone, env, out));
             }
-            (Silence::Waits { heard } | Silence::Asked { heard }, Some(over)) if heard == hears || is_held_up => {
-                pooled.silence = Silence::Asked { heard: hears };
-                acts.push(Act::Note(NetNote::Probes { id, peer }));
-                acts.push(Act::Send { to: peer, over, wire: Wire::Probe { at } });
-                acts.push(Act::SetTimer(NetTimer::Probe(id), Delay::exactly(env.params.limits.silence_ms)));
+            (Silence::Waits { heard } | Silence::Asked { heard }, Some(_)) if heard == hears || is_held_up => {
+                send_probe(env, id, pooled, acts);
             }
             _ => pooled.silence = Silence::None,
+        }
+    }
+
+    /// Probes a socket without waiting for silence, unless a probe is already outstanding.
+    pub(super) fn probe_now(&mut self, env: &Env<'_>, id: SocketId, acts: &mut Acts) {
+        let Some(pooled) = self.sockets.get_mut(&id).filter(|pooled| pooled.is_open()) else { return };
+        if env.rules.probes_silence() && !matches!(pooled.silence, Silence::Asked { .. }) {
+            send_probe(env, id, pooled, acts);
         }
     }
 
@@ -54,6 +59,7 @@ impl Net {
             Wire::Alive { upto } => {
                 let Some(pooled) = self.sockets.get_mut(&id) else { return };
                 if matches!(pooled.silence, Silence::Asked { .. }) {
+                    pooled.may_be_stale = false;
                     pooled.silence = Silence::None;
                     acts.push(Act::CancelTimer(NetTimer::Probe(id)));
                 }
@@ -62,6 +68,15 @@ impl Net {
             Wire::Bytes { .. } | Wire::Credit { .. } | Wire::End { .. } => {}
         }
     }
+}
+
+fn send_probe(env: &Env<'_>, id: SocketId, pooled: &mut Pooled, acts: &mut Acts) {
+    let (peer, Some(over)) = (pooled.socket.peer(), pooled.socket.over()) else { return };
+    let Counters { bytes_in: heard, bytes_out: at, .. } = pooled.socket.counters();
+    pooled.silence = Silence::Asked { heard };
+    acts.push(Act::Note(NetNote::Probes { id, peer }));
+    acts.push(Act::Send { to: peer, over, wire: Wire::Probe { at } });
+    acts.push(Act::SetTimer(NetTimer::Probe(id), Delay::exactly(env.params.limits.silence_ms)));
 }
 
 fn is_held_up(pooled: &Pooled) -> bool {

@@ -168,6 +168,8 @@ pub struct Pooled {
     /// The consensus was told that it is open.
     pub(super) is_told: bool,
     pub(super) silence: Silence,
+    /// The peer dialled again while this socket was open, so it may have restarted and lost its end.
+    pub(super) may_be_stale: bool,
     /// What waits until it is open, and then until the writers before it have gone.
     pub(super) waiting: VecDeque<QueuedWrite>,
 }

@@ -8,7 +8,7 @@ use crate::message::Message;
 use crate::note::Note;
 use crate::rules::{HostAnswer, MemberAnswer};
 use crate::state::{Role, State};
-use crate::users::register;
+use crate::users::{pending, register};
 
 /// A peer has sent a ping.
 pub fn hear_ping(
@@ -33,6 +33,10 @@ pub fn hear_ping(
                     out.note(Note::RepeatsList(from));
                 }
                 register::compare(ctx, state, from, register, out);
+                // Another host pings too, but lists other peers.
+                if listed == state.listed_digest() {
+                    pending::apply_as_host(ctx, state, out);
+                }
             }
             HostAnswer::Dial => {
                 dial(state, from, out);
@@ -45,6 +49,7 @@ pub fn hear_ping(
                 refresh(ctx, state, from, out);
                 out.send_over(from, over, ping(state));
                 out.note(Note::AnswersHost(from));
+                pending::resend(ctx, state, out);
             }
             MemberAnswer::List => {
                 send_over(state, (from, over), Message::Peers(state.list()), out);

@@ -2,5 +2,6 @@
 
 pub mod held;
 pub mod limits;
+pub mod pending;
 pub mod register;
 pub mod user;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use crate::node::{Context, Effects, NodeId};
 
 use super::limits::{check, fits};
+use super::pending::{self, PENDING_MAX};
 use crate::WaterCraft;
 use crate::explain::{RequestError, Success};
 use crate::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
@@ -42,8 +43,9 @@ pub fn hear_register(
     if !is_whole(&register) {
         out.note(Note::MakesNoSense(from));
     } else if state.role(ctx.me) != Role::Host && state.host == from {
-        state.register.replace(register);
         out.note(Note::TakesRegister(from));
+        pending::confirm(ctx, state, &register, out);
+        state.register.replace(register);
     } else {
         out.note(Note::IgnoresRegister(from));
     }
@@ -74,36 +76,34 @@ pub fn compare(ctx: &Context<WaterCraft>, state: &State, from: NodeId, heard: u6
     }
 }
 
-/// A person asks this node to set a key.
+/// A client asks this node to set a key. A member forwards the request and returns `None`: it answers later.
 ///
 /// # Errors
-/// There is no host to ask, or the register is full.
+/// There is no host to ask, too many sets are waiting, or the register is full.
 pub fn ask_to_set(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     key: &str,
     value: &str,
     out: &mut Effects<WaterCraft>,
-) -> Result<Success, RequestError> {
+) -> Result<Option<Success>, RequestError> {
     match state.role(ctx.me) {
         Role::Joining => Err(RequestError::NotIntroduced),
-        Role::Member => {
-            let message = Message::Set { key: key.to_owned(), value: value.to_owned() };
-            if send(state, state.host, message, out) {
-                out.note(Note::AsksToSet(state.host));
-                Ok(Success::AskedHost(state.host))
-            } else {
-                Err(RequestError::NotConnected(state.host))
-            }
+        Role::Member if is_full(state, key) => Err(RequestError::RegisterIsFull),
+        Role::Member if state.pending.len() >= PENDING_MAX => Err(RequestError::TooManySets),
+        Role::Member if pending::forward(state, key, value, out) => Ok(None),
+        Role::Member => Err(RequestError::NotConnected(state.host)),
+        Role::Host if set(state, ctx.me, key.to_owned(), value.to_owned(), out) => {
+            pending::supersede(state, key, out);
+            Ok(Some(Success::Set))
         }
-        Role::Host if set(state, ctx.me, key.to_owned(), value.to_owned(), out) => Ok(Success::Set),
         Role::Host => Err(RequestError::RegisterIsFull),
     }
 }
 
 /// The host sets a key and tells everybody; `false` if the register is full.
-fn set(state: &mut State, by: NodeId, key: String, value: String, out: &mut Effects<WaterCraft>) -> bool {
-    if state.register.len() >= KEYS_MAX && state.register.get(&key).is_none() {
+pub fn set(state: &mut State, by: NodeId, key: String, value: String, out: &mut Effects<WaterCraft>) -> bool {
+    if is_full(state, &key) {
         out.note(Note::RegisterIsFull(by));
         return false;
     }
@@ -111,6 +111,11 @@ fn set(state: &mut State, by: NodeId, key: String, value: String, out: &mut Effe
     broadcast(state, &Message::Register(state.register.entries()), None, out);
     out.note(Note::SetsKey { key, by });
     true
+}
+
+/// Whether the register has no room for this key.
+fn is_full(state: &State, key: &str) -> bool {
+    state.register.len() >= KEYS_MAX && state.register.get(key).is_none()
 }
 
 /// Whether a register that came from elsewhere is one that a host of this protocol could have.

@@ -14,13 +14,14 @@ use crate::state::{Role, State};
 /// A person asks this node for something.
 pub fn request(ctx: &Context<WaterCraft>, state: &mut State, request: Request, out: &mut Effects<WaterCraft>) {
     let outcome = check(&request).and_then(|()| match &request {
-        Request::Send { text } => say(ctx, state, text, out),
-        Request::SendTo { to, text } => say_to(ctx, state, *to, text, out),
-        Request::Dial { to } => dial_by_hand(ctx, state, *to, out),
+        Request::Send { text } => say(ctx, state, text, out).map(Some),
+        Request::SendTo { to, text } => say_to(ctx, state, *to, text, out).map(Some),
+        Request::Dial { to } => dial_by_hand(ctx, state, *to, out).map(Some),
         Request::Set { key, value } => ask_to_set(ctx, state, key, value, out),
     });
     match outcome {
-        Ok(done) => out.done(request, success(done, ctx.me, &ctx.roster)),
+        Ok(None) => {}
+        Ok(Some(done)) => out.done(request, success(done, ctx.me, &ctx.roster)),
         Err(why) => {
             out.note(Note::Refuses);
             out.refuse(request, refusal(why, ctx.me, &ctx.roster));

@@ -1,0 +1,23 @@
+//! Configuration warnings: timeouts of a socket that are shorter than its link's round trip.
+
+use crate::node::write_duration_ms;
+use crate::params::Params;
+use crate::rules::{OPENING_DOUBLINGS_MAX, Rules};
+use crate::view::{RoundTrips, Warning};
+
+/// `has_requests` says whether the protocol above waits for responses of the sockets.
+pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips, has_requests: bool) -> Vec<Warning> {
+    let hello_ms = u64::from(rules.opening_ms(params.handshake_ms, OPENING_DOUBLINGS_MAX));
+    let [idle_ms, request_ms] = [params.idle_ms, params.request_ms].map(u64::from);
+    let [hello, idle, request] = [hello_ms, idle_ms, request_ms].map(write_duration_ms);
+    let (answer_ms, answer) = (trips.slowest().answer_ms, trips.slowest().describe());
+    let all = [
+        (hello_ms < answer_ms)
+            .then(|| format!("No socket can open: a node waits {hello} at most for a hello, and {answer}.")),
+        (idle_ms > 0 && idle_ms < answer_ms)
+            .then(|| format!("No socket lasts: it ends after {idle} of silence, and {answer}.")),
+        (has_requests && request_ms < answer_ms)
+            .then(|| format!("No request is answered in time: a node waits {request}, and {answer}.")),
+    ];
+    all.into_iter().flatten().map(Warning::Link).collect()
+}

@@ -1,0 +1,85 @@
+//! What WaterCraft, it-chain and the sockets promise around a lost host, a crash or a cut link, with default rules.
+
+use consensus_lab::erased::Erased;
+use consensus_lab::lab::frame::properties;
+use consensus_lab::scenario::{measure, play, read};
+
+#[track_caller]
+fn assert_holds(script: &str) {
+    let measured = measure(&read(script).expect("it reads"), 1).expect("it plays");
+    assert!(measured.is_as_declared, "{}\n{script}", measured.words);
+}
+
+#[test]
+fn a_set_reaches_the_next_host_whenever_and_wherever_it_is_made() {
+    for (transport, fault) in [("direct", "cut b"), ("direct", "pause b"), ("sockets", "cut b")] {
+        for (node, at_ms) in
+            ["c", "d"].into_iter().flat_map(|node| (5_000..9_000).step_by(450).map(move |ms| (node, ms)))
+        {
+            assert_holds(&format!(
+                "protocol watercraft\ntransport {transport}\nnodes b c d\nat 5s {fault}\n\
+                 at {at_ms}ms set k 1 at {node}\nat {at_ms}ms set k 2 at {node}\nrun 15s\nexpect register c d is k=2\n\
+                 expect not answer set k 1 at {node} is nothing\nexpect answer set k 2 at {node} starts {node}"
+            ));
+        }
+    }
+}
+
+#[test]
+fn a_lost_set_is_sent_again_and_one_that_never_arrives_has_an_unknown_outcome() {
+    let script = |lines: &str| format!("protocol watercraft\nnodes b c d\nat 4s set k 1 at d\nrun 40s\n{lines}");
+    assert_holds(&script("at 3s drop next WC_SET d -> b\nexpect register everyone is k=1"));
+    assert_holds(&script("at 3s drop every WC_SET d -> b\nexpect answer set k 1 at d is unknown"));
+    assert_holds(&script("at 3.9s cut d\nat 15s heal d\nexpect register everyone is k=1"));
+}
+
+#[test]
+fn one_host_says_why_it_is_not_checked_and_is_checked_again_after_the_link_heals() {
+    let one_host = |lines: &str| {
+        let scenario =
+            read(&format!("protocol watercraft\nnodes b c d e\nat 3s cut b - c\n{lines}")).expect("it reads");
+        let timeline = play::<Erased>(&scenario, 1).expect("it plays").timeline;
+        let status = properties(timeline.world(), timeline.standings()).swap_remove(0);
+        (status.standing, status.words)
+    };
+    let why = "Not checked: WaterCraft assumes a direct link from the host to every node, and b has none to c.";
+    assert_eq!(one_host("rules -redial\nrun 60s"), ("unchecked", why.to_owned()));
+    assert_eq!(one_host("at 20s heal b - c\nrun 60s").0, "holds");
+}
+
+#[test]
+fn same_leader_says_why_it_is_not_checked_and_holds_again_after_the_link_heals() {
+    let script = "protocol itchain\nnodes A B C D\nat 1s tx mint alice 100 to A\nat 2s cut A - B\nat 2.06s cut C - D\n";
+    let timeline = play::<Erased>(&read(&format!("{script}run 90s")).expect("it reads"), 1).expect("it plays").timeline;
+    let status = properties(timeline.world(), timeline.standings()).swap_remove(1);
+    assert_eq!(status.standing, "unchecked");
+    assert!(status.words.ends_with("C does not reach D."), "{}", status.words);
+    assert_holds(&format!("{script}at 60s heal C - D\nrun 90s\nexpect property same_leader"));
+}
+
+#[test]
+fn a_transaction_counts_as_lost_only_if_its_client_got_an_id() {
+    let script = |crash_ms: u32, lines: &str| {
+        format!(
+            "protocol itchain\nnodes a b c d e f\nat 2s disk latency=330ms at a\nat 3s tx mint x 1 to a\n\
+             at {crash_ms}ms crash a\nat 5s restart a\nrun 20s\n{lines}"
+        )
+    };
+    assert_holds(&script(3_100, "expect from 0s property nothing_lost\nexpect world everyone lacks x=1"));
+    assert_holds(&script(3_400, "expect from 0s property nothing_lost\nexpect world everyone is x=1"));
+    assert_holds(&script(3_400, "rules -durable_pool\nexpect not property nothing_lost"));
+}
+
+#[test]
+fn a_write_avoids_the_stale_socket_whichever_end_dialled_it() {
+    for (first, second) in [("a", "b"), ("b", "a")] {
+        for (stays, restarts) in [("a", "b"), ("b", "a")] {
+            assert_holds(&format!(
+                "protocol pocket\nnodes a b\nrules -dial_at_start\nat 1s send one to {second} at {first}\n\
+                 at 2s cut a - b\nat 2.1s crash {restarts}\nat 3s restart {restarts}\nat 3s heal a - b\n\
+                 at 5s open {stays} at {restarts}\nat 5.2s send two to {restarts} at {stays}\nrun 6s\n\
+                 expect consensus {restarts} has {stays}:two"
+            ));
+        }
+    }
+}
