@@ -4,8 +4,8 @@ use crate::node::{
     Demand, ParamBook, ParamCard, ParamError, Property, Protocol, Roster, RuleBook, RuleCard, RulePreset,
 };
 use crate::view::{
-    Appearance, Card3, Column, ColumnCard, Domain, Exhibit, FactForm, Opening, Proof, RequestForm, RoleInfo, Sheet, SheetCard,
-    SheetColumn, Workload,
+    Appearance, Card3, Column, ColumnCard, Domain, Exhibit, FactForm, Opening, Proof, RequestForm, RoleInfo, Sheet,
+    SheetCard, SheetColumn, Workload,
 };
 
 /// When a property must hold: a [`Demand`] without its timeout.

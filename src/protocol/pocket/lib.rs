@@ -44,7 +44,7 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening,
-    Pace, RoleInfo, RoundTrips, Warning, Proof, Relation, RequestForm, RunView, Sheet, Showing, Workload,
+    Pace, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 

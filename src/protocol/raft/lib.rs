@@ -62,8 +62,8 @@ use crate::node::{
     Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, RoleInfo, RoundTrips, Warning, Proof, Relation, RequestForm,
-    Showing, Workload,
+    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
+    RoleInfo, RoundTrips, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 

@@ -39,7 +39,8 @@ use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, RoleInfo, RoundTrips, Warning, Proof, Relation, RequestForm, Workload,
+    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, RoleInfo,
+    RoundTrips, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
