@@ -93,6 +93,18 @@ pub mod checker {
         Hunt -> Known
     }
 
+    impl Hunt {
+        /// See [`engine::Hunt::replayable`].
+        pub fn replayable(registry: &Registry, asked: &Asked) -> Result<Self, Diagnostic> {
+            engine::Hunt::replayable(registry, asked).map(Self)
+        }
+
+        /// The result so far, with everything that it depends on.
+        pub fn report(&self) -> Report {
+            self.0.report()
+        }
+    }
+
     search! {
         /// Everything that can happen next at a frame, and for each step whether a failure can still follow.
         Roads -> RoadMap

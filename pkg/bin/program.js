@@ -16,7 +16,7 @@ const STACK_MB = 32;
  * @property {string} module  path of the WebAssembly module
  * @property {string[]} args
  * @property {Int32Array} isCaught  a shared flag: the main thread has installed its handler for Ctrl-C
- * @property {Int32Array} isInterrupted  a shared flag: Ctrl-C was pressed
+ * @property {Int32Array} isInterrupted  a shared flag: Ctrl-C or SIGTERM has arrived
  */
 
 /**
@@ -36,7 +36,7 @@ export async function runProgram(args) {
   });
   // Ctrl-C kills the process until the program asks to catch it, as it does natively.
   worker.once('message', () => {
-    process.on('SIGINT', () => Atomics.store(isInterrupted, 0, 1));
+    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => Atomics.store(isInterrupted, 0, 1));
     Atomics.store(isCaught, 0, 1);
     Atomics.notify(isCaught, 0);
   });

@@ -6,6 +6,7 @@
 
 import { randomFillSync } from 'node:crypto';
 import fs from 'node:fs';
+import { isatty } from 'node:tty';
 
 /** The one preopened directory, `/`. The C library resolves every path against it. */
 const ROOT_FD = 3;
@@ -35,8 +36,9 @@ const ERRNO = {
   EPIPE: 64,
   EROFS: 69,
 };
-const FILETYPE = { unknown: 0, directory: 3, file: 4, symlink: 7 };
+const FILETYPE = { unknown: 0, terminal: 2, directory: 3, file: 4, symlink: 7 };
 const OFLAGS = { create: 1, directory: 2, exclusive: 4, truncate: 8 };
+const CLOCK_REALTIME = 0;
 const FDFLAGS_APPEND = 1;
 const LOOKUP_FOLLOW = 1;
 const RIGHTS = { read: 1n << 1n, write: 1n << 6n, all: (1n << 30n) - 1n };
@@ -119,6 +121,12 @@ export class WasiHost {
     randomFillSync(this.#bytes(out, length));
   }
 
+  /** @param {number} clock @param {bigint} _precision @param {number} out */
+  clock_time_get(clock, _precision, out) {
+    const nanoseconds = clock === CLOCK_REALTIME ? BigInt(Date.now()) * 1_000_000n : process.hrtime.bigint();
+    this.#bytes(out, 8).writeBigUInt64LE(nanoseconds);
+  }
+
   /** @param {number} fd @param {number} out */
   fd_prestat_get(fd, out) {
     if (fd !== ROOT_FD) throw systemError('EBADF');
@@ -140,6 +148,11 @@ export class WasiHost {
     fdstat.writeUInt8(isDirectory ? FILETYPE.directory : FILETYPE.unknown, 0);
     fdstat.writeBigUInt64LE(RIGHTS.all, 8);
     fdstat.writeBigUInt64LE(RIGHTS.all, 16);
+    // The C library takes a character device that cannot seek for a terminal.
+    if (fd < ROOT_FD && isatty(fd)) {
+      fdstat.writeUInt8(FILETYPE.terminal, 0);
+      fdstat.writeBigUInt64LE(RIGHTS.read | RIGHTS.write, 8);
+    }
   }
 
   /**

@@ -86,6 +86,11 @@ impl<P: Model> Growing<P> {
         })
     }
 
+    /// Lets clients send the question's requests in any order and repeatedly. Call it before the first `advance`.
+    pub fn allow_any_request_order(&mut self) {
+        self.search.space.are_requests_ordered = false;
+    }
+
     /// Goes on for at most so many states. `Some` once it has ended.
     pub fn advance(&mut self, states_max: usize) -> Option<Conclusion> {
         if !self.is_over {

@@ -125,12 +125,15 @@ impl<P: Model> Interventions<P> {
     /// Begins at a frame.
     ///
     /// # Errors
-    /// A property that there is not, or that is broken already.
+    /// A property that does not exist, is already violated, or is about availability.
     pub fn new(start: &Cursor<P>, plan: Plan<P>) -> Result<Self, CheckError> {
         let mut patience_ms = 0;
         for id in &plan.properties {
             let found = start.properties().enumerate().find(|(_, (property, _))| property.id == *id);
             let (index, (property, standing)) = found.ok_or_else(|| CheckError::NoSuchProperty((*id).to_owned()))?;
+            if property.kind == PropertyKind::Availability {
+                return Err(CheckError::Availability(property.id));
+            }
             if standing.is_broken {
                 return Err(CheckError::BrokenAlready(property.id));
             }

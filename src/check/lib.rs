@@ -126,4 +126,6 @@ pub enum CheckError {
         "Chance decides on this network. Switch off loss, duplication, options of single links and faults at random."
     )]
     Chance,
+    #[error("Faults alone can violate the property {0}, so injecting them cannot judge it.")]
+    Availability(&'static str),
 }

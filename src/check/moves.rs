@@ -34,6 +34,8 @@ pub(super) struct Space<P: Model> {
     pub question: Question<P>,
     pub parts: Parts<P>,
     pub nodes: usize,
+    /// Whether the n-th request of a schedule is the n-th of the question. Otherwise it is any of them.
+    pub are_requests_ordered: bool,
     /// The ids of the invariants, by their indices; `None` for a property that is not asked for.
     invariants: Vec<Option<&'static str>>,
     /// The clusters in which nothing was found. Most states differ from others in their messages alone.
@@ -71,7 +73,8 @@ impl<P: Model> Space<P> {
         let ids = start.properties().map(|(property, _)| property.id);
         let invariants = ids.map(|id| question.properties.contains(&id).then_some(id)).collect();
         let (parts, nodes) = (Parts::new(&question, start.world().rules()), start.world().roster().len());
-        Ok(Self { start: start.clone(), question, parts, nodes, invariants, judged: Visited::default() })
+        let (start, judged) = (start.clone(), Visited::default());
+        Ok(Self { start, question, parts, nodes, are_requests_ordered: true, invariants, judged })
     }
 
     /// Forgets all parts. No row of before means anything then.
@@ -183,10 +186,12 @@ impl<P: Model> Space<P> {
                         add(Move::Flush);
                     }
                     add(Move::Crash);
-                    let asked = used.of(Budget::Requests);
-                    if usize::from(asked) < self.question.requests.len() {
-                        add(Move::Ask(asked.into()));
-                    }
+                    let next = Id::from(used.of(Budget::Requests));
+                    let requests = 0..self.question.requests.len() as Id;
+                    requests
+                        .filter(|index| !self.are_requests_ordered || *index == next)
+                        .map(Move::Ask)
+                        .for_each(&mut add);
                 }
                 Status::Crashed if !unit.machine.is_damaged() => add(Move::Restart),
                 Status::Crashed | Status::Paused | Status::Left => {}

@@ -60,6 +60,11 @@ impl<P: Model> RandomSearch<P> {
         Ok(Self { root: space.root(), space, draws: Draws::new(seed), moves: 0 })
     }
 
+    /// Lets clients send the question's requests in any order and repeatedly. Call it before the first `advance`.
+    pub fn allow_any_request_order(&mut self) {
+        self.space.are_requests_ordered = false;
+    }
+
     /// How many moves it has made.
     pub fn moves(&self) -> u64 {
         self.moves

@@ -3,7 +3,6 @@
 use consensus_lab_api::module::{Module, ProtocolCard, Transport};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_api::view::Setup;
-use consensus_lab_engine::lab::checker::{Asked, Hunt};
 use consensus_lab_engine::lab::stored::{self, RestoredScript};
 use consensus_lab_engine::lab::{self, Lab, itf};
 use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario};
@@ -80,9 +79,5 @@ impl Context {
         let scenario = self.read(script, None)?;
         let seed = seed.or(scenario.seed).unwrap_or(SEED);
         itf::scenario_to_itf(scenario, script, seed, None)
-    }
-
-    pub fn hunt(&self, asked: &Asked) -> Result<Hunt, Diagnostic> {
-        Hunt::with(&self.registry, asked)
     }
 }

@@ -4,22 +4,26 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use consensus_lab_check::{Budget, Conclusion, Met};
-use consensus_lab_engine::lab::checker::{Asked, Ending, Inquiry, Known, Searcher, scope, search};
+use consensus_lab_engine::lab::checker::{
+    Bounds, Ending, Hunt, Injection, Inquiry, Report, Sampling, StartState, scope, search,
+};
 use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
 use super::files::{find_files, read_file, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
-use super::search_options::SearchOptions;
-use super::system::Interrupt;
+use super::search_options::{SearchOptions, duration_ms};
+use super::supervisor::{Stop, Supervisor};
 use super::{CallError, Context, Done, SEED};
 
-/// So many states are looked at between two looks at whether somebody has had enough.
+/// The states that `check` explores between two looks at the clock and at signals.
 const SLICE: usize = 2_000;
+/// The width at which the text of a report is wrapped.
+const COLUMNS: usize = 116;
 
 /// Search for the shortest schedule that violates a property, and print it as a scenario
 ///
-/// Exits with 0 if one is found and with 1 if not. When interrupted (Ctrl-C), prints what is proved so far.
+/// Exits with 0 if one is found and with 1 if not. At the time limit, on Ctrl-C and on SIGTERM, prints what is known.
 #[derive(clap::Args)]
 pub struct Find {
     /// Start at the end of this scenario instead of at one of the protocol's start states
@@ -34,7 +38,7 @@ pub struct Find {
 
 /// Run the search in each script's `check` line, and compare with its `expect shortest N` or `expect none`
 ///
-/// When interrupted (Ctrl-C), prints what is proved so far.
+/// At the time limit, on Ctrl-C and on SIGTERM, prints what is known.
 #[derive(clap::Args)]
 pub struct Check {
     /// Scenario files, or folders of .txt files
@@ -43,6 +47,9 @@ pub struct Check {
     /// Print JSON lines: one per file, then the total
     #[arg(long = "json")]
     is_json: bool,
+    /// Stop each search after this much real time, such as 30s
+    #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms)]
+    time_limit_ms: Option<u64>,
 }
 
 impl Find {
@@ -67,9 +74,12 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Done, CallErro
         }
         None => {}
     }
-    let stop = Interrupt::catch()?;
-    let known = hunt(cx, &asked, &stop)?;
-    let words = known.summary();
+    let supervisor = Supervisor::new(find.options.time_limit_ms)?;
+    let mut hunt = Hunt::with(&cx.registry, &asked).map_err(|error| CallError::Usage(error.to_string()))?;
+    let stopped = supervisor.finish_hunt("Searching", &mut hunt);
+    let (known, mut report) = (hunt.known(), hunt.report());
+    report.details.extend(stopped.map(Stop::describe));
+    let words = report.to_line();
     let found = known.found.as_ref();
     if find.is_json {
         let lines = found.map(|found| found.lines.iter().map(|line| line.words.as_str()).collect());
@@ -94,19 +104,31 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Done, CallErro
             property: found.and_then(|found| found.property),
             lines,
             script: found.map(|found| found.script.as_str()),
+            start: &report.start,
+            basis: Basis::new(&report, stopped),
         };
         writeln!(out, "{}", to_json(&line))?;
     } else {
-        write!(out, "# {words}\n{}", found.map_or("", |found| found.script.as_str()))?;
+        for text in [&report.summary].into_iter().chain(&report.details) {
+            write_wrapped(out, "# ", text)?;
+        }
+        write!(out, "{}", found.map_or("", |found| found.script.as_str()))?;
     }
     Ok(if found.is_some() { Done::Passed } else { Done::Failed })
 }
 
-/// What comes of a hunt, or is known when somebody has had enough.
-pub fn hunt(cx: &Context, asked: &Asked, stop: &Interrupt) -> Result<Known, CallError> {
-    let mut hunt = cx.hunt(asked).map_err(|diagnostic| CallError::Usage(diagnostic.to_string()))?;
-    while !stop.is_requested() && !hunt.advance() {}
-    Ok(hunt.known())
+/// Writes text in lines that start with `prefix`. Lines after the first are indented.
+fn write_wrapped(out: &mut dyn Write, prefix: &str, text: &str) -> Result<(), CallError> {
+    let (mut line, mut is_empty) = (prefix.to_owned(), true);
+    for word in text.split_whitespace() {
+        if !is_empty && line.chars().count() + word.chars().count() >= COLUMNS {
+            writeln!(out, "{line}")?;
+            (line, is_empty) = (format!("{prefix}  "), true);
+        }
+        line.extend([if is_empty { "" } else { " " }, word]);
+        is_empty = false;
+    }
+    Ok(writeln!(out, "{line}")?)
 }
 
 /// Searches as each script asks, and compares what is found with what it expects.
@@ -117,24 +139,27 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Done, C
         return Err(CallError::Usage("There is no .txt file to check.".to_owned()));
     }
     let (mut done, mut passed) = (Done::Passed, 0);
-    for path in &files {
-        let checked = match read_script(path) {
-            Ok(text) => check_one(cx, &text)?,
-            Err(error) => Err(error),
-        };
-        let (standing, words) = match &checked {
-            Ok((true, words)) => (Done::Passed, words.clone()),
-            Ok((false, words)) => (Done::Failed, words.clone()),
-            Err(diagnostic) => (Done::Mistaken, diagnostic.to_string()),
-        };
-        done = done.max(standing);
-        passed += usize::from(standing == Done::Passed);
-        let (file, is_passed) = (path.display().to_string(), standing == Done::Passed);
+    // Signals are caught only after reading, so that Ctrl-C ends a wait for the standard input.
+    let texts: Vec<_> = files.iter().map(|path| (path, read_script(path))).collect();
+    let supervisor = Supervisor::new(check.time_limit_ms)?;
+    for (path, text) in texts {
+        let file = path.display().to_string();
+        let checked = text.and_then(|text| check_one(cx, &text, &file, &supervisor));
+        let (status, report, stopped) = checked.unwrap_or_else(|diagnostic| {
+            let mut report = Report::default();
+            report.summary = diagnostic.to_string();
+            (Done::Mistaken, report, None)
+        });
+        done = done.max(status);
+        let is_passed = status == Done::Passed;
+        passed += usize::from(is_passed);
         if check.is_json {
-            let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words };
+            let (words, basis) = (report.to_line().trim_end().to_owned(), Basis::new(&report, stopped));
+            let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words, basis };
             writeln!(out, "{}", to_json(&line))?;
         } else {
-            writeln!(out, "{}  {file}: {words}", if is_passed { "passed" } else { "FAILED" })?;
+            writeln!(out, "{}  {file}: {}", if is_passed { "passed" } else { "FAILED" }, report.summary)?;
+            report.details.iter().try_for_each(|detail| write_wrapped(out, "        ", detail))?;
         }
         out.flush()?;
     }
@@ -147,54 +172,74 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Done, C
     Ok(done)
 }
 
-/// Whether a search finds what its script expects, and what it finds.
-fn check_one(cx: &Context, text: &str) -> Result<Result<(bool, String), Diagnostic>, CallError> {
-    let steps = Budget::ALL.map(Budget::word);
-    let prepared = cx.read_asked(text, &steps).and_then(|(scenario, asked)| {
-        let nothing = "The script asks nothing of a search: write a line like: check property ID timers 3";
-        let asked = asked.ok_or_else(|| Diagnostic::plain(nothing))?;
-        let scope = scope(&asked.steps)?;
-        let CheckLines { properties, requests, reach, expected, .. } = asked;
-        let inquiry = Inquiry { scope, properties, requests, reach, ..Inquiry::default() };
-        Ok((search(&scenario, scenario.seed.unwrap_or(SEED), &inquiry)?, scope, expected))
-    });
-    let (mut search, scope, expected) = match prepared {
-        Ok(prepared) => prepared,
-        Err(diagnostic) => return Ok(Err(diagnostic)),
-    };
-    let conclusion = finish(&mut *search)?;
-    let known = Known::of(&*search, scope);
-    let (words, lines) = (known.summary(), known.found.as_ref().map(|found| found.lines.len() as u32));
-    Ok(Ok(match expected {
-        Some(Shortest::Lines(expected)) if conclusion != Conclusion::Shortest || lines != Some(expected) => {
-            (false, format!("expected shortest {expected}: {words}"))
+/// Runs a script's search, and compares the result with what the script expects.
+fn check_one(
+    cx: &Context,
+    text: &str,
+    file: &str,
+    supervisor: &Supervisor,
+) -> Result<(Done, Report, Option<Stop>), Diagnostic> {
+    let (scenario, asked) = cx.read_asked(text, &Budget::ALL.map(Budget::word))?;
+    let nothing = "The script has no “check” line. Add one like: check property ID timers 3";
+    let CheckLines { properties, steps, requests, reach, expected } =
+        asked.ok_or_else(|| Diagnostic::plain(nothing))?;
+    let scope = scope(&steps)?;
+    let inquiry = Inquiry { scope, properties, requests, reach, ..Inquiry::default() };
+    let mut search = search(&scenario, scenario.seed.unwrap_or(SEED), &inquiry)?;
+    let stopped = supervisor.finish(
+        &mut search,
+        |search| search.advance(SLICE).is_some(),
+        |search| format!("{file}: {} states", search.progress().states),
+    );
+    let (conclusion, mut report) = (search.judge(), Report::of(&*search, scope));
+    report.details.extend(stopped.map(Stop::describe));
+    let steps = search.finds().found.as_ref().map(|found| found.lines.len() as u32);
+    let (is_passed, expectation) = match expected {
+        Some(Shortest::Lines(expected)) => {
+            (conclusion == Conclusion::Shortest && steps == Some(expected), format!("expected shortest {expected}: "))
         }
-        Some(Shortest::None) if conclusion != Conclusion::None => (false, format!("expected none: {words}")),
-        Some(_) => (true, words),
-        None => (lines.is_none() && conclusion != Conclusion::Differs, words),
-    }))
+        Some(Shortest::None) => (conclusion == Conclusion::None, "expected none: ".to_owned()),
+        None => (steps.is_none() && conclusion != Conclusion::Differs, String::new()),
+    };
+    if !is_passed {
+        report.summary.insert_str(0, &expectation);
+    }
+    Ok((if is_passed { Done::Passed } else { Done::Failed }, report, stopped))
+}
+
+/// What a result depends on, in both commands' JSON.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Basis<'r> {
+    other_rules: &'r [String],
+    bounds: Option<&'r Bounds>,
+    injection: Option<&'r Injection>,
+    sampling: Option<&'r Sampling>,
+    stopped: Option<Stop>,
+}
+
+impl<'r> Basis<'r> {
+    fn new(report: &'r Report, stopped: Option<Stop>) -> Self {
+        let Report { other_rules, bounds, injection, sampling, .. } = report;
+        Self {
+            other_rules,
+            bounds: bounds.as_ref(),
+            injection: injection.as_ref(),
+            sampling: sampling.as_ref(),
+            stopped,
+        }
+    }
 }
 
 #[derive(Serialize)]
-struct CheckLine {
+struct CheckLine<'r> {
     version: u32,
     kind: &'static str,
     file: String,
     passed: bool,
     words: String,
-}
-
-/// Goes on until it ends, or until somebody has had enough: then what is proved so far counts.
-fn finish(search: &mut dyn Searcher) -> Result<Conclusion, CallError> {
-    let stop = Interrupt::catch()?;
-    loop {
-        if let Some(conclusion) = search.advance(SLICE) {
-            return Ok(conclusion);
-        }
-        if stop.is_requested() {
-            return Ok(search.judge());
-        }
-    }
+    #[serde(flatten)]
+    basis: Basis<'r>,
 }
 
 #[derive(Serialize)]
@@ -208,11 +253,11 @@ struct FindLine<'f> {
     ending: Ending,
     words: &'f str,
     scope: &'f str,
-    /// Up to so many lines nothing shorter breaks.
+    /// No counterexample has this many steps or fewer.
     proved: u32,
     states: u64,
     generated: u64,
-    /// How many runs were disturbed.
+    /// The runs of systematic fault injection.
     runs: u64,
     /// How many moves were made at random.
     moves: u64,
@@ -224,4 +269,7 @@ struct FindLine<'f> {
     property: Option<&'static str>,
     lines: Option<Vec<&'f str>>,
     script: Option<&'f str>,
+    start: &'f StartState,
+    #[serde(flatten)]
+    basis: Basis<'f>,
 }

@@ -1,45 +1,48 @@
-//! `harms`: each rule of a protocol is switched off and searched for its harm. A call comes in; a table of all rules
-//! and a scenario for each harm go out as files.
+//! `harms`: switches each rule of a protocol off and searches for a counterexample. Writes a table of all rules, which
+//! the page reads too, and a script for each counterexample.
 //!
-//! Where a search finds nothing, a scenario that was written by hand shows what the rule is for, and what breaks in it
-//! says why the search does not see that. The page reads the tables too.
+//! For a rule without a counterexample the table says what it is for, and measures that in a scenario that the rule
+//! fixes. If that scenario violates a property, the search has a gap, and the table says so.
 
-use std::fmt::Write as _;
 use std::fs;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::{self, Component, Path, PathBuf};
 
 use consensus_lab_api::module::{Module, Transport};
+use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Rule;
-use consensus_lab_engine::lab::checker::{Asked, Ending};
-use consensus_lab_engine::scenario::{Scenario, measure};
+use consensus_lab_engine::lab::checker::{Asked, Ending, Hunt, Known, Report, RuleEffect, rule_effect};
+use consensus_lab_engine::scenario::Scenario;
 
 use super::files::{find_files, read_file};
-use super::find::hunt;
 use super::search_options::SearchOptions;
-use super::system::{Interrupt, cannot_write};
+use super::supervisor::{Stop, Supervisor};
+use super::system::cannot_write;
 use super::{CallError, Context, Done, SEED};
 
-/// Where the scenarios are that were written by hand, seen from the top of the repository.
-const SCENARIOS: &str = "tests/scenarios";
-
-/// So many states are looked at for each rule, unless it is said otherwise.
+/// The default limits for each rule.
 const STATES_MAX: u64 = 150_000;
-/// So many times as many where a schedule is found and not proved shortest.
-const PROOF_FACTOR: u64 = 10;
-/// So many random moves, and events of disturbed runs, from each opening.
 const MOVES_MAX: u64 = 100_000;
 const EVENTS_MAX: u64 = 200_000;
+/// A counterexample that is not proved shortest is searched for again with this many times the states.
+const PROOF_FACTOR: u64 = 10;
+/// The columns in the row of a rule with a counterexample.
+const FOUND_COLUMNS: usize = 6;
 
 /// Search for a counterexample without each rule that is on by default
 ///
-/// Writes a table, FOLDER/PROTOCOL.md, and a scenario for each counterexample, FOLDER/PROTOCOL/RULE.txt. Where none is
-/// found, the table cites a scenario from tests/scenarios/PROTOCOL. The default limits are --states 150000
-/// --moves 100000 --events 200000.
+/// Writes a table, FOLDER/PROTOCOL.md, and a scenario for each counterexample, FOLDER/PROTOCOL/RULE.txt. The limits
+/// apply to each rule; the defaults are --states 150000 --moves 100000 --events 200000.
 #[derive(clap::Args)]
 pub struct Harms {
     /// Where to write the files
     folder: PathBuf,
+    /// A folder of scenarios. For a rule without a counterexample, the table measures one that the rule fixes
+    #[arg(long, value_name = "FOLDER")]
+    scenarios: Option<PathBuf>,
+    /// Search only for these rules (separated by commas), and keep the other rows of the existing table
+    #[arg(long, value_name = "RULES", value_delimiter = ',', requires = "protocol")]
+    only: Vec<String>,
     /// Accepted because `find` takes it; has no effect.
     #[arg(long = "json", hide = true)]
     _is_json: bool,
@@ -48,135 +51,201 @@ pub struct Harms {
 }
 
 impl Harms {
-    fn asked(&self) -> Asked {
-        let mut asked = self.options.asked();
-        asked.states.get_or_insert(STATES_MAX);
-        asked.moves.get_or_insert(MOVES_MAX);
-        asked.events.get_or_insert(EVENTS_MAX);
-        asked
-    }
-
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Done, CallError> {
-        let stop = Interrupt::catch()?;
+        let supervisor = Supervisor::new(self.options.time_limit_ms)?;
+        let scenarios = self.read_scenarios(cx)?;
         for module in cx.select(self.options.protocol.as_deref(), Some(Transport::Direct))? {
-            let by_hand = scenarios_of(cx, module)?;
-            let (mut found, mut others) = (String::new(), String::new());
-            for card in cx.setup(module)?.rules.iter().filter(|card| card.default) {
-                let (row, is_found) = match harm_of(cx, self, module, card, &stop)? {
-                    Some(row) => (row, true),
-                    None => (reason_of(module, card, &by_hand), false),
-                };
-                if stop.is_requested() {
-                    // A partial table would suggest that the remaining rules have no counterexample.
-                    return Ok(Done::Failed);
+            let cards: Vec<Rule> = cx.setup(module)?.rules.into_iter().filter(|card| card.default).collect();
+            if let Some(id) = self.only.iter().find(|id| cards.iter().all(|card| card.id != *id)) {
+                return Err(CallError::Usage(format!("{} has no rule “{id}” that is on by default.", module.protocol)));
+            }
+            let path = self.folder.join(format!("{}.md", module.protocol));
+            let old = if self.only.is_empty() { String::new() } else { read_file(&path)? };
+            let mut rows = Vec::new();
+            for card in &cards {
+                let is_its_row = |row: &&str| row.starts_with('|') && row.split('`').nth(1) == Some(card.id);
+                if let Some(row) = old.lines().find(is_its_row).filter(|_| self.only.iter().all(|id| id != card.id)) {
+                    rows.push(row.to_owned());
+                    continue;
                 }
+                // After a signal no table is written: it would suggest that the other rules have no counterexample.
+                let Some((known, report)) = self.search(cx, module, card, &supervisor)? else {
+                    return Ok(Done::Failed);
+                };
+                let name = format!("{}/{}.txt", module.protocol, card.id);
+                let row = match &known.found {
+                    Some(found) => {
+                        let comments = [&report.summary].into_iter().chain(&report.details);
+                        let comments: String = comments.map(|text| format!("# {text}\n")).collect();
+                        write_file(&self.folder.join(&name), &(comments + &found.script))?;
+                        found_row(card, &name, &known, &report)
+                    }
+                    None => self.purpose_row(module, card, &scenarios),
+                };
                 writeln!(out, "{}: {row}", module.protocol)?;
                 out.flush()?;
-                let _ = writeln!(if is_found { &mut found } else { &mut others }, "{row}");
+                rows.push(row);
             }
-            let table = table(module, &self.asked(), &found, &others);
-            write_file(&self.folder.join(format!("{}.md", module.protocol)), &table)?;
+            write_file(&path, &table(module.protocol, &rows))?;
         }
         Ok(Done::Passed)
     }
+
+    /// `None` after a signal.
+    fn search(
+        &self,
+        cx: &Context,
+        module: &Module,
+        card: &Rule,
+        supervisor: &Supervisor,
+    ) -> Result<Option<(Known, Report)>, CallError> {
+        let mut asked =
+            Asked { protocol: module.protocol.to_owned(), off: vec![card.id.to_owned()], ..self.options.asked() };
+        let states = *asked.states.get_or_insert(STATES_MAX);
+        asked.moves.get_or_insert(MOVES_MAX);
+        asked.events.get_or_insert(EVENTS_MAX);
+        let mut best = None;
+        for states in [states, states.saturating_mul(PROOF_FACTOR)] {
+            asked.states = Some(states);
+            let mut hunt =
+                Hunt::replayable(&cx.registry, &asked).map_err(|error| CallError::Usage(error.to_string()))?;
+            let stopped = supervisor.finish_hunt(card.id, &mut hunt);
+            if stopped == Some(Stop::Signal) {
+                return Ok(None);
+            }
+            let (known, report) = (hunt.known(), hunt.report());
+            let needs_proof = known.ending == Ending::Short && report.bounds.is_some() && known.states >= states;
+            if best.is_none() || known.found.is_some() {
+                best = Some((known, report));
+            }
+            if !needs_proof || stopped.is_some() {
+                break;
+            }
+        }
+        Ok(best)
+    }
+
+    /// The scenarios whose verdict names a fix, shortest first.
+    fn read_scenarios(&self, cx: &Context) -> Result<Vec<(PathBuf, Scenario)>, CallError> {
+        let mut files = Vec::new();
+        self.scenarios.iter().try_for_each(|folder| find_files(folder, &mut files))?;
+        let mut texts =
+            files.into_iter().map(|path| Ok((read_file(&path)?, path))).collect::<Result<Vec<_>, CallError>>()?;
+        texts.retain(|(text, _)| text.contains("fixed by"));
+        texts.sort_by_key(|(text, _)| text.len());
+        let read = |(text, path): (String, PathBuf)| match cx.read(&text, None) {
+            Ok(scenario) => Ok((path, scenario)),
+            Err(error) => Err(CallError::Usage(format!("{}: {error}", path.display()))),
+        };
+        texts.into_iter().map(read).collect()
+    }
+
+    /// The row of a rule without a counterexample.
+    fn purpose_row(&self, module: &Module, card: &Rule, scenarios: &[(PathBuf, Scenario)]) -> String {
+        let fixed = scenarios.iter().filter(|(_, scenario)| {
+            scenario.module.protocol == module.protocol
+                && scenario.fix().is_some_and(|fix| fix.by == [card.id] && fix.without.is_empty())
+        });
+        let effects = fixed.filter_map(|(path, it)| Some((path, rule_effect(it, it.seed.unwrap_or(SEED))?)));
+        let (id, title, purpose) = (card.id, card.title, cell(card.breaks_without));
+        // A scenario that violates a property is preferred, so that no gap is hidden.
+        match effects.min_by_key(|(_, effect)| effect.violated.is_none()) {
+            Some((path, effect)) => {
+                format!(
+                    "| [`{id}`]({}) | {title} | {purpose} | {} |",
+                    link(&self.folder, path),
+                    cell(&describe(&effect))
+                )
+            }
+            None => format!("| `{id}` | {title} | {purpose} | Not measured. |"),
+        }
+    }
 }
 
-fn table(module: &Module, asked: &Asked, found: &str, others: &str) -> String {
-    let [states, moves, events] = [asked.states, asked.moves, asked.events].map(Option::unwrap_or_default);
+fn table(protocol: &str, rows: &[String]) -> String {
+    let section = |is_found: bool| -> String {
+        let rows = rows.iter().filter(|row| (row.split(" | ").count() == FOUND_COLUMNS) == is_found);
+        rows.map(|row| format!("{row}\n")).collect()
+    };
     format!(
-        "# What breaks without each rule: {protocol}\n\n\
-         Written by `consensus-lab harms --protocol {protocol} --states {states} --moves {moves} --events {events} \
-         docs/harms`, and read by the page.\n\n\
-         ## Found by the checker\n\n\
-         Each scenario breaks after so many lines, and its lines do no harm with the rule on. “Shortest” and \
-         “fewest” are proved within the scope that is named.\n\n\
-         | rule | what it says | what breaks without it | lines | how sure | it begins with |\n\
-         |---|---|---|---|---|---|\n{found}\n\
-         ## Not found\n\n\
-         The search has ended without a find, which is no proof that nothing breaks. A scenario that was written by \
-         hand shows what the rule is for.\n\n\
-         | rule | what it says | why nothing is found |\n|---|---|---|\n{others}",
-        protocol = module.protocol
+        "# What fails without each rule: {protocol}\n\n\
+         Written by `consensus-lab harms`, and read by the page.\n\n\
+         ## Rules with a counterexample\n\n\
+         Each script violates the property without the rule and holds with it. Steps are counted from the start state. \
+         “Shortest” and “fewest” are proved for the bounds, requests and properties that the script's comments list.\n\n\
+         | rule | what it says | violated | steps | result | start state |\n\
+         |---|---|---|---|---|---|\n{}\n\
+         ## Rules without a counterexample\n\n\
+         The search found none, which is no proof. The last column compares the linked scenario without the rule and \
+         with it. If that scenario violates a property, the rule is marked as a gap of the search.\n\n\
+         | rule | what it says | without it | measured |\n|---|---|---|---|\n{}",
+        section(true),
+        section(false)
     )
 }
 
-/// The row of a rule whose harm is found. The first place at which something breaks counts.
-fn harm_of(
-    cx: &Context,
-    harms: &Harms,
-    module: &Module,
-    card: &Rule,
-    stop: &Interrupt,
-) -> Result<Option<String>, CallError> {
-    let (id, title, protocol) = (card.id, card.title, module.protocol);
-    let asked = Asked { protocol: protocol.to_owned(), off: vec![id.to_owned()], ..harms.asked() };
-    let mut known = hunt(cx, &asked, stop)?;
-    if known.found.is_some() && known.ending == Ending::Short {
-        // A proof is worth more states than a search that may find nothing.
-        let longer =
-            hunt(cx, &Asked { states: asked.states.map(|states| states.saturating_mul(PROOF_FACTOR)), ..asked }, stop)?;
-        known = if longer.found.is_some() { longer } else { known };
-    }
-    let Some(found) = &known.found else { return Ok(None) };
-    let name = format!("{protocol}/{id}.txt");
-    write_file(&harms.folder.join(&name), &found.script)?;
-    let (property, lines, words) = (found.property.unwrap_or_default(), found.lines.len(), known.summary());
-    let proof = words.split_once(": ").map_or(words.as_str(), |(_, proof)| proof);
-    Ok(Some(format!("| [`{id}`]({name}) | {title} | `{property}` | {lines} | {proof} | {} |", known.opening)))
-}
-
-/// A scenario that was written by hand and is mended by one rule.
-struct ByHand {
-    name: String,
-    rule: String,
-    text: String,
-    scenario: Scenario,
-}
-
-/// All of a protocol, those about a property first, and the shortest of them.
-fn scenarios_of(cx: &Context, module: &Module) -> Result<Vec<ByHand>, CallError> {
-    let folder = Path::new(SCENARIOS).join(module.protocol);
-    let mut files = Vec::new();
-    if folder.exists() {
-        find_files(&folder, &mut files)?;
-    } else {
-        eprintln!("warning: there is no folder {}, so the table cites no hand-written scenarios", folder.display());
-    }
-    let mut all = Vec::new();
-    for path in files {
-        let text = read_file(&path)?;
-        let Ok(scenario) = cx.read(&text, None) else { continue };
-        let Some([rule]) = scenario.fix().filter(|fix| fix.without.is_empty()).map(|fix| fix.by.as_slice()) else {
-            continue;
-        };
-        let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        all.push(ByHand { name, rule: rule.clone(), text, scenario });
-    }
-    all.sort_by_key(|by_hand| (!by_hand.text.contains(" property "), by_hand.text.len()));
-    Ok(all)
-}
-
-/// The row of a rule whose harm was not found: where it shows, and what breaks there.
-fn reason_of(module: &Module, card: &Rule, by_hand: &[ByHand]) -> String {
-    let about = |by_hand: &&ByHand| by_hand.rule == card.id;
-    let shown = by_hand.iter().filter(about).find_map(|by_hand| {
-        let measured = measure(&by_hand.scenario, by_hand.scenario.seed.unwrap_or(SEED)).ok()?;
-        let broken = measured.given.expectations.iter().filter(|expected| expected.standing == "broken");
-        let broken = broken.min_by_key(|expected| !expected.text.contains("property "))?;
-        measured.is_as_declared.then(|| (by_hand, broken.text.clone()))
-    });
-    let (id, title) = (card.id, card.title);
-    let Some((by_hand, broken)) = shown else {
-        return format!("| `{id}` | {title} | no single scenario shows it: {} |", card.breaks_without);
+fn found_row(card: &Rule, file: &str, known: &Known, report: &Report) -> String {
+    let found = known.found.as_ref();
+    let (property, steps) = found.map_or(("", 0), |found| (found.property.unwrap_or_default(), found.lines.len()));
+    let effort = match (&report.bounds, &report.sampling) {
+        (Some(_), _) => format!("{} states", known.states),
+        (None, Some(sampling)) => format!("{} random runs", sampling.runs),
+        (None, None) => format!("{} runs", known.runs),
     };
-    let reason = match broken.split_once("property ") {
-        Some((_, property)) => format!("`{property}` breaks, but further away than the search goes"),
-        None => format!("it shows in what nodes do: `{broken}` does not come true"),
+    let result = match known.ending {
+        Ending::Shortest => format!("shortest within {}", known.scope),
+        Ending::Fewest => "fewest".to_owned(),
+        _ => "not proved shortest".to_owned(),
     };
-    format!("| [`{id}`](../../{SCENARIOS}/{}/{}.txt) | {title} | {reason} |", module.protocol, by_hand.name)
+    let mut start = report.start.title.to_owned();
+    let rules = report.start.script.lines().find_map(|line| line.strip_prefix("rules ")).unwrap_or_default().trim();
+    if report.start.id.is_empty() && rules.contains(' ') {
+        start += &format!(" with `{rules}`");
+    }
+    format!("| [`{}`]({file}) | {} | `{property}` | {steps} | {result} ({effort}) | {start} |", card.id, card.title)
 }
 
-fn write_file(path: &PathBuf, text: &str) -> Result<(), CallError> {
+fn describe(effect: &RuleEffect) -> String {
+    if let Some(property) = effect.violated {
+        return format!("**Gap of the search:** the scenario violates `{property}`.");
+    }
+    let observed = effect.observed.each_ref().map(|text| text.trim_end_matches('.'));
+    let difference = match effect.met_at_ms.map(|ms| ms.map(write_duration_ms)) {
+        [Some(late), Some(early)] if late != early => format!("met at {late} instead of {early}"),
+        _ if observed[1].starts_with("True at every") || observed[0] == observed[1] => observed[0].to_owned(),
+        _ => format!("{} (with the rule: {})", observed[0], observed[1]),
+    };
+    let messages = match effect.messages {
+        [without, with] if without == with => String::new(),
+        [without, with] => format!(" The run sends {without} messages instead of {with}."),
+    };
+    format!("`{}` fails: {difference}.{messages}", effect.expectation)
+}
+
+/// Text that cannot end its cell of a Markdown table.
+fn cell(text: &str) -> String {
+    text.replace('|', "\\|").replace('\n', " ")
+}
+
+/// The relative link from a file in `folder` to `target`.
+fn link(folder: &Path, target: &Path) -> String {
+    let names = |path: &Path| {
+        let mut names = Vec::new();
+        for component in path::absolute(path).unwrap_or_else(|_| path.to_owned()).components() {
+            match component {
+                Component::Normal(name) => names.push(name.to_string_lossy().replace(' ', "%20")),
+                Component::ParentDir => drop(names.pop()),
+                _ => {}
+            }
+        }
+        names
+    };
+    let (from, to) = (names(folder), names(target));
+    let shared = from.iter().zip(&to).take_while(|(one, other)| one == other).count();
+    "../".repeat(from.len() - shared) + &to[shared..].join("/")
+}
+
+fn write_file(path: &Path, text: &str) -> Result<(), CallError> {
     let unwritable = |error: io::Error| CallError::Usage(cannot_write(path, &error));
     path.parent().map_or(Ok(()), fs::create_dir_all).map_err(unwritable)?;
     fs::write(path, text).map_err(unwritable)

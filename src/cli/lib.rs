@@ -20,6 +20,7 @@ mod search_options;
 mod shard;
 mod sift;
 mod status;
+mod supervisor;
 mod swarm;
 mod sweep;
 mod system;

@@ -7,7 +7,7 @@ use consensus_lab_engine::lab::checker::Asked;
 
 use super::args;
 
-const SCOPE: &str = "Scope (deliveries are free; without any of these, the start state's own scope applies)";
+const SCOPE: &str = "Bounds of the exhaustive search (naming one sets the others to 0; deliveries are not limited)";
 const LIMITS: &str = "Limits";
 
 #[derive(clap::Args)]
@@ -24,7 +24,7 @@ pub struct SearchOptions {
     /// Switch these rules on
     #[arg(long, value_name = "RULES")]
     on: Vec<String>,
-    /// Look only for violations of these properties [default: all invariants]
+    /// Look only for violations of these properties [default: all]
     #[arg(long, value_name = "IDS")]
     property: Vec<String>,
     /// Start at this start state of the protocol, or at the `first`, or at `any`
@@ -33,11 +33,12 @@ pub struct SearchOptions {
     /// Search for a run that meets this expectation, written as after `expect`, instead of a violation
     #[arg(long, value_name = "CONDITION")]
     reach: Vec<String>,
-    /// A request that clients may send, without its target node
+    /// A request that clients may send, without its target node; several are sent in this order [default: the start
+    /// state's requests, in any order]
     #[arg(long, value_name = "REQUEST")]
     ask: Vec<String>,
 
-    /// How many timers may fire early
+    /// How many timers may fire. Time stands still in this search, so no other timer fires
     #[arg(long, value_name = "N", help_heading = SCOPE)]
     timers: Option<u8>,
     /// How many crashes may happen
@@ -68,12 +69,16 @@ pub struct SearchOptions {
     /// The most moves of the random walk, per start state
     #[arg(long, value_name = "N", help_heading = LIMITS)]
     moves: Option<u64>,
-    /// The most events of timed runs with injected faults, per start state; 0 turns that search off
+    /// The most events of timed runs with injected faults, per start state; random timed runs get five times as many.
+    /// 0 turns both off
     #[arg(long, value_name = "N", help_heading = LIMITS)]
     events: Option<u64>,
-    /// For how long faults are injected into a timed run
+    /// For how long faults are injected systematically into a timed run
     #[arg(long, value_name = "TIME", value_parser = duration_ms, help_heading = LIMITS)]
     window: Option<u64>,
+    /// Stop a search after this much real time, such as 30s, and report what is known
+    #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms, help_heading = LIMITS)]
+    pub time_limit_ms: Option<u64>,
 }
 
 impl SearchOptions {
@@ -112,6 +117,6 @@ fn split(lists: &[String]) -> Vec<String> {
     lists.iter().flat_map(|list| list.split([',', ' '])).filter(|item| !item.is_empty()).map(str::to_owned).collect()
 }
 
-fn duration_ms(word: &str) -> Result<u64, &'static str> {
+pub fn duration_ms(word: &str) -> Result<u64, &'static str> {
     read_duration_ms(word).ok_or("expected a duration like 2s")
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 #[cfg(not(target_arch = "wasm32"))]
 use std::sync::{Arc, atomic::AtomicBool, atomic::Ordering};
 
-/// Ctrl-C, caught so that a search can report what it has proved before it ends.
+/// Ctrl-C or SIGTERM, caught so that a search can report what it has proved before it ends.
 pub struct Interrupt {
     #[cfg(not(target_arch = "wasm32"))]
     flag: Arc<AtomicBool>,
@@ -14,14 +14,16 @@ pub struct Interrupt {
 
 #[cfg(not(target_arch = "wasm32"))]
 impl Interrupt {
-    /// From now on Ctrl-C sets a flag instead of ending the process.
+    /// From now on both signals set a flag instead of ending the process.
     pub fn catch() -> io::Result<Self> {
         let flag = Arc::new(AtomicBool::new(false));
-        signal_hook::flag::register(signal_hook::consts::SIGINT, Arc::clone(&flag))?;
+        for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
+            signal_hook::flag::register(signal, Arc::clone(&flag))?;
+        }
         Ok(Self { flag })
     }
 
-    /// Whether Ctrl-C has been pressed.
+    /// Whether one of them has arrived.
     pub fn is_requested(&self) -> bool {
         self.flag.load(Ordering::Relaxed)
     }
@@ -38,13 +40,13 @@ unsafe extern "C" {
 
 #[cfg(target_arch = "wasm32")]
 impl Interrupt {
-    /// From now on Ctrl-C sets a flag instead of ending the process.
+    /// From now on both signals set a flag instead of ending the process.
     pub fn catch() -> io::Result<Self> {
         catch_interrupt();
         Ok(Self {})
     }
 
-    /// Whether Ctrl-C has been pressed.
+    /// Whether one of them has arrived.
     pub fn is_requested(&self) -> bool {
         is_interrupted() != 0
     }

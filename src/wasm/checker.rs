@@ -54,16 +54,21 @@ macro_rules! export_checker {
                 }
             }
 
-            /// What is known so far: a `HuntKnown` with its `summary`, a `RoadMap` or a `KnowledgeTable`.
+            /// What is known so far: a `HuntKnown` with its `summary` and `report`, a `RoadMap` with its `requests`,
+            /// or a `KnowledgeTable`.
             pub fn known(&self) -> Result<JsValue, JsValue> {
                 match &self.0 {
                     Work::Hunt(hunt) => {
-                        let known = hunt.known();
-                        let object = shown(&known)?;
-                        Reflect::set(&object, &"summary".into(), &known.summary().into())?;
+                        let (object, report) = (shown(&hunt.known())?, hunt.report());
+                        Reflect::set(&object, &"summary".into(), &report.summary.as_str().into())?;
+                        Reflect::set(&object, &"report".into(), &shown(&report)?)?;
                         Ok(object)
                     }
-                    Work::Roads(roads) => shown(&roads.known()),
+                    Work::Roads(roads) => {
+                        let object = shown(&roads.known())?;
+                        Reflect::set(&object, &"requests".into(), &shown(&roads.requests())?)?;
+                        Ok(object)
+                    }
                     Work::Knowledge(knowers) => shown(knowers.known()),
                 }
             }

@@ -254,7 +254,8 @@ fn a_find_is_a_scenario_that_the_rule_mends() {
     let output = call(&["find", "--protocol", "raft", "--off", "vote_once", "--timers", "2"]);
     let script = out(&output);
     assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-    assert!(script.starts_with("# election_safety breaks after 6 lines: shortest within timers 2 ("), "{script}");
+    assert!(script.starts_with("# election_safety is violated after 6 steps. This is the shortest"), "{script}");
+    assert!(script.contains("\nrules      ladder paper -vote_once\n"), "{script}");
     assert!(script.contains("\ntitle      Without vote_once: election_safety breaks\n"), "{script}");
     assert_eq!(script.lines().filter(|line| line.starts_with("at ")).count(), 6, "{script}");
     let played = out(&call_with(&["run", "-"], &script));
@@ -264,6 +265,9 @@ fn a_find_is_a_scenario_that_the_rule_mends() {
     assert_eq!(output.status.code(), Some(1), "one timer does no harm");
     let line: serde_json::Value = serde_json::from_str(&out(&output)).expect("it is JSON");
     assert_eq!((&line["kind"], &line["ending"], &line["version"]), (&"find".into(), &"none".into(), &1.into()));
+    assert!(line["start"]["script"].as_str().is_some_and(|script| script.contains("nodes      a b c\n")), "{line}");
+    assert_eq!(line["bounds"]["budgets"][0], serde_json::json!(["timers", 1]));
+    assert_eq!(line["bounds"]["properties"][0], "election_safety");
 }
 
 #[cfg(feature = "raft")]
@@ -279,7 +283,7 @@ fn a_script_says_what_a_search_finds() {
     let output = call(&["check", &folder.to_string_lossy()]);
     let text = out(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
-    assert!(text.contains("2.txt: expected none: election_safety breaks after 6 lines"), "{text}");
+    assert!(text.contains("2.txt: expected none: election_safety is violated after 6 steps"), "{text}");
     assert!(text.ends_with("\n2 passed, 1 failed\n"), "{text}");
     fs::write(folder.join("2.txt"), script("", "timer 2")).expect("the file can be written");
     let output = call(&["check", "--json", &folder.to_string_lossy()]);
@@ -291,24 +295,55 @@ fn a_script_says_what_a_search_finds() {
 #[cfg(all(feature = "raft", target_os = "linux"))]
 #[test]
 fn an_interrupted_search_says_what_it_has_proved() {
+    interrupt_a_search("-INT", 2);
+    interrupt_a_search("-TERM", 15);
+}
+
+#[cfg(feature = "raft")]
+#[test]
+fn a_search_stops_at_its_time_limit() {
+    let output = call(&["find", "--json", "--protocol", "raft", "--timers", "9", "--time-limit", "200ms"]);
+    let line: serde_json::Value = serde_json::from_str(&out(&output)).expect("it is JSON");
+    assert_eq!((output.status.code(), &line["stopped"]), (Some(1), &"time limit".into()));
+    assert_eq!(errors(&output), "", "progress is shown only on a terminal");
+}
+
+#[cfg(feature = "raft")]
+#[test]
+fn harms_measures_a_rule_without_a_counterexample_and_keeps_other_rows() {
+    let scenario = include_str!("../scenarios/raft/r-batching.txt");
+    let folder = folder("harms", &[("slow.txt", scenario), ("raft.md", include_str!("../../docs/harms/raft.md"))]);
+    let path = folder.to_string_lossy();
+    let limits = ["--states", "0", "--moves", "0", "--events", "0"];
+    let output = call(
+        &[&["harms", "--protocol", "raft", "--only", "batching", "--scenarios", &path, &path], &limits[..]].concat(),
+    );
+    assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
+    let table = fs::read_to_string(folder.join("raft.md")).expect("the table is written");
+    let row = table.lines().find(|row| row.starts_with("| [`batching`](slow.txt) |")).expect("the scenario is linked");
+    assert!(row.contains(" messages instead of "), "{row}");
+    assert!(table.contains("| [`vote_once`](raft/vote_once.txt) |"), "{table}");
+}
+
+#[cfg(all(feature = "raft", target_os = "linux"))]
+fn interrupt_a_search(signal: &str, number: u32) {
     let args = ["find", "--protocol", "raft", "--timers", "9", "--crashes", "3", "--restarts", "3"];
     let child = Command::new(env!("CARGO_BIN_EXE_consensus-lab")).args(args).stdout(Stdio::piped()).spawn();
     let child = child.expect("the program starts");
     let status = format!("/proc/{}/status", child.id());
-    // SIGINT is signal 2: the second bit of those that are caught.
     let is_ready = || {
         let status = fs::read_to_string(&status).expect("the program runs");
         let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:\t"));
-        caught.and_then(|bits| u64::from_str_radix(bits, 16).ok()).is_some_and(|bits| bits & 2 != 0)
+        caught.and_then(|bits| u64::from_str_radix(bits, 16).ok()).is_some_and(|bits| bits >> (number - 1) & 1 == 1)
     };
     while !is_ready() {
         std::thread::yield_now();
     }
-    let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("there is kill");
+    let killed = Command::new("kill").args([signal, &child.id().to_string()]).status().expect("there is kill");
     assert!(killed.success());
     let output = child.wait_with_output().expect("the program ends");
     assert_eq!(output.status.code(), Some(1));
-    assert!(out(&output).contains("beyond nothing is known"), "{}", out(&output));
+    assert!(out(&output).contains("# Stopped: interrupted."), "{}", out(&output));
 }
 
 /// The shortest run that comes to something, from what a script can expect.
@@ -319,12 +354,12 @@ fn a_run_is_found_that_comes_to_something() {
     let output = call(&[&["find", "--protocol", "raft", "--timers", "3"], &reach[..]].concat());
     let script = out(&output);
     assert_eq!(output.status.code(), Some(0), "{script}{}", errors(&output));
-    assert!(script.starts_with("# It comes to that after "), "{script}");
+    assert!(script.starts_with("# The condition is reached after "), "{script}");
     assert!(script.contains("\nexpect     role c is leader\nexpect     term c is 2\nverdict    holds\n"), "{script}");
     assert!(out(&call_with(&["run", "-"], &script)).starts_with("passed  -: ✅ holds"), "{script}");
     let output = call(&["find", "--protocol", "raft", "--timers", "1", "--reach", "term c is 2"]);
     assert_eq!(output.status.code(), Some(1), "one timer begins one term");
-    assert!(out(&output).starts_with("# none at all within timers 1 ("), "{}", out(&output));
+    assert!(out(&output).starts_with("# No run reaches the condition within the bounds."), "{}", out(&output));
 }
 
 #[test]

@@ -33,7 +33,7 @@ eachBrowser('the shortest failure without a rule is found, played, and mended by
   assert.equal(lines.length, 6, lines.join('\n'));
   assert.match(
     await page.$eval('.checker-result', (room) => room.textContent ?? ''),
-    /Shortest: it fails after 6 lines“.+” breaks after 6 lines: shortest within timers \d/,
+    /Shortest counterexample: 6 steps“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /,
   );
   assert.match(lines[1] ?? '', /b votes for a/);
   await page.click('.checker-lines li:nth-child(2) button');
@@ -113,7 +113,7 @@ eachBrowser.main('a rule’s card says what breaks without it, and shows it', as
   });
   assert.match(
     await card.evaluate((line) => line.textContent ?? ''),
-    /Without it: “.+” breaks · 6 lines · [\d,]+ states · proved/,
+    /Without it: “.+” is violated · 6 steps · [\d,]+ states · proved/,
   );
   await card.evaluate((line) => line.querySelector('button')?.click());
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));

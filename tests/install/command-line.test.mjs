@@ -82,6 +82,7 @@ const CALLS = {
   sift: [1, ['sift', 'crash.txt']],
   find: [0, [...SEARCH, '--off', 'vote_once']],
   'find up to a memory limit': [1, [...SEARCH, '--json', '--memory', '2', '--events', '0', '--moves', '50000']],
+  'find with a time limit': [0, [...SEARCH, '--off', 'vote_once', '--time-limit', '600s']],
   check: [0, ['check', 'check.txt']],
   harms: [0, ['harms', '--protocol', 'watercraft', '--states', '200', '--events', '0', '--moves', '0', 'out/a/b']],
   trace: [0, ['trace', ...filesIn('traces', /json$/)]],
@@ -149,7 +150,7 @@ describe('Ctrl-C', () => {
     writeFiles(await workplace(), { 'long.lab': 'protocol raft\nnodes a b c\ncheck timers 9 crashes 3 restarts 3\n' });
     const { stdout, signal } = await interrupt(['check', 'check.txt', 'long.lab']);
     assert.equal(signal, null);
-    assert.match(stdout, /long\.lab.*beyond nothing is known/);
+    assert.match(stdout, /long\.lab.*The search is incomplete/);
   });
 });
 

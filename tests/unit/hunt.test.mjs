@@ -31,7 +31,8 @@ const known = (changed) => ({
   runs: 40,
   others: 0,
   found: null,
-  summary: 'none up to 5 lines',
+  summary: 'No counterexample found.',
+  report: { details: [], sampling: { runs: 1_000 } },
   ...changed,
 });
 const line = (/** @type {string} */ words) => ({ words, sentence: '', without: '' });
@@ -42,40 +43,37 @@ const found = {
 };
 const titleOf = () => 'Election safety';
 
-test('the way is told with what is proved, and what the next line costs', () => {
-  assert.equal(
-    progressWords(known()),
-    'Nothing found with up to 5 lines: 12,345 states, 40 disturbed runs, 3 MB. The next line costs about 2.3 times as much.',
-  );
-  assert.match(progressWords(known({ found })), /^A way of 2 lines is known\. Looking for a shorter one\./);
+test('progress counts the states and all timed runs', () => {
+  assert.equal(progressWords(known()), 'Nothing found yet. 12,345 states, 1,040 timed runs, 3 MB.');
+  assert.match(progressWords(known({ found })), /^Found one with 2 steps; looking for a shorter one\./);
 });
 
-test('each ending has a heading, and the core’s summary as a sentence', () => {
+test('each ending has a heading, and the core’s summary with the property’s title', () => {
   /** @param {HuntKnown['ending']} ending @param {Partial<HuntKnown>} [more] */
   const told = (ending, more) => endingWords(known({ ending, isOver: true, ...more }), titleOf);
-  assert.deepEqual(told('shortest', { found, summary: 'election_safety breaks after 2 lines: shortest' }), {
+  assert.deepEqual(told('shortest', { found, summary: 'election_safety is violated after 2 steps.' }), {
     sign: '✕',
-    title: 'Shortest: it fails after 2 lines',
-    words: '“Election safety” breaks after 2 lines: shortest.',
+    title: 'Shortest counterexample: 2 steps',
+    words: '“Election safety” is violated after 2 steps.',
   });
-  assert.match(told('fewest', { found }).title, /^Short: it fails/);
+  assert.equal(told('fewest', { found }).title, 'Found a counterexample: 2 steps');
   assert.equal(othersWords(2, 'One host'), '2 runs fail with the rule on, too. The first breaks “One host”.');
-  assert.equal(told('none').title, 'None in this scope');
-  assert.deepEqual(told('none up to'), { sign: '…', title: 'None up to 5 lines', words: 'None up to 5 lines.' });
-  assert.equal(told('nothing to see').title, 'Nothing to see');
+  assert.equal(told('none').title, 'None within these bounds');
+  assert.deepEqual(told('none up to'), { sign: '…', title: 'None found', words: 'No counterexample found.' });
+  assert.equal(told('nothing to see').sign, '…');
   for (const ending of /** @type {const} */ (['shortest', 'short', 'fewest', 'none', 'none up to', 'nothing to see']))
     assert.doesNotMatch(JSON.stringify(told(ending)), /verified|passed/i);
 });
 
 test('a run in which something happens is no failure', () => {
   const told = endingWords(known({ ending: 'shortest', found: { ...found, property: null } }), titleOf);
-  assert.deepEqual([told.sign, told.title], ['✓', 'Shortest: it happens after 2 lines']);
+  assert.deepEqual([told.sign, told.title], ['✓', 'Shortest run: 2 steps']);
   assert.doesNotMatch(told.words, /Election safety/);
 });
 
-test('a result says where it began, and that memory has ended it', () => {
-  const told = effortWords(known({ opening: 'a fresh cluster', isFull: true }));
-  assert.match(told, /^It begins with a fresh cluster\. .* memory/);
+test('a result lists what it depends on', () => {
+  const details = ['Start state: a fresh cluster.', 'Requests: only “read x”.', 'Unrelated violation: another.'];
+  assert.equal(effortWords(known({ report: { details } })), 'Start state: a fresh cluster. Requests: only “read x”.');
 });
 
 test('a road that was not searched to its end is not called safe', () => {
@@ -86,8 +84,8 @@ test('a road that was not searched to its end is not called safe', () => {
     { ending: null },
   ];
   assert.equal(
-    roadsWords({ roads, scope: 'timers 1 crashes 1' }),
-    'Of 4 things that could happen here, 1 still fails. Not decided: 2. Left to use: timers 1, crashes 1.',
+    roadsWords({ roads, scope: 'timers 1 requests 1', requests: ['read x'] }),
+    'Of 4 things that could happen here, 1 still fails. Not decided: 2. Left to use: timers 1, requests 1. Requests: only “read x”.',
   );
 });
 
@@ -99,7 +97,7 @@ test('knowledge is told by name, with its scope', () => {
   assert.equal(told([doubt, doubt, doubt]), 'No node knows that a leads.');
   assert.match(told([doubt, doubt, doubt], false), /^It is not true/);
   const table = { frame: 9, fromFrame: 3, lines: 5, scope: 'timers 1', states: 70 };
-  assert.match(knowledgeWords(table), /up to 5 lines since frame 3\. Scope: timers 1; 70 states/);
+  assert.match(knowledgeWords(table), /up to 5 steps since frame 3\. Scope: timers 1; 70 states/);
 });
 
 test('the cards of rules say what the tables say', () => {
@@ -108,9 +106,9 @@ test('the cards of rules say what the tables say', () => {
     '|---|---|---|---|---|',
     '| [`vote_once`](raft/vote_once.txt) | A node votes once | `election_safety` | 6 | shortest within timers 3 (4952 states) |',
     '| [`take_over`](w/take_over.txt) | Somebody takes over | `one_host` | 1 | fewest (812 runs; 3 break it whatever the rule) |',
-    '| [`batching`](../../tests/scenarios/raft/b-1.txt) | Many at once | no property is about it |',
-    '| [`deep`](../../tests/scenarios/raft/b-2.txt) | Deep | `election_safety` breaks, but further away |',
-    '| `alone` | Alone | no single scenario shows it |',
+    '| [`batching`](../../tests/scenarios/raft/b-1.txt) | Many at once | It is slow. | `x` fails. The run sends 9 messages instead of 5. |',
+    '| [`deep`](../../tests/scenarios/raft/b-2.txt) | Deep | It fails. | **Gap of the search:** the scenario violates `election_safety`. |',
+    '| `alone` | Alone | It is alone. | Not measured. |',
   ].join('\n');
   const harms = readHarms(table, (file) => `text of ${file}`);
   assert.deepEqual(Object.keys(harms), ['vote_once', 'take_over', 'batching', 'deep', 'alone']);
@@ -123,17 +121,17 @@ test('the cards of rules say what the tables say', () => {
   assert.deepEqual(
     [harms['batching'], harms['alone']],
     [
-      { reason: 'no property is about it', scenario: 'raft/b-1' },
-      { reason: 'no single scenario shows it', scenario: null },
+      { reason: 'It is slow.', measured: '`x` fails. The run sends 9 messages instead of 5.', scenario: 'raft/b-1' },
+      { reason: 'It is alone.', measured: 'Not measured.', scenario: null },
     ],
   );
   const words = Object.values(harms).map((harm) => harmWords(harm, titleOf));
   assert.deepEqual(words.slice(0, 2), [
-    '“Election safety” breaks · 6 lines · 4,952 states · proved',
-    '“Election safety” breaks · 1 line · 812 runs · proved',
+    '“Election safety” is violated · 6 steps · 4,952 states · proved',
+    '“Election safety” is violated · 1 step · 812 runs · proved',
   ]);
-  assert.match(words[2] ?? '', /^the search has broken no property/);
-  assert.equal(words[3], '“Election safety” breaks, but further away than the search goes.');
+  assert.equal(words[2], 'the search found no violation. Its scenario sends 9 messages instead of 5.');
+  assert.equal(words[3], '“Election safety” is violated in a scenario that the search does not find.');
 });
 
 /** A worker that runs nowhere: the test says what it says. */

@@ -18,13 +18,14 @@
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
-/** @typedef {import('./shapes.js').RoadMap} RoadMap */
+/** @typedef {import('./shapes.js').RoadMap & {requests?: string[]}} RoadMap */
 /** @typedef {import('./shapes.js').Road} Road */
 /** @typedef {import('./shapes.js').KnowledgeTable} KnowledgeTable */
 /** @typedef {import('./shapes.js').FactRow} FactRow */
 /** @typedef {import('./shapes.js').Doubt} Doubt */
 /** @typedef {import('./shapes.js').HuntFound} HuntFound */
-/** @typedef {import('./shapes.js').HuntKnown & {summary: string}} HuntKnown */
+/** @typedef {import('./shapes.js').HuntKnown & {summary: string, report: HuntReport}} HuntKnown */
+/** @typedef {import('./shapes.js').HuntReport} HuntReport */
 /** @typedef {import('./shapes.js').Listing} Listing */
 /** @typedef {import('./shapes.js').Mark} Mark */
 /** @typedef {import('./shapes.js').Moment} Moment */
@@ -152,7 +153,7 @@
  * What is known of a rule before anybody searches: the shortest way to break the cluster without it, or where one sees
  * what the rule is for. Written from docs/harms.
  * @typedef {{property: string, lines: number, proof: string, script: string}
- *   | {reason: string, scenario: string | null}} Harm
+ *   | {reason: string, measured: string, scenario: string | null}} Harm
  */
 
 export {};

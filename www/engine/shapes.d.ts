@@ -1561,7 +1561,7 @@ export type HuntAsked = {
    */
   facts: Array<string>;
   /**
-   * What clients ask, without the node that is asked; empty for the usual.
+   * The requests that clients send, in this order, without the target node; empty for the usual ones in any order.
    */
   requests: Array<string>;
   /**
@@ -1661,7 +1661,7 @@ export type HuntKnown = {
    */
   isPart: boolean;
   /**
-   * What clients ask, in this order. No other request is tried.
+   * The only requests that the exhaustive search tries.
    */
   requests: Array<string>;
   /**
@@ -1700,6 +1700,124 @@ export type HuntKnown = {
    * The shortest schedule so far.
    */
   found: HuntFound | null;
+};
+
+/**
+ * A result and everything that it depends on.
+ */
+export type HuntReport = {
+  /**
+   * The result in one or two sentences.
+   */
+  summary: string;
+  /**
+   * The other fields as text, each as `Label: sentence`.
+   */
+  details: Array<string>;
+  /**
+   * The state from which steps are counted.
+   */
+  start: HuntStart;
+  /**
+   * Further rule switches that the search chose and the counterexample needs, such as `-redial`.
+   */
+  otherRules: Array<string>;
+  /**
+   * The exhaustive search, if the result rests on it.
+   */
+  bounds: HuntBounds | null;
+  /**
+   * The systematic fault injection, if the result rests on it.
+   */
+  injection: HuntInjection | null;
+  /**
+   * The random timed runs, if the result rests on them.
+   */
+  sampling: HuntSampling | null;
+};
+
+/**
+ * Where a search starts.
+ */
+export type HuntStart = {
+  /**
+   * Its name for `--from`; empty if the protocol does not declare it.
+   */
+  id: string;
+  /**
+   * A description; empty for the end of the user's script.
+   */
+  title: string;
+  /**
+   * The script that leads to it.
+   */
+  script: string;
+};
+
+/**
+ * What an exhaustive search covers.
+ */
+export type HuntBounds = {
+  /**
+   * The most steps of each kind. Deliveries are not limited.
+   */
+  budgets: Array<[string, number]>;
+  /**
+   * The only requests that clients send.
+   */
+  requests: Array<string>;
+  /**
+   * Whether they come once each and in this order. Otherwise they come in any order and may repeat.
+   */
+  isOrdered: boolean;
+  /**
+   * The invariants that are checked.
+   */
+  properties: Array<string>;
+  /**
+   * The conditions to reach; empty in a search for a violation.
+   */
+  reach: Array<string>;
+};
+
+/**
+ * What systematic fault injection covers.
+ */
+export type HuntInjection = {
+  /**
+   * For how long after the start faults are injected.
+   */
+  windowMs: number;
+  /**
+   * The only requests that clients send, in any order.
+   */
+  requests: Array<string>;
+  /**
+   * The properties that are checked.
+   */
+  properties: Array<string>;
+};
+
+/**
+ * What random timed runs have covered.
+ */
+export type HuntSampling = {
+  /**
+   * How many runs were played.
+   */
+  runs: number;
+  /**
+   * How many start states the runs have discovered.
+   */
+  startStates: number;
+  /**
+   * Whether the runs use other clusters than that of the start state too.
+   */
+  variesCluster: boolean;
+  /**
+   * The properties that are checked.
+   */
+  properties: Array<string>;
 };
 
 /**

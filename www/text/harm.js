@@ -1,4 +1,4 @@
-/** What the checker has found without a rule, as its card says it: a row of docs/harms comes in, a line goes out. */
+/** The line on a rule's card that says what the checker found without the rule. Its data is a row of docs/harms. */
 
 import { count } from './words.js';
 
@@ -9,15 +9,15 @@ import { count } from './words.js';
  */
 export function harmWords(harm, titleOf) {
   if ('reason' in harm) {
-    const [, id] = /^`(\w+)` breaks/.exec(harm.reason) ?? [];
-    const shown = harm.scenario === null ? '' : ' A scenario shows what the rule is for.';
-    if (id === undefined) return `the search has broken no property in the usual scope.${shown}`;
-    return `“${titleOf(id)}” breaks, but further away than the search goes.`;
+    const [, id] = /Gap of the search.*`(\w+)`/.exec(harm.measured) ?? [];
+    if (id !== undefined) return `“${titleOf(id)}” is violated in a scenario that the search does not find.`;
+    const [, messages = ''] = /( The run sends .*)$/.exec(harm.measured) ?? [];
+    return `the search found no violation.${messages.replace('The run', 'Its scenario')}`;
   }
-  const [, number = '', what = ''] = /\((\d+) (states|runs)/.exec(harm.proof) ?? [];
+  const [, number = '', what = ''] = /\((\d+) (?:random )?(states|runs)/.exec(harm.proof) ?? [];
   const unit = number === '1' ? what.slice(0, -1) : what;
   const tried = number === '' ? '' : ` · ${Number(number).toLocaleString('en')} ${unit}`;
   const isProved = /^(shortest|fewest)/.test(harm.proof);
-  const length = harm.lines === 0 ? 'without any help' : count(harm.lines, 'line');
-  return `“${titleOf(harm.property)}” breaks · ${length}${tried} · ${isProved ? 'proved' : 'found'}`;
+  const length = harm.lines === 0 ? 'no faults needed' : count(harm.lines, 'step');
+  return `“${titleOf(harm.property)}” is violated · ${length}${tried} · ${isProved ? 'proved' : 'found'}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The text of the checker panel. The result of a search, with what it proves, is the core's `summary`; this adds the
- * progress line, the heading, and the text for alternatives and knowledge, which only the page has.
+ * The text of the checker panel. The result of a search and what it depends on come from the core's report; this adds
+ * the progress line, the heading, and the text for alternatives and knowledge, which only the page has.
  */
 
 import { count } from './words.js';
@@ -9,27 +9,23 @@ import { count } from './words.js';
 /** @typedef {import('../engine/messages.js').RoadMap} RoadMap */
 /** @typedef {import('../engine/messages.js').KnowledgeTable} KnowledgeTable */
 
-/** A length is one step more or less. @param {number} lines */
-const lengths = (lines) => count(lines, 'line');
+/** @param {number} steps */
+const lengths = (steps) => count(steps, 'step');
 /** @param {number} number */
 const whole = (number) => number.toLocaleString('en');
 /** @param {string} scope */
 const scopeWords = (scope) => scope.replace(/(\d) /g, '$1, ');
 
 /**
- * How the search stands, while it goes on.
+ * The progress of a running search.
  * @param {HuntKnown} known
  */
-export function progressWords({ provedLines, provedSteps, states, statesByLine, bytes, runs, found, isPart }) {
-  const [before = 0, last = 0] = statesByLine.slice(-2);
-  const growth = before > 0 ? last / before : 0;
-  const next = growth > 1.05 ? ` The next line costs about ${growth.toFixed(1)} times as much.` : '';
-  const soFar = found ? `A way of ${lengths(found.lines.length)} is known. Looking for a shorter one. ` : '';
-  const disturbed = runs > 0 ? ` ${whole(runs)} disturbed runs,` : '';
-  const tried = `${whole(states)} states,${disturbed} ${Math.ceil(bytes / 2 ** 20)} MB.`;
-  if (isPart) return `${soFar}Trying the whole scope: ${tried}${next}`;
-  const steps = provedSteps === null ? '' : ', nor with more deliveries';
-  return `${soFar}Nothing found with up to ${lengths(provedLines)}${steps}: ${tried}${next}`;
+export function progressWords({ states, bytes, runs, found, report }) {
+  const best = found
+    ? `Found one with ${lengths(found.lines.length)}; looking for a shorter one.`
+    : 'Nothing found yet.';
+  const timed = runs + (report.sampling?.runs ?? 0);
+  return `${best} ${whole(states)} states, ${whole(timed)} timed runs, ${Math.ceil(bytes / 2 ** 20)} MB.`;
 }
 
 /**
@@ -38,34 +34,28 @@ export function progressWords({ provedLines, provedSteps, states, statesByLine, 
  * @param {(property: string) => string} titleOf - of a property, by its id
  * @returns {{sign: '✕' | '✓' | '…', title: string, words: string}}
  */
-export function endingWords({ ending, provedLines, states, interventions, found, summary }, titleOf) {
+export function endingWords({ ending, found, summary }, titleOf) {
   const id = found?.property;
-  const titled = id ? summary.replace(id, () => `“${titleOf(id)}”`) : summary;
-  const words = titled.replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, '.');
-  if (ending === 'fault') return { sign: '…', title: 'The checker has a fault', words };
+  const words = id ? summary.replace(id, () => `“${titleOf(id)}”`) : summary;
+  if (ending === 'fault') return { sign: '…', title: 'The checker has a bug', words };
   if (found) {
-    const when = found.lines.length === 0 ? 'without any help' : `after ${lengths(found.lines.length)}`;
-    const title = `${ending === 'shortest' ? 'Shortest' : 'Short'}: it ${id ? 'fails' : 'happens'} ${when}`;
-    return { sign: id ? '✕' : '✓', title, words };
+    const noun = id ? 'counterexample' : 'run';
+    const kind = ending === 'shortest' ? `Shortest ${noun}` : `Found a ${noun}`;
+    const length = found.lines.length === 0 ? 'no faults needed' : lengths(found.lines.length);
+    return { sign: id ? '✕' : '✓', title: `${kind}: ${length}`, words };
   }
-  if (ending === 'none') return { sign: '✓', title: 'None in this scope', words };
-  if (ending === 'nothing to see') return { sign: '…', title: 'Nothing to see', words };
-  // Liveness properties are only checked by runs with injected faults.
-  return { sign: '…', title: `None up to ${lengths(states === 0 ? interventions : provedLines)}`, words };
+  if (ending === 'none') return { sign: '✓', title: 'None within these bounds', words };
+  if (ending === 'nothing to see') return { sign: '…', title: 'None, but the bounds are too tight', words };
+  return { sign: '…', title: 'None found', words };
 }
 
 /**
- * Notes on where the search began and why it ended.
+ * Everything that the result depends on: start state, bounds, requests and properties.
  * @param {HuntKnown} known
  */
-export function effortWords({ opening, isFull, isPart, requests = [], found }) {
-  const sentences = [
-    isPart && 'With other kinds of steps there may be a shorter way.',
-    requests.length > 0 && !found && `Clients ask: ${requests.join(', then ')}.`,
-    opening !== '' && `It begins with ${opening}.`,
-    isFull && 'The search has used all its memory. A smaller scope goes deeper.',
-  ];
-  return sentences.filter(Boolean).join(' ');
+export function effortWords({ report }) {
+  // The panel shows that one with a button of its own.
+  return report.details.filter((detail) => !detail.startsWith('Unrelated violation:')).join(' ');
 }
 
 /**
@@ -82,8 +72,9 @@ export function othersWords(others, title) {
  * How many roads still lead to a failure.
  * @param {RoadMap} map
  */
-export function roadsWords({ roads, scope }) {
-  const within = `Left to use: ${scopeWords(scope)}.`;
+export function roadsWords({ roads, scope, requests = [] }) {
+  const asked = requests.length > 0 ? ` Requests: only ${requests.map((words) => `“${words}”`).join(', then ')}.` : '';
+  const within = `Left to use: ${scopeWords(scope)}.${asked}`;
   if (roads.length === 0) return `Nothing could happen here. ${within}`;
   const failing = roads.filter((road) => road.found).length;
   const open = roads.filter((road) => roadWords(road).sign === '…').length;

@@ -19,13 +19,13 @@ export function readHarms(table, textOf) {
   /** @type {Record<string, import('../../www/engine/messages.js').Harm>} */
   const harms = {};
   for (const line of table.split('\n')) {
-    const [name = '', , first = '', lines, proof] = line.replace(/^\| | \|$/g, '').split(' | ');
+    const [name = '', , first = '', lines = '', proof] = line.replace(/^\| | \|$/g, '').split(' | ');
     const [, linked, file = '', plain] = /^(?:\[`(\w+)`\]\(([^)]+)\)|`(\w+)`)$/.exec(name) ?? [];
     const id = linked ?? plain;
     if (id === undefined) continue;
     harms[id] =
       proof === undefined
-        ? { reason: first, scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null }
+        ? { reason: first, measured: lines, scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null }
         : { property: first.replaceAll('`', ''), lines: Number(lines), proof, script: textOf(file) };
   }
   return harms;

@@ -11,7 +11,7 @@ const PAPER = path.join(ROOT, 'docs', 'rules.md');
 const HEAD = `# What each rule is needed for
 
 Written by \`node xtask/main.mjs docs rules\`. A scenario breaks without the rule and holds with it; a variant that is off by itself may be what breaks
-it instead. A shortest schedule was found by the checker. The random run violates the listed expectation without the rule, and holds
+it instead. A counterexample was found by the checker. The random run violates the listed expectation without the rule, and holds
 with it. Replay one from the profile \`mixed\` with \`consensus-lab swarm --protocol NAME --transport direct --seed N --rules=-RULE\`. The others
 are variations of a scenario: \`consensus-lab swarm FILE --seed N\`, with the rest of the scenario's fix in \`--rules\`.
 `;
@@ -43,13 +43,13 @@ async function tableOf(protocol, program) {
       .filter(({ fix }) => fix.includes(rule))
       .map(({ name }) => `[${name}](../tests/scenarios/${protocol}/${name}.txt)`);
     const harm = `harms/${protocol}/${rule}.txt`;
-    const shortest = existsSync(path.join(ROOT, 'docs', harm)) ? `[schedule](${harm})` : '';
+    const shortest = existsSync(path.join(ROOT, 'docs', harm)) ? `[script](${harm})` : '';
     const [, , source, seed, violated] = RANDOM_RUNS.find((row) => row[0] === protocol && row[1] === rule) ?? [];
     const random = source ? `\`${violated}\` in ${source}, seed ${seed}` : '';
     return `| \`${rule}\` | ${title} | ${links.join(', ')} | ${shortest} | ${random} |`;
   });
   say(`${protocol}: ${rows.length} rules`);
-  return `## ${protocol}\n\n| rule | what it says | scenarios | shortest | random run |\n|---|---|---|---|---|\n${rows.join('\n')}\n`;
+  return `## ${protocol}\n\n| rule | what it says | scenarios | counterexample | random run |\n|---|---|---|---|---|\n${rows.join('\n')}\n`;
 }
 
 /** @param {import('../main.mjs').Arguments} args */

@@ -7,7 +7,8 @@ use std::{env, fs};
 use ts_rs::{Config, TS};
 
 use super::checker::{
-    Asked, Counterexample, Crossroads, Ending, FactRow, FrameTime, KnowledgeTable, Known, Road, RoadMap, ScheduleLine,
+    Asked, Bounds, Counterexample, Crossroads, Ending, FactRow, FrameTime, Injection, KnowledgeTable, Known, Report,
+    Road, RoadMap, Sampling, ScheduleLine, StartState,
 };
 use super::{Completion, Diagnostic, Difference, Hit};
 use crate::check::{Doubt, Met};
@@ -98,6 +99,11 @@ fn written() -> String {
         Asked,
         FrameTime,
         Known,
+        Report,
+        StartState,
+        Bounds,
+        Injection,
+        Sampling,
         Ending,
         Met,
         Counterexample,

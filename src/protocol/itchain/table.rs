@@ -329,7 +329,7 @@ pub static OPENINGS: &[Opening] = &[
         title: "a leader of seven that proposes two blocks",
         script: "nodes A B C D E F G\nspacing 0ms\n\
                  at 1s equivocate at A\nat 1s tx mint alice 100 to A\nrun 1s",
-        asks: &[],
+        asks: &["tx mint alice 100", "forge wrong-link to B"],
         steps: &[("timers", 2)],
         window_ms: 1_000,
     },

@@ -347,7 +347,7 @@ impl Exhibit for NullSink {
                 id: "broadcast",
                 title: "a broadcast to nine nodes",
                 script: "nodes a b c d e f g h i\nspacing 0ms\nat 1s broadcast news at a\nrun 1s",
-                asks: &[],
+                asks: &["broadcast more", "fail decode with b"],
                 steps: &[],
                 window_ms: 2_000,
             },

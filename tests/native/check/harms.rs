@@ -1,6 +1,5 @@
-//! The tables of docs/harms: each rule that is on by default stands in its protocol's table, each scenario there does
-//! as the table says, and each find is searched for again. `consensus-lab harms docs/harms` writes them
-//! anew.
+//! The tables in docs/harms, which `consensus-lab harms` writes: each default rule has a row, each counterexample
+//! replays and is fixed by its rule, and those that are quick to find are found again.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,6 +10,10 @@ use consensus_lab::scenario::{measure, read};
 
 /// A proof that takes more states than this is not made again.
 const STATES_MAX: u64 = 150_000;
+/// Nor is a search repeated that needed more random runs than this.
+const RANDOM_RUNS_MAX: u64 = 100;
+/// The most rules whose scenario violates a property although the search finds no counterexample.
+const GAPS_MAX: usize = 6;
 
 /// A row of a table.
 struct Row {
@@ -70,9 +73,7 @@ fn each_scenario_breaks_as_its_table_says() {
             let text = fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
             let scenario = read(&text).unwrap_or_else(|diagnostic| panic!("{}: {diagnostic}", file.display()));
             assert_eq!(scenario.module.protocol, module.protocol);
-            // Where the rule is on, some lines of a find cannot happen at all: then it cannot be played with it.
-            assert!(scenario.fix().is_some() || found.is_some(), "{} is not mended by a rule", file.display());
-            let by = scenario.fix().map_or_else(|| vec![rule.clone()], |fix| fix.by.clone());
+            let by = scenario.fix().map(|fix| fix.by.clone()).unwrap_or_default();
             assert_eq!(by, std::slice::from_ref(rule), "{}", file.display());
             // Those that were written by hand have a test of their own.
             let Some((lines, _)) = found else { continue };
@@ -90,11 +91,14 @@ fn each_find_is_found_again_and_proved_again_where_that_is_quick() {
     for (module, rows) in tables() {
         for Row { rule, found, .. } in &rows {
             let Some((lines, proof)) = found else { continue };
-            let states = proof.rsplit_once('(').and_then(|(_, rest)| rest.split_once(" states"));
-            let states = states.and_then(|(states, _)| states.parse::<u64>().ok());
+            let effort = |unit: &str| proof.rsplit_once('(')?.1.split_once(unit)?.0.parse::<u64>().ok();
+            let (states, random_runs) = (effort(" states"), effort(" random runs"));
+            if random_runs.is_some_and(|runs| runs > RANDOM_RUNS_MAX) {
+                continue;
+            }
             let is_proved = proof.starts_with("shortest") && states.is_some_and(|states| states <= STATES_MAX);
             let asked = Asked { protocol: module.protocol.to_owned(), off: vec![rule.clone()], ..Asked::default() };
-            let mut hunt = Hunt::new(&asked).expect("the rule is there");
+            let mut hunt = Hunt::replayable(protocol::registry(), &asked).expect("the rule is there");
             let is_as_listed = |known: Known| {
                 known.found.is_some_and(|found| found.lines.len() == *lines)
                     && (!is_proved || known.ending == Ending::Shortest)
@@ -103,6 +107,14 @@ fn each_find_is_found_again_and_proved_again_where_that_is_quick() {
             assert!(is_as_listed(hunt.known()), "{} without {rule}: {:?}", module.protocol, hunt.known());
         }
     }
+}
+
+#[test]
+fn few_rules_are_gaps_of_the_search() {
+    let table = |(module, _): (&Module, _)| fs::read_to_string(top().join(format!("{}.md", module.protocol))).unwrap();
+    let text: String = tables().into_iter().map(table).collect();
+    let gaps: Vec<&str> = text.lines().filter(|row| row.contains("**Gap of the search:**")).collect();
+    assert!(gaps.len() <= GAPS_MAX, "{gaps:#?}");
 }
 
 #[cfg(feature = "raft")]

@@ -1,5 +1,7 @@
 //! The checker: the fast search finds what the slow one finds, and both find what was counted before.
 
+#[cfg(feature = "raft")]
+mod claims;
 mod harms;
 mod mc_raft;
 #[cfg(feature = "raft")]

@@ -7,6 +7,7 @@ use crate::check::{BYTES_MAX, Budget, Scope};
 use crate::erased::Erased;
 use crate::model::Model;
 use crate::module::{Module, Transport};
+use crate::node::Roster;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Fix, Scenario, TIME_MS_MAX, read_with};
 use crate::view::Opening;
@@ -45,7 +46,7 @@ pub struct Asked {
     pub reach: Vec<String>,
     /// What nodes may know or not, in the words behind `expect`, beside what the protocol offers.
     pub facts: Vec<String>,
-    /// What clients ask, without the node that is asked; empty for the usual.
+    /// The requests that clients send, in this order, without the target node; empty for the usual ones in any order.
     pub requests: Vec<String>,
     /// How many steps of a kind a schedule may have beside deliveries, by the word for it; empty for the usual.
     pub steps: Vec<(String, u8)>,
@@ -76,6 +77,7 @@ pub struct FrameTime {
 
 /// Where searches begin, and what they are asked.
 pub(super) struct Start {
+    pub id: &'static str,
     pub title: &'static str,
     pub scenario: Scenario,
     pub seed: u64,
@@ -115,8 +117,12 @@ impl Asked {
             })
         })?;
         let is_about_rules = !first.inquiry.fix.is_empty() && self.reach.is_empty();
-        let is_any = self.opening == "any" || (self.opening.is_empty() && self.steps.is_empty());
-        Ok((first, fitting.filter(|_| is_about_rules && is_any).collect()))
+        Ok((first, fitting.filter(|_| is_about_rules && self.is_start_free()).collect()))
+    }
+
+    /// Whether the search may choose its start state.
+    pub(super) fn is_start_free(&self) -> bool {
+        self.script.trim().is_empty() && (self.opening == "any" || (self.opening.is_empty() && self.steps.is_empty()))
     }
 
     fn start(&self, mut scenario: Scenario, opening: &Opening) -> Result<Start, Diagnostic> {
@@ -129,7 +135,12 @@ impl Asked {
         let switches = self.off.iter().map(|id| format!("-{id}")).chain(self.on.iter().map(|id| format!("+{id}")));
         scenario.switch_rules(&switches.collect::<Vec<_>>().join(" "))?;
         let usual = if opening.steps.is_empty() { USUAL } else { opening.steps };
-        let asks = opening.asks.iter().map(|words| (*words).to_owned());
+        // A user's script borrows the requests of the protocol's first start state, which may name other nodes.
+        let (info, roster) = (scenario.info()?, scenario.cast(&Roster::default()));
+        let lender = info.openings.first().filter(|_| *opening == OWN);
+        let is_valid = |words: &&&str| (info.try_request)(&words.split(' ').collect::<Vec<_>>(), &roster).is_ok();
+        let asks = lender.unwrap_or(opening).asks.iter().filter(|words| lender.is_none() || is_valid(words));
+        let asks = asks.map(|words| (*words).to_owned());
         let inquiry = Inquiry {
             frame: self.moment.map(|moment| moment.frame),
             first: None,
@@ -142,7 +153,8 @@ impl Asked {
             fix: Fix { by: self.off.clone(), without: self.on.clone() },
         };
         let window_ms = self.window_ms.unwrap_or(opening.window_ms).min(TIME_MS_MAX);
-        Ok(Start { title: opening.title, seed: scenario.seed.unwrap_or(SEED), scenario, inquiry, window_ms })
+        let seed = scenario.seed.unwrap_or(SEED);
+        Ok(Start { id: opening.id, title: opening.title, seed, scenario, inquiry, window_ms })
     }
 
     fn module(&self, registry: &Registry) -> Result<&'static Module, Diagnostic> {

@@ -1,7 +1,9 @@
-//! The search in which the clock runs: a scenario and an inquiry come in; the first interventions that break a property
-//! because of the rules go out.
+//! Systematic fault injection: the clock runs, and every combination of a few faults is tried, fewest first.
+
+use std::rc::Rc;
 
 use super::inquiry::{Finds, Inquiry};
+use super::report::Injection;
 use super::site::{Harm, Site, plain};
 use crate::check::{Failure, Interventions, Plan, Tried};
 use crate::erased::Erased;
@@ -34,16 +36,30 @@ pub fn disturb(
     inquiry: &Inquiry,
     window_ms: u64,
 ) -> Result<Box<dyn Disturber>, Diagnostic> {
-    let site = Site::<Erased>::new(scenario, seed, inquiry)?;
+    disturb_from(Rc::new(Site::new(scenario, seed, inquiry)?), inquiry, window_ms).map(|(disturber, _)| disturber)
+}
+
+/// The same from a start state that is already played, with a description of what it injects.
+pub(super) fn disturb_from(
+    site: Rc<Site<Erased>>,
+    inquiry: &Inquiry,
+    window_ms: u64,
+) -> Result<(Box<dyn Disturber>, Injection), Diagnostic> {
     let properties = site.properties(inquiry, |kind| kind != PropertyKind::Availability)?;
     let requests = site.requests(&inquiry.requests)?;
+    let roster = site.timeline.world().roster();
+    let injection = Injection {
+        window_ms,
+        requests: requests.iter().map(|request| Erased::write_request(request, roster)).collect(),
+        properties: properties.clone(),
+    };
     let plan = Plan { requests, window_ms, ..Plan::new(properties) };
     let interventions = Interventions::new(site.timeline.here(), plan).map_err(plain)?;
-    Ok(Box::new(Disturbed { site, interventions, finds: Finds::default() }))
+    Ok((Box::new(Disturbed { site, interventions, finds: Finds::default() }), injection))
 }
 
 struct Disturbed<P: Presentation> {
-    site: Site<P>,
+    site: Rc<Site<P>>,
     interventions: Interventions<P>,
     finds: Finds,
 }
@@ -78,7 +94,7 @@ impl<P: Presentation> Disturbed<P> {
         let harm = Harm { property, end_ms: Some(end_ms) };
         let lines = self.site.words(interventions.into_iter().map(|put_in| (put_in.at_ms, put_in.action)));
         if let Some(lines) = lines.filter(|lines| self.site.blames_rules(lines, harm, &mut self.finds)) {
-            self.finds.found = Some(self.site.counterexample(&self.site.needed(lines, harm), harm));
+            self.finds.found = Some(self.site.counterexample(&self.site.needed(lines, harm, &|_| true), harm));
         }
     }
 }

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::inquiry::{Counterexample, Finds};
 use super::searcher::Searcher;
-use crate::check::{Budget, Conclusion, Met, Scope, SearchEnd};
+use crate::check::{Conclusion, Met, Scope, SearchEnd};
 
 /// How a hunt stands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -63,7 +63,7 @@ pub struct Known {
     pub scope: String,
     /// Whether that is only the part of the scope that the schedule uses: the whole may have a shorter one.
     pub is_part: bool,
-    /// What clients ask, in this order. No other request is tried.
+    /// The only requests that the exhaustive search tries.
     pub requests: Vec<String>,
     /// How many runs were disturbed.
     pub runs: u64,
@@ -90,11 +90,10 @@ impl Known {
     pub fn of(searcher: &dyn Searcher, scope: Scope) -> Self {
         let (progress, conclusion) = (searcher.progress(), searcher.judge());
         let Finds { found, others, other } = searcher.finds().clone();
-        let scope = if let Conclusion::ShortestWithin(part) = conclusion { part } else { scope };
-        // It has no more requests than there are to ask.
-        let requests: Vec<String> =
-            searcher.requests().iter().take(scope.of(Budget::Requests).into()).cloned().collect();
-        let scope = scope.with(Budget::Requests, requests.len() as u8).unwrap_or(scope);
+        let (scope, requests) = match searcher.bounds() {
+            Some(bounds) => (super::scope(&bounds.budgets).unwrap_or(scope), bounds.requests),
+            None => (scope, searcher.requests().to_vec()),
+        };
         let (proved_lines, proved_steps) = match conclusion {
             Conclusion::Shortest | Conclusion::ShortestWithin(_) => {
                 (found.as_ref().map_or(0, |found| found.lines.len().saturating_sub(1) as u32), None)

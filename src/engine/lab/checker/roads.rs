@@ -10,6 +10,7 @@ use super::searcher::{Searcher, search};
 use super::site::{Site, plain};
 use crate::check::first_lines;
 use crate::erased::Erased;
+use crate::model::Presentation;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Fix};
 
@@ -56,6 +57,7 @@ pub struct Roads {
     start: Start,
     states_max: u64,
     roads: Vec<Road>,
+    requests: Vec<String>,
     searcher: Option<Box<dyn Searcher>>,
 }
 
@@ -68,8 +70,8 @@ impl Roads {
         let (mut start, _) = asked.starts(registry)?;
         // A road that fails counts, whatever rule is at fault.
         start.inquiry.fix = Fix::default();
-        let roads = list(&start)?;
-        Ok(Self { start, states_max: asked.states.unwrap_or(STATES_MAX), roads, searcher: None })
+        let (roads, requests) = list(&start)?;
+        Ok(Self { start, states_max: asked.states.unwrap_or(STATES_MAX), roads, requests, searcher: None })
     }
 
     /// Does a slice. `true` once all roads are searched.
@@ -92,6 +94,11 @@ impl Roads {
         false
     }
 
+    /// The only requests that clients send in these searches, in this order.
+    pub fn requests(&self) -> &[String] {
+        &self.requests
+    }
+
     /// What is known so far.
     pub fn known(&self) -> RoadMap {
         let is_over = self.roads.iter().all(|road| road.ending.is_some());
@@ -99,10 +106,13 @@ impl Roads {
     }
 }
 
-/// Everything that can happen next.
-fn list(Start { scenario, seed, inquiry, .. }: &Start) -> Result<Vec<Road>, Diagnostic> {
+/// Everything that can happen next, and the requests that clients may send.
+fn list(Start { scenario, seed, inquiry, .. }: &Start) -> Result<(Vec<Road>, Vec<String>), Diagnostic> {
     let site = Site::<Erased>::new(scenario, *seed, inquiry)?;
-    let actions = first_lines(site.timeline.here(), site.question(inquiry)?).map_err(plain)?;
+    let question = site.question(inquiry, true)?;
+    let roster = site.timeline.world().roster();
+    let requests = question.requests.iter().map(|request| Erased::write_request(request, roster)).collect();
+    let actions = first_lines(site.timeline.here(), question).map_err(plain)?;
     if actions.len() > ROADS_MAX {
         return Err(Diagnostic::plain(format!("More than {ROADS_MAX} things could happen here. Try a smaller scope.")));
     }
@@ -111,5 +121,5 @@ fn list(Start { scenario, seed, inquiry, .. }: &Start) -> Result<Vec<Road>, Diag
         let sentence = site.sentences(&lines, None).pop()??;
         Some(Road { words: lines.pop()?.1, sentence, ..Road::default() })
     };
-    Ok(actions.into_iter().map(|action| road(action).unwrap_or_default()).collect())
+    Ok((actions.into_iter().map(|action| road(action).unwrap_or_default()).collect(), requests))
 }

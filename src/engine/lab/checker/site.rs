@@ -1,5 +1,5 @@
-//! Where a search begins: a scenario comes in and is played. Lines that a search has found are tried out there, with
-//! the rules as they are and mended, and go out as a script.
+//! The start state of a search. Steps that a search has found are replayed from there, with the rules as given and with
+//! the fix applied, and are written as a script.
 
 use std::fmt::Write;
 use std::rc::Rc;
@@ -7,11 +7,11 @@ use std::rc::Rc;
 use super::goal::Reach;
 use super::inquiry::{Counterexample, Crossroads, Finds, Inquiry, ScheduleLine};
 use crate::check::{Budget, CheckError, Goal, Question, Scope, fails, fewest};
-use crate::info::PropertyKind;
+use crate::info::{PropertyKind, ProtocolInfo};
 use crate::lab::words::explain;
 use crate::model::Model;
 use crate::model::Presentation;
-use crate::node::write_duration_ms;
+use crate::node::{Finding, write_duration_ms};
 use crate::scenario::{
     Diagnostic, Fix, Scenario, ScriptCursor, measure, play, play_up_to, read_with, write_action, write_script,
 };
@@ -23,12 +23,14 @@ const TRIES_MAX: usize = 400;
 
 /// A frame, and the same frame with other rules.
 pub(super) struct Site<P: Presentation> {
-    scenario: Scenario,
-    seed: u64,
+    pub scenario: Scenario,
+    pub seed: u64,
     pub timeline: Timeline<P>,
-    fix: Fix,
+    pub fix: Fix,
     /// The same frame with the rules that are said to mend it.
-    mended: Option<Cursor<P>>,
+    pub mended: Option<Cursor<P>>,
+    /// Whether a counterexample counts only if, with the fix, all its steps are possible and the property is checked.
+    pub must_replay_with_fix: bool,
 }
 
 /// A line of a schedule, and when it comes.
@@ -49,7 +51,7 @@ impl<P: Presentation> Site<P> {
             Some(frame) => play_up_to(scenario, seed, frame)?,
             None => (play(scenario, seed)?.timeline, scenario.clone()),
         };
-        let mut site = Self { scenario, seed, timeline, fix, mended: None };
+        let mut site = Self { scenario, seed, timeline, fix, mended: None, must_replay_with_fix: false };
         site.mended = (!site.fix.is_empty()).then(|| site.mend(inquiry.frame)).transpose()?;
         Ok(site)
     }
@@ -80,7 +82,7 @@ impl<P: Presentation> Site<P> {
     }
 
     /// The question to a search for which time stands still.
-    pub fn question(&self, inquiry: &Inquiry) -> Result<Question<P>, Diagnostic> {
+    pub fn question(&self, inquiry: &Inquiry, is_ordered: bool) -> Result<Question<P>, Diagnostic> {
         let Inquiry { scope, first, lines_max, bytes_max, .. } = *inquiry;
         let reach = (!inquiry.reach.is_empty()).then(|| Reach::read(&self.timeline, &inquiry.reach)).transpose()?;
         let properties = match &reach {
@@ -88,10 +90,12 @@ impl<P: Presentation> Site<P> {
             None => self.properties(inquiry, |kind| kind == PropertyKind::Safety)?,
         };
         // An answer that is waited for has to be asked for, within the requests that the scope has.
-        let mut asks: Vec<String> = inquiry.requests.iter().take(scope.of(Budget::Requests).into()).cloned().collect();
+        let budget = usize::from(scope.of(Budget::Requests));
+        let requests_max = if is_ordered || budget == 0 { budget } else { usize::MAX };
+        let mut asks: Vec<String> = inquiry.requests.iter().take(requests_max).cloned().collect();
         let awaited: Vec<String> = reach.iter().flat_map(Reach::requests).cloned().collect();
         let missing: Vec<String> = awaited.iter().filter(|request| !asks.contains(request)).cloned().collect();
-        let room = usize::from(scope.of(Budget::Requests)).saturating_sub(missing.len());
+        let room = requests_max.saturating_sub(missing.len());
         while asks.len() > room
             && let Some(last) = asks.iter().rposition(|request| !awaited.contains(request))
         {
@@ -100,7 +104,7 @@ impl<P: Presentation> Site<P> {
         asks.extend(missing);
         let goal = reach.map(|reach| Rc::new(reach) as Rc<dyn Goal<P>>);
         let mut requests = self.requests(&asks)?;
-        requests.truncate(scope.of(Budget::Requests).into());
+        requests.truncate(requests_max);
         Ok(Question { scope, goal, requests, first, lines_max, bytes_max, ..Question::new(properties) })
     }
 
@@ -182,7 +186,7 @@ impl<P: Presentation> Site<P> {
     }
 
     /// Takes a line, if it can happen.
-    fn take(&self, run: &mut Cursor<P>, (at_ms, words): &Timed) -> Option<Action<P>> {
+    pub fn take(&self, run: &mut Cursor<P>, (at_ms, words): &Timed) -> Option<Action<P>> {
         go_until(run, *at_ms);
         let action = self.scenario.read_line(run.world(), words).ok()?;
         run.take(*at_ms, action.clone()).ok().map(|()| action)
@@ -206,7 +210,10 @@ impl<P: Presentation> Site<P> {
 
     fn breaks(&self, lines: &[Timed], harm: Harm) -> bool {
         let end = self.end_of(self.timeline.here(), lines, harm.end_ms);
-        end.properties().any(|(known, standing)| known.id == harm.property && standing.is_broken)
+        end.properties().any(|(known, standing)| {
+            let is_out = known.kind == PropertyKind::Availability && matches!(standing.told(), Finding::Broken { .. });
+            known.id == harm.property && (standing.is_broken || is_out)
+        })
     }
 
     /// Whether the same lines do no harm where the rules stand that are said to mend it.
@@ -214,33 +221,98 @@ impl<P: Presentation> Site<P> {
         self.mended.as_ref().is_none_or(|mended| !fails(&self.end_of(mended, lines, harm.end_ms), harm.property))
     }
 
-    /// Whether the rules are at fault for what some lines do. If not, the lines are counted among the others.
+    /// The lines that are possible when they are played from a frame.
+    fn possible(&self, start: &Cursor<P>, lines: &[Timed]) -> Vec<Timed> {
+        let mut run = start.clone();
+        lines.iter().filter(|line| self.take(&mut run, line).is_some()).cloned().collect()
+    }
+
+    /// Whether the lines meet [`must_replay_with_fix`](Self::must_replay_with_fix).
+    fn is_replayable(&self, lines: &[Timed], harm: Harm) -> bool {
+        self.mended.as_ref().filter(|_| self.must_replay_with_fix).is_none_or(|mended| {
+            let lines = self.possible(self.timeline.here(), lines);
+            let end = self.end_of(mended, &lines, harm.end_ms);
+            self.possible(mended, &lines).len() == lines.len()
+                && end
+                    .properties()
+                    .any(|(it, standing)| it.id == harm.property && matches!(standing.told(), Finding::Holds))
+        })
+    }
+
+    /// Whether the lines are a counterexample to the rules. If they fail with the fix too, `finds` counts them.
     pub fn blames_rules(&self, lines: &[Timed], harm: Harm, finds: &mut Finds) -> bool {
         let is_mended = self.is_mended(lines, harm);
         if !is_mended {
             finds.others += 1;
             finds.other.get_or_insert_with(|| self.counterexample(lines, harm));
         }
-        is_mended
+        is_mended && self.is_replayable(lines, harm)
     }
 
-    /// Leaves out each line without which the rules still do the harm.
-    pub fn needed(&self, lines: Vec<Timed>, harm: Harm) -> Vec<Timed> {
-        let mut needed = fewest(lines, TRIES_MAX, |lines| self.breaks(lines, harm) && self.is_mended(lines, harm));
-        let mut run = self.timeline.here().clone();
-        needed.retain(|line| self.take(&mut run, line).is_some());
-        needed
+    /// Shrinks a counterexample, keeping it among the schedules that `is_allowed` accepts.
+    pub fn needed(&self, lines: Vec<Timed>, harm: Harm, is_allowed: &dyn Fn(&[Timed]) -> bool) -> Vec<Timed> {
+        let needed = fewest(lines, TRIES_MAX, |lines| {
+            self.breaks(lines, harm)
+                && self.is_mended(lines, harm)
+                && self.is_replayable(lines, harm)
+                && is_allowed(lines)
+        });
+        self.possible(self.timeline.here(), &needed)
+    }
+
+    /// The requests among some actions, as a script writes them without the target node.
+    pub fn request_words(&self, actions: &[Action<P>]) -> Vec<String> {
+        let words = |action: &Action<P>| match action {
+            Action::Request { request, .. } => Some(P::write_request(request, self.timeline.world().roster())),
+            _ => None,
+        };
+        actions.iter().filter_map(words).collect()
     }
 
     // ---- scripts ----
 
-    /// The script of a schedule, without what is expected of it.
-    fn script(&self, lines: &[Timed], what: &str, end_ms: Option<u64>) -> String {
+    /// The script that leads to the start state.
+    pub fn start_script(&self) -> String {
+        let script = self.head(self.scenario.title.clone(), Some(self.scenario.end_ms()));
+        script.lines().filter(|line| !line.starts_with("title")).flat_map(|line| [line, "\n"]).collect()
+    }
+
+    /// The start state's script with another title and end, and without expectations.
+    fn head(&self, title: String, run_ms: Option<u64>) -> String {
         let mut scenario = self.scenario.clone();
-        scenario.title = format!("{}: {what}", scenario.title);
-        (scenario.run_ms, scenario.verdict) = (end_ms.or(lines.last().map(|(at_ms, _)| *at_ms)), None);
+        (scenario.title, scenario.run_ms, scenario.verdict) = (title, run_ms, None);
         scenario.expectations.clear();
-        let mut script = write_script(&scenario, self.seed, &self.timeline, &ScriptCursor::default());
+        let script = write_script(&scenario, self.seed, &self.timeline, &ScriptCursor::default());
+        let Some(rules) = self.ladder_words() else { return script };
+        let rules = format!("{:<10} {rules}", "rules");
+        script.lines().flat_map(|line| [if line.starts_with("rules ") { &rules } else { line }, "\n"]).collect()
+    }
+
+    /// The scenario's rules as `ladder X -rule`, if that is shorter than listing how they differ from the defaults.
+    fn ladder_words(&self) -> Option<String> {
+        let info = self.scenario.info().ok()?;
+        let rules = self.scenario.beginning::<P>(self.seed).ok()?.rules;
+        let from_ladder = |ladder: &[&str]| {
+            let is_on = |index: usize| ladder.contains(&info.rules[index].id);
+            switches::<P>(info, &rules, &|index| {
+                if index < info.own_len { is_on(index) } else { info.rules[index].default }
+            })
+        };
+        // The rules that the search is about are not counted, so that they stay visible.
+        let cost =
+            |words: &[String]| words.iter().filter(|word| self.fix.switches().all(|(id, _)| *id != word[1..])).count();
+        let ladders = info.presets.iter().map(|preset| (preset.id, from_ladder(preset.rules)));
+        let (id, words) = ladders.min_by_key(|(_, words)| cost(words))?;
+        let from_defaults = switches::<P>(info, &rules, &|index| info.rules[index].default);
+        (cost(&words) + 1 < cost(&from_defaults))
+            .then(|| format!("ladder {id} {}", words.join(" ")).trim_end().to_owned())
+    }
+
+    /// The script of a schedule, without expectations.
+    fn script(&self, lines: &[Timed], what: &str, end_ms: Option<u64>) -> String {
+        let title =
+            if self.scenario.title.is_empty() { what.to_owned() } else { format!("{}: {what}", self.scenario.title) };
+        let mut script = self.head(title, end_ms.or(lines.last().map(|(at_ms, _)| *at_ms)));
         for (frame, (at_ms, words)) in (self.timeline.position().frame + 1..).zip(lines) {
             let when = if self.is_too_late(*at_ms) { format!("frame {frame}") } else { write_duration_ms(*at_ms) };
             // Writing to a string cannot fail.
@@ -307,16 +379,12 @@ impl<P: Presentation> Site<P> {
     }
 
     fn crossroads(&self, place: usize, time_ms: u64, left: &[Action<P>]) -> Crossroads {
-        let request = |action: &Action<P>| match action {
-            Action::Request { request, .. } => Some(P::write_request(request, self.timeline.world().roster())),
-            _ => None,
-        };
         let used = Scope::used_by(left);
         Crossroads {
             frame: self.timeline.position().frame + place,
             time_ms,
             steps: Budget::ALL.map(|budget| (budget.word().to_owned(), used.of(budget))).into(),
-            requests: left.iter().filter_map(request).collect(),
+            requests: self.request_words(left),
         }
     }
 
@@ -338,6 +406,12 @@ impl<P: Presentation> Site<P> {
         };
         lines.iter().enumerate().map(tell).collect()
     }
+}
+
+/// The words `+rule` and `-rule` that lead from `was_on` to `rules`.
+fn switches<P: Model>(info: &ProtocolInfo, rules: &P::Rules, was_on: &dyn Fn(usize) -> bool) -> Vec<String> {
+    let changed = (0..info.rules.len()).filter(|index| P::is_on(rules, *index) != was_on(*index));
+    changed.map(|index| format!("{}{}", if was_on(index) { '-' } else { '+' }, info.rules[index].id)).collect()
 }
 
 pub(super) fn plain(error: CheckError) -> Diagnostic {

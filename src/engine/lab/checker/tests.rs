@@ -15,10 +15,12 @@ fn a_second_vote_in_a_term_breaks_raft_after_six_lines() {
     let steps = vec![("timers".to_owned(), 2)];
     let asked = Asked { protocol: "raft".into(), off: vec!["vote_once".into()], steps, ..Asked::default() };
     let found_out = known(&asked, 100);
-    let summary = |ending| Known { ending, ..found_out.clone() }.summary();
-    assert!(summary(Ending::Shortest).starts_with("election_safety breaks after 6 lines: shortest within timers 2"));
-    assert!(summary(Ending::Short).contains(": short; none with up to 5 lines within timers 2"));
-    assert!(summary(Ending::Fewest).starts_with("election_safety breaks after 6 lines: fewest ("));
+    let summary = found_out.summary();
+    assert!(summary.starts_with("election_safety is violated after 6 steps. This is the shortest"), "{summary}");
+    assert!(summary.contains("Bounds: timers 2. Start state: a fresh cluster"), "{summary}");
+    assert!(
+        Known { ending: Ending::Short, ..found_out.clone() }.summary().contains("A shorter counterexample may exist")
+    );
     let found = found_out.found.expect("two lead in one term");
     let (ending, lines) = (found_out.ending, found.lines.len());
     assert_eq!((ending, found.property, lines), (Ending::Shortest, Some("election_safety"), 6));

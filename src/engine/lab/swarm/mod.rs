@@ -7,7 +7,7 @@
 mod play;
 mod profile;
 mod shrink;
-mod template;
+pub(super) mod template;
 mod variation;
 
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};

@@ -1,0 +1,264 @@
+//! Turns a failing random run into a counterexample: checks that the rule is the cause, and shrinks the run.
+//!
+//! Switching a rule shifts the timing of everything after it, so one run that holds with the fix can be luck. The fix
+//! therefore also has to hold in variations of the run, with other seeds and times.
+
+use std::rc::Rc;
+
+use super::super::inquiry::{Counterexample, Inquiry};
+use super::super::report::StartState;
+use super::super::site::{Harm, Site, Timed};
+use super::cluster::Cluster;
+use super::player::Player;
+use crate::check::fewest;
+use crate::erased::Erased;
+use crate::info::{PropertyKind, ProtocolInfo};
+use crate::network::Dice;
+use crate::scenario::{measure, read_with};
+use crate::timeline::Cursor;
+
+/// The most replays in one pass of shrinking.
+const SHRINK_TRIES_MAX: usize = 150;
+/// The waits that shrinking tries between two lines.
+const WAITS_MS: [u64; 4] = [100, 1_000, 5_000, 10_000];
+/// The most other rules that a counterexample may switch, unless they are a step of a ladder.
+const OTHER_RULES_MAX: usize = 4;
+/// The variations that are played before and after shrinking.
+const VARIATIONS_BEFORE: u64 = 3;
+const VARIATIONS_AFTER: u64 = 16;
+/// With other rules switched, at least this many variations have to fail without the fix.
+const FAILING_VARIATIONS_MIN: usize = 4;
+/// The most that a variation delays a line relative to the one before.
+const SHIFT_MS_MAX: u64 = 300;
+/// An outage has to outlast this many times the usual wait, so that slow recovery is not reported as none.
+const OUTAGE_FACTOR: u64 = 3;
+
+#[derive(Clone)]
+pub enum Origin {
+    /// The index of one of the search's start states.
+    Given(usize),
+    Generated(Cluster),
+}
+
+/// A run as data.
+#[derive(Clone)]
+pub struct Trial {
+    pub origin: Origin,
+    pub lines: Vec<Timed>,
+}
+
+pub struct Found {
+    pub counterexample: Counterexample,
+    pub start: StartState,
+    /// Empty if there are none, or if the start state names a step of a ladder instead.
+    pub other_rules: Vec<String>,
+    /// The cluster, if the search generated it and switched other rules in it.
+    pub altered: Option<Cluster>,
+}
+
+pub struct Judge {
+    /// Never empty.
+    pub starts: Vec<(StartState, Rc<Site<Erased>>)>,
+    pub info: ProtocolInfo,
+    /// The events of all runs so far.
+    pub events: u64,
+}
+
+impl Judge {
+    /// The start state of a run; `None` if it cannot be played.
+    pub fn site(&self, origin: &Origin) -> Option<Rc<Site<Erased>>> {
+        let cluster = match origin {
+            Origin::Given(index) => return Some(Rc::clone(&self.starts[*index].1)),
+            Origin::Generated(cluster) => cluster,
+        };
+        let Site { scenario: given, fix, .. } = &*self.starts[0].1;
+        let mut scenario = read_with(given.registry(), &cluster.script(given.module, &self.info, fix), None).ok()?;
+        scenario.title.clone_from(&given.title);
+        Site::new(&scenario, cluster.seed, &Inquiry { fix: fix.clone(), ..Inquiry::default() }).ok().map(Rc::new)
+    }
+
+    /// Plays the lines without the fix. Returns the violation of one of the properties, and the lines that led to it.
+    pub fn violation(
+        &mut self,
+        site: &Site<Erased>,
+        lines: &[Timed],
+        ids: &[&'static str],
+    ) -> Option<(Harm, Vec<Timed>)> {
+        self.play(site, site.timeline.here(), lines, ids)
+    }
+
+    fn play(
+        &mut self,
+        site: &Site<Erased>,
+        start: &Cursor<Erased>,
+        lines: &[Timed],
+        ids: &[&'static str],
+    ) -> Option<(Harm, Vec<Timed>)> {
+        let mut player = Player::new(site, start, ids);
+        player.take_all(lines);
+        player.settle();
+        self.events += player.events;
+        Some((player.violation?, player.lines))
+    }
+
+    /// Whether the lines violate neither the property nor any invariant with the fix. True if there is no fix.
+    pub fn holds_with_fix(&mut self, site: &Site<Erased>, lines: &[Timed], harm: Harm) -> bool {
+        let Some(start) = &site.mended else { return true };
+        let checked = start.properties().filter(|(it, _)| it.kind == PropertyKind::Safety || it.id == harm.property);
+        let ids: Vec<&'static str> = checked.map(|(property, _)| property.id).collect();
+        let mut player = Player::new(site, start, &ids);
+        player.take_all(lines);
+        let holds_at_end = harm.end_ms.is_none_or(|end_ms| {
+            player.run_until(end_ms);
+            !player.fails(harm.property)
+        });
+        if holds_at_end {
+            player.settle();
+        }
+        self.events += player.events;
+        holds_at_end && !player.is_stopped()
+    }
+
+    /// Whether the lines violate the property with the fix.
+    pub fn fails_with_fix(&mut self, site: &Site<Erased>, lines: &[Timed], ids: &[&'static str]) -> bool {
+        site.mended.as_ref().is_some_and(|start| self.play(site, start, lines, ids).is_some())
+    }
+
+    /// Like [`violation`](Self::violation), but only if the fix prevents it.
+    fn blame(&mut self, origin: &Origin, lines: &[Timed], property: &'static str) -> Option<(Harm, Vec<Timed>)> {
+        let site = self.site(origin)?;
+        self.violation(&site, lines, &[property]).filter(|(harm, lines)| self.holds_with_fix(&site, lines, *harm))
+    }
+
+    /// Shrinks a run that violates the property only without the fix. `None` if it does not stand up to the checks.
+    pub fn confirm(&mut self, mut trial: Trial, property: &'static str) -> Option<Found> {
+        self.failing_variations(&trial, property, VARIATIONS_BEFORE)?;
+        self.shrink_lines(&mut trial, property);
+        let mut other_rules = Vec::new();
+        if let Origin::Generated(cluster) = &trial.origin {
+            let cluster = self.shrink_cluster(cluster.clone(), &trial.lines, property)?;
+            other_rules = cluster.switches(&self.info);
+            trial.origin = Origin::Generated(cluster);
+            self.shrink_lines(&mut trial, property);
+        }
+        let failing = self.failing_variations(&trial, property, VARIATIONS_AFTER)?;
+        if !other_rules.is_empty() && failing < FAILING_VARIATIONS_MIN {
+            return None;
+        }
+        self.shorten_waits(&mut trial, property);
+        self.failing_variations(&trial, property, VARIATIONS_BEFORE)?;
+        let (harm, lines) = self.blame(&trial.origin, &trial.lines, property)?;
+        let site = self.site(&trial.origin)?;
+        if !self.is_lasting(&site, &lines, property) {
+            return None;
+        }
+        let counterexample = site.counterexample(&lines, harm);
+        let scenario = read_with(site.scenario.registry(), &counterexample.script, None).ok()?;
+        let is_as_declared = measure(&scenario, site.seed).is_ok_and(|measured| measured.is_as_declared);
+        let start = match trial.origin {
+            Origin::Given(index) => self.starts[index].0.clone(),
+            Origin::Generated(_) => StartState { id: "", title: "a generated cluster", script: site.start_script() },
+        };
+        let altered = match trial.origin {
+            Origin::Generated(cluster) if !other_rules.is_empty() => Some(cluster),
+            _ => None,
+        };
+        if other_rules.len() > OTHER_RULES_MAX {
+            other_rules.clear();
+        }
+        let names_fix = site.fix.is_empty() || scenario.fix().is_some();
+        (is_as_declared && names_fix).then_some(Found { counterexample, start, other_rules, altered })
+    }
+
+    fn shrink_lines(&mut self, trial: &mut Trial, property: &'static str) {
+        let lines = std::mem::take(&mut trial.lines);
+        trial.lines = fewest(lines, SHRINK_TRIES_MAX, |lines| self.blame(&trial.origin, lines, property).is_some());
+    }
+
+    /// Replaces each wait between two lines by a shorter, round one where the run still fails.
+    fn shorten_waits(&mut self, trial: &mut Trial, property: &'static str) {
+        let start_ms = self.site(&trial.origin).map_or(0, |site| site.scenario.end_ms());
+        for index in 0..trial.lines.len() {
+            let before_ms = index.checked_sub(1).map_or(start_ms, |before| trial.lines[before].0);
+            let wait_ms = trial.lines[index].0.saturating_sub(before_ms);
+            for shorter_ms in WAITS_MS.into_iter().filter(|shorter_ms| *shorter_ms < wait_ms) {
+                let mut lines = trial.lines.clone();
+                lines[index..].iter_mut().for_each(|(at_ms, _)| *at_ms -= wait_ms - shorter_ms);
+                if self.blame(&trial.origin, &lines, property).is_some() {
+                    trial.lines = lines;
+                    break;
+                }
+            }
+        }
+        self.shrink_lines(trial, property);
+    }
+
+    /// `None` if the other rules are no step of a ladder, and are too many or break the protocol by themselves.
+    fn shrink_cluster(&mut self, mut cluster: Cluster, lines: &[Timed], property: &'static str) -> Option<Cluster> {
+        let info = self.info.clone();
+        let mut fails = |cluster: &Cluster| self.blame(&Origin::Generated(cluster.clone()), lines, property).is_some();
+        let switched = fewest(cluster.switched.clone(), SHRINK_TRIES_MAX, |switched| {
+            fails(&cluster.with_switched(switched.to_vec()))
+        });
+        let is_few = switched.len() <= OTHER_RULES_MAX;
+        let few = cluster.with_switched(switched);
+        if is_few && (few.switched.is_empty() || self.works_with_fix(&few)) {
+            cluster = few;
+        } else if !cluster.is_ladder {
+            return None;
+        }
+        let mut fails = |cluster: &Cluster| self.blame(&Origin::Generated(cluster.clone()), lines, property).is_some();
+        while let Some(simpler) = cluster.simpler(&info).into_iter().find(&mut fails) {
+            cluster = simpler;
+        }
+        Some(cluster)
+    }
+
+    /// Whether the cluster violates no property at all when it has the fix and is left alone.
+    fn works_with_fix(&mut self, cluster: &Cluster) -> bool {
+        let ids: Vec<&'static str> = self.info.properties.iter().map(|property| property.id).collect();
+        self.site(&Origin::Generated(cluster.clone())).is_some_and(|site| !self.fails_with_fix(&site, &[], &ids))
+    }
+
+    /// How many variations of a run fail without the fix; `None` if one fails with it.
+    fn failing_variations(&mut self, trial: &Trial, property: &'static str, count: u64) -> Option<usize> {
+        let (mut failing, count) = (0, if self.starts[0].1.fix.is_empty() { 0 } else { count });
+        for seed in 1..=count {
+            let mut variation = trial.clone();
+            if let Origin::Generated(cluster) = &mut variation.origin {
+                cluster.seed += seed;
+            }
+            let site = self.site(&variation.origin)?;
+            if seed % 2 == 1 {
+                // Shorter waits expose a fix that merely wins a race against a fault.
+                let (mut rng, mut old_ms, mut new_ms) = (Dice::new(seed), site.scenario.end_ms() + 1, None);
+                for (at_ms, _) in &mut variation.lines {
+                    let (before_ms, wait_ms) = (new_ms.unwrap_or(old_ms), at_ms.saturating_sub(old_ms));
+                    let (least_ms, most_ms) =
+                        if seed % 4 == 1 { (wait_ms, wait_ms + SHIFT_MS_MAX) } else { (0, wait_ms) };
+                    old_ms = std::mem::replace(at_ms, before_ms + rng.between(least_ms, most_ms));
+                    new_ms = Some(*at_ms);
+                }
+            }
+            if !self.holds_with_fix(&site, &variation.lines, Harm { property, end_ms: None }) {
+                return None;
+            }
+            failing += usize::from(self.violation(&site, &variation.lines, &[property]).is_some());
+        }
+        Some(failing)
+    }
+
+    /// Whether an availability property still fails after a much longer wait. True for other properties.
+    fn is_lasting(&mut self, site: &Site<Erased>, lines: &[Timed], property: &'static str) -> bool {
+        if self.info.properties.iter().any(|it| it.id == property && it.kind != PropertyKind::Availability) {
+            return true;
+        }
+        let ids = [property];
+        let mut player = Player::new(site, site.timeline.here(), &ids);
+        player.timeout_ms *= OUTAGE_FACTOR;
+        player.take_all(lines);
+        player.settle();
+        self.events += player.events;
+        player.violation.is_some()
+    }
+}

@@ -1,0 +1,160 @@
+//! Plays one timed run and decides whether it violates a property.
+//!
+//! An invariant counts at any frame. A liveness or availability property counts once it has failed for longer than the
+//! protocol's convergence timeout, and only if the faults do not explain that: either all of them are healed, or the
+//! run is compared with one that has the fix and holds under the same faults.
+
+use super::super::site::{Harm, Site, Timed};
+use crate::erased::Erased;
+use crate::info::PropertyKind;
+use crate::model::Model;
+use crate::node::Finding;
+use crate::timeline::Cursor;
+use crate::world::{Status, World};
+
+/// A run with more events is abandoned without a verdict: without some rules, messages multiply.
+const EVENTS_MAX: u64 = 10_000;
+/// The convergence timeout of a protocol that declares none.
+const TIMEOUT_MS_DEFAULT: u64 = 10_000;
+
+pub struct Player<'a> {
+    site: &'a Site<Erased>,
+    properties: &'a [&'static str],
+    pub run: Cursor<Erased>,
+    /// The longest convergence timeout of the protocol's properties.
+    pub timeout_ms: u64,
+    /// The lines that were possible.
+    pub lines: Vec<Timed>,
+    is_after_line: bool,
+    pub events: u64,
+    pub violation: Option<Harm>,
+}
+
+impl<'a> Player<'a> {
+    /// `start` is the site's frame, with or without the fix.
+    pub fn new(site: &'a Site<Erased>, start: &Cursor<Erased>, properties: &'a [&'static str]) -> Self {
+        let indices = 0..start.standings().len();
+        let longest = |params| indices.clone().map(|index| Erased::timeout_ms(&params, index)).max();
+        let timeout_ms = start.world().all_params().filter_map(longest).max().filter(|ms| *ms > 0);
+        let timeout_ms = timeout_ms.unwrap_or(TIMEOUT_MS_DEFAULT);
+        // Starting a cluster is work too.
+        let events = 1 + start.world().roster().len() as u64;
+        let mut player = Self {
+            site,
+            properties,
+            run: start.clone(),
+            timeout_ms,
+            lines: Vec::new(),
+            is_after_line: false,
+            events,
+            violation: None,
+        };
+        player.check();
+        player
+    }
+
+    pub fn world(&self) -> &World<Erased> {
+        self.run.world()
+    }
+
+    /// The earliest time for the next line. A line comes before the events of its millisecond.
+    pub fn next_line_ms(&self) -> u64 {
+        (self.world().now_ms() + u64::from(!self.is_after_line)).max(self.site.scenario.end_ms() + 1)
+    }
+
+    /// Whether the run has a violation or was abandoned.
+    pub fn is_stopped(&self) -> bool {
+        self.violation.is_some() || self.events > EVENTS_MAX
+    }
+
+    /// Plays the next event if it is due by `until_ms`.
+    pub fn step(&mut self, until_ms: u64) -> bool {
+        let has_stepped = !self.is_stopped() && self.run.go_on(until_ms);
+        if has_stepped {
+            (self.events, self.is_after_line) = (self.events + 1, false);
+            self.check();
+        }
+        has_stepped
+    }
+
+    pub fn run_until(&mut self, until_ms: u64) {
+        while self.step(until_ms) {}
+    }
+
+    /// Plays up to a line's time and then the line, unless it is impossible.
+    pub fn take(&mut self, line: Timed) {
+        self.run_until(line.0.saturating_sub(1));
+        if !self.is_stopped() && self.site.take(&mut self.run, &line).is_some() {
+            (self.events, self.is_after_line) = (self.events + 1, true);
+            self.lines.push(line);
+            self.check();
+        }
+    }
+
+    pub fn take_all(&mut self, lines: &[Timed]) {
+        lines.iter().for_each(|line| self.take(line.clone()));
+    }
+
+    /// Whether any of the protocol's properties is false now, however briefly.
+    pub fn is_unsettled(&self) -> bool {
+        self.run.standings().iter().any(|standing| matches!(standing.finding, Finding::Broken { .. }))
+    }
+
+    /// Whether `expect property ID` would fail now.
+    pub fn fails(&self, id: &str) -> bool {
+        self.run.properties().any(|(it, standing)| it.id == id && matches!(standing.told(), Finding::Broken { .. }))
+    }
+
+    /// Leaves the cluster alone. A property that is false throughout the second timeout is violated. The run ends early
+    /// once all properties have held for a quarter of the timeout.
+    pub fn settle(&mut self) {
+        let last_ms = self.lines.last().map_or(self.site.scenario.end_ms(), |(at_ms, _)| *at_ms);
+        let (middle_ms, end_ms) = (last_ms + self.timeout_ms, last_ms + 2 * self.timeout_ms);
+        let (mut lasting, mut calm_since_ms) = (self.properties.to_vec(), last_ms);
+        loop {
+            // The present state lasts until then.
+            let next_ms = self.run.next_ms().unwrap_or(u64::MAX);
+            if self.is_unsettled() {
+                calm_since_ms = next_ms;
+            } else if next_ms.saturating_sub(calm_since_ms) > self.timeout_ms / 4 {
+                return;
+            }
+            if next_ms > middle_ms {
+                lasting.retain(|id| self.fails(id));
+            }
+            if lasting.is_empty() || !self.step(end_ms) {
+                break;
+            }
+        }
+        if !self.is_stopped() && self.must_converge() {
+            self.violation = lasting.first().map(|property| Harm { property, end_ms: Some(end_ms) });
+        }
+    }
+
+    fn check(&mut self) {
+        if !self.run.standings().iter().any(|standing| standing.is_broken) {
+            return;
+        }
+        let violated = self.run.properties().find(|(property, standing)| {
+            standing.is_broken
+                && self.properties.contains(&property.id)
+                && (property.kind == PropertyKind::Safety || self.must_converge())
+        });
+        let end_ms = Some(self.world().now_ms().max(self.site.scenario.end_ms()));
+        self.violation = violated.map(|(property, _)| Harm { property: property.id, end_ms });
+    }
+
+    /// Whether a lasting failure counts, rather than being explained by the faults.
+    fn must_converge(&self) -> bool {
+        let (world, network) = (self.world(), self.world().network());
+        let nodes_min = self.site.scenario.info().map_or(0, |info| info.proof.nodes_min);
+        self.site.mended.is_some()
+            || (world.machines().all(|(_, machine)| machine.status() == Status::Running)
+                && world.roster().len() >= nodes_min.into()
+                && world.chaos().is_none()
+                && network.cuts().next().is_none()
+                && network.own_options().next().is_none()
+                && network.traps().is_empty()
+                && network.options.loss == 0)
+    }
+}

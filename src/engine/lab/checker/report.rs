@@ -1,0 +1,313 @@
+//! The result of a search with everything that it depends on, as data and as text. The command line and the page show
+//! the same text.
+
+use serde::Serialize;
+
+use super::known::{Ending, Known};
+use super::searcher::Searcher;
+use crate::check::Scope;
+use crate::node::write_duration_ms;
+use crate::scenario::Fix;
+
+/// The singular and plural name of each budget, in the order of `Budget::ALL`.
+const BUDGET_NAMES: [(&str, &str); 6] = [
+    ("timeout", "timeouts"),
+    ("crash", "crashes"),
+    ("restart", "restarts"),
+    ("request", "requests"),
+    ("duplicate", "duplicates"),
+    ("link change", "link changes"),
+];
+
+/// A result and everything that it depends on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntReport"))]
+#[non_exhaustive]
+pub struct Report {
+    /// The result in one or two sentences.
+    pub summary: String,
+    /// The other fields as text, each as `Label: sentence`.
+    pub details: Vec<String>,
+    /// The state from which steps are counted.
+    pub start: StartState,
+    /// Further rule switches that the search chose and the counterexample needs, such as `-redial`.
+    pub other_rules: Vec<String>,
+    /// The exhaustive search, if the result rests on it.
+    pub bounds: Option<Bounds>,
+    /// The systematic fault injection, if the result rests on it.
+    pub injection: Option<Injection>,
+    /// The random timed runs, if the result rests on them.
+    pub sampling: Option<Sampling>,
+}
+
+/// Where a search starts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntStart"))]
+#[non_exhaustive]
+pub struct StartState {
+    /// Its name for `--from`; empty if the protocol does not declare it.
+    pub id: &'static str,
+    /// A description; empty for the end of the user's script.
+    pub title: &'static str,
+    /// The script that leads to it.
+    pub script: String,
+}
+
+/// What an exhaustive search covers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntBounds"))]
+#[non_exhaustive]
+pub struct Bounds {
+    /// The most steps of each kind. Deliveries are not limited.
+    pub budgets: Vec<(String, u8)>,
+    /// The only requests that clients send.
+    pub requests: Vec<String>,
+    /// Whether they come once each and in this order. Otherwise they come in any order and may repeat.
+    pub is_ordered: bool,
+    /// The invariants that are checked.
+    pub properties: Vec<&'static str>,
+    /// The conditions to reach; empty in a search for a violation.
+    pub reach: Vec<String>,
+}
+
+/// What systematic fault injection covers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntInjection"))]
+#[non_exhaustive]
+pub struct Injection {
+    /// For how long after the start faults are injected.
+    pub window_ms: u64,
+    /// The only requests that clients send, in any order.
+    pub requests: Vec<String>,
+    /// The properties that are checked.
+    pub properties: Vec<&'static str>,
+}
+
+/// What random timed runs have covered.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntSampling"))]
+#[non_exhaustive]
+pub struct Sampling {
+    /// How many runs were played.
+    pub runs: u64,
+    /// How many start states the runs have discovered.
+    pub start_states: usize,
+    /// Whether the runs use other clusters than that of the start state too.
+    pub varies_cluster: bool,
+    /// The properties that are checked.
+    pub properties: Vec<&'static str>,
+}
+
+impl Report {
+    /// The report of an exhaustive search from the end of a script.
+    pub fn of(searcher: &dyn Searcher, scope: Scope) -> Self {
+        Self { bounds: searcher.bounds(), ..Self::default() }.describe(
+            &Known::of(searcher, scope),
+            &Fix::default(),
+            None,
+        )
+    }
+
+    /// The summary and the details as one line.
+    pub fn to_line(&self) -> String {
+        format!("{} {}", self.summary, self.details.join(" "))
+    }
+
+    /// Fills in the text. `skipped` says why there was no exhaustive search.
+    pub(super) fn describe(mut self, known: &Known, fix: &Fix, skipped: Option<&str>) -> Self {
+        let is_reach = self.bounds.as_ref().is_some_and(|bounds| !bounds.reach.is_empty());
+        let mut details = vec![self.start.describe(known.found.is_some())];
+        if !self.other_rules.is_empty() {
+            details.push(format!("Other rules: it also needs {}.", self.other_rules.join(" ")));
+        }
+        if let Some(bounds) = &self.bounds {
+            details.extend(bounds.describe());
+            details.push(coverage(known));
+        }
+        details.extend(skipped.map(|reason| format!("Exhaustive search: not run. {reason}")));
+        details.extend(self.injection.iter().map(|injection| injection.describe(known)));
+        details.extend(self.sampling.iter().map(|sampling| sampling.describe(known.found.is_some())));
+        if known.found.is_none() && known.later_openings > 0 {
+            let states = count(known.later_openings as u64, "more start state", "more start states");
+            details.push(format!("Also tried: {states} of the protocol. Nothing is proved about those."));
+        }
+        let restored = if fix.len() == 1 { "the rule restored" } else { "the rules restored" };
+        if known.found.as_ref().is_some_and(|found| !found.script.contains("broken, fixed "))
+            && !(fix.is_empty() || is_reach)
+        {
+            details.push(format!(
+                "Verdict: no fix is named; with {restored}, a step is impossible or the check does not apply."
+            ));
+        }
+        if let Some(other) = &known.other {
+            let (property, length) = (other.property.unwrap_or_default(), steps(other.lines.len() as u64));
+            let runs = count(known.others, "such run", "such runs");
+            details
+                .push(format!("Unrelated violation: {property} fails after {length} even with {restored} ({runs})."));
+        }
+        (self.summary, self.details) = (summary(known, is_reach), details);
+        self
+    }
+}
+
+impl StartState {
+    fn describe(&self, is_found: bool) -> String {
+        if self.title.is_empty() {
+            return "Start state: the end of the given script.".to_owned();
+        }
+        let name =
+            if self.id.is_empty() { self.title.to_owned() } else { format!("{} (“{}”)", self.title, self.id) };
+        let lines = self.script.lines().filter(|line| !line.starts_with("protocol "));
+        match lines.clone().filter(|line| line.starts_with("at ")).count() as u64 {
+            actions if is_found && actions > 0 => {
+                let actions = count(actions, "action", "actions");
+                format!("Start state: {name}. The script reaches it with {actions}, which the steps do not include.")
+            }
+            _ => {
+                let lines: Vec<String> =
+                    lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
+                format!("Start state: {name}: {}.", lines.join("; "))
+            }
+        }
+    }
+}
+
+impl Bounds {
+    fn describe(&self) -> Vec<String> {
+        let budgets = self.budgets.iter().zip(BUDGET_NAMES);
+        let budgets: Vec<String> = budgets.map(|((_, most), (one, many))| count((*most).into(), one, many)).collect();
+        let mut lines = vec![format!(
+            "Bounds: at most {}; any deliveries. Time stands still, so no other timer fires.",
+            budgets.join(", ")
+        )];
+        match (self.requests.as_slice(), self.is_ordered) {
+            ([], _) => {}
+            ([request], _) => lines.push(format!("Requests: only “{request}”.")),
+            (all, true) => lines.push(format!("Requests: only {}, in this order.", quoted(all, ", then "))),
+            (all, false) => lines.push(format!("Requests: only {}, in any order and repeatedly.", quoted(all, " or "))),
+        }
+        lines.push(match self.reach.as_slice() {
+            [] => format!("Invariants: {}.", self.properties.join(", ")),
+            reach => format!("Condition: {}.", quoted(reach, " and ")),
+        });
+        lines
+    }
+}
+
+impl Injection {
+    fn describe(&self, known: &Known) -> String {
+        let runs = count(known.runs, "timed run", "timed runs");
+        let complete = match known.interventions as u64 {
+            0 => String::new(),
+            most => format!(", including all with up to {}", steps(most)),
+        };
+        let requests = match self.requests.as_slice() {
+            [] => String::new(),
+            all => format!(", or the request {}", quoted(all, " or ")),
+        };
+        format!(
+            "Fault injection: {runs}{complete}. A step comes in the first {} and is a crash, restart, leave, pause, \
+             resume, two-way cut or heal, a dropped, delayed or duplicated message, an early timeout{requests}. \
+             Checked: {}.",
+            write_duration_ms(self.window_ms),
+            self.properties.join(", ")
+        )
+    }
+}
+
+impl Sampling {
+    fn describe(&self, is_found: bool) -> String {
+        let runs = count(self.runs, "timed run", "timed runs");
+        if is_found {
+            return format!("Random search: {runs}; the counterexample was then shrunk.");
+        }
+        let clusters = if self.varies_cluster { " on generated clusters" } else { "" };
+        let states = count(self.start_states as u64, "discovered start state", "discovered start states");
+        format!("Random search: {runs}{clusters}, with {states}. Checked: {}.", self.properties.join(", "))
+    }
+}
+
+impl Known {
+    /// The result with its scope, requests and start state, as one line. A [`Report`] says more.
+    pub fn summary(&self) -> String {
+        let mut line = format!("{} Bounds: {}.", summary(self, false), self.scope);
+        if !self.requests.is_empty() {
+            line += &format!(" Requests: only {}.", quoted(&self.requests, ", "));
+        }
+        if !self.opening.is_empty() {
+            line += &format!(" Start state: {}.", self.opening);
+        }
+        line
+    }
+}
+
+fn summary(known: &Known, is_reach: bool) -> String {
+    let length = known.found.as_ref().map_or(0, |found| found.lines.len() as u64);
+    let (what, noun) = match known.found.as_ref().and_then(|found| found.property) {
+        Some(property) => (format!("{property} is violated"), "counterexample"),
+        None => ("The condition is reached".to_owned(), "run"),
+    };
+    let found = format!("{what} after {}.", steps(length));
+    let none = if is_reach { "No run reaches the condition" } else { "No invariant is violated" };
+    match known.ending {
+        Ending::Fewest if length == 0 => format!("{what} with no further fault or request."),
+        Ending::Shortest => format!("{found} This is the shortest {noun} within the bounds."),
+        Ending::Fewest => format!("{found} No counterexample has fewer injected steps."),
+        Ending::Short => format!("{found} A shorter {noun} may exist."),
+        Ending::None => format!("{none} within the bounds."),
+        Ending::NothingToSee => {
+            format!("{none} within the bounds, but they are too tight for the cluster to do any work.")
+        }
+        Ending::NoneUpTo if is_reach => "No run found. The search is incomplete, so one may exist.".to_owned(),
+        Ending::NoneUpTo => "No counterexample found. The search is incomplete, so one may exist.".to_owned(),
+        Ending::Fault => "Replay disagrees with the search. This is a bug in the checker: please report it.".to_owned(),
+    }
+}
+
+/// How much of the bounds the exhaustive search has covered.
+fn coverage(known: &Known) -> String {
+    let covered = match (known.ending, known.proved_steps, known.proved_lines) {
+        (Ending::None | Ending::NothingToSee, ..) => ", complete".to_owned(),
+        (_, Some(most), _) => format!(", all schedules with up to {} other than deliveries", steps(most.into())),
+        (.., 0) => String::new(),
+        (.., most) => format!(", all schedules of up to {}", steps(most.into())),
+    };
+    let walks = match known.moves {
+        0 => String::new(),
+        moves => format!("; also {} of random walks", count(moves, "move", "moves")),
+    };
+    let memory = if known.is_full { " It reached its memory limit." } else { "" };
+    format!("Exhaustive search: {}{covered}{walks}.{memory}", count(known.states, "state", "states"))
+}
+
+fn quoted(items: &[String], separator: &str) -> String {
+    items.iter().map(|item| format!("“{item}”")).collect::<Vec<_>>().join(separator)
+}
+
+fn steps(number: u64) -> String {
+    count(number, "step", "steps")
+}
+
+/// `1 crash`, `4,818 states`.
+fn count(number: u64, one: &str, many: &str) -> String {
+    let mut digits = number.to_string();
+    for at in (1..digits.len().saturating_sub(2)).rev().step_by(3) {
+        digits.insert(at, ',');
+    }
+    format!("{digits} {}", if number == 1 { one } else { many })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_are_grouped_by_thousands() {
+        let texts = [0, 1, 999, 1_000, 123_456, 1_234_567].map(steps);
+        assert_eq!(texts, ["0 steps", "1 step", "999 steps", "1,000 steps", "123,456 steps", "1,234,567 steps"]);
+    }
+}
