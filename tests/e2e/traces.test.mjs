@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../www/text/tables.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, textOf, textsOf, until } from './lab.mjs';
+import { ask, drop, textOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -27,7 +27,10 @@ eachBrowser.main('a trace that is dropped on the page is a run that nobody can c
   for (const id of ['edit', 'nodes-tool', 'seed-tool', 'protocol-tool'])
     assert.equal(await page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden), true, id);
   assert.equal(await page.$eval('#find', (tool) => tool.checkVisibility()), false);
-  assert.deepEqual(await textsOf(page, '.panel:not([hidden]) summary'), []);
+  const tools = await ask(page, ({ shadowRoot }) =>
+    [...(shadowRoot?.querySelectorAll('.panel') ?? [])].map((panel) => panel.checkVisibility()),
+  );
+  assert.ok(tools.length > 0 && !tools.includes(true), 'no tool is offered');
   const refused = await ask(page, (element) => element.act('crash worker').catch((error) => error.message));
   assert.match(String(refused), /can be looked at, not changed/);
   await assertAccessible(page);
