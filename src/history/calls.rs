@@ -59,12 +59,12 @@ pub(crate) enum Action {
 }
 
 impl Call {
-    /// The invocation for people: `cas 1 → 2 on key 7`.
+    /// The invocation for people: `cas [1 2] on key 7`.
     pub fn request(&self) -> String {
         let argument = match &self.action {
             Action::Read(_) => String::new(),
             Action::Write(value) | Action::Append(value) => format!(" {}", shown(value)),
-            Action::Cas(from, to) => format!(" {} → {}", shown(from), shown(to)),
+            Action::Cas(from, to) => format!(" [{} {}]", shown(from), shown(to)),
         };
         let key = self.key.as_ref().map(|key| format!(" on key {}", shown(key))).unwrap_or_default();
         format!("{}{argument}{key}", &self.function[1..])

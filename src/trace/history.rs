@@ -127,7 +127,6 @@ fn judge(history: &History, trace: &mut Trace) {
             let words = format!("Not linearizable: no order explains the answer of line {line}.");
             let state = &mut trace.moments[moment];
             state.mark = "failure";
-            state.reasons.push(words.clone());
             Some(Breach { moment, words, cells: state.row.map(|row| (row, 1)).into_iter().collect() })
         }
     };

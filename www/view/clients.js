@@ -34,9 +34,10 @@ const EMPTY = ['', 'nothing'];
 function fateOf({ standing, answer, fits }) {
   if (standing === 'open') return 'no answer yet';
   if (standing === 'unheard') return 'the node was down';
-  if (standing === 'unknown') return `outcome unknown: ${answer}`;
+  const why = answer === '' ? '' : `: ${answer}`;
+  if (standing === 'unknown') return `outcome unknown${why}`;
   const result = EMPTY.includes(answer) ? 'empty value' : answer;
-  const text = standing === 'refused' ? `refused: ${answer}` : result;
+  const text = standing === 'refused' ? `refused${why}` : result;
   return fits ? text : `${text}, which no order explains`;
 }
 
@@ -79,7 +80,10 @@ export function renderClients(host, data, send) {
   once(lanes, drawn, () => {
     keep(
       lanes,
-      lanesOf(calls),
+      // A process keeps its place from page to page.
+      data.isPaged
+        ? lanesOf(calls).sort((a, b) => a.title.localeCompare(b.title, 'en', { numeric: true }))
+        : lanesOf(calls),
       ({ title }) => `${title}.${drawn}`,
       (lane) => laneOf(lane, { ...page, span }, send),
     );
