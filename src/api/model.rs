@@ -11,12 +11,12 @@ use std::sync::Arc;
 
 use crate::info::{PropertyInfo, ProtocolInfo};
 use crate::node::{
-    ClusterView, Context, Demand, Disk, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamBook,
-    ParamCard, ParamError, Protocol, Roster, RuleBook,
+    ClusterView, Context, Demand, Disk, Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation,
+    ParamBook, ParamCard, ParamError, Protocol, Roster, RuleBook,
 };
 use crate::registry::Registry;
 use crate::view::{
-    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, RoundTrips, RunView, SheetRows, Showing, Warning,
+    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, Phrase, RoundTrips, RunView, SheetRows, Showing, Warning,
 };
 
 pub(crate) mod sealed {
@@ -45,6 +45,7 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn start(ctx: &Context<Self>, disk: &Self::Durable, out: &mut Effects<Self>) -> Self::State;
     fn on_event(ctx: &Context<Self>, state: &mut Self::State, event: Event<Self>, out: &mut Effects<Self>);
     fn key_fields(state: &Self::State) -> KeyFields;
+    fn importance(note: &Self::Note) -> Option<Importance>;
     fn rests(rules: &Self::Rules, timer: &Self::Timer) -> bool;
     fn is_measured(rules: &Self::Rules, timer: &Self::Timer) -> bool;
     fn waits_for_disk(timer: &Self::Timer) -> bool;
@@ -113,6 +114,9 @@ impl<P: Protocol> Model for P {
     }
     fn key_fields(state: &P::State) -> KeyFields {
         P::key_fields(state)
+    }
+    fn importance(note: &P::Note) -> Option<Importance> {
+        P::importance(note)
     }
     fn rests(rules: &P::Rules, timer: &P::Timer) -> bool {
         P::rests(rules, timer)
@@ -247,6 +251,8 @@ pub trait Presentation: Model {
     /// # Errors
     /// A message that says what was expected.
     fn read_request(rules: &Self::Rules, words: &[&str], roster: &Roster) -> Result<Self::Request, String>;
+    /// See [`Exhibit::narrate`].
+    fn narrate(note: &Self::Note, state: Option<&Self::State>, roster: &Roster) -> Option<Phrase>;
     /// See [`Exhibit::outranks`].
     fn outranks(later: &Self::Note, first: &Self::Note) -> bool;
     /// See [`Exhibit::client_of`].
@@ -281,6 +287,9 @@ impl<P: Exhibit> Presentation for P {
     }
     fn read_request(_: &P::Rules, words: &[&str], roster: &Roster) -> Result<P::Request, String> {
         P::read_request(words, roster)
+    }
+    fn narrate(note: &P::Note, state: Option<&P::State>, roster: &Roster) -> Option<Phrase> {
+        P::narrate(note, state, roster)
     }
     fn outranks(later: &P::Note, first: &P::Note) -> bool {
         P::outranks(later, first)

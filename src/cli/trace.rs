@@ -110,7 +110,7 @@ fn print(lab: &mut dyn Lab, path: &Path, is_one_of_several: bool, out: &mut dyn 
         if at > 0 {
             frame.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(omit_unchanged);
         }
-        let (sentence, table) = (one_line(&frame.sentence), state_table(&frame.rows, &columns));
+        let (sentence, table) = (one_line(&lab.caption(since, at).paragraph()), state_table(&frame.rows, &columns));
         writeln!(out, "state {at}  {}\n{sentence}\n{table}", frame.mark)?;
         since = at;
     }

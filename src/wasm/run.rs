@@ -152,6 +152,21 @@ macro_rules! export_core {
                 shown(&self.lab.marks(position(from)))
             }
 
+            #[wasm_bindgen(js_name = markLabels)]
+            pub fn mark_labels(&self, from: f64) -> Result<JsValue, JsValue> {
+                shown(&self.lab.mark_labels(position(from)))
+            }
+
+            /// What happened after frame `since` up to `frame`.
+            pub fn caption(&mut self, since: f64, frame: f64) -> Result<JsValue, JsValue> {
+                shown(&self.lab.caption(position(since), position(frame)))
+            }
+
+            /// The key frames that deserve a table of their own.
+            pub fn tables(&self) -> Vec<u32> {
+                self.lab.tables().into_iter().map(|frame| frame as u32).collect()
+            }
+
             pub fn seek(&mut self, frame: f64, branch: Option<f64>) -> Result<(), JsValue> {
                 self.lab.seek(position(frame), branch.map(position)).map_err(|error| diagnostic(&error))
             }

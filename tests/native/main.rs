@@ -6,6 +6,7 @@ mod runs;
 #[path = "../trace/mod.rs"]
 mod trace;
 
+mod captions;
 #[cfg(feature = "check")]
 mod check;
 mod drawings;

@@ -9,11 +9,11 @@ use super::{DynProtocol, Erased, Memory, Rules, Timer, Value};
 use crate::info::ProtocolInfo;
 use crate::model::{Model, Presentation, Since, value_functions};
 use crate::node::{
-    ClusterView, Context, Disk, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamBook, ParamCard,
-    ParamError, Roster, RuleBook,
+    ClusterView, Context, Disk, Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation, ParamBook,
+    ParamCard, ParamError, Roster, RuleBook,
 };
 use crate::view::{
-    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, RoundTrips, RunView, SheetRows, Showing, Warning,
+    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, Phrase, RoundTrips, RunView, SheetRows, Showing, Warning,
 };
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
@@ -43,6 +43,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn key_fields(&self, state: &Memory) -> KeyFields {
         P::key_fields(state.get::<P, _>())
+    }
+    fn importance(&self, note: &Value) -> Option<Importance> {
+        P::importance(note.get::<P, _>())
     }
     fn compare_timers(&self, one: &Timer, other: &Timer) -> Ordering {
         one.get::<P, P::Timer>().cmp(other.get::<P, _>())
@@ -140,6 +143,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String> {
         P::read_request(words, roster).map(Value::new::<P, _>)
+    }
+    fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase> {
+        P::narrate(note.get::<P, _>(), state.map(|state| state.get::<P, _>()), roster)
     }
     fn outranks(&self, later: &Value, first: &Value) -> bool {
         P::outranks(later.get::<P, _>(), first.get::<P, _>())

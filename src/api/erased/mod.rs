@@ -16,12 +16,12 @@ use std::sync::Arc;
 use crate::info::{PropertyInfo, ProtocolInfo};
 use crate::model::{Model, Presentation, Since, sealed, value_functions};
 use crate::node::{
-    ClusterView, Context, Effects, Event, Finding, Groups, KeyFields, NodeId, Observation, ParamCard, ParamError,
-    Roster,
+    ClusterView, Context, Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation, ParamCard,
+    ParamError, Roster,
 };
 use crate::registry::Registry;
 use crate::view::{
-    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, RoundTrips, RunView, SheetRows, Showing, Warning,
+    Content, Diagram, Drawing, Exhibit, MessageStyle, Pair, Phrase, RoundTrips, RunView, SheetRows, Showing, Warning,
 };
 
 pub(crate) use convert::write_call;
@@ -43,6 +43,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn start(&self, ctx: &Context<Erased>, disk: &Memory, out: &mut Effects<Erased>) -> Memory;
     fn on_event(&self, ctx: &Context<Erased>, state: &mut Memory, event: Event<Erased>, out: &mut Effects<Erased>);
     fn key_fields(&self, state: &Memory) -> KeyFields;
+    fn importance(&self, note: &Value) -> Option<Importance>;
     fn compare_timers(&self, one: &Timer, other: &Timer) -> Ordering;
     fn rests(&self, rules: &Rules, timer: &Timer) -> bool;
     fn is_measured(&self, rules: &Rules, timer: &Timer) -> bool;
@@ -72,6 +73,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn rows(&self, node: &Showing<'_, Erased>, sheet: usize, rows: &mut SheetRows);
     fn warnings(&self, rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning>;
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String>;
+    fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase>;
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
     value_functions!(declare);
@@ -105,6 +107,9 @@ impl Model for Erased {
     }
     fn key_fields(state: &Memory) -> KeyFields {
         state.protocol().key_fields(state)
+    }
+    fn importance(note: &Value) -> Option<Importance> {
+        note.protocol().importance(note)
     }
     fn rests(rules: &Rules, timer: &Timer) -> bool {
         timer.protocol().rests(rules, timer)
@@ -202,6 +207,9 @@ impl Presentation for Erased {
     }
     fn read_request(rules: &Rules, words: &[&str], roster: &Roster) -> Result<Value, String> {
         rules.switches.protocol().read_request(words, roster)
+    }
+    fn narrate(note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase> {
+        note.protocol().narrate(note, state, roster)
     }
     fn outranks(later: &Value, first: &Value) -> bool {
         later.protocol().outranks(later, first)

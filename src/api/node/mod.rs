@@ -34,7 +34,7 @@ pub use id::{Connection, NodeId};
 pub use params::{
     ParamBook, ParamCard, ParamError, read_choice, read_duration_ms, read_number, read_time_ms, write_duration_ms,
 };
-pub use property::{ClusterView, Demand, Finding, Groups, KeyFields, Observation, Property};
+pub use property::{ClusterView, Demand, Finding, Groups, Importance, KeyFields, Observation, Property};
 pub use rules::{
     RULES_MAX, RuleBook, RuleCard, RuleGroup, RulePreset, groups_are_known, presets_are_known, rule_bits, rules_of_bits,
 };
@@ -137,6 +137,12 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     /// Properties are checked only when these fields change. By default every change of the state counts.
     fn key_fields(state: &Self::State) -> KeyFields {
         KeyFields { news: fingerprint_of(state), ..KeyFields::default() }
+    }
+
+    /// How much a note matters to a reader. If all notes of a step have an importance, they decide whether it is a key
+    /// frame; otherwise [`key_fields`](Self::key_fields) does.
+    fn importance(_note: &Self::Note) -> Option<Importance> {
+        None
     }
 
     /// Whether a node looks at its clock before it takes this timer for ended, because others count on that time:

@@ -28,6 +28,22 @@ pub struct KeyFields {
     pub watched: u64,
 }
 
+/// How much a note matters to a reader, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Importance {
+    /// Bookkeeping, which a caption mentions only if nothing else happened.
+    Trivial,
+    /// Periodic traffic such as heartbeats, which a caption sums up in one clause.
+    Routine,
+    /// Part of the story, such as a granted vote, but no key frame.
+    Detail,
+    /// A key frame, such as a refused vote.
+    Key,
+    /// A turning point, such as a new leader: a key frame with its own table in "Over time".
+    Major,
+}
+
 /// Something that an outside observer sees happen.
 #[derive(Clone, Copy, Debug)]
 pub enum Observation<'a, P: Model> {

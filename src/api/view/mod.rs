@@ -9,6 +9,8 @@ mod frame;
 mod role;
 mod sheet;
 mod warning;
+mod phrase;
+mod verbs;
 mod workload;
 
 use std::any::Any;
@@ -33,6 +35,8 @@ pub use frame::{
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
 pub use warning::{RoundTrips, Warning};
+pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
+pub use verbs::Tense;
 pub use workload::Workload;
 
 #[doc(hidden)]
@@ -388,7 +392,16 @@ pub trait Exhibit: Protocol {
 
     /// A note as a sentence with the node as its subject.
     fn explain(note: &Self::Note, me: NodeId, roster: &Roster) -> String {
-        format!("{}: {}", roster.name(me), debug_text(note))
+        match Self::narrate(note, None, roster) {
+            Some(phrase) => phrase.sentence(me, roster),
+            None => format!("{}: {}", roster.name(me), debug_text(note)),
+        }
+    }
+
+    /// A note as a [phrase](say), which captions can merge across nodes and put into the past tense. `state` is the
+    /// node's state after the step, where it is at hand. Without a phrase, captions quote [`explain`](Self::explain).
+    fn narrate(_note: &Self::Note, _state: Option<&Self::State>, _roster: &Roster) -> Option<Phrase> {
+        None
     }
 
     /// The kind of a note, for a script that says what happened without its words: `"BecomesLeader"`.
@@ -443,7 +456,8 @@ pub trait Exhibit: Protocol {
         Err(format!("{} accepts no requests.", Self::TITLE))
     }
 
-    /// Whether a later note of a step says more than its first one, and so is the frame's sentence.
+    /// Whether a later note of a step says more than its first one, and so is the frame's sentence. It is consulted
+    /// only for notes without an [`importance`](Protocol::importance).
     fn outranks(_later: &Self::Note, _first: &Self::Note) -> bool {
         false
     }

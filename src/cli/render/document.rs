@@ -32,10 +32,10 @@ pub fn html(figure: &Figure, options: &FigureOptions) -> String {
             _ => draw(figure, seen, view).svg(&label(figure, std::slice::from_ref(seen))),
         };
         let _ = writeln!(out, "<div class=\"lab-scroll\">{content}</div>");
-        let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escape_html(&seen.frame.sentence));
-        if !seen.frame.reasons.is_empty() {
-            let reasons = seen.frame.reasons.iter().map(|reason| format!("<li>{}</li>", escape_html(&reason.text)));
-            let _ = writeln!(out, "<ul class=\"lab-reasons\">{}</ul>", reasons.collect::<String>());
+        let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escape_html(&seen.caption.paragraph()));
+        let reasons: String = violations(seen).map(|text| format!("<li>{}</li>", escape_html(text))).collect();
+        if !reasons.is_empty() {
+            let _ = writeln!(out, "<ul class=\"lab-reasons\">{reasons}</ul>");
         }
     }
     let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
@@ -49,11 +49,11 @@ pub fn html(figure: &Figure, options: &FigureOptions) -> String {
 pub fn markdown(figure: &Figure) -> String {
     let mut out = format!("**{}**\n", escape_markdown(&figure.setup.title));
     for seen in &figure.moments {
-        let _ = writeln!(out, "\n{}\n{}\n", table(figure, seen).markdown(), escape_markdown(&seen.frame.sentence));
-        for reason in &seen.frame.reasons {
-            let _ = writeln!(out, "- {}", escape_markdown(&reason.text));
+        let _ = writeln!(out, "\n{}\n{}\n", table(figure, seen).markdown(), escape_markdown(&seen.caption.paragraph()));
+        for text in violations(seen) {
+            let _ = writeln!(out, "- {}", escape_markdown(text));
         }
-        let gap = if seen.frame.reasons.is_empty() { "" } else { "\n" };
+        let gap = if violations(seen).next().is_none() { "" } else { "\n" };
         let _ = writeln!(out, "{gap}*{}*", escape_markdown(&figure.place(&seen.frame)));
     }
     format!("{out}\n{}\n", escape_markdown(&figure.verdict))
@@ -64,10 +64,16 @@ pub fn svg(figure: &Figure, view: View) -> String {
     let drawing = match (figure.moments.as_slice(), view) {
         ([seen], View::Picture | View::SpaceTime) => draw(figure, seen, view),
         (all, _) => Drawing::stack(
-            all.iter().map(|seen| (draw(figure, seen, view), seen.frame.sentence.as_str(), figure.place(&seen.frame))),
+            all.iter()
+                .map(|seen| (draw(figure, seen, view), seen.caption.headline.as_str(), figure.place(&seen.frame))),
         ),
     };
     drawing.svg(&label(figure, &figure.moments)) + "\n"
+}
+
+/// The properties that are violated at a moment, a sentence each.
+fn violations(seen: &Seen) -> impl Iterator<Item = &str> {
+    seen.frame.reasons.iter().map(|reason| reason.text.as_str()).filter(|text| text.starts_with('✗'))
 }
 
 fn table(figure: &Figure, seen: &Seen) -> Table {
@@ -84,6 +90,6 @@ fn draw(figure: &Figure, seen: &Seen, view: View) -> Drawing {
 }
 
 fn label(figure: &Figure, moments: &[Seen]) -> String {
-    let parts = moments.iter().map(|seen| format!(" {}. {}", figure.place(&seen.frame), seen.frame.sentence));
+    let parts = moments.iter().map(|seen| format!(" {}. {}", figure.place(&seen.frame), seen.caption.paragraph()));
     format!("{}:{}", figure.setup.title, parts.collect::<String>())
 }

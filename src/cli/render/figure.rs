@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, StoryLine};
-use consensus_lab_engine::lab::{Lab, Limits, Moment, Progress, Unit};
+use consensus_lab_engine::lab::{Caption, Lab, Limits, Moment, Progress, Unit};
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure};
 use serde::Serialize;
 
@@ -54,6 +54,8 @@ pub struct Figure {
 #[derive(Serialize)]
 pub struct Seen {
     pub frame: Frame,
+    /// What happened since the frame that it is compared with.
+    pub caption: Caption,
     /// The last ones up to then.
     pub messages: Vec<EnvelopeCard>,
     /// What the last frames up to then have to say.
@@ -103,6 +105,7 @@ impl Figure {
             let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
             seen.push(Seen {
                 frame: lab.frame(since),
+                caption: lab.caption(since.unwrap_or(frame), frame),
                 messages: lab.messages(MESSAGES_MAX),
                 story: lab.story(from, frame + 1 - from.min(frame + 1)),
             });

@@ -3,7 +3,9 @@
 //! What comes in: a script, lines, frames to go to, the answers of remote nodes. What goes out: the shapes of
 //! [`crate::view`].
 
+mod actions;
 mod branch_progress;
+mod caption;
 pub mod checker;
 mod clients;
 mod compat;
@@ -12,6 +14,7 @@ pub mod figure;
 pub mod frame;
 pub mod itf;
 mod job;
+mod key_frames;
 pub mod listing;
 mod messages;
 mod moment;
@@ -26,6 +29,7 @@ pub mod slice;
 mod standing;
 pub mod stored;
 pub mod swarm;
+mod tables;
 mod task;
 mod trace_lab;
 mod trace_search;
@@ -43,7 +47,9 @@ use crate::view::{Choice, EnvelopeCard, Frame, Grid, KeyMoment, LabStatus, Listi
 
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
+pub use caption::Caption;
 pub use job::{Difference, Found, Job};
+pub use key_frames::MarkLabel;
 pub use moment::{BareNumber, Moment};
 pub use query::{HITS_MAX, Hit};
 pub use remote_calls::WorkerCommand;
@@ -100,6 +106,27 @@ pub trait Lab {
 
     /// The marks of the shown branch from the `from`-th on.
     fn marks(&self, from: usize) -> Vec<Mark>;
+
+    /// For each of these marks, its label for the timeline.
+    fn mark_labels(&self, from: usize) -> Vec<MarkLabel> {
+        let label = |mark: Mark| match mark.kind {
+            "failure" => "Invariant violated".to_owned(),
+            _ => caption::shorten(&mark.words),
+        };
+        let marks = self.marks(from).into_iter();
+        marks.map(|mark| MarkLabel { label: label(mark), is_assertion: false, earlier: Vec::new() }).collect()
+    }
+
+    /// What happened on the shown branch after frame `since` up to `frame`; at least the last step. The shown frame
+    /// stays as it is.
+    fn caption(&mut self, since: usize, frame: usize) -> Caption {
+        caption::of_recording(self, since, frame)
+    }
+
+    /// The key frames of the shown branch that deserve a table of their own, in order. Every failure is among them.
+    fn tables(&self) -> Vec<usize> {
+        tables::choose(self.marks(0).iter().map(Into::into).collect())
+    }
 
     /// The shown branch as a script that plays it again.
     fn script(&self) -> String;

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::task::Poll;
 
 use super::drawings::Drawings;
-use super::frame;
+use super::key_frames::{FailedAssertion, KeyFrames, failed_assertions};
 use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
 use super::standing::standing;
-use super::words::{describe_mark, explain, mark_word};
-use super::{Found, Job, Lab, Unit, VERSION, WorkerCommand, messages, node_id};
+use super::words::{explain, mark_word};
+use super::{Caption, Found, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
+use super::{caption, frame, messages, node_id, tables};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::{Model, Presentation};
@@ -138,6 +139,7 @@ impl Lab for Opened {
         let timeline = &self.session.timeline;
         let position = timeline.position();
         let branch = timeline.branch();
+        let keys = self.key_frames(&self.failed_assertions()).all().len();
         LabStatus {
             branch: position.branch,
             frame: position.frame,
@@ -145,8 +147,8 @@ impl Lab for Opened {
             time_ms: timeline.world().now_ms() as f64,
             end_ms: branch.end_ms() as f64,
             is_quiet: timeline.is_at_end() && self.session.is_quiet(),
-            marks: branch.keys().len(),
-            keys: branch.keys().len(),
+            marks: keys,
+            keys,
             branches: timeline.branches().iter().enumerate().map(|(id, _)| self.branch_card(id)).collect(),
             outcome: self.outcome(position.branch),
             notices: self.session.notices.clone(),
@@ -162,7 +164,9 @@ impl Lab for Opened {
         let now = self.contents(position);
         let timeline = &self.session.timeline;
         let world = timeline.world();
-        let standings = timeline.standings();
+        let failed = self.failed_assertions();
+        let keys = self.key_frames(&failed);
+        let standings = &keys.standings();
         let (sentence, mut reasons) = match timeline.step() {
             Some(step) => explain(step, world),
             None => ("Nothing has happened yet.".to_owned(), Vec::new()),
@@ -175,8 +179,9 @@ impl Lab for Opened {
             }
         }
         let entry = timeline.entry(position.frame);
-        let key = self.key_at(position.frame);
+        let mark = keys.mark_at(position.frame);
         let mut rows = frame::rows::<Erased>(world, &now, &was, standings, timeline.step().and_then(|step| step.node));
+        keys.mark_offending_cells(&mut rows);
         frame::add_computed(&mut rows, &self.computed, &now, &was);
         let changed_in_row = |row: &crate::view::Row| {
             row.cells.iter().filter(|cell| cell.is_changed).count() + usize::from(!row.status_was.is_empty())
@@ -186,13 +191,13 @@ impl Lab for Opened {
             frame: position.frame,
             since,
             time_ms: world.now_ms() as f64,
-            is_key: key.is_some(),
+            is_key: !mark.is_empty(),
             fingerprint: format!("{:016x}", world.fingerprint()),
             line,
             is_by_hand: entry.is_some_and(|entry| entry.line.is_some()),
             sentence,
             reasons,
-            mark: key.unwrap_or_default(),
+            mark,
             changed: rows.iter().map(changed_in_row).sum(),
             rows,
             properties,
@@ -257,27 +262,27 @@ impl Lab for Opened {
 
     fn over_time(&mut self, from: usize, count: usize) -> Vec<KeyMoment> {
         let shown = self.session.timeline.position();
-        let keys = self.session.timeline.branch().keys();
-        let before = from.checked_sub(1).and_then(|index| keys.get(index)).map_or(0, |key| key.frame);
+        let failed = self.failed_assertions();
+        let keys = self.key_frames(&failed).all();
+        let mut before = from.checked_sub(1).and_then(|index| keys.get(index)).map_or(0, |key| key.frame);
         let wanted: Vec<(usize, &'static str)> =
             keys.iter().skip(from).take(count.min(ROWS_MAX)).map(|key| (key.frame, mark_word(key.kind))).collect();
         let mut was = self.contents(Position { frame: before, ..shown });
         let mut moments = Vec::with_capacity(wanted.len());
         for (frame, mark) in wanted {
+            let caption = caption::of_run(&mut self.session.timeline, &failed, before, frame);
             let now = self.contents(Position { frame, ..shown });
-            // Contents at hand leave the history where it is; the sentence needs it there.
-            self.session.timeline.seek(frame);
             let timeline = &self.session.timeline;
             let world = timeline.world();
-            let rows = frame::rows::<Erased>(world, &now, &was, timeline.standings(), None);
+            let rows = frame::rows::<Erased>(world, &now, &was, &self.key_frames(&failed).standings(), None);
             moments.push(KeyMoment {
                 frame,
                 time_ms: world.now_ms() as f64,
-                sentence: timeline.step().map(|step| explain(step, world).0).unwrap_or_default(),
+                sentence: caption.headline + ".",
                 mark,
                 cells: frame::changes_in(&self.info, &rows),
             });
-            was = now;
+            (was, before) = (now, frame);
         }
         self.session.timeline.seek(shown.frame);
         moments
@@ -287,6 +292,7 @@ impl Lab for Opened {
         let shown = self.session.timeline.position();
         let from = from.max(1);
         let end = from.saturating_add(count.min(ROWS_MAX)).min(self.session.timeline.branch().last() + 1);
+        let failed = self.failed_assertions();
         let mut story = Vec::new();
         for frame in from..end {
             self.session.timeline.seek(frame);
@@ -300,7 +306,7 @@ impl Lab for Opened {
                 node: step.node.map(|node| node.0),
                 sentence,
                 reasons,
-                mark: self.key_at(frame).unwrap_or_default(),
+                mark: self.key_frames(&failed).mark_at(frame),
             });
         }
         self.session.timeline.seek(shown.frame);
@@ -354,19 +360,28 @@ impl Lab for Opened {
     }
 
     fn marks(&self, from: usize) -> Vec<Mark> {
-        let timeline = &self.session.timeline;
-        let roster = timeline.branch().roster();
-        let mark = |key: &crate::timeline::Key| {
-            let line = timeline.entry(key.frame).and_then(|entry| entry.line.as_ref());
-            Mark {
-                frame: key.frame,
-                time_ms: key.at_ms as f64,
-                kind: mark_word(key.kind),
-                words: describe_mark(&self.info, key, line.map(|line| &*line.words), roster),
-                script_line: line.and_then(|line| self.session.scenario.line_of(line, key.frame)),
-            }
-        };
-        timeline.branch().keys().iter().skip(from).map(mark).collect()
+        let failed = self.failed_assertions();
+        let keys = self.key_frames(&failed);
+        keys.all().iter().skip(from).map(|key| keys.mark(key, &self.session.scenario)).collect()
+    }
+
+    fn mark_labels(&self, from: usize) -> Vec<MarkLabel> {
+        let failed = self.failed_assertions();
+        let keys = self.key_frames(&failed);
+        keys.all().iter().skip(from).map(|key| keys.label(key, &self.session.scenario)).collect()
+    }
+
+    fn caption(&mut self, since: usize, frame: usize) -> Caption {
+        let (shown, failed) = (self.session.timeline.position().frame, self.failed_assertions());
+        let caption = caption::of_run(&mut self.session.timeline, &failed, since, frame);
+        self.session.timeline.seek(shown);
+        caption
+    }
+
+    fn tables(&self) -> Vec<usize> {
+        let failed = self.failed_assertions();
+        let keys = self.key_frames(&failed);
+        tables::choose(keys.all().iter().map(|key| keys.candidate(key)).collect())
     }
 
     fn seek(&mut self, frame: usize, branch: Option<usize>) -> Result<(), Diagnostic> {
@@ -381,7 +396,8 @@ impl Lab for Opened {
         if unit == Unit::All {
             return if by < 0 { shown.saturating_sub(away) } else { shown.saturating_add(away).min(last) };
         }
-        let keys = timeline.branch().keys();
+        let failed = self.failed_assertions();
+        let keys = self.key_frames(&failed).all();
         if by < 0 {
             let before = keys.partition_point(|key| key.frame < shown);
             before.checked_sub(away).and_then(|index| keys.get(index)).map_or(0, |key| key.frame)
@@ -395,7 +411,8 @@ impl Lab for Opened {
     fn frame_at(&self, time_ms: u64, unit: Unit) -> usize {
         let timeline = &self.session.timeline;
         if unit == Unit::Key {
-            let keys = timeline.branch().keys();
+            let failed = self.failed_assertions();
+            let keys = self.key_frames(&failed).all();
             let after = keys.partition_point(|key| key.at_ms <= time_ms);
             return after.checked_sub(1).and_then(|index| keys.get(index)).map_or(0, |key| key.frame);
         }
@@ -480,10 +497,13 @@ impl Opened {
         contents
     }
 
-    fn key_at(&self, frame: usize) -> Option<&'static str> {
-        let keys = self.session.timeline.branch().keys();
-        let index = keys.binary_search_by_key(&frame, |key| key.frame).ok()?;
-        keys.get(index).map(|key| mark_word(key.kind))
+    fn failed_assertions(&self) -> Vec<FailedAssertion> {
+        let Session { scenario, timeline, .. } = &self.session;
+        failed_assertions(scenario, &self.outcome(timeline.position().branch), timeline)
+    }
+
+    fn key_frames<'a>(&'a self, failed: &'a [FailedAssertion]) -> KeyFrames<'a> {
+        KeyFrames { timeline: &self.session.timeline, failed }
     }
 
     /// What made a frame, as a script says it. The history ends up there or at the frame before.

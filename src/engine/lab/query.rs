@@ -1,7 +1,8 @@
 //! Searches a simulated run. The query language is described in `query_syntax`.
 //!
 //! Conditions are written as after `expect`; `term > 3` is short for `term some > 3`. A frame's text consists of its
-//! sentence and reasons, the cells that changed at the acting node, and the messages that it sent, received or lost.
+//! sentence and reasons, the past forms of their verbs, the cells that changed at the acting node, and the messages
+//! that it sent, received or lost.
 
 use std::mem;
 use std::task::Poll;
@@ -15,6 +16,7 @@ use crate::scenario::{Diagnostic, Scenario, Watch, envelope_kind, showing, space
 use crate::timeline::{Cursor, Key, Position, Timeline};
 use crate::world::{Action, Step, World};
 
+use super::actions::describe_step;
 use super::query_syntax::{self, Clause};
 use super::words::{explain, mark_word};
 
@@ -95,6 +97,9 @@ fn said<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<Str
         said.push_str(text);
     };
     reasons.iter().for_each(|reason| add(&reason.text));
+    let phrases = step.notes.iter().filter_map(|note| P::narrate(note, None, world.roster()));
+    let outside = step.is_from_outside().then(|| describe_step(step, world).1);
+    phrases.chain(outside).for_each(|phrase| add(&phrase.verb_forms()));
     add_messages(step, world, &mut add);
     if let Some((node, showing)) = step.node.and_then(|node| Some((node, showing(world, node)?))) {
         let columns = &P::info(world.rules()).columns;

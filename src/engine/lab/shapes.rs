@@ -10,7 +10,7 @@ use super::checker::{
     Asked, Bounds, Counterexample, Crossroads, Ending, FactRow, FrameTime, Injection, KnowledgeTable, Known, Report,
     Road, RoadMap, Sampling, ScheduleLine, StartState,
 };
-use super::{Completion, Diagnostic, Difference, Hit};
+use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel};
 use crate::check::{Doubt, Met};
 use crate::view::{
     Appearance, ByteSpan, CellKind, ColumnStyle, Diagram, DiagramBlock, DiagramBody, DiagramPhase, Drawing,
@@ -79,6 +79,8 @@ fn written() -> String {
         PropertyStanding,
         CutLink,
         Mark,
+        MarkLabel,
+        Caption,
         Grid,
         GridNode,
         GridPair,

@@ -1,11 +1,13 @@
 //! Plays a scenario once, front to back, and returns its key frames or its notes as plain data.
 
+use super::caption;
 use super::frame::{Contents, contents, rows};
+use super::key_frames::{self, failed_assertions};
 use super::listing::{Filled, compare, fill_sheet};
-use super::words::{explain, mark_word};
+use super::words::mark_word;
 use crate::erased::Erased;
 use crate::model::Presentation;
-use crate::scenario::{Diagnostic, Scenario, play};
+use crate::scenario::{Diagnostic, Played, Scenario, play};
 use crate::view::{Listing, Row};
 
 /// The key frames of a run.
@@ -26,7 +28,7 @@ pub struct KeyFrame {
     pub at_ms: u64,
     /// The kind of its mark.
     pub mark: &'static str,
-    /// What happened.
+    /// Its caption, which covers everything since the key frame before it.
     pub sentence: String,
     /// The state table.
     pub rows: Vec<Row>,
@@ -63,13 +65,14 @@ pub struct NoteLine {
 /// # Errors
 /// The scenario cannot be played.
 pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
-    let mut timeline = play::<Erased>(scenario, seed)?.timeline;
-    let keys = timeline.branch().keys().to_vec();
+    let Played { mut timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
+    let failed = failed_assertions(scenario, &outcome, &timeline);
+    let keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
     let (mut was, mut since) = (Contents::default(), 0);
     let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
     let mut frames = Vec::new();
     for key in keys.iter().take(limit) {
-        timeline.seek(key.frame);
+        let caption = caption::of_run(&mut timeline, &failed, since, key.frame);
         let world = timeline.world();
         let mut sheets = Vec::new();
         for (index, (sheet, was)) in sheets_were.iter_mut().enumerate() {
@@ -86,7 +89,7 @@ pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFra
             frame: key.frame,
             at_ms: key.at_ms,
             mark: mark_word(key.kind),
-            sentence: timeline.step().map(|step| explain(step, world).0).unwrap_or_default(),
+            sentence: caption.paragraph(),
             rows: rows(world, &now, &was, timeline.standings(), key.node),
             sheets,
         });

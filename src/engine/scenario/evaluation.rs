@@ -1,7 +1,7 @@
 //! What nodes show in a column, kept from frame to frame so that a frame costs one look.
 
 use super::diagnostic::shown_text;
-use super::expectation::{ARROW, Among, Operator, Who};
+use super::expectation::{ARROW, Among, Claim, Expectation, Operator, Who};
 use crate::collections::{SortedMap, SortedSet};
 use crate::model::Presentation;
 use crate::node::NodeId;
@@ -110,6 +110,19 @@ pub fn showing_as<'a, P: Presentation>(
 pub(super) fn cell<P: Presentation>(world: &World<P>, node: NodeId, column: usize) -> Option<Content> {
     let showing = showing(world, node)?;
     Some(P::cell(&showing, column))
+}
+
+/// The cells that contradict an expectation in this world, as nodes and column indices.
+pub(crate) fn offending_cells<P: Presentation>(expected: &Expectation, world: &World<P>) -> Vec<(NodeId, usize)> {
+    let Claim::Cell { column, who, relation, values } = &expected.claim else { return Vec::new() };
+    let is_wanted = matches!(who, Who::Nobody(_)) == expected.is_negated;
+    let offends = |node: &NodeId| {
+        let is_named =
+            !matches!(who, Who::Nodes(names) if !names.iter().any(|name| name == world.roster().name(*node)));
+        let content = cell(world, *node, *column).filter(|_| is_named && is_meant(who, world, *node));
+        content.is_some_and(|content| compares(*relation, &content, values) != is_wanted)
+    };
+    world.roster().ids().filter(offends).map(|node| (node, *column)).collect()
 }
 
 /// A node's cell in words.

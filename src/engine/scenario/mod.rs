@@ -84,6 +84,7 @@ pub use completion::Completion;
 pub use condition::Condition;
 pub use diagnostic::{Diagnostic, nearest_word};
 pub use each::{EachNode, spaced};
+pub(crate) use evaluation::offending_cells;
 pub use evaluation::{showing, showing_as};
 pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Operator, When, Who};
 pub use grammar::read_with;

@@ -21,6 +21,7 @@ mod diagrams;
 mod explain;
 mod ledger;
 mod message;
+mod narration;
 mod note;
 mod params;
 mod peers;
@@ -40,10 +41,10 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
+use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
     Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation,
-    RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
+    RequestForm, RoleInfo, Phrase, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -163,6 +164,10 @@ impl Protocol for ItChain {
             Timer::Rotate => !rules.rotates(),
             _ => false,
         }
+    }
+
+    fn importance(note: &Note) -> Option<Importance> {
+        Some(narration::importance(note))
     }
 
     fn key_fields(state: &State) -> KeyFields {
@@ -326,6 +331,10 @@ impl Exhibit for ItChain {
 
     fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         explain::explain(note, me, roster)
+    }
+
+    fn narrate(note: &Note, _: Option<&State>, roster: &Roster) -> Option<Phrase> {
+        Some(narration::narrate(note, roster))
     }
 
     fn note_kind(note: &Note) -> &'static str {

@@ -1,9 +1,7 @@
-//! The words of the sockets on a page: a sentence a note, an answer an order. Another language is one more such file.
+//! The sockets' texts for answers, messages, timers and configuration warnings. The notes are in `narration`.
 
 mod cells;
-mod notes;
 
-use super::adapter::null_sink::TextNote;
 use super::error::SocketError;
 use super::limits::ConfigField;
 use super::net::{NetTimer, Reply};
@@ -13,10 +11,11 @@ use super::wire::decoded::{Decoded, header_words};
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload};
 use super::wire::handshake::HELLO_BYTES;
 use super::wire::{HEADER_BYTES, Header, Wire};
-use crate::node::{Answer, NodeId, Roster};
+use crate::node::{Answer, Roster};
 
-pub use cells::{error_name, error_word, kind_word, read_name, read_words, reply_name, tone, write_name, write_words};
-pub use notes::net_note;
+pub use cells::{
+    error_name, error_word, kind_word, read_name, read_words, reply_name, routine_word, tone, write_name, write_words,
+};
 
 /// The answer to an order.
 pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
@@ -57,21 +56,6 @@ fn missing(field: ConfigField) -> String {
 pub fn broadcast(id: BroadcastId, roster: &Roster) -> String {
     let (name, number) = (roster.name(id.source), id.number);
     if id.start == 1 { format!("{name}#{number}") } else { format!("{name}#{}.{number}", id.start) }
-}
-
-/// A note of the consensus that listens, as a sentence.
-pub fn tap_note(note: &TextNote, me: NodeId, roster: &Roster) -> String {
-    let me = roster.name(me);
-    match note {
-        TextNote::Heard(from) => format!("The consensus of {me} hears from {}.", roster.name(*from)),
-        TextNote::TooLong(from) => format!("{me} ignores a text of {}: it is too long.", roster.name(*from)),
-        TextNote::Sends(to) => format!("The consensus of {me} sends to {}.", roster.name(*to)),
-    }
-}
-
-/// What came out of the sink is no message of the consensus.
-pub fn no_message(from: NodeId, me: NodeId, roster: &Roster) -> String {
-    format!("{} ignores what {} sent: it is no message of its consensus.", roster.name(me), roster.name(from))
 }
 
 /// What a message says beyond its kind: the stream's bytes in hex with the header's fields named.

@@ -18,6 +18,7 @@ mod diagrams;
 pub mod error;
 mod explain;
 mod limits;
+mod narration;
 #[doc(hidden)]
 pub mod net;
 #[doc(hidden)]
@@ -44,7 +45,7 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening,
-    Pace, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
+    Pace, Proof, Relation, RequestForm, RoleInfo, Phrase, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -173,9 +174,17 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn explain(note: &Note<P>, me: NodeId, roster: &Roster) -> String {
         match note {
-            Note::Net(note) => explain::net_note(note, me, roster),
+            Note::Net(note) => narration::narrate(note, roster).sentence(me, roster),
             Note::Inner(note) => P::explain(note, me, roster),
-            Note::NoMessage(from) => explain::no_message(*from, me, roster),
+            Note::NoMessage(from) => narration::no_message(*from).sentence(me, roster),
+        }
+    }
+
+    fn narrate(note: &Note<P>, state: Option<&State<P>>, roster: &Roster) -> Option<Phrase> {
+        match note {
+            Note::Net(note) => Some(narration::narrate(note, roster)),
+            Note::Inner(note) => P::narrate(note, state.map(|state| &state.inner), roster),
+            Note::NoMessage(from) => Some(narration::no_message(*from)),
         }
     }
 
@@ -369,7 +378,11 @@ impl Exhibit for NullSink {
     }
 
     fn explain(note: &null_sink::TextNote, me: NodeId, roster: &Roster) -> String {
-        explain::tap_note(note, me, roster)
+        narration::text_note(note).sentence(me, roster)
+    }
+
+    fn narrate(note: &null_sink::TextNote, _: Option<&null_sink::ReceivedText>, _: &Roster) -> Option<Phrase> {
+        Some(narration::text_note(note))
     }
 
     fn note_kind(note: &null_sink::TextNote) -> &'static str {

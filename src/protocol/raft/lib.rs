@@ -6,7 +6,7 @@
 //! Algorithm (Extended Version)”, where the thesis is not named.
 //!
 //! The event's way: [`mod@self`] → `clients` / `elections` / `replication` / `members` → `storage`. What is up to a
-//! rule is asked of `rules`. `note` → `explain` puts reasons into words, `table` shows states.
+//! rule is asked of `rules`. `note` → `narration` puts reasons into words, `table` shows states.
 //!
 //! Without the simulator, a `Driver` steps the nodes by hand:
 //!
@@ -38,6 +38,7 @@ mod elections;
 mod explain;
 mod members;
 mod message;
+mod narration;
 mod note;
 mod numbers;
 mod params;
@@ -59,11 +60,11 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::node::{
-    Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
+    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
 use crate::view::{
     Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
-    RoleInfo, RoundTrips, Showing, Warning, Workload,
+    RoleInfo, Phrase, RoundTrips, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -133,6 +134,10 @@ impl Protocol for Raft {
             Event::Request(request) => client::request(ctx, state, Origin::Here(request.clone()), request, out),
             Event::Connected { .. } | Event::Disconnected { .. } => out.note(Note::HasNoConnections),
         }
+    }
+
+    fn importance(note: &Note) -> Option<Importance> {
+        Some(narration::importance(note))
     }
 
     fn key_fields(state: &State) -> KeyFields {
@@ -309,6 +314,10 @@ impl Exhibit for Raft {
         explain::explain(note, me, roster)
     }
 
+    fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Option<Phrase> {
+        Some(narration::narrate(note, state, roster))
+    }
+
     fn note_kind(note: &Note) -> &'static str {
         note.into()
     }
@@ -387,10 +396,6 @@ impl Exhibit for Raft {
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
         script::read(words, roster)
-    }
-
-    fn outranks(later: &Note, first: &Note) -> bool {
-        matches!((first, later), (Note::AdoptsTerm { .. }, Note::VotesFor(_)))
     }
 
     fn client_of(request: &Request) -> Option<&str> {

@@ -11,6 +11,7 @@ use super::members::change_error::ChangeError;
 use super::members::membership::Membership;
 use super::message::Request;
 use super::numbers::{Index, Term};
+use super::storage::entry::Command;
 
 /// A reason. The node that takes the step is its subject.
 #[doc(hidden)]
@@ -121,6 +122,12 @@ pub enum Note {
         count: u64,
         behind: Index,
         is_conflict: bool,
+    },
+    /// The first removed entry and the leader's entry that took its index.
+    Overwrites {
+        index: Index,
+        old: Command,
+        new: Command,
     },
     Acknowledged {
         by: NodeId,

@@ -123,7 +123,8 @@ pub fn entry_word(entry: &Entry) -> String {
     }
 }
 
-fn word_of(command: &Command) -> String {
+/// A command as a script writes it.
+pub fn word_of(command: &Command) -> String {
     match command {
         Command::Noop => "∅".to_owned(),
         Command::Write { key: Some(key), value } => format!("{key}={value}"),

@@ -19,6 +19,7 @@ mod explain;
 mod hear;
 mod hosts;
 mod message;
+mod narration;
 mod note;
 mod params;
 mod peers;
@@ -37,10 +38,10 @@ mod tests;
 
 use strum::VariantNames;
 
-use crate::node::{Context, Effects, Event, KeyFields, NodeId, Observation, Property, Protocol, Roster};
+use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
     Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, RoleInfo,
-    RoundTrips, Warning, Workload,
+    Phrase, RoundTrips, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -109,6 +110,10 @@ impl Protocol for WaterCraft {
             Event::Timer(Timer::Silent(peer)) => tick::falls_silent(ctx, state, peer, out),
             Event::Request(request) => user::request(ctx, state, request, out),
         }
+    }
+
+    fn importance(note: &Note) -> Option<Importance> {
+        Some(narration::importance(note))
     }
 
     fn key_fields(state: &State) -> KeyFields {
@@ -211,6 +216,10 @@ impl Exhibit for WaterCraft {
 
     fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
         explain::explain(note, me, roster)
+    }
+
+    fn narrate(note: &Note, _: Option<&State>, _: &Roster) -> Option<Phrase> {
+        Some(narration::narrate(note))
     }
 
     fn note_kind(note: &Note) -> &'static str {

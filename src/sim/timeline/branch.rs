@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::key::Key;
+use super::key::{Key, KeyKind};
 use super::observed::ObservedWorld;
 use super::position::{Position, TimelineError};
 use crate::collections::SortedMap;
@@ -57,6 +57,8 @@ pub struct Branch<P: Model> {
     pub(super) entries: Vec<Entry<P>>,
     /// All key frames from frame 0 on, the parent's included.
     pub(super) keys: Vec<Key>,
+    /// The main note of each key frame, so that it can be labelled and ranked without a replay.
+    pub(super) key_notes: Vec<Option<P::Note>>,
     pub(super) checkpoints: SortedMap<usize, ObservedWorld<P>>,
     pub(super) checkpoint_every: usize,
     pub(super) end_ms: u64,
@@ -69,12 +71,13 @@ pub struct Branch<P: Model> {
 }
 
 impl<P: Model> Branch<P> {
-    pub(super) fn new(name: String, parent: Option<Position>, keys: Vec<Key>, observed: ObservedWorld<P>) -> Self {
+    pub(super) fn new(name: String, parent: Option<Position>, observed: ObservedWorld<P>) -> Self {
         Self {
             name,
             parent,
             entries: Vec::new(),
-            keys,
+            keys: Vec::new(),
+            key_notes: Vec::new(),
             end_ms: observed.world.now_ms(),
             roster: Arc::clone(observed.world.roster()),
             planned_at_fork: observed.planned_done,
@@ -107,6 +110,35 @@ impl<P: Model> Branch<P> {
     /// Its key frames from frame 0 on.
     pub fn keys(&self) -> &[Key] {
         &self.keys
+    }
+
+    /// The most important note of the step that led to a key frame. `None` for any other frame.
+    pub fn key_note(&self, frame: usize) -> Option<&P::Note> {
+        let index = self.keys.binary_search_by_key(&frame, |key| key.frame).ok()?;
+        self.key_notes[index].as_ref()
+    }
+
+    /// Records a key frame at the branch's end. Actions of one type that are ordered at the same instant, such as the
+    /// cuts of one partition, share the key frame of the last one.
+    pub(super) fn add_key(&mut self, key: Key, note: Option<P::Note>) {
+        let is_one_moment = match &self.entries[..] {
+            [.., first, second] if first.at_ms == second.at_ms && first.line.is_some() && second.line.is_some() => {
+                matches!(
+                    (&first.action, &second.action),
+                    (Action::Cut { .. }, Action::Cut { .. })
+                        | (Action::Heal { .. }, Action::Heal { .. })
+                        | (Action::Link { .. }, Action::Link { .. })
+                        | (Action::Spawn { .. }, Action::Spawn { .. })
+                )
+            }
+            _ => false,
+        };
+        if is_one_moment && self.keys.last().is_some_and(|last| !matches!(last.kind, KeyKind::Failure(_))) {
+            self.keys.pop();
+            self.key_notes.pop();
+        }
+        self.keys.push(key);
+        self.key_notes.push(note);
     }
 
     /// Keeps the observed world at its last frame, if it is time for a checkpoint.
@@ -156,11 +188,12 @@ impl<P: Model> Branches<P> {
 
     /// A branch that parts at a frame, with the observed world there.
     pub fn forked(&self, name: String, fork: Position, observed: ObservedWorld<P>) -> Branch<P> {
-        let keys = &self.0[fork.branch].keys;
-        let keys = keys[..keys.partition_point(|key| key.frame <= fork.frame)].to_vec();
+        let Branch { keys, key_notes, .. } = &self.0[fork.branch];
+        let shared = keys.partition_point(|key| key.frame <= fork.frame);
+        let (keys, key_notes) = (keys[..shared].to_vec(), key_notes[..shared].to_vec());
         // A branch that parts where another does, parts from that other's parent: lanes stay flat.
         let parent = Position { branch: self.owner(fork.branch, fork.frame), ..fork };
-        Branch::new(name, Some(parent), keys, observed)
+        Branch { keys, key_notes, ..Branch::new(name, Some(parent), observed) }
     }
 
     /// The last frame that two branches share.

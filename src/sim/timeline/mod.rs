@@ -53,7 +53,7 @@ impl<P: Model> Timeline<P> {
     /// A history of one frame: a world without nodes.
     pub fn new(beginning: Beginning<P>) -> Self {
         let observed = ObservedWorld::new(World::new(beginning));
-        let main = Branch::new("main".to_owned(), None, Vec::new(), observed.clone());
+        let main = Branch::new("main".to_owned(), None, observed.clone());
         let here = Cursor { position: Position { branch: 0, frame: 0 }, observed, step: None };
         Self { branches: Branches(vec![main]), here, waypoints: Vec::new() }
     }
@@ -168,7 +168,8 @@ impl<P: Model> Timeline<P> {
         branch.end_ms = step.at_ms;
         branch.roster = Arc::clone(here.observed.world.roster());
         if let Some(kind) = kind {
-            branch.keys.push(Key { frame: here.position.frame, at_ms: step.at_ms, kind, node });
+            let note = step.main_note().map(|index| step.notes[index].clone());
+            branch.add_key(Key { frame: here.position.frame, at_ms: step.at_ms, kind, node }, note);
         }
         branch.keep_checkpoint(here.position.frame, &here.observed);
         here.step = Some(step);

@@ -7,7 +7,7 @@ use std::mem::discriminant;
 use super::key::KeyKind;
 use crate::info::PropertyKind;
 use crate::model::Model;
-use crate::node::{Answer, ClusterView, Event, Finding, Groups, KeyFields, NodeId, Observation};
+use crate::node::{Answer, ClusterView, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation};
 use crate::world::{Action, CLOCK_RIGHT, Machine, Status, Step, World};
 
 /// How a property stands at a frame.
@@ -220,6 +220,10 @@ impl<P: Model> ObservedWorld<P> {
         if let Some((property, _)) = changed(false) {
             return Some(KeyKind::Recovered(property));
         }
+        let is_key = step.notes.iter().any(|note| P::importance(note) >= Some(Importance::Key));
+        if !is_key && !step.notes.is_empty() && step.notes.iter().all(|note| P::importance(note).is_some()) {
+            return None;
+        }
         let (before, after) = (step.key_fields.0.unwrap_or_default(), step.key_fields.1.unwrap_or_default());
         let lead = |key_fields: &KeyFields| (key_fields.role, key_fields.term, key_fields.leader);
         if lead(&before) != lead(&after) {
@@ -228,7 +232,7 @@ impl<P: Model> ObservedWorld<P> {
             Some(KeyKind::Commit)
         } else if before.members != after.members {
             Some(KeyKind::Membership)
-        } else if before.news != after.news {
+        } else if before.news != after.news || is_key {
             Some(KeyKind::News)
         } else {
             None

@@ -23,7 +23,9 @@ use std::sync::{Arc, OnceLock};
 use crate::collections::SortedMap;
 use crate::model::Model;
 use crate::network::{Arrival, Cause, Dice, Envelope, EnvelopeId, Network, Options, Posting};
-use crate::node::{Answer, Context, Effects, Event, KeyFields, NodeId, Protocol, Roster, fingerprint_of, start, step};
+use crate::node::{
+    Answer, Context, Effects, Event, Importance, KeyFields, NodeId, Protocol, Roster, fingerprint_of, start, step,
+};
 
 use random_faults::Storm;
 use repeat::Repeating;
@@ -125,6 +127,11 @@ impl<P: Model> Step<P> {
                 | Action::Skip { .. }
         );
         !is_its_own || self.is_cut_short
+    }
+
+    /// The index of the first of its most important notes. A note without an importance counts as a detail.
+    pub fn main_note(&self) -> Option<usize> {
+        (0..self.notes.len()).rev().max_by_key(|index| P::importance(&self.notes[*index]).unwrap_or(Importance::Detail))
     }
 }
 

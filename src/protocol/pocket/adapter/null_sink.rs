@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
-use crate::node::{Context, Effects, Event, KeyFields, NodeId, Protocol};
+use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Protocol};
 use crate::wire::domain_message::TEXT_CHARS_MAX;
 use crate::wire::domain_message::Text;
 
@@ -82,6 +82,10 @@ impl Protocol for NullSink {
             }
             Event::Connected { .. } | Event::Disconnected { .. } | Event::Timer(()) => {}
         }
+    }
+
+    fn importance(_: &TextNote) -> Option<Importance> {
+        Some(Importance::Key)
     }
 
     fn key_fields(heard: &ReceivedText) -> KeyFields {

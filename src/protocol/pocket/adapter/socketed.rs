@@ -13,11 +13,12 @@ use serde::{Deserialize, Serialize};
 use crate::collections::{SortedSet, sort_by_key};
 use crate::error::SocketError;
 use crate::explain;
+use crate::narration;
 use crate::net::note::{BroadcastNote, NetNote};
 use crate::net::{Act, Acts, Net, NetEvent, NetTimer};
 use crate::node::{
-    Connection, Context, Disk, Effect, Effects, Event, KeyFields, NodeId, Observation, ParamBook, ParamCard,
-    ParamError, Property, Protocol, RuleBook, RuleCard, RuleGroup, RulePreset, fingerprint_of,
+    Connection, Context, Disk, Effect, Effects, Event, Importance, KeyFields, NodeId, Observation, ParamBook,
+    ParamCard, ParamError, Property, Protocol, RuleBook, RuleCard, RuleGroup, RulePreset, fingerprint_of,
 };
 use crate::params::Params;
 use crate::properties::Observed;
@@ -365,6 +366,15 @@ impl<P: Protocol> Protocol for Socketed<P> {
         match timer {
             Timer::Inner(timer) => P::rests(&rules.inner, timer),
             Timer::Net(_) => false,
+        }
+    }
+
+    fn importance(note: &Note<P>) -> Option<Importance> {
+        match note {
+            Note::Inner(note) => P::importance(note),
+            Note::Net(note) if P::Rules::cards().is_empty() => Some(narration::importance(note)),
+            Note::Net(note) => Some(narration::importance_as_transport(note)),
+            Note::NoMessage(_) => Some(Importance::Detail),
         }
     }
 

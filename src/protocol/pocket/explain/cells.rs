@@ -15,7 +15,7 @@ pub fn kind_word(kind: Kind) -> &'static str {
     }
 }
 
-pub(super) fn routine_word(routine: Routine) -> &'static str {
+pub fn routine_word(routine: Routine) -> &'static str {
     match routine {
         Routine::Read => "read",
         Routine::Write => "write",

@@ -67,7 +67,7 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
         out.note(note);
     }
     follow_commit(ctx, state, message.leader_commit, match_index, out);
-    out.note(Note::HearsLeader { leader: from, entries: entries.len(), last: state.log.last_index() });
+    out.note(Note::HearsLeader { leader: from, entries: entries.len(), last: match_index });
     let term = state.current_term;
     let response = AppendEntriesResponse {
         term,
@@ -132,6 +132,9 @@ fn take_entries(ctx: &Ctx, state: &mut State, prev: Index, entries: &[Entry], ou
     let before = state.log.last_index();
     let truncation = ctx.rules.truncation(!rest.is_empty());
     if truncation.is_some() {
+        if let Some((old, new)) = state.log.get(prev + 1).zip(rest.first()).filter(|(old, new)| old != new) {
+            out.note(Note::Overwrites { index: prev + 1, old: old.command.clone(), new: new.command.clone() });
+        }
         state.truncate(ctx, prev, out);
     }
     let behind = state.log.last_index();

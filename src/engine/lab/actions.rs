@@ -1,0 +1,269 @@
+//! The phrases for the outer side of a step: what reached a node, or what was done to the cluster.
+
+use super::words::{beginning, envelope_words};
+use crate::model::Presentation;
+use crate::network::{Cause, Envelope, Payload, Trap, Treatment, Who, write_percent};
+use crate::node::{Event, NodeId, ParamBook, ParamCard, Roster, write_duration_ms};
+use crate::scenario::envelope_kind;
+use crate::view::{Phrase, count_of, list_of, say};
+use crate::world::{Action, CLOCK_RIGHT, CrashCause, Step, World};
+
+/// The most characters of a message's content or of a request in a sentence.
+pub(super) const CONTENT_CHARS_MAX: usize = 120;
+
+/// A phrase and the node that its `@` stands for, if it has one.
+pub(super) type Told = (Option<NodeId>, Phrase);
+
+/// Describes what a step did. `world` is the world after it.
+pub(super) fn describe_step<P: Presentation>(step: &Step<P>, world: &World<P>) -> Told {
+    let roster = &**world.roster();
+    let lost = step.lost.first().filter(|_| step.node.is_none());
+    let about = |template, detail: &str| match &step.envelope {
+        Some(it) => say(template, &[&envelope_kind::<P>(it), &it.from, &it.to, &detail]),
+        None => say("nothing ^happen", &[]),
+    };
+    match (&step.action, lost, &step.envelope, &step.event) {
+        (Action::Drop { .. }, ..) => (None, about("$0 from $1 to $2 ^be dropped", "").label("message dropped")),
+        (Action::Deliver { .. }, Some((envelope, cause)), ..) => (None, describe_loss::<P>(envelope, *cause)),
+        (Action::Deliver { .. }, _, Some(envelope), Some(event)) => {
+            (Some(envelope.to), arrival::<P>(envelope, event, roster))
+        }
+        (Action::Duplicate { .. }, ..) => (None, about("$0 from $1 to $2 ^be duplicated", "").label("message copied")),
+        (Action::Delay { by_ms, .. }, ..) => {
+            (None, about("$0 from $1 to $2 ^be delayed by $3", &write_duration_ms(*by_ms)).label("message delayed"))
+        }
+        (Action::Fire { node, timer }, ..) if step.node.is_none() => {
+            let template = "@ ~check ~its clock~s. the timer “$0” ^have time left and ^keep running";
+            (Some(*node), say(template, &[&P::timer_title(timer, roster)]))
+        }
+        (Action::Request { node, request }, ..) if step.node.is_none() => {
+            let template = "the request “$1” to $0 ^go unheard: the node ^be down";
+            (None, say(template, &[node, &request_text::<P>(request, roster)]).label("request unheard"))
+        }
+        (Action::Flush { node }, ..) if !step.posted.is_empty() || !step.lost.is_empty() => {
+            let messages = count_of((step.posted.len() + step.lost.len()) as u64, "waiting message");
+            (Some(*node), say("@ ~finish writing to disk and ~send $0", &[&messages]))
+        }
+        (action, ..) => describe_action(action, world, roster),
+    }
+}
+
+/// Describes an action without its step, and so without the message that it is about. `roster` must have its nodes.
+pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World<P>, roster: &Roster) -> Told {
+    let by = |node: &NodeId, phrase| (Some(*node), phrase);
+    let title =
+        |cards: Vec<ParamCard>, id: &str| cards.iter().find(|card| card.id == id).map_or("?", |card| card.title);
+    let timer_phrase = |template, timer| say(template, &[&P::timer_title(timer, roster)]);
+    match action {
+        Action::Deliver { .. } => (None, say("a message ^be delivered", &[]).label("message delivered")),
+        Action::Drop { .. } => (None, say("a message ^be dropped", &[]).label("message dropped")),
+        Action::Duplicate { .. } => (None, say("a message ^be duplicated", &[]).label("message copied")),
+        Action::Delay { .. } => (None, say("a message ^be delayed", &[]).label("message delayed")),
+        Action::Fire { node, timer } => by(node, timer_phrase("the timer “$0” ^fire at @", timer).label("timer fires")),
+        Action::Hold { node, timer } => {
+            by(node, timer_phrase("the timer “$0” ^be put on hold at @", timer).label("timer held"))
+        }
+        Action::Release { node, timer } => {
+            by(node, timer_phrase("the timer “$0” ^resume at @", timer).label("timer released"))
+        }
+        Action::Request { node, request } => {
+            let request = format!("“{}”", request_text::<P>(request, roster));
+            (None, say("a client ^send $0 to $1", &[&request, node]).label("request to $1"))
+        }
+        Action::Pause { node } => by(node, say("@ ~pause. ~it ~keep ~its memory", &[]).label("@ paused")),
+        Action::Resume { node } => by(node, say("@ ~resume where ~it stopped", &[]).label("@ ~resume")),
+        Action::Crash { node, cause } => by(node, crash(*cause).label("@ ~crash")),
+        Action::CrashAfter { node, envelopes } => {
+            let phrase = match envelopes {
+                0 => say("@ ~be set to crash before sending the next message", &[]),
+                _ => say("@ ~be set to crash after message $0 of the next step that sends that many", &[envelopes]),
+            };
+            by(node, phrase.label("crash planned"))
+        }
+        Action::Spare { node } => by(node, say("the planned crash of @ ^be cancelled", &[]).label("crash cancelled")),
+        Action::Restart { node } => by(node, say("@ ~restart from ~its disk~s", &[]).label("@ ~restart")),
+        Action::Start { node, contact, is_truncated } => {
+            let template = match (contact.is_some(), is_truncated) {
+                (false, false) => "@ ~restart from ~its disk~s",
+                (true, false) => "@ ~restart from ~its disk~s and ~join through $0",
+                (false, true) => "@ ~restart from the undamaged part of ~its disk~s",
+                (true, true) => "@ ~restart from the undamaged part of ~its disk~s and ~join through $0",
+            };
+            by(node, say(template, &[contact]).label("@ ~restart"))
+        }
+        Action::Corrupt { node, .. } => by(
+            node,
+            say("a write on the disk of @ ^be corrupted. the next start ^will detect it", &[]).label("bad disk"),
+        ),
+        Action::Flush { node } => by(node, say("@ ~finish writing to disk", &[]).label("disk flushed")),
+        Action::Disk { node, latency_ms } => {
+            let template = match (node, latency_ms) {
+                (None, None) => "disk latency ^return to normal",
+                (None, Some(_)) => "disk latency ^be set to $0",
+                (Some(_), None) => "disk latency ^return to normal at @",
+                (Some(_), Some(_)) => "disk latency ^be set to $0 at @",
+            };
+            (*node, say(template, &[&write_duration_ms(latency_ms.unwrap_or(0))]).label("disk latency"))
+        }
+        Action::Clock { node, speed: CLOCK_RIGHT } => {
+            by(node, say("the clock of @ ^return to normal speed", &[]).label("clock restored"))
+        }
+        Action::Clock { node, speed } => by(
+            node,
+            say("the clock of @ ^be set to $0 of normal speed", &[&write_percent(*speed)]).label("clock drift"),
+        ),
+        Action::Wipe { node } => by(node, say("@ ~lose everything, even ~its disk~s", &[]).label("@ wiped")),
+        Action::Spawn { name, contact: Some(contact), .. } => {
+            (roster.find(name), say("@ ~join through $0", &[contact]).label("@ ~join"))
+        }
+        Action::Spawn { name, contact: None, .. } => (roster.find(name), say("@ ~come online", &[]).label("@ ~start")),
+        Action::Leave { node } => by(node, say("@ ~leave without notice", &[]).label("@ ~leave")),
+        Action::Cut { links } => {
+            let (node, phrase) = link_change(links, roster, "@ ~be cut off from $0", "the link $0 ^be cut");
+            (node, phrase.label(if node.is_some() { "@ cut off" } else { "link cut" }))
+        }
+        Action::Heal { links } => {
+            let (node, phrase) = link_change(links, roster, "@ ~be reconnected to $0", "the link $0 ^be healed");
+            (node, phrase.label(if node.is_some() { "@ reconnected" } else { "link healed" }))
+        }
+        Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned")),
+        Action::Merge => (None, say("the network ^heal. all links *work again", &[]).label("network heals")),
+        Action::Link { links, settings } => {
+            let settings: Vec<String> = settings.iter().map(|(id, value)| format!("{id} {value}")).collect();
+            let template = if settings.is_empty() { "the link $0 ^return to normal" } else { "the link $0 ^get $1" };
+            (None, say(template, &[&link_names(links, roster), &settings]).label("link changed"))
+        }
+        Action::Trap { trap } => (None, trap_phrase(trap, roster).label("message fault")),
+        Action::Untrap { kind, link } => {
+            let template = "$0 messages $1 *travel normally again";
+            (None, say(template, &[&kind.word, &on_link(*link, roster)]).label("fault removed"))
+        }
+        Action::Chaos { for_ms, seed, .. } => {
+            let template = "random faults *begin. they *last $0, with seed $1";
+            (None, say(template, &[&write_duration_ms(*for_ms), seed]).label("random faults"))
+        }
+        Action::Calm => (None, say("the random faults *end", &[]).label("faults end")),
+        Action::Switch { rule, on } => {
+            let title = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.title);
+            (None, say("the rule “$0” ^be turned $1", &[&title, &if *on { "on" } else { "off" }]).label("rule $1"))
+        }
+        Action::Param { id, value } => {
+            let title = title(P::param_cards(world.params()), id);
+            (None, say("“$0” ^be set to $1", &[&title, value]).label("parameter set"))
+        }
+        Action::ParamAt { node, setting: None } => {
+            by(node, say("@ ~return to the common parameters", &[]).label("parameters reset"))
+        }
+        Action::ParamAt { node, setting: Some((id, value)) } => {
+            let title = title(P::param_cards(world.params()), id);
+            by(node, say("“$0” ^be set to $1 at @", &[&title, value]).label("parameter set"))
+        }
+        Action::Network { id, value } => {
+            let title = title(world.network().options.cards(), id);
+            (None, say("“$0” ^be set to $1", &[&title, value]).label("network changed"))
+        }
+        // Only the step of `Befall` knows which fault was drawn, and then it has that fault's action.
+        _ => (None, say("a random fault ^be drawn", &[]).label("random fault")),
+    }
+}
+
+/// Describes the loss of a message.
+pub(super) fn describe_loss<P: Presentation>(envelope: &Envelope<P::Message>, cause: Cause) -> Phrase {
+    let template =
+        if cause == Cause::Chance { "$0 from $1 to $2 ^be lost at random" } else { "$0 from $1 to $2 ^be lost: $3" };
+    say(template, &[&envelope_kind::<P>(envelope), &envelope.from, &envelope.to, &cause.to_string()])
+}
+
+pub(super) fn request_text<P: Presentation>(request: &P::Request, roster: &Roster) -> String {
+    beginning(&P::write_request(request, roster), CONTENT_CHARS_MAX)
+}
+
+fn arrival<P: Presentation>(envelope: &Envelope<P::Message>, event: &Event<P>, roster: &Roster) -> Phrase {
+    let from = &envelope.from;
+    match event {
+        Event::Connected { over, .. } => say("@ ~be connected to $0. $1 dialled", &[from, &over.dialler]),
+        Event::Disconnected { .. } if matches!(envelope.content, Payload::Refuse) => {
+            say("@ ~be refused a connection to $0", &[from])
+        }
+        Event::Disconnected { .. } => say("@ ~learn that $0 ^have closed their connection", &[from]),
+        _ => {
+            let content = beginning(&envelope_words::<P>(envelope, roster), CONTENT_CHARS_MAX);
+            let template =
+                if content.is_empty() { "@ ~receive $1 from $0" } else { "@ ~receive $1 from $0. content: $2" };
+            say(template, &[from, &envelope_kind::<P>(envelope), &content])
+        }
+    }
+}
+
+fn crash(cause: CrashCause) -> Phrase {
+    match cause {
+        CrashCause::Ordered => say("@ ~crash. ~its memory ^be gone; ~its disk~s ~be intact", &[]),
+        CrashCause::WorkerFailed => say("the worker of @ ^fail. its memory ^be gone; its disk ^be intact", &[]),
+        CrashCause::LosingWrites(count) => say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), "write")]),
+        CrashCause::LosingFlushes(count) => say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), "flush")]),
+        CrashCause::Tearing => say("@ ~crash during a flush. only its first half ^reach the disk", &[]),
+    }
+}
+
+/// Links that join one node to others in both directions are told from that node; any others are listed.
+fn link_change(links: &[(NodeId, NodeId)], roster: &Roster, of_node: &'static str, listed: &'static str) -> Told {
+    let is_centre =
+        |node: &NodeId| links.iter().all(|&(from, to)| (from == *node || to == *node) && links.contains(&(to, from)));
+    match links.first().and_then(|&(from, to)| [from, to].into_iter().find(is_centre)) {
+        Some(centre) => {
+            let others: Vec<NodeId> = links.iter().filter(|(from, _)| *from == centre).map(|(_, to)| *to).collect();
+            (Some(centre), say(of_node, &[&others]))
+        }
+        None => (None, say(listed, &[&link_names(links, roster)])),
+    }
+}
+
+/// A pair that is there in both directions is named once.
+fn link_names(links: &[(NodeId, NodeId)], roster: &Roster) -> Vec<String> {
+    let name = |&(from, to): &(NodeId, NodeId)| {
+        let (is_both_ways, names) = (links.contains(&(to, from)), (roster.name(from), roster.name(to)));
+        match is_both_ways {
+            true => (from < to).then(|| format!("between {} and {}", names.0, names.1)),
+            false => Some(format!("from {} to {}", names.0, names.1)),
+        }
+    };
+    links.iter().filter_map(name).collect()
+}
+
+fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
+    let (mut sizes, mut sides) = (Vec::new(), Vec::new());
+    // A node in no group is a group of its own.
+    let alone = roster.ids().filter(|node| !groups.iter().any(|group| group.contains(node))).map(|node| vec![node]);
+    for group in groups.iter().cloned().chain(alone) {
+        sizes.push(group.len().to_string());
+        sides.push(list_of(&group.iter().map(|node| roster.name(*node).to_owned()).collect::<Vec<_>>()));
+    }
+    match &sides[..] {
+        [one, other] => {
+            say("the network ^be partitioned $0. one side ^have $1, the other $2", &[&sizes.join(" / "), one, other])
+        }
+        _ => say(
+            "the network ^be partitioned into $0. they *be $1",
+            &[&count_of(sides.len() as u64, "group"), &beginning(&sides.join(" / "), CONTENT_CHARS_MAX)],
+        ),
+    }
+}
+
+fn trap_phrase<M>(trap: &Trap<M>, roster: &Roster) -> Phrase {
+    let treatment = match trap.what {
+        Treatment::Drop => "lost".to_owned(),
+        Treatment::Duplicate => "duplicated".to_owned(),
+        Treatment::Delay { by_ms } => format!("delayed by {}", write_duration_ms(by_ms)),
+    };
+    let template = match trap.nth {
+        None => "every $0 $1 ^be set to be $2",
+        Some(1) => "the next $0 $1 ^be set to be $2",
+        Some(_) => "number $3 of the coming $0 messages $1 ^be set to be $2",
+    };
+    say(template, &[&trap.kind.word, &on_link((trap.from, trap.to), roster), &treatment, &trap.nth.unwrap_or(0)])
+}
+
+fn on_link((from, to): (Who, Who), roster: &Roster) -> String {
+    let end = |who: Who| who.map_or("any node", |node| roster.name(node));
+    format!("from {} to {}", end(from), end(to))
+}

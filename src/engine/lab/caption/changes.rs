@@ -1,0 +1,55 @@
+//! Describes changed cells, for protocols without phrases and for recordings.
+
+use super::super::frame::{contents, rows};
+use super::super::words::beginning;
+use crate::erased::Erased;
+use crate::model::Presentation;
+use crate::timeline::Timeline;
+use crate::view::{Cell, ColumnCard, Row, count_of, list_of};
+
+/// The most changes that are described; the rest are counted.
+const CHANGES_MAX: usize = 3;
+/// A longer value is not quoted.
+const VALUE_CHARS_MAX: usize = 40;
+
+/// Describes how the table at `frame` differs from that at `since`. The timeline is left at `frame`.
+pub(super) fn between(timeline: &mut Timeline<Erased>, since: usize, frame: usize) -> Vec<String> {
+    timeline.seek(since);
+    let was = contents(timeline.world());
+    timeline.seek(frame);
+    let world = timeline.world();
+    describe(&rows(world, &contents(world), &was, &[], None), &Erased::info(world.rules()).columns)
+}
+
+/// One sentence per change, with all the rows that have it: "At a and b, Term changed from 0 to 1."
+pub(super) fn describe(rows: &[Row], columns: &[ColumnCard]) -> Vec<String> {
+    let mut changes: Vec<(&str, &Cell, Vec<String>)> = Vec::new();
+    let mut more = 0;
+    for (index, column) in columns.iter().enumerate().filter(|(_, column)| !column.is_detail) {
+        for row in rows.iter().filter(|row| row.status_was.is_empty()) {
+            let Some(cell) = row.cells.get(index).filter(|cell| cell.is_changed) else { continue };
+            let is_same = |(title, other, _): &(&str, &Cell, _)| {
+                *title == column.title && (&other.was, &other.text) == (&cell.was, &cell.text)
+            };
+            match changes.iter().position(is_same) {
+                Some(same) => changes[same].2.push(row.name.clone()),
+                None if changes.len() < CHANGES_MAX => changes.push((column.title, cell, vec![row.name.clone()])),
+                None => more += 1,
+            }
+        }
+    }
+    let sentence = |(title, cell, names): &(&str, &Cell, Vec<String>)| {
+        let is_short = |text: &str| !text.is_empty() && text.chars().count() <= VALUE_CHARS_MAX;
+        let values = match cell.was.as_deref() {
+            _ if cell.text.is_empty() => "was cleared".to_owned(),
+            Some(was) if is_short(was) && is_short(&cell.text) => format!("changed from {was} to {}", cell.text),
+            _ => format!("became {}", beginning(&cell.text, VALUE_CHARS_MAX)),
+        };
+        if rows.len() == 1 { format!("{title} {values}.") } else { format!("At {}, {title} {values}.", list_of(names)) }
+    };
+    let mut sentences: Vec<String> = changes.iter().map(sentence).collect();
+    if more > 0 {
+        sentences.push(format!("{} changed too.", count_of(more, "other cell")));
+    }
+    sentences
+}

@@ -1,0 +1,219 @@
+//! Turns the steps between two frames into events.
+
+use super::super::actions::{CONTENT_CHARS_MAX, Told, describe_action, describe_step, request_text};
+use super::super::key_frames::FailedAssertion;
+use super::super::words::beginning;
+use super::{Event, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, phrase_of};
+use crate::erased::Erased;
+use crate::model::{Model, Presentation};
+use crate::network::Cause;
+use crate::node::{AnswerKind, Finding, Importance, NodeId};
+use crate::timeline::{Key, KeyKind, Timeline};
+use crate::view::say;
+use crate::world::{Action, Machine, Step};
+
+/// Of the steps that are not replayed, this many of the latest key frames are told.
+const EARLY_KEYS_MAX: usize = 200;
+
+/// The raw material of a caption.
+#[derive(Default)]
+pub(super) struct Found {
+    /// In the order in which they happened.
+    pub events: Vec<Event>,
+    /// Why each lost message was lost.
+    pub lost: Vec<Cause>,
+    /// Whether every step was replayed, so that counts are exact.
+    pub is_complete: bool,
+    /// Whether the protocol had a phrase for any note.
+    pub has_phrases: bool,
+    /// The frame and the time of the step that is being added.
+    at: (usize, u64),
+}
+
+/// The events of the steps after `since` up to `frame`. The timeline is left at `frame`.
+pub(super) fn collect(
+    timeline: &mut Timeline<Erased>,
+    failed: &[FailedAssertion],
+    since: usize,
+    frame: usize,
+) -> Found {
+    let start = since.max(frame.saturating_sub(STEPS_MAX));
+    let mut found = Found { is_complete: start == since, ..Found::default() };
+    timeline.seek(start);
+    let keys = timeline.branch().keys();
+    let after = |frame: usize| keys.partition_point(|key| key.frame <= frame);
+    for key in &keys[after(since).max(after(start).saturating_sub(EARLY_KEYS_MAX))..after(start)] {
+        found.add_key(timeline, key);
+    }
+    for at in start + 1..=frame {
+        let was_broken: Vec<bool> = timeline.standings().iter().map(|standing| standing.is_broken).collect();
+        timeline.seek(at);
+        let Some(step) = timeline.step() else { continue };
+        found.at = (at, step.at_ms);
+        found.add_step(timeline, step, at == frame);
+        found.add_verdicts(timeline, &was_broken, failed.iter().find(|assertion| assertion.frame == at));
+        if step.node.is_some() || frame - since > 1 {
+            found.lost.extend(step.lost.iter().map(|(_, cause)| *cause).filter(|cause| *cause != Cause::ByHand));
+        }
+    }
+    found
+}
+
+/// How much an action from outside matters; `None` for a step that a run takes by itself.
+fn importance_of(action: &Action<Erased>) -> Option<Importance> {
+    match action {
+        Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } | Action::Befall => None,
+        Action::Crash { .. }
+        | Action::Leave { .. }
+        | Action::Wipe { .. }
+        | Action::Pause { .. }
+        | Action::Partition { .. }
+        | Action::Merge => Some(Importance::Major),
+        _ => Some(Importance::Key),
+    }
+}
+
+impl Found {
+    fn add(&mut self, (node, phrase): Told, importance: Importance, origin: Origin) -> &mut Event {
+        let (frame, at_ms) = self.at;
+        let place = (frame, self.events.len());
+        self.events.push(Event {
+            phrase,
+            subjects: node.into_iter().collect(),
+            importance,
+            origin,
+            violates: "",
+            first: place,
+            last: place,
+            at_ms,
+            count: 1,
+            has_remark: true,
+        });
+        &mut self.events[place.1]
+    }
+
+    /// Adds what the timeline remembers of a key frame.
+    fn add_key(&mut self, timeline: &Timeline<Erased>, key: &Key) {
+        let (world, roster) = (timeline.world(), timeline.branch().roster());
+        self.at = (key.frame, key.at_ms);
+        if let Some(action) = timeline.entry(key.frame).map(|entry| &entry.action) {
+            let drawn = (*action == Action::Befall).then_some(Importance::Key);
+            if let Some(importance) = importance_of(action).or(drawn) {
+                self.add(describe_action(action, world, roster), importance, Origin::Outside);
+            }
+        }
+        if let Some((note, node)) = timeline.branch().key_note(key.frame).zip(key.node) {
+            let importance = Erased::importance(note).unwrap_or(Importance::Key);
+            self.add((Some(node), phrase_of(note, node, None, roster)), importance, Origin::Note);
+        }
+        if let KeyKind::Failure(index) = key.kind {
+            let title = Erased::properties(world.rules()).nth(index).map_or("?", |property| property.title);
+            self.add(
+                (None, say("“$0” ^be violated", &[&title]).label("invariant violated")),
+                Importance::Major,
+                Origin::Failure,
+            );
+        }
+    }
+
+    fn add_step(&mut self, timeline: &Timeline<Erased>, step: &Step<Erased>, is_last: bool) {
+        let (world, roster) = (timeline.world(), &**timeline.world().roster());
+        let before = self.events.len();
+        match importance_of(&step.action) {
+            Some(importance) => {
+                self.add(describe_step(step, world), importance, Origin::Outside);
+                // The cells that a fault changes need no description.
+                self.has_phrases |= step.node.is_none();
+            }
+            None if is_last => _ = self.add(describe_step(step, world), Importance::Trivial, Origin::Input),
+            None => {}
+        }
+        let is_key = timeline.branch().keys().binary_search_by_key(&self.at.0, |key| key.frame).is_ok();
+        if let Some(node) = step.node {
+            self.add_notes(timeline, step, node, is_key, is_last);
+            for (request, answer) in &step.replies {
+                let is_acknowledgement = matches!(step.action, Action::Request { .. }) && !Erased::is_read(request);
+                let template = match answer.kind() {
+                    AnswerKind::Failed => "@ ~refuse “$0” with the reply “$1”",
+                    AnswerKind::Unknown => "@ ~leave the outcome of “$0” open, replying “$1”",
+                    AnswerKind::Done if is_acknowledgement && !step.notes.is_empty() => continue,
+                    AnswerKind::Done if answer.text().is_empty() => "@ ~acknowledge “$0”",
+                    AnswerKind::Done => "@ ~answer “$0” with “$1”",
+                };
+                let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
+                let phrase = say(template, &[&request_text::<Erased>(request, roster), &text]);
+                self.add((Some(node), phrase), Importance::Detail, Origin::Reply);
+            }
+            if step.is_cut_short {
+                let template = "@ ~crash in the middle of a step. ~its writes *be on disk; the rest ^be not done";
+                self.add((Some(node), say(template, &[]).label("@ ~crash")), Importance::Major, Origin::Note);
+            }
+        }
+        // A key frame has a headline of its own, even if it is a key frame only because somebody ordered its step.
+        if is_key
+            && is_last
+            && let Some(main) =
+                self.events[before..].iter_mut().rev().max_by_key(|event| (event.importance, event.origin))
+        {
+            main.importance = main.importance.max(Importance::Key);
+        }
+    }
+
+    fn add_notes(
+        &mut self,
+        timeline: &Timeline<Erased>,
+        step: &Step<Erased>,
+        node: NodeId,
+        is_key: bool,
+        is_last: bool,
+    ) {
+        let world = timeline.world();
+        let state = world.machine(node).and_then(Machine::state);
+        let mut told = Vec::new();
+        for (index, note) in step.notes.iter().enumerate() {
+            let fallback = if is_key && index == 0 { Importance::Key } else { Importance::Detail };
+            let importance = Erased::importance(note).unwrap_or(fallback);
+            if importance > Importance::Trivial || is_last {
+                let phrase = phrase_of(note, node, state, world.roster());
+                self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
+                told.insert(if phrase.is_trigger { 0 } else { told.len() }, (phrase, importance));
+            }
+        }
+        for (phrase, importance) in told {
+            self.add((Some(node), phrase), importance, Origin::Note);
+        }
+    }
+
+    /// Adds the properties that this step violates or restores, and the assertion that fails at it.
+    fn add_verdicts(&mut self, timeline: &Timeline<Erased>, was_broken: &[bool], failed: Option<&FailedAssertion>) {
+        let roster = &**timeline.world().roster();
+        let mut untold = failed;
+        for (index, ((property, standing), was_broken)) in timeline.here().properties().zip(was_broken).enumerate() {
+            let is_asserted = failed.is_some_and(|assertion| assertion.property() == Some(index));
+            match &standing.finding {
+                Finding::Broken { why, cells } if is_asserted || (standing.is_broken && !was_broken) => {
+                    let node = cells.first().map_or(NodeId(0), |(node, _)| *node);
+                    let mut phrase = phrase_of(why, node, None, roster);
+                    if phrase.label.is_empty() {
+                        phrase.label = "invariant violated";
+                    }
+                    self.add((Some(node), phrase), Importance::Major, Origin::Failure).violates = property.title;
+                    untold = untold.filter(|_| !is_asserted);
+                }
+                _ if *was_broken && !standing.is_broken => {
+                    let template = match standing.finding {
+                        Finding::Holds => "“$0” ^hold again",
+                        _ => "“$0” ^get more time to recover",
+                    };
+                    let phrase = say(template, &[&property.title]).label("invariant restored");
+                    self.add((None, phrase), Importance::Key, Origin::Outside);
+                }
+                _ => {}
+            }
+        }
+        if let Some(FailedAssertion { expectation, found, .. }) = untold {
+            let phrase = say("the assertion “$0” ^fail. found: $1", &[&expectation.text, &found.trim_end_matches('.')]);
+            self.add((None, phrase.label("assertion fails")), Importance::Major, Origin::Failure);
+        }
+    }
+}

@@ -1,0 +1,226 @@
+//! Writes a caption from merged events.
+//!
+//! The most important event is the headline, in the present tense. The text gives its cause, then the other events in
+//! their order and in the past tense, as many as fit, and last the routine traffic.
+
+use std::cmp::Reverse;
+
+use super::collect::Found;
+use super::{Event, Origin, QUOTED_OF_NODE, label_of};
+use crate::collections::sort_by_key;
+use crate::network::Cause;
+use crate::node::{Importance, Roster};
+use crate::view::{Tense, Voice, count_of};
+
+/// The most events that the text tells besides the headline, and the characters that they may take together.
+const TOLD_MAX: usize = 5;
+const TOLD_CHARS_MAX: usize = 240;
+/// The most kinds of routine traffic that are named.
+const ROUTINE_MAX: usize = 2;
+
+/// The headline, the sentences of the text, and the label.
+pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, Vec<String>, String) {
+    let mut ranked: Vec<&Event> = found.events.iter().collect();
+    sort_by_key(&mut ranked, |event| {
+        let is_failure = event.origin == Origin::Failure;
+        Reverse((is_failure, event.importance, event.last.0, event.origin, Reverse(event.last.1)))
+    });
+    let Some((&lead, others)) = ranked.split_first() else {
+        return ("Nothing has happened yet".to_owned(), Vec::new(), "Initial state".to_owned());
+    };
+    let writer = Writer { roster, is_complete: found.is_complete };
+    let mut sentences = writer.explain(lead);
+    let (told, untold) = writer.select(others, steps == 1);
+    let is_part_of_lead = |event: &Event| {
+        event.first.0 == lead.first.0
+            && event.first > lead.first
+            && event.last.0 == lead.last.0
+            && event.subjects == lead.subjects
+    };
+    let (mut earlier, mut along, mut later) = (Vec::new(), Vec::new(), Vec::new());
+    for event in told {
+        match event {
+            _ if lead.origin != Origin::Failure && is_part_of_lead(event) => along.push(event),
+            _ if event.first < lead.first || (lead.origin == Origin::Failure && event.first.0 == lead.last.0) => {
+                earlier.push(event)
+            }
+            _ => later.push(event),
+        }
+    }
+    writer.tell(&along, Tense::Present, "", &mut sentences);
+    let opening = earlier.first().filter(|first| clock(first.at_ms) != clock(lead.at_ms));
+    let opening = opening.map_or_else(|| "Just before, ".to_owned(), |first| format!("At {}, ", clock(first.at_ms)));
+    writer.tell(&earlier, Tense::Past, &opening, &mut sentences);
+    let is_after = later.first().is_some_and(|first| first.first.0 >= lead.last.0);
+    writer.tell(&later, Tense::Past, if is_after { "Then " } else { "In between, " }, &mut sentences);
+    if untold > 0 {
+        sentences.push(format!("This leaves out {}.", count_of(untold as u64, "other key event")));
+    }
+    sentences.extend(writer.routine(others, &found.lost));
+    if lead.importance <= Importance::Routine && steps > 1 && sentences.is_empty() {
+        sentences.push("Only routine messages were exchanged.".to_owned());
+    }
+    (writer.event(lead, Tense::Present, Start::Sentence), sentences, label_of(&lead.phrase, &lead.subjects, roster))
+}
+
+/// How a clause begins.
+#[derive(Clone, Copy, PartialEq)]
+enum Start {
+    Sentence,
+    /// After other words of the sentence.
+    Clause,
+    /// With "It" or "They" for the subjects.
+    Pronoun,
+    /// Without the subjects, which the clause before it has.
+    Verb,
+}
+
+struct Writer<'a> {
+    roster: &'a Roster,
+    is_complete: bool,
+}
+
+impl Writer<'_> {
+    fn voice<'e>(&'e self, event: &'e Event, tense: Tense) -> Voice<'e> {
+        Voice { subjects: &event.subjects, tense, roster: self.roster }
+    }
+
+    /// What happened, without its cause.
+    fn event(&self, event: &Event, tense: Tense, start: Start) -> String {
+        let (phrase, voice) = (&event.phrase, self.voice(event, tense));
+        let template = phrase.parts()[0];
+        if template == QUOTED_OF_NODE && event.subjects.len() > 1 && !phrase.fill("$0", voice).starts_with(':') {
+            // A quoted sentence cannot be put into the plural.
+            let (first, others) = event.subjects.split_at(1);
+            let others = phrase.fill("as ~do @", Voice { subjects: others, tense: Tense::Present, ..voice });
+            return format!("{}, {others}", phrase.fill(template, Voice { subjects: first, ..voice }));
+        }
+        match (start, template.strip_prefix("@ ")) {
+            (Start::Verb, Some(rest)) => phrase.fill(rest, voice),
+            (Start::Pronoun, Some(rest)) => phrase.start(&["~it ", rest].concat(), voice),
+            (Start::Clause, _) => phrase.fill(template, voice),
+            _ => phrase.start(template, voice),
+        }
+    }
+
+    /// How often each subject did it; empty for once.
+    fn frequency(&self, event: &Event) -> String {
+        let subjects = event.subjects.len().max(1);
+        match event.count / subjects {
+            0 | 1 => String::new(),
+            _ if !self.is_complete || !event.count.is_multiple_of(subjects) => " repeatedly".to_owned(),
+            2 => " twice".to_owned(),
+            times => format!(" {times} times"),
+        }
+    }
+
+    /// What happened, how often, and why.
+    fn clause(&self, event: &Event, tense: Tense, start: Start) -> String {
+        let mut text = self.event(event, tense, start) + &self.frequency(event);
+        let cause = event.phrase.parts()[1];
+        if !cause.is_empty() {
+            text = format!("{text} because {}", event.phrase.fill(cause, self.voice(event, tense)));
+        }
+        if event.violates.is_empty() { text } else { format!("{text}, which violated “{}”", event.violates) }
+    }
+
+    /// The sentences that follow the headline: its cause, its remark, and the property that it violates.
+    fn explain(&self, lead: &Event) -> Vec<String> {
+        let [_, cause, remark] = lead.phrase.parts();
+        let parts = [cause, if lead.has_remark { remark } else { "" }];
+        let sentence = |part: &str| lead.phrase.start(part, self.voice(lead, Tense::Present)) + ".";
+        let mut sentences: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).map(sentence).collect();
+        if !lead.violates.is_empty() {
+            sentences.push(format!("This violates “{}”.", lead.violates));
+        }
+        let frequency = self.frequency(lead);
+        if !frequency.is_empty() {
+            sentences.push(format!("This happened{frequency}."));
+        }
+        sentences
+    }
+
+    /// The events that fit into the text, in their order, and the number of key events that do not.
+    fn select<'e>(&self, ranked: &[&'e Event], is_one_step: bool) -> (Vec<&'e Event>, usize) {
+        let (mut told, mut chars, mut untold) = (Vec::new(), 0, 0);
+        for &event in ranked {
+            if event.importance < Importance::Detail && !(is_one_step && event.origin == Origin::Input) {
+                continue;
+            }
+            let length =
+                if told.len() < TOLD_MAX { self.clause(event, Tense::Past, Start::Clause).len() } else { usize::MAX };
+            if told.is_empty() || length <= TOLD_CHARS_MAX.saturating_sub(chars) {
+                told.push(event);
+                chars += length;
+            } else {
+                untold += usize::from(event.importance >= Importance::Key);
+            }
+        }
+        sort_by_key(&mut told, |event| event.first);
+        (told, untold)
+    }
+
+    /// Tells events in order. Two in a row with the same subjects share a sentence, and a fault or a request gets its
+    /// time. Without an opening, the events continue the headline.
+    fn tell(&self, events: &[&Event], tense: Tense, opening: &str, sentences: &mut Vec<String>) {
+        let mut rest = events;
+        let mut dated_ms = events.first().map_or(0, |first| first.at_ms);
+        while let [event, others @ ..] = rest {
+            let mut text = if opening.is_empty() {
+                self.clause(event, tense, Start::Pronoun)
+            } else if rest.len() == events.len() {
+                [opening, &self.clause(event, tense, Start::Clause)].concat()
+            } else if event.origin == Origin::Outside && clock(event.at_ms) != clock(dated_ms) {
+                dated_ms = event.at_ms;
+                format!("At {}, {}", clock(dated_ms), self.clause(event, tense, Start::Clause))
+            } else {
+                self.clause(event, tense, Start::Sentence)
+            };
+            rest = others;
+            let [what, cause, _] = event.phrase.parts();
+            if let [next, others @ ..] = rest
+                && next.subjects == event.subjects
+                && [what, next.phrase.template].iter().all(|template| template.starts_with("@ "))
+                && cause.is_empty()
+                && !what.contains(" and ")
+                && (next.origin != Origin::Outside || next.at_ms == event.at_ms)
+            {
+                text = format!("{text} and {}", self.clause(next, tense, Start::Verb));
+                rest = others;
+            }
+            sentences.push(text + ".");
+        }
+    }
+
+    /// One sentence about periodic traffic and lost messages.
+    fn routine(&self, ranked: &[&Event], lost: &[Cause]) -> Option<String> {
+        let routine = ranked.iter().filter(|event| event.importance == Importance::Routine).take(ROUTINE_MAX);
+        let mut clauses: Vec<String> = routine.map(|event| self.clause(event, Tense::Past, Start::Clause)).collect();
+        if let Some(first) = lost.first() {
+            let place = match first {
+                _ if lost.iter().any(|cause| cause != first) => "",
+                Cause::Cut => " on cut links",
+                Cause::ReceiverDown => " because the receiver was down",
+                Cause::Closed => " on closed connections",
+                Cause::Chance => " at random",
+                _ => "",
+            };
+            let (least, verb) =
+                (if self.is_complete { "" } else { "at least " }, if lost.len() == 1 { "was" } else { "were" });
+            clauses.push(format!("{least}{} {verb} lost{place}", count_of(lost.len() as u64, "message")));
+        }
+        match &clauses[..] {
+            [] => None,
+            [only] => Some(format!("Meanwhile, {only}.")),
+            [others @ .., last] => Some(format!("Meanwhile, {}, and {last}.", others.join(", "))),
+        }
+    }
+}
+
+/// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s".
+fn clock(time_ms: u64) -> String {
+    match time_ms {
+        0..60_000 => format!("{}.{:02} s", (time_ms + 5) / 1_000, (time_ms + 5) % 1_000 / 10),
+        _ => format!("{} min {:02}.{} s", time_ms / 60_000, time_ms % 60_000 / 1_000, time_ms % 1_000 / 100),
+    }
+}

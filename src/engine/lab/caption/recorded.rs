@@ -1,0 +1,52 @@
+//! The caption of a recording, which has a sentence per frame and cells, but no notes.
+
+use super::super::{Lab, Unit};
+use super::{Caption, STEPS_MAX, changes, shorten};
+use crate::view::StoryLine;
+
+/// The most marked frames that are told besides the headline.
+const TOLD_MAX: usize = 3;
+
+/// The caption of a frame, from what any [`Lab`] can answer. The shown frame stays as it is.
+pub(in crate::lab) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: usize) -> Caption {
+    let shown = lab.neighbour(0, Unit::All);
+    let frame = frame.min(lab.neighbour(i64::MAX, Unit::All));
+    let since = since.min(frame.saturating_sub(1));
+    // A seek within the shown branch cannot fail.
+    _ = lab.seek(frame, None);
+    let table = lab.frame(Some(since));
+    _ = lab.seek(shown, None);
+    let since_ms = if since == 0 { 0.0 } else { lab.story(since, 1).first().map_or(0.0, |line| line.time_ms) };
+    let start = since.max(frame.saturating_sub(STEPS_MAX));
+    let story = lab.story(start + 1, frame - start);
+    let setup = lab.setup();
+
+    let rank = |line: &&StoryLine| (line.mark == "failure", !line.mark.is_empty());
+    let lead = story.iter().max_by_key(rank);
+    let mut headline = lead.map_or(&table.sentence, |line| &line.sentence);
+    let mut label = shorten(headline);
+    let mut sentences = Vec::new();
+    let violated = table.properties.iter().zip(&setup.properties).find(|(standing, _)| {
+        standing.standing == "broken" && standing.frame.is_some_and(|at| at > since || frame == 0)
+    });
+    if let Some((standing, property)) = violated {
+        sentences.push(format!("This violates “{}”.", property.title));
+        if !standing.words.is_empty() {
+            sentences.push(std::mem::replace(&mut headline, &standing.words).clone());
+        }
+        "Invariant violated".clone_into(&mut label);
+    }
+    sentences.extend(lead.iter().flat_map(|line| &line.reasons).take(TOLD_MAX).map(|reason| reason.text.clone()));
+    let mut others: Vec<&str> = Vec::new();
+    for line in story.iter().rev().filter(|line| !line.mark.is_empty() && Some(*line) != lead) {
+        let sentence = line.sentence.trim_end_matches('.');
+        if others.len() < TOLD_MAX && !others.contains(&sentence) {
+            others.insert(0, sentence);
+        }
+    }
+    if !others.is_empty() {
+        sentences.push(format!("Also: {}.", others.join("; ")));
+    }
+    sentences.extend(changes::describe(&table.rows, &setup.columns));
+    Caption::new(headline, &sentences, label, since_ms, frame - since)
+}

@@ -1,0 +1,147 @@
+//! Chooses the key frames that "Over time" shows as tables.
+//!
+//! A story reads well in about a dozen tables, and their captions cover the key frames between. So key frames are
+//! dropped in stages, the least important first, until few enough are left. A failure is never dropped, and the first
+//! and the last table stay.
+
+use crate::node::NodeId;
+use crate::view::Mark;
+
+/// Nodes that do the same within this time do it in one burst.
+const BURST_MS: u64 = 250;
+/// Up to this many tables, every key frame gets one.
+const WITH_MINOR_MAX: usize = 8;
+/// Up to this many tables, every fault gets one.
+const WITH_FAULTS_MAX: usize = 12;
+/// Beyond this many tables, a series of equal events gets one.
+const WITH_REPEATS_MAX: usize = 24;
+/// A story with fewer turning points than this is sampled evenly instead.
+const TURNING_POINTS_MIN: usize = 2;
+/// The number of tables that sampling aims at.
+const SAMPLES_MAX: usize = 40;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tier {
+    Minor,
+    Fault,
+    Major,
+    Failure,
+}
+
+/// A key frame.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Candidate {
+    pub frame: usize,
+    pub at_ms: u64,
+    pub tier: Tier,
+    /// What happened, as a word that equal events share.
+    pub kind: &'static str,
+    pub node: Option<NodeId>,
+    /// Whether a script or a person asked for the step.
+    pub is_ordered: bool,
+    pub is_role_change: bool,
+}
+
+impl From<&Mark> for Candidate {
+    fn from(mark: &Mark) -> Self {
+        let tier = match mark.kind {
+            "failure" => Tier::Failure,
+            "leader" | "commit" | "membership" => Tier::Major,
+            "fault" | "repair" | "recovered" => Tier::Fault,
+            _ => Tier::Minor,
+        };
+        let (frame, at_ms, kind) = (mark.frame, mark.time_ms as u64, mark.kind);
+        Self { frame, at_ms, tier, kind, node: None, is_ordered: false, is_role_change: false }
+    }
+}
+
+/// The frames of the tables, in order.
+pub(super) fn choose(mut tables: Vec<Candidate>) -> Vec<usize> {
+    merge(&mut tables, is_burst);
+    if tables.len() > WITH_MINOR_MAX {
+        let turning_points = tables.iter().filter(|table| table.tier > Tier::Minor).count();
+        let stride = if turning_points < TURNING_POINTS_MIN { tables.len().div_ceil(SAMPLES_MAX) } else { usize::MAX };
+        merge(&mut tables, is_aftermath);
+        let last = tables.len() - 1;
+        let mut index = 0;
+        tables.retain(|table| {
+            index += 1;
+            table.tier > Tier::Minor || (index - 1) % stride == 0 || index - 1 == last
+        });
+        merge(&mut tables, is_burst);
+    }
+    if tables.len() > WITH_FAULTS_MAX {
+        merge(&mut tables, |first, next| first.tier == Tier::Fault && next.tier == Tier::Fault);
+    }
+    if tables.len() > WITH_REPEATS_MAX {
+        merge(&mut tables, |first, next| first.tier == Tier::Major && first.kind == next.kind);
+    }
+    tables.iter().map(|table| table.frame).collect()
+}
+
+/// Faults at one instant, or one event at several nodes in quick succession.
+fn is_burst(first: &Candidate, next: &Candidate) -> bool {
+    let is_spreading = first.kind == next.kind && first.node != next.node && !next.is_ordered;
+    let is_one_fault = first.tier == Tier::Fault && next.tier == Tier::Fault && first.at_ms == next.at_ms;
+    is_one_fault || (is_spreading && next.at_ms - first.at_ms <= BURST_MS)
+}
+
+/// A node that adjusts its role right after a turning point, such as by accepting a new leader.
+fn is_aftermath(first: &Candidate, next: &Candidate) -> bool {
+    first.tier == Tier::Major && next.tier == Tier::Minor && next.is_role_change && next.at_ms - first.at_ms <= BURST_MS
+}
+
+/// Moves each table forward to the key frames that `belongs` to it. It keeps its start time and its kind.
+fn merge(tables: &mut Vec<Candidate>, belongs: fn(&Candidate, &Candidate) -> bool) {
+    tables.dedup_by(|next, first| {
+        let is_merged = first.tier != Tier::Failure && next.tier != Tier::Failure && belongs(first, next);
+        if is_merged {
+            (first.frame, first.tier) = (next.frame, first.tier.max(next.tier));
+        }
+        is_merged
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Key frames one second apart, by the first letters of their tiers; M is major.
+    fn story(tiers: &str) -> Vec<Candidate> {
+        let candidate = |(frame, letter): (usize, char)| {
+            let tier = match letter {
+                'm' => Tier::Minor,
+                'f' => Tier::Fault,
+                'M' => Tier::Major,
+                _ => Tier::Failure,
+            };
+            let (at_ms, node) = (frame as u64 * 1_000, Some(NodeId(frame as u16)));
+            Candidate { frame, at_ms, tier, kind: "same", node, is_ordered: false, is_role_change: false }
+        };
+        tiers.chars().enumerate().map(candidate).collect()
+    }
+
+    #[test]
+    fn a_short_story_keeps_every_key_frame() {
+        assert_eq!(choose(story("mmfM!m")), [0, 1, 2, 3, 4, 5]);
+        assert_eq!(choose(Vec::new()), [0; 0]);
+    }
+
+    #[test]
+    fn a_longer_one_keeps_its_ends_and_its_turning_points() {
+        assert_eq!(choose(story("mmmMmfmm!mmm")), [0, 3, 5, 8, 11]);
+    }
+
+    #[test]
+    fn a_burst_is_one_table_but_never_swallows_a_failure() {
+        let at_once = |tiers| story(tiers).into_iter().map(|key| Candidate { at_ms: 0, ..key }).collect();
+        assert_eq!(choose(at_once("MMM!!MM")), [2, 3, 4, 6]);
+    }
+
+    #[test]
+    fn a_long_run_stays_readable() {
+        assert_eq!(choose(story(&format!("m{}!{}", "M".repeat(500), "f".repeat(500)))), [0, 500, 501, 1_001]);
+        let sampled = choose(story(&format!("{}!", "m".repeat(5_000))));
+        assert!(sampled.len() <= SAMPLES_MAX + 1 && sampled.len() > 30 && sampled.ends_with(&[5_000]), "{sampled:?}");
+    }
+}

@@ -1,0 +1,353 @@
+//! How it-chain's notes are told: the importance of each, and its phrase. [`say`] describes the templates.
+
+use crate::explain::{stage_word, transaction_error, transaction_word};
+use crate::ledger::block::BlockError;
+use crate::ledger::transaction::TransactionId;
+use crate::message::{LIST_MAX, Stage, TableError};
+use crate::node::{Importance, Roster};
+use crate::note::Note;
+use crate::view::{Phrase, count_of, say};
+
+/// How much a note matters to a reader.
+pub fn importance(note: &Note) -> Importance {
+    match note {
+        Note::Leads(_)
+        | Note::Proposes { .. }
+        | Note::Equivocates { .. }
+        | Note::Stores { .. }
+        | Note::RefusesToStore { .. }
+        | Note::IsTamperedWith { .. }
+        | Note::ElectionFails => Importance::Major,
+        Note::Follows(_)
+        | Note::DeletesPeer(_)
+        | Note::StaysWithoutLeader
+        | Note::BeginsElection
+        | Note::Stands(_)
+        | Note::HasLeader { .. }
+        | Note::TermIsOver { .. }
+        | Note::HasVoted { .. }
+        | Note::HandsOn(_)
+        | Note::Creates(_)
+        | Note::IdIsTaken(_)
+        | Note::LosesBlock(_)
+        | Note::Fetches { .. }
+        | Note::Verifies { .. }
+        | Note::InvalidLeader { .. }
+        | Note::TwoProposals { .. }
+        | Note::RefusesBlock { .. }
+        | Note::VotedOtherwise(_)
+        | Note::IsPrepared { .. }
+        | Note::GivesUpOn(_)
+        | Note::BadTable { .. }
+        | Note::BusIsFull => Importance::Key,
+        Note::PushesTable(_) | Note::AsksStanding(_) | Note::WaitsForLeader(_) | Note::DialFails(_) => {
+            Importance::Routine
+        }
+        Note::Consumed { .. }
+        | Note::JoinsThrough(_)
+        | Note::Dials(_)
+        | Note::KeepsSecond(_)
+        | Note::LosesSpare(_)
+        | Note::DialsAgainLater(_)
+        | Note::IsDoneWith(_)
+        | Note::SavesPeer(_)
+        | Note::AdoptsLeader { .. }
+        | Note::KeepsLeader { .. }
+        | Note::PushesNothing
+        | Note::NotStanding(_)
+        | Note::CountsVote(_)
+        | Note::CountsVoteAgain(_)
+        | Note::Pools(_)
+        | Note::HasTransaction(_)
+        | Note::WaitsForBlock(_)
+        | Note::ProposesBlock(_)
+        | Note::StrikesCommitted(_)
+        | Note::AsksHeight(_)
+        | Note::IsUpToDate { .. }
+        | Note::OldProposal(_)
+        | Note::HearsVote { .. }
+        | Note::OldVote { .. }
+        | Note::EarlyVote { .. }
+        | Note::HearsGiveUp { .. }
+        | Note::HearsStanding { .. } => Importance::Trivial,
+        _ => Importance::Detail,
+    }
+}
+
+/// The phrase for a note.
+pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
+    let tx = |id: &TransactionId| transaction_word(*id, roster);
+    let transactions = |count: &u32| count_of((*count).into(), "transaction");
+    let votes = |count: &u32| count_of((*count).into(), "vote");
+    match note {
+        Note::Consumed { topic, by, times } => {
+            let mut by: Vec<String> = by.iter().map(|component| component.word().to_owned()).collect();
+            if by.is_empty() {
+                by.push("nobody".to_owned());
+            }
+            match times {
+                1 => say("the event bus of @ ^deliver $0 to $1", &[&topic.word(), &by]),
+                _ => say("the event bus of @ ^deliver $0 to $1, $2 times", &[&topic.word(), &by, times]),
+            }
+        }
+        Note::BusIsFull => say("@ ~lose events: the event bus ^be full", &[]).label("bus overflows"),
+        Note::Boots => say("@ ~start a new network", &[]),
+        Note::BootsWithoutLeader => say("@ ~start a new network. it ^have no leader until a peer ^connect", &[]),
+        Note::JoinsThrough(contact) => say("@ ~join through $0", &[contact]),
+        Note::ComesBack(peers) => say("@ ~redial $0", &[&count_of(peers.len() as u64, "remembered peer")]),
+
+        Note::Dials(node) => say("@ ~dial $0", &[node]),
+        Note::Connected(peer) => say("@ ~connect to $0", &[peer]),
+        Note::Disconnected(peer) => say("@ ~lose the connection to $0", &[peer]),
+        Note::Closes(peer) => say("@ ~close the connection to $0", &[peer]),
+        Note::EmptyConnection(peer) => say("@ ~ignore a connection to $0: its id ^be empty or wrong", &[peer]),
+        Note::PeerExists(peer) => say("@ already ~have $0 as a peer", &[peer]).source("ErrPeerExists"),
+        Note::KeepsSecond(peer) => say("@ ~keep both connections to $0: their dials *have crossed", &[peer]),
+        Note::ClosesSecond(peer) => say("@ ~close a second connection to $0", &[peer]).source("ErrPeerExists"),
+        Note::LosesSpare(peer) => say("@ ~lose one of two connections to $0", &[peer]),
+        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
+        Note::DialsMoreSeldom(peer) => say("@ ~back off from dialling $0", &[peer]),
+        Note::DialsAgainLater(peer) => say("@ ~schedule another dial to $0", &[peer]),
+        Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
+        Note::NotConnected(peer) => say("@ ~have no open connection to $0", &[peer]),
+
+        Note::SavesPeer(peer) => say("@ ~add $0 to ~its peer table~s", &[peer]),
+        Note::DeletesPeer(peer) => {
+            say("@ ~remove $0 from ~its peer table~s", &[peer]).source("NodeDeleted").label("$0 removed")
+        }
+        Note::BadTable { from, why } => {
+            say("@ ~reject the peer table from $0: $1", &[from, &table_error(*why, roster)]).label("table rejected")
+        }
+        Note::AdoptsLeader { from, leader } => say("@ ~learn from $0 that $1 ^be the leader", &[from, leader]),
+        Note::KeepsLeader { from, leader: None } => {
+            say("@ ~remain without a leader: the peer table from $0 ^be no larger", &[from])
+        }
+        Note::KeepsLeader { from, leader } => say("@ ~keep $1 as leader after a message from $0", &[from, leader]),
+        Note::HasLost { from, leader } => {
+            say("@ ~hear from $0 that the unreachable $1 ^be the leader", &[from, leader])
+        }
+        Note::UnknownLeader { from, leader } => say("@ ~reject the unknown leader $1, named by $0", &[from, leader]),
+        Note::KnowsNoLeader(from) => say("@ ~have no leader to report to $0", &[from]),
+        Note::LeadsOnFirstDial => say("@ ~be dialled before ~it ~know a leader", &[]),
+        Note::PushesTable(to) => say("@ ~gossip ~its peer table~s. it ^go to $0", &[to]),
+        Note::PushesNothing => say("@ ~do not share ~its peer table~s: gossip ^be off", &[]),
+        Note::Stranger(from) => say("@ ~ignore $0: the sender ^be unknown or its message invalid", &[from]),
+
+        Note::StaysWithoutLeader => say("@ ~lose the leader and ~hold no election", &[]).label("leader lost"),
+        Note::PicksSmallest(node) => {
+            say("@ ~pick $0, the smallest id, as leader: fewer than four nodes *remain", &[node])
+        }
+        Note::BeginsElection => say("@ ~start a random election timeout: there ^be no leader", &[]).label("no leader"),
+        Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[]).label("election starts"),
+        Note::Stands(term) => say("@ ~start an election for term $0. ~it ~ask every peer for a vote", &[term])
+            .label("election, term $0")
+            .cumulative(),
+        Note::GivesUpRound => say("@ ~wait for another round: ~it ~have too few votes", &[]),
+        Note::ElectionFails => {
+            say("@ ~end the election without a leader: its time limit ^have passed", &[]).label("election fails")
+        }
+        Note::HasLeader { from, leader } => {
+            say("@ ~ignore the candidate $0: ~its leader ^be $1", &[from, leader]).label("vote refused")
+        }
+        Note::TermIsOver { from, term, own } => {
+            say("@ ~ignore $0: term $1 ^be stale. ~it ~be in term $2", &[from, term, own]).label("stale term")
+        }
+        Note::HasVoted { from, voted_for } => {
+            say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[from, voted_for]).label("vote refused")
+        }
+        Note::VotesFor { candidate, .. } => say("@ ~vote for $0", &[candidate]),
+        Note::NotStanding(from) => say("@ ~ignore a late vote from $0: the election ^be over", &[from]),
+        Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
+        Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),
+        Note::WinsElection { votes: count } => say("@ ~win the election with $0 from peers", &[&votes(count)]),
+        Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
+        Note::Leads(0) => say("@ ~become leader", &[]).label("@ ~lead"),
+        Note::Leads(term) => say("@ ~become leader of term $0", &[term]).label("@ ~lead"),
+        Note::Follows(leader) => say("@ ~accept $0 as leader", &[&leader.node]).label("@ ~follow $0"),
+        Note::HandsOn(next) => say("@ ~pass leadership to $0", &[next]).label("$0 takes over"),
+        Note::StaysInOffice => say("@ ~remain leader: rotation ^be off", &[]),
+
+        Note::Creates(id) => {
+            say("@ ~create transaction $0. it ^wait in the pool until a block ^include it", &[&tx(id)])
+                .label("new transaction")
+        }
+        Note::Pools(id) => say("@ ~add $0 to ~its pool~s", &[&tx(id)]),
+        Note::HasTransaction(id) => say("@ already ~have $0", &[&tx(id)]),
+        Note::PoolIsFull(id) => say("@ ~reject $0: the pool ^be full", &[&tx(id)]),
+        Note::TransactionError { from, why } => {
+            say("@ ~reject an invalid transaction from $0. $1", &[from, &transaction_error(*why).trim_end_matches('.')])
+        }
+        Note::WaitsForLeader(count) => say("@ ~hold back $0: there ^be no leader", &[&transactions(count)]),
+        Note::WaitsForBlock(count) => say("@ ~keep $0 pending a block", &[&transactions(count)]),
+        Note::SendsTransactions { to, count } => say("@ ~send $1 to leader $0", &[to, &transactions(count)]),
+        Note::ProposesBlock(count) => say("@ ~batch $0 for a block", &[&transactions(count)]),
+        Note::StrikesCommitted(count) => say("@ ~clear $0 from ~its pool~s after storing", &[&transactions(count)]),
+        Note::IdIsTaken(id) => {
+            say("@ ~discard $0: another transaction ^be stored under that id", &[&tx(id)]).label("transaction lost")
+        }
+
+        Note::CreatesBlock { height, seal } => say("@ ~seal block $0 with the hash $1", &[height, &seal.short()]),
+        Note::Stores { height, seal } => {
+            say("@ ~store block $0 ($1)", &[height, &seal.short()]).label("block $0 stored").cumulative()
+        }
+        Note::RefusesToStore { height, block_error } => {
+            say("@ ~refuse to store block $0: $1", &[height, &defect(*block_error)]).label("block $0 rejected")
+        }
+        Note::Stages(height) => say("@ ~stage block $0 until the earlier blocks *arrive", &[height]),
+        Note::TakesStaged(height) => say("@ ~take up the staged block $0", &[height]),
+        Note::LosesBlock(height) => {
+            say("@ ~discard block $0: it ^do not follow the chain", &[height]).label("block $0 discarded")
+        }
+        Note::AsksHeight(peer) => say("@ ~ask $0 for its chain height", &[peer]),
+        Note::Fetches { from, first, last } if first == last => {
+            say("@ ~fetch the missing block $1 from $0", &[from, first]).label("@ ~catch up")
+        }
+        Note::Fetches { from, first, last } => {
+            say("@ ~fetch the missing blocks $1 to $2 from $0", &[from, first, last]).label("@ ~catch up").cumulative()
+        }
+        Note::FetchFails(from) => say("@ ~receive no usable block from $0", &[from]),
+        Note::IsUpToDate { with, height } => say("@ ~be level with $0 at height $1", &[with, height]),
+        Note::NobodyToFetchFrom => say("@ ~have no peer left to fetch blocks from", &[]),
+        Note::HearsHeight { from, height } => say("@ ~learn that $0 ^be ahead, at height $1", &[from, height]),
+        Note::NotAsked(from) => say("@ ~ignore an unrequested reply from $0", &[from]),
+        Note::Verifies { block_errors: 0 } => {
+            say("@ ~verify ~its chain~s. all seals and links *be correct", &[]).label("chain verified")
+        }
+        Note::Verifies { block_errors } => {
+            say("@ ~find $0 in ~its chain~s", &[&count_of((*block_errors).into(), "error")]).label("chain invalid")
+        }
+        Note::IsTamperedWith { height } => say("block $0 ^be tampered with at @", &[height]).label("block $0 altered"),
+        Note::Executes { count, failed: 0 } => say("@ ~execute $0", &[&transactions(count)]),
+        Note::Executes { count, failed } => say("@ ~execute $0 ($1 failed)", &[&transactions(count), failed]),
+
+        Note::TooFew(size) => say("@ ~fail to start consensus: it ^need four nodes, not $0", &[size]),
+        Note::OneAtATime => say("@ ~hold back a block: another one ^be still being agreed on", &[]),
+        Note::Proposes { id, seal } => {
+            say("@ ~propose block $0 ($1)", &[&id.height, &seal.short()]).label("block $0 proposed")
+        }
+        Note::Equivocates { one, other } => say(
+            "@ ~propose two different blocks. half of the peers *get $0, the others $1",
+            &[&one.short(), &other.short()],
+        )
+        .label("@ ~equivocate"),
+        Note::WillEquivocate => say("@ ~turn Byzantine. ~it ~will propose different blocks to different peers", &[]),
+        Note::BadProposal(from) => say("@ ~reject an invalid proposal from $0", &[from]),
+        Note::InvalidLeader { from, leader } => {
+            say("@ ~reject a proposal from $0: ~its leader ^be $1", &[from, leader]).label("proposal rejected")
+        }
+        Note::EarlyProposal(from) => say("@ ~buffer a proposal from $0: $0 ^be not yet known as leader", &[from]),
+        Note::OldProposal(id) => say("@ ~ignore an old proposal for block $0", &[&id.height]),
+        Note::SyncsMeanwhile(id) => say("@ ~skip the vote on block $0: ~it ~be still catching up", &[&id.height]),
+        Note::Listens(id) => say("@ only ~count the votes on block $0: ~it ~be still catching up", &[&id.height]),
+        Note::IsBehind { height, own } => {
+            say("@ ~fail to validate block $0: ~it ~be only at height $1", &[height, own])
+        }
+        Note::TwoProposals { from, one, other } => {
+            say("@ ~ignore a second proposal from $0. ~it ~keep $1, not $2", &[from, &one.short(), &other.short()])
+                .label("second proposal")
+        }
+        Note::RefusesBlock { from, seal, block_error } => {
+            say("@ ~refuse to vote for block $1 from $0: $2", &[from, &seal.short(), &defect(*block_error)])
+                .label("vote refused")
+        }
+        Note::VotedOtherwise(id) => {
+            say("@ ~refuse to vote: ~it ~be locked on another block at height $0", &[&id.height]).label("vote refused")
+        }
+        Note::Votes { stage: Stage::Prevote, id, seal } => {
+            say("@ ~send a Prevote for $0. it ^be proposed as block $1", &[&seal.short(), &id.height])
+        }
+        Note::Votes { stage: Stage::PreCommit, id, seal } => {
+            say("@ ~send a PreCommit. ~it ~be ready to store $0 as block $1", &[&seal.short(), &id.height])
+        }
+        Note::EmptyHash(from) => say("@ ~reject a vote from $0: its hash ^be empty", &[from]),
+        Note::VotedAlready { from, stage } => say("@ ~reject a second $1 from $0", &[from, &stage_word(*stage)]),
+        Note::HearsVote { from, stage, .. } => say("@ ~receive a $1 from $0", &[from, &stage_word(*stage)]),
+        Note::OldVote { from, stage, id } => {
+            say("@ ~ignore a late $1 from $0: block $2 ^be already stored", &[from, &stage_word(*stage), &id.height])
+        }
+        Note::EarlyVote { from, stage } => {
+            say("@ ~buffer a $1 from $0: the proposal ^have not arrived", &[from, &stage_word(*stage)])
+        }
+        Note::EarlyVoteBlocked { from, stage } => {
+            say("@ ~drop a $1 from $0: an older one ^occupy the buffer", &[from, &stage_word(*stage)])
+        }
+        Note::IsPrepared { seal, votes } => {
+            say("@ ~reach a quorum of Prevotes. $1 nodes *have voted for $0", &[&seal.short(), votes])
+                .label("Prevote quorum")
+        }
+        Note::Agrees { seal, votes } => {
+            say("@ ~reach a quorum of PreCommits. $1 nodes *be ready to store $0", &[&seal.short(), votes])
+        }
+
+        Note::GivesUpOn(None) => say("@ ~time out waiting for a block", &[]).label("view change"),
+        Note::GivesUpOn(leader) => say("@ ~time out waiting for a block from $0", &[leader]).label("view change"),
+        Note::VotesForNext { next, term } => say("@ ~vote for $0, the next in line, to lead term $1", &[next, term]),
+        Note::VotesForNextAgain { next, term } => {
+            say("@ ~repeat the vote for $0 in term $1: too few *have joined in", &[next, term])
+        }
+        Note::SharesTransactions(count) => {
+            say("@ ~share $0 with all peers. then all of them *expect a block", &[&transactions(count)])
+        }
+        Note::HearsGiveUp { from, term } => say("@ ~learn that $0 ^want a new leader for term $1", &[from, term]),
+        Note::TakesOverLock(seal) => say("@ ~take over block $0: a peer may already have stored it", &[&seal.short()]),
+        Note::WinsViewChange { votes: count } => say("@ ~win the view change with $0", &[&votes(count)]),
+        Note::DropsRound => say("@ ~drop the former leader’s proposal", &[]),
+        Note::AsksStanding(count) => say("@ ~ask $0 for a status", &[&count_of((*count).into(), "silent peer")]),
+        Note::HearsStanding { from, leader, height } => {
+            say("@ ~learn that $0 ^follow $1 and ^be at height $2", &[from, leader, height])
+        }
+        Note::Forges { to } => say("@ ~send a forged message to $0", &[to]),
+
+        Note::TwoLeaders { one, other, term } => {
+            say("$0 and $1 both *lead in term $2", &[one, other, term]).label("two leaders")
+        }
+        Note::NobodyDecides { leader: None } => say("there ^be no leader, so no block ^can be agreed on", &[]),
+        Note::NobodyDecides { leader: Some(leader) } => {
+            say("$0 ^lead but ^reach too few peers to agree on a block", &[leader])
+        }
+        Note::NothingStored { height } => say("a transaction ^be waiting, but no block ^follow block $0", &[height]),
+        Note::LeadersDiffer { one, one_leader, other, other_leader } => say(
+            "$0 and $2 *disagree about the leader. $0 ^follow $1, and $2 ^follow $3",
+            &[one, one_leader, other, other_leader],
+        )
+        .label("leaders differ"),
+        Note::BlocksDiffer { one, other, height } => {
+            say("$0 and $1 *have different blocks at height $2", &[one, other, height]).label("chain forks")
+        }
+        Note::ChainIsBroken { node, height, block_error } => {
+            say("$0’s block $1 ^be invalid: $2", &[node, height, &defect(*block_error)]).label("invalid block")
+        }
+        Note::TransactionIsLost(id) => {
+            say("transaction $0 ^be lost. it was accepted, but no node ^have it", &[&tx(id)]).label("transaction lost")
+        }
+        Note::LosesConfirmed { node, height } => {
+            say("$0 ^have replaced the block that was stored at height $1", &[node, height]).label("block replaced")
+        }
+    }
+}
+
+/// What is wrong with a block, as a clause.
+fn defect(error: BlockError) -> &'static str {
+    match error {
+        BlockError::Empty => "the block has no transactions",
+        BlockError::Transactions => "the block’s transactions are too many, invalid or duplicated",
+        BlockError::Height => "the block’s height is not the next one",
+        BlockError::PrevSeal => "the block’s prevSeal is not the seal of its predecessor",
+        BlockError::Seal => "the block’s seal is not the hash of its fields",
+        BlockError::TxSeal => "the block’s txSeal does not match its transactions",
+        BlockError::Repeats(_) => "one of the block’s transactions is already stored",
+    }
+}
+
+fn table_error(error: TableError, roster: &Roster) -> String {
+    match error {
+        TableError::Empty => "the table is empty (ErrEmptyPeerTable)".to_owned(),
+        TableError::TooLong => format!("the table has more than {LIST_MAX} entries"),
+        TableError::EmptyId => "an id is empty (ErrEmptyPeerId)".to_owned(),
+        TableError::EmptyAddress => "an address is empty (ErrEmptyAddress)".to_owned(),
+        TableError::UnknownNode => "a peer cannot be reached at its address".to_owned(),
+        TableError::ListedTwice(node) => format!("the table lists {} twice (ErrPeerExists)", roster.name(node)),
+        TableError::UnknownLeader => "the table does not list its leader (ErrUnknownLeader)".to_owned(),
+        TableError::NoTerm => "the leader’s term is invalid".to_owned(),
+    }
+}

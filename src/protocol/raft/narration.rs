@@ -1,0 +1,333 @@
+//! How Raft's notes are told: the importance of each, and its phrase. [`say`] describes the templates.
+
+use crate::members::membership::Membership;
+use crate::node::{Importance, NodeId, Roster};
+use crate::note::Note;
+use crate::numbers::Index;
+use crate::script::{word_of, write};
+use crate::state::State;
+use crate::storage::entry::Command;
+use crate::view::{Phrase, count_of, say};
+
+/// More voters than this are counted, not named.
+const VOTERS_NAMED_MAX: usize = 5;
+/// More entries than this are counted, not named.
+const ENTRIES_NAMED_MAX: u64 = 3;
+
+/// How much a note matters to a reader.
+pub fn importance(note: &Note) -> Importance {
+    match note {
+        Note::BecomesLeader { .. }
+        | Note::LosesQuorum
+        | Note::Overwrites { .. }
+        | Note::Removes { .. }
+        | Note::Commits(_)
+        | Note::InstallsSnapshot { .. }
+        | Note::IsRemoved => Importance::Major,
+        Note::BecomesFollower { .. }
+        | Note::AsksWhetherElected
+        | Note::BecomesCandidate { .. }
+        | Note::TermsEnd
+        | Note::HeedsNoCandidate { .. }
+        | Note::Would { is_granted: false, .. }
+        | Note::AlreadyVoted { .. }
+        | Note::VotedForItself { .. }
+        | Note::RefusesLog { .. }
+        | Note::StaleCandidate { .. }
+        | Note::GrantsAsLeader(_)
+        | Note::HandsOver(_)
+        | Note::TransferFails(_)
+        | Note::HasLost { .. }
+        | Note::TakesSnapshot { .. }
+        | Note::ChangesMembers(_)
+        | Note::Appends { .. }
+        | Note::WriteVanishes => Importance::Key,
+        Note::Replicates(_) => Importance::Routine,
+        Note::AdoptsTerm { .. }
+        | Note::CountsVote { .. }
+        | Note::VoteIsLate { .. }
+        | Note::HearsLeader { entries: 0, .. }
+        | Note::Acknowledged { .. }
+        | Note::AnswerIsLate(_)
+        | Note::BringsAnswer { .. }
+        | Note::LeaseEnds { .. }
+        | Note::HasSnapshot { .. }
+        | Note::HasPieces { .. }
+        | Note::HasNoConnections => Importance::Trivial,
+        _ => Importance::Detail,
+    }
+}
+
+/// The phrase for a note. With the node's state after the step, it names the entries that the note is about.
+pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
+    let name_at = |index: Index| Some(command(&state?.log.get(index)?.command));
+    let entry = |index: Index| name_at(index).unwrap_or_else(|| "the entry".to_owned());
+    match note {
+        Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
+        Note::Starts { term, entries } => say("@ ~start in term $0 with $1", &[term, &count_of(*entries, "entry")]),
+        Note::WaitsToBeAdded => say("@ ~wait to be added to the cluster", &[]),
+
+        Note::AdoptsTerm { was, now } => say("@ ~move from term $0 to term $1", &[was, now]).source("§5.1"),
+        Note::BecomesFollower { leader: Some(leader) } => {
+            say("@ ~step down to follow $0", &[leader]).label("@ ~step down")
+        }
+        Note::BecomesFollower { leader: None } => match state {
+            Some(state) => say("@ ~step down in term $0", &[&state.current_term]),
+            None => say("@ ~step down", &[]),
+        }
+        .label("@ ~step down"),
+        Note::HearsNoLeader => say("@ ~time out waiting for a leader", &[]).trigger(),
+        Note::MayNotStand => say("@ ~do not start an election: only voting members may", &[]),
+        Note::VouchesForLeader => {
+            say("@ ~postpone the election: the last leader may still hold a lease", &[]).source("thesis §6.4.1")
+        }
+        Note::TermsEnd => say("@ ~fail to start an election: there ^be no higher term", &[]).label("no term left"),
+        Note::AsksWhetherElected => {
+            say("@ ~start a PreVote. ~it ~ask whether ~it could win before ~it ~raise the term", &[]).label("@ ~start PreVote")
+        }
+        Note::StandsAgain => say("@ ~time out without a majority", &[]).trigger(),
+        Note::BecomesCandidate { term } => {
+            say("@ ~start an election for term $0. ~it ~vote for ~itself and ~ask the others for votes", &[term])
+                .source("§5.2")
+                .label("election, term $0")
+                .cumulative()
+        }
+        Note::BecomesLeader { term, votes } => match votes.len() {
+            0 => say("@ ~become leader of term $0", &[term]),
+            1 => say("@ ~become leader of term $0: ~it ~need no other vote", &[term]),
+            2..=VOTERS_NAMED_MAX => say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes]),
+            count => say("@ ~become leader of term $0: ~it ~have $1 votes", &[term, &count]),
+        }
+        .label("@ ~lead"),
+        Note::HeedsNoCandidate { candidate, leader: Some(leader) } => {
+            refusal(say("@ ~ignore the vote request from $0: ~it ~have recently heard from $1", &[candidate, leader]))
+        }
+        Note::HeedsNoCandidate { candidate, leader: None } => {
+            refusal(say("@ ~ignore the vote request from $0: ~it ~have recently heard from a leader", &[candidate]))
+        }
+        Note::Would { vote_for, is_granted: true } => say("@ ~grant $0 a PreVote", &[vote_for]),
+        Note::Would { vote_for, is_granted: false } => {
+            say("@ ~refuse $0 a PreVote: the candidate’s term or log ^be behind", &[vote_for]).label("PreVote refused")
+        }
+        Note::VotesFor(candidate) => say("@ ~vote for $0", &[candidate]),
+        Note::AlreadyVoted { candidate, voted_for: Some(other) } => {
+            refusal(say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[candidate, other])).source("§5.2")
+        }
+        Note::AlreadyVoted { candidate, voted_for: None } => refusal(say("@ ~refuse to vote for $0", &[candidate])),
+        Note::VotedForItself { candidate } => {
+            refusal(say("@ ~refuse to vote for $0: ~it ~have already voted for ~itself", &[candidate]))
+        }
+        Note::RefusesLog { candidate, own, theirs } => refusal(if own.0 == theirs.0 {
+            say(
+                "@ ~refuse to vote for $0: the candidate’s log ^be shorter. it ^end at index $1, the voter’s at index $2",
+                &[candidate, &theirs.1, &own.1],
+            )
+        } else {
+            say(
+                "@ ~refuse to vote for $0: the candidate’s log ^be older. it ^end in term $1, the voter’s in term $2",
+                &[candidate, &theirs.0, &own.0],
+            )
+        })
+        .source("§5.4.1"),
+        Note::StaleCandidate { candidate, term, own } => {
+            refusal(say("@ ~refuse to vote for $0: term $1 ^be stale. ~it ~be in term $2", &[candidate, term, own]))
+                .source("§5.1")
+        }
+        Note::GrantsAsLeader(candidate) => {
+            say("@ ~vote for $0 without comparing logs", &[candidate]).label("unchecked vote")
+        }
+        Note::YieldsSilently(candidate) => say("@ ~yield to $0 without replying", &[candidate]),
+        Note::CountsVote { voter, granted: true } => say("@ ~receive a vote from $0", &[voter]),
+        Note::CountsVote { voter, granted: false } => say("@ ~receive a refusal from $0", &[voter]),
+        Note::VoteIsLate { voter, .. } => say("@ ~ignore a late vote from $0: the election ^be over", &[voter]),
+        Note::VoteOfStranger(voter) => say("@ ~ignore a vote from $0: only voting members *count", &[voter]),
+        Note::VoteOfOtherTerm { voter, term } => say("@ ~ignore a vote from $0: it ^be for term $1", &[voter, term]),
+        Note::LosesQuorum => say("@ ~give up leadership: ~it ~have lost contact with a majority", &[])
+            .source("CheckQuorum")
+            .label("@ ~step down"),
+        Note::HandsOver(to) => say("@ ~start to transfer leadership to $0", &[to]).label("transfer to $0"),
+        Note::TellsToStand(to) => say("@ ~tell $0 to start an election: $0 ^have the whole log", &[to]),
+        Note::TransferFails(to) => {
+            say("@ ~abort the transfer: $0 ^have not taken over in time", &[to]).label("transfer aborted")
+        }
+        Note::StandsFor(from) => say("@ ~receive TimeoutNow from $0", &[from]),
+        Note::DoesNotStandFor(from) => say("@ ~ignore TimeoutNow from $0", &[from]),
+        Note::DoesNotHandOver(to) => say("@ ~do not transfer leadership to $0: the rule ^be off", &[to]),
+        Note::WaitsForTransfer(to) => say("@ ~accept no writes: ~it ~be transferring leadership to $0", &[to]),
+
+        Note::Replicates(_) => say("@ ~send heartbeats", &[]),
+        Note::HearsLeader { leader, entries: 0, .. } => say("@ ~receive a heartbeat from $0", &[leader]),
+        Note::HearsLeader { leader, entries, last } => {
+            let count = *entries as u64;
+            let indexes = (0..count).rev().map(|back| last.saturating_sub(back));
+            let names = (count <= ENTRIES_NAMED_MAX).then(|| indexes.map(name_at).collect::<Option<Vec<String>>>());
+            match names.flatten() {
+                Some(names) => say("@ ~store $0 from $1", &[&names, leader]),
+                None => say("@ ~store entries up to index $0 from $1", &[last, leader]).cumulative(),
+            }
+        }
+        Note::IgnoresLeader { leader, term, own } if term < own => {
+            say("@ ~reject $0 as leader: term $1 ^be older than ~its own term $2", &[leader, term, own]).source("§5.1")
+        }
+        Note::IgnoresLeader { leader, .. } => say("@ ~reject $0 as leader", &[leader]),
+        Note::RefusesCommit { leader, own, theirs } => {
+            say("@ ~reject $0 as leader: the leader’s commit index ^be $1, not $2", &[leader, theirs, own])
+        }
+        Note::DoesNotFit { leader, prev, last } if prev > last => {
+            say("@ ~reject entries from $0: ~its log~s ~end at index $2, short of index $1", &[leader, prev, last])
+                .source("§5.3")
+                .cumulative()
+        }
+        Note::DoesNotFit { leader, prev, .. } => {
+            say("@ ~reject entries from $0: the logs *conflict at index $1", &[leader, prev]).source("§5.3").cumulative()
+        }
+        Note::BadEntries(from) => say("@ ~ignore invalid entries from $0", &[from]),
+        Note::Overwrites { index, old, new } => say(
+            "@ ~overwrite $0 with $1 at index $2. the leader’s entry ^replace the conflicting one",
+            &[&command(old), &command(new), index],
+        )
+        .label("index $2 overwritten"),
+        Note::Removes { count, behind, is_conflict } => {
+            let args = (behind.saturating_add(1), count_of(*count, "entry"));
+            let template = match is_conflict {
+                true => "@ ~truncate ~its log~s: entry $0 ^conflict with the leader’s. this ^remove $1",
+                false => "@ ~truncate ~its log~s at index $0 to copy the leader’s. this ^remove $1",
+            };
+            say(template, &[&args.0, &args.1]).source("§5.3").label("log truncated")
+        }
+        Note::Acknowledged { by, index } => say("@ ~learn that $0 ^have the log up to index $1", &[by, index]),
+        Note::HasLost { follower, had } => {
+            say("@ ~restart replication to $0: $0 ^have lost entries. it had the log up to index $1", &[follower, had])
+                .label("$0 lost entries")
+        }
+        Note::IsRefused { by, next } => say("@ ~retry $0 from index $1", &[by, next]),
+        Note::AnswerIsLate(from) => say("@ ~ignore a late reply from $0", &[from]),
+        Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
+        Note::Commits(index) => say("@ ~commit $0 at index $1: a majority ^have stored it", &[&entry(*index), index])
+            .label("index $1 committed")
+            .cumulative(),
+        Note::LearnsCommit(index) => say("@ ~learn that index $0 ^be committed", &[index]).cumulative(),
+
+        Note::TakesNoSnapshot => say("@ ~take no snapshot: the rule ^be off", &[]),
+        Note::TakesSnapshot { last, first } => {
+            say("@ ~take a snapshot up to index $0. the log now ^start at index $1", &[last, first])
+                .source("§7")
+                .label("snapshot taken")
+                .cumulative()
+        }
+        Note::SendsNoSnapshot(to) => say("@ ~send $0 no snapshot, although the missing entries *be compacted", &[to]),
+        Note::SendsSnapshot { to, last, offset: 0 } => {
+            say("@ ~send $0 a snapshot up to index $1: the missing entries *be compacted", &[to, last]).source("§7")
+        }
+        Note::SendsSnapshot { to, last, offset } => {
+            say("@ ~send $0 more of the snapshot. it ^end at index $1; chunk $2 ^be next", &[to, last, &(offset + 1)])
+        }
+        Note::SnapshotIsOld { leader, last } => {
+            say("@ ~ignore a snapshot from $0: ~it already ~have everything up to index $1", &[leader, last])
+        }
+        Note::BadSnapshot(from) => say("@ ~ignore an invalid snapshot from $0", &[from]),
+        Note::PieceIsLate(from) => say("@ ~ignore a snapshot chunk from $0: a newer snapshot ^be arriving", &[from]),
+        Note::PieceDoesNotFit { leader, offset, received } => {
+            say("@ ~ignore a snapshot chunk from $0: its offset ^be $1 instead of $2", &[leader, offset, received])
+        }
+        Note::TakesPiece { leader, received, last } => {
+            let chunks = count_of((*received).into(), "chunk");
+            say("@ ~receive $0 of $1’s snapshot. it ^end at index $2", &[&chunks, leader, last]).cumulative()
+        }
+        Note::InstallsSnapshot { leader, last } => {
+            say("@ ~install $0’s snapshot up to index $1", &[leader, last]).source("§7").label("snapshot installed")
+        }
+        Note::HasSnapshot { follower, last } => {
+            say("@ ~learn that $0 ^have the snapshot up to index $1", &[follower, last])
+        }
+        Note::HasPieces { follower, received } => {
+            say("@ ~learn that $0 ^have $1 of the snapshot", &[follower, &count_of((*received).into(), "chunk")])
+        }
+
+        Note::DoesNotChange(error) => say("@ ~reject the membership change: $0", &[&error.words()]),
+        Note::ChangesMembers(members) => membership(members).label("membership change"),
+        Note::IsRemoved => say("@ ~give up leadership: the committed configuration ^exclude ~its vote~s", &[])
+            .source("§6")
+            .label("@ removed"),
+
+        Note::Appends { index, term } => {
+            let name = name_at(*index).unwrap_or_else(|| "an entry".to_owned());
+            say("@ ~append $0 at index $1. the entry ^be from term $2 and not yet committed", &[&name, index, term])
+                .label("index $1 appended")
+        }
+        Note::WriteVanishes => say("@ ~lose the write: ~it ~keep no log", &[]).label("write lost"),
+        Note::HandsOn(leader) => say("@ ~forward the request to leader $0", &[leader]),
+        Note::DropsRequest { leader: Some(leader) } => say("@ ~drop the request: $0 ^be the leader", &[leader]),
+        Note::DropsRequest { leader: None } => say("@ ~drop the request: ~it ~know of no leader", &[]),
+        Note::BringsAnswer { leader } => say("@ ~pass $0’s reply on to the client", &[leader]),
+        Note::GetsNoAnswer => say("@ ~time out waiting for the leader’s reply to a request", &[]),
+        Note::HasLease { key } => say("@ ~read $0 locally: ~its lease ^be valid", &[key]).source("thesis §6.4.1"),
+        Note::LeaseEnds { round } => say("the lease that @ earned in round $0 ^expire", &[round]),
+        Note::ConfirmsRead { key } => say("@ ~confirm ~its leadership with a majority before reading $0", &[key]),
+        Note::Reads { key } => say("@ ~read $0", &[key]),
+
+        Note::BadRequest => say("@ ~reject an invalid request", &[]),
+        Note::NoSuchNode => say("@ ~ignore a message from an unknown node", &[]),
+        Note::NoTerm(from) => say("@ ~ignore a message from $0: its term ^be out of range", &[from]),
+        Note::HasNoConnections => say("@ ~ignore a connection event", &[]),
+
+        Note::NobodyDecides { leader: None } => say("there ^be no leader, so nothing ^can be committed", &[]),
+        Note::NobodyDecides { leader: Some(leader) } => {
+            say("$0 ^lead without a majority of the voters, so nothing ^can be committed", &[leader])
+        }
+        Note::NothingCommitted { index } => say("index $0 ^be not committed yet", &[index]),
+        Note::StillHandsOver { leader, to } => say("$0 ^refuse writes until $1 ^have taken over", &[leader, to]),
+        Note::BothLed { one, other, term } => {
+            say("$0 and $1 both led in term $2", &[one, other, term]).label("two leaders")
+        }
+        Note::LeaderRemoved { leader, behind } => {
+            say("$0 removed its own entries after index $1 while it was leader", &[leader, behind])
+        }
+        Note::LogsPart { one, other, index, term } => say(
+            "the logs of $0 and $1 diverged. both held entry $2 of term $3, but differed up to it",
+            &[one, other, index, term],
+        )
+        .label("logs diverge"),
+        Note::LacksCommitted { leader, term, index, committed_in } => say(
+            "$0 was elected without a committed entry. it led term $1 without entry $2, which was committed in term $3",
+            &[leader, term, index, committed_in],
+        )
+        .label("committed entry missing"),
+        Note::AppliedOther { node, index } => {
+            say("$0 applied a different command at index $1. another one had been applied there before", &[node, index])
+                .label("states diverge")
+        }
+        Note::Unexplained { node, request, result } => say(
+            "$0 gave a stale answer. no order of the requests explains “$2” as the result of “$1”",
+            &[node, &write(request, roster), result],
+        )
+        .label("stale answer"),
+        Note::TooManyOrders { key } => say("too many requests for $0 were open at once to check every order", &[key]),
+    }
+}
+
+fn refusal(phrase: Phrase) -> Phrase {
+    phrase.label("vote refused")
+}
+
+fn command(command: &Command) -> String {
+    match command {
+        Command::Noop => "a no-op".to_owned(),
+        Command::Change(_) => "a membership change".to_owned(),
+        other => word_of(other),
+    }
+}
+
+fn membership(members: &Membership) -> Phrase {
+    let [voters, outgoing, learners]: [Vec<NodeId>; 3] =
+        [&members.voters, &members.outgoing, &members.learners].map(|nodes| nodes.iter().copied().collect());
+    if members.is_joint() {
+        say("@ ~propose a joint configuration. it ^need a majority of $0, and one of $1", &[&outgoing, &voters])
+            .source("§6")
+    } else if learners.is_empty() {
+        say("@ ~propose $0 as the voting members", &[&voters]).source("§6")
+    } else {
+        say("@ ~propose a configuration with $0 as non-voting. the voters *be $1", &[&learners, &voters])
+            .source("thesis §4.2.1")
+    }
+}

@@ -1,0 +1,166 @@
+//! How WaterCraft's notes are told: the importance of each, and its phrase. [`say`] describes the templates.
+
+use crate::node::Importance;
+use crate::note::Note;
+use crate::view::{Phrase, count_of, say};
+
+/// How much a note matters to a reader.
+pub fn importance(note: &Note) -> Importance {
+    match note {
+        Note::BecomesHost { .. } | Note::ReplacesHost { .. } | Note::RemovesSilent(_) | Note::KeepsNetwork { .. } => {
+            Importance::Major
+        }
+        Note::TakesForHost { .. }
+        | Note::StaysAlone
+        | Note::YieldsTo(_)
+        | Note::LeavesSilentHost(_)
+        | Note::IsDeafToSecond(_)
+        | Note::Learns { .. }
+        | Note::Drops { .. }
+        | Note::Hears(_)
+        | Note::SetsKey { .. } => Importance::Key,
+        Note::Pings(1..) | Note::Redials(_) | Note::StillNew | Note::RepeatsList(_) | Note::RepeatsRegister(_) => {
+            Importance::Routine
+        }
+        Note::JoinsThrough(_)
+        | Note::AsksForIntroduction(_)
+        | Note::IsIntroduced { .. }
+        | Note::WasIntroduced(_)
+        | Note::KnowsConnection(_)
+        | Note::LosesSpare(_)
+        | Note::IsDoneWith(_)
+        | Note::KnowsReplaced(_)
+        | Note::Pings(0)
+        | Note::HearsPing(_)
+        | Note::AnswersHost(_)
+        | Note::SpreadsList(_)
+        | Note::KnowsList(_)
+        | Note::Refuses => Importance::Trivial,
+        _ => Importance::Detail,
+    }
+}
+
+/// The phrase for a note.
+pub fn narrate(note: &Note) -> Phrase {
+    let peers = |count: &u32| count_of((*count).into(), "peer");
+    match note {
+        Note::Founds => say("@ ~start a network", &[]),
+        Note::JoinsThrough(contact) => say("@ ~dial $0 to join", &[contact]),
+        Note::ComesBack(nodes) => say("@ ~redial $0 from ~its address book~s", &[nodes]),
+        Note::StaysAlone => say("@ ~find no peer within one tick", &[]).label("@ alone"),
+        Note::StillNew => say("@ ~wait to be introduced", &[]),
+        Note::AsksForIntroduction(peer) => say("@ ~ask $0 for an introduction", &[peer]),
+        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer]),
+        Note::IsIntroduced { by } => say("@ ~be introduced by $0", &[by]),
+        Note::WasIntroduced(by) => say("@ ~ignore a second introduction from $0", &[by]),
+
+        Note::Opens(peer) => say("@ ~connect to $0", &[peer]),
+        Note::IsDeafToSecond(peer) => {
+            say("@ ~ignore an incoming connection from $0: ~it ~have already dialled out", &[peer]).label("dials cross")
+        }
+        Note::Settles { peer, dialler } => {
+            say("@ ~resolve a crossed dial with $0. the connection that $1 dialled ^be kept", &[peer, dialler])
+        }
+        Note::Renews(peer) => say("@ ~switch to a newer connection to $0", &[peer]),
+        Note::Follows(peer) => say("@ ~switch to the connection that $0 ^be using", &[peer]),
+        Note::IsClosed(peer) => say("@ ~lose the connection to $0. the peer list ^stay as it is", &[peer]),
+        Note::NoticesClosed(peer) => say("@ ~mark $0 as silent: the connection ^be closed", &[peer]),
+        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
+        Note::Unheard(peer) => say("@ ~miss a message from $0: ~it ~be listening on the other connection", &[peer]),
+        Note::UnheardStranger(peer) => say("@ ~ignore a peer list from $0: the sender ^be unknown", &[peer]),
+        Note::MakesNoSense(peer) => say("@ ~ignore invalid input from $0", &[peer]),
+        Note::KnowsConnection(peer) => say("@ already ~use this connection to $0", &[peer]),
+        Note::LosesSpare(peer) => say("@ ~lose an unused second connection to $0", &[peer]),
+        Note::FallsBack(peer) => say("@ ~fall back on a second connection to $0", &[peer]),
+        Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
+
+        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host]).label("@ ~accept $0"),
+        Note::BecomesHost { .. } => say("@ ~become host: no known peer ^rank higher", &[]).label("@ ~become host"),
+        Note::DoesNotTakeOver => say("@ ~be next in line but ~do not take over", &[]),
+        Note::PassesOver(peer) => say("@ ~stay host until the higher-ranking $0 ^make contact", &[peer]),
+        Note::YieldsTo(peer) => say("@ ~yield to the higher-ranking $0", &[peer]).label("@ ~yield"),
+        Note::HearsAccusation { from, host } => say("@ ~learn that $0 ^fail to reach host $1", &[from, host]),
+        Note::ReplacesHost { host, missed_by } => {
+            say("@ ~replace host $0: it ^be unreachable for $1", &[host, missed_by]).label("$0 replaced")
+        }
+        Note::HearsOfReplaced(from) => say("@ ~learn from $0 which hosts were replaced", &[from]),
+        Note::KnowsReplaced(from) => say("@ ~learn nothing new from $0 about replaced hosts", &[from]),
+
+        Note::Pings(0) => say("@ ~have nobody to ping", &[]),
+        Note::Pings(1) => say("@ ~ping ~its only peer", &[]),
+        Note::Pings(count) => say("@ ~ping ~its $0 peers", &[count]),
+        Note::HearsPing(peer) => say("@ ~see that $0 ^be alive", &[peer]),
+        Note::AnswersHost(host) => say("@ ~answer a ping from host $0", &[host]),
+        Note::AnswersWithList { to, host } => {
+            say("@ ~answer a ping from $0 with a peer list: ~its host ^be $1", &[to, host])
+        }
+        Note::IgnoresPing(peer) => say("@ ~ignore a ping from $0", &[peer]),
+        Note::DialsUnknownPinger(peer) => say("@ ~dial $0 after a ping from that unknown node", &[peer]),
+        Note::FallsSilent(peer) => say("@ ~time out waiting to hear from $0", &[peer]),
+        Note::RemovesSilent(silent) => {
+            say("@ ~remove $0 from the group: the pings *have gone unanswered", &[silent]).label("@ ~remove $0")
+        }
+        Note::LeavesSilentHost(host) => say("@ ~give up on the silent host $0", &[host]).label("@ ~drop $0"),
+
+        Note::SpreadsList(0) => say("@ ~have nobody to send ~its peer list to", &[]),
+        Note::SpreadsList(count) => say("@ ~send ~its peer list to $0", &[&peers(count)]),
+        Note::Learns { from, unknown } => say("@ ~learn of $0 from $1", &[unknown, from]).label("@ ~discover $0"),
+        Note::LearnsAsHost { from, unknown } => say("@ ~dial $0, listed by $1", &[unknown, from]),
+        Note::RepeatsList(to) => say("@ ~resend ~its peer list to $0: their lists *differ", &[to]),
+        Note::AnswersList(from) => say("@ ~send ~its peer list back to $0: their lists *differ", &[from]),
+        Note::IgnoresList(from) => say("@ ~ignore the peer list from $0", &[from]),
+        Note::KnowsList(from) => say("@ already ~know every peer that $0 ^list", &[from]),
+        Note::Drops { host, unlisted } => {
+            say("@ ~drop $0: the list from host $1 ^omit $0", &[unlisted, host]).label("@ ~drop $0")
+        }
+        Note::KeepsNetwork { host, dropped } => {
+            say("@ ~drop $0, from another network, and ~keep host $1", &[dropped, host]).label("@ ~drop $0")
+        }
+
+        Note::Redials(nodes) => say("@ ~redial $0", &[nodes]),
+        Note::DialsLessOften(node) => say("@ ~back off from dialling $0: there ^be no answer", &[node]),
+
+        Note::Dials(node) => say("@ ~dial $0", &[node]),
+        Note::Says(count) => say("@ ~send a message to $0", &[&peers(count)]),
+        Note::Hears(author) => say("@ ~receive a message from $0", &[author]).label("message delivered"),
+        Note::Relays { author, to } => say("@ ~relay the message from $0 to $1", &[author, &peers(to)]),
+        Note::AsksToSet(host) => say("@ ~ask host $0 to set a key", &[host]),
+        Note::SetsKey { key, by } => say("@ ~set $0 for $1. the change ^go to every peer", &[key, by]).label("$0 set"),
+        Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
+        Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
+        Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]),
+        Note::RepeatsRegister(to) => say("@ ~resend ~its register to $0: their registers *differ", &[to]),
+        Note::IgnoresRegister(from) => say("@ ~ignore the register from $0: only the host’s ^count", &[from]),
+        Note::Refuses => say("@ ~refuse a request", &[]),
+
+        Note::TwoHosts { one, one_host, other, other_host } => {
+            if (*one_host, *other_host) == (Some(*one), Some(*other)) {
+                say("$0 and $1 *be both hosts", &[one, other])
+            } else {
+                say(
+                    "$0 and $2 *disagree about the host. for $0 it ^be $1, and for $2 it ^be $3",
+                    &[one, one_host, other, other_host],
+                )
+            }
+            .label("hosts differ")
+        }
+        Note::HasNoHost(node) => say("$0 ^have no host", &[node]).label("no host"),
+        Note::GoneHost { node, host } => {
+            say("$0 ^accept $1 as host, but that node ^be gone", &[node, host]).label("host is gone")
+        }
+        Note::WrongTable { node, missing, extra } => match (missing.is_empty(), extra.is_empty()) {
+            (true, _) => say("$0 still ^list $1", &[node, extra]),
+            (_, true) => say("$0 ^do not know $1", &[node, missing]),
+            _ => say("$0 ^do not know $1, and still ^list $2", &[node, missing, extra]),
+        }
+        .label("wrong peer list"),
+        Note::DeafPair { one, other } => {
+            say("$0 and $1 *do not use the same connection. what one sends, the other may never hear", &[one, other])
+                .label("deaf pair")
+        }
+        Note::UnknownHost { node, host } => say("$0 ^accept $1 as host without knowing it", &[node, host]),
+        Note::OtherRegister { node, host } => {
+            say("$0’s register ^differ from that of its host $1", &[node, host]).label("registers differ")
+        }
+    }
+}

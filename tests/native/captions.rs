@@ -1,0 +1,167 @@
+//! Captions, key frames and tables, on the scenarios of all protocols.
+
+use consensus_lab::lab::{Found, Job, Lab, Limits, Progress, Unit, open};
+use consensus_lab::scenario::read;
+
+use crate::runs::{in_parallel, scripts};
+
+const FIGURE_8: &str = include_str!("../scenarios/raft/fig-8.txt");
+const CROSSED_DIALS: &str = include_str!("../scenarios/watercraft/w-03-crossed-dials.txt");
+const ELECTION: &str = "protocol raft\nnodes a b c\nspacing 0ms\nseed 1\nnetwork latency=10ms\nrules -pre_vote\n\
+    at 100ms force no_leader at a\n";
+
+fn played(script: &str) -> Box<dyn Lab> {
+    let limits = Limits { until_ms: read(script).expect("the script is valid").end_ms(), events_max: usize::MAX };
+    let mut lab = open(script, Some("7"), false).expect("the script is valid");
+    while lab.run(limits).expect("the history has room") == Progress::Behind {}
+    lab
+}
+
+/// The headline of each key frame.
+fn headlines(lab: &mut dyn Lab) -> Vec<(usize, String)> {
+    lab.over_time(0, usize::MAX).into_iter().map(|moment| (moment.frame, moment.sentence)).collect()
+}
+
+fn search(lab: &mut dyn Lab, words: &str) -> Vec<usize> {
+    match lab.complete(Job::Search { words: words.to_owned() }) {
+        Ok(Found::Frames(hits)) => hits.iter().map(|hit| hit.frame).collect(),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_caption_leads_with_the_main_event_gives_its_cause_and_merges_the_rest() {
+    let mut lab = played(&format!("{ELECTION}run 1s"));
+    let elected = search(&mut *lab, "role a is leader")[0];
+    let caption = lab.caption(3, elected);
+    assert_eq!((&*caption.headline, &*caption.label), ("a becomes leader of term 1", "a leads"));
+    assert_eq!(
+        caption.text,
+        "It has the votes of a and b. At 0.10 s, a timed out waiting for a leader and started an election for term 1. \
+         b and c voted for a."
+    );
+    assert_eq!((caption.since_ms, caption.steps), (0.0, elected - 3));
+    assert_eq!(lab.status().frame, lab.status().frames, "the shown frame stays");
+}
+
+#[test]
+fn routine_traffic_is_one_clause_and_a_long_gap_keeps_its_key_events() {
+    let mut lab = played(&format!("{ELECTION}at 20s crash c\nrun 60min"));
+    let crash = search(&mut *lab, "mark fault")[0];
+    let since = lab.frame_at(10_000, Unit::All);
+    let short = lab.caption(since, crash);
+    assert_eq!(short.headline, "c crashes");
+    assert!(short.text.ends_with("Meanwhile, a sent heartbeats 3 times."), "{}", short.text);
+
+    let long = lab.caption(0, usize::MAX);
+    assert!(long.steps > 3_000, "{}", long.steps);
+    assert_eq!(long.headline, "c crashes");
+    for part in ["became leader of term 1", "sent heartbeats repeatedly", "lost because the receiver was down"] {
+        assert!(long.text.contains(part), "{part}: {}", long.text);
+    }
+}
+
+#[test]
+fn figure_8_has_a_headline_for_each_overwrite_and_refused_vote_and_none_for_trivia() {
+    let mut lab = played(FIGURE_8);
+    let headlines = headlines(&mut *lab);
+    let at = |frame: usize| headlines.iter().find(|(at, _)| *at == frame).map_or("", |(_, headline)| headline);
+    assert_eq!(at(59), "s2 refuses to vote for s5.");
+    assert_eq!(at(121), "s2 overwrites x=2 with x=3 at index 2.");
+    assert_eq!(at(122), "s3 overwrites x=2 with x=3 at index 2.");
+    assert_eq!(lab.caption(120, 122).headline, "s2 and s3 overwrite x=2 with x=3 at index 2");
+    assert!(!headlines.iter().any(|(_, headline)| headline.contains("heartbeat")), "{headlines:?}");
+
+    // The three cuts at 3 s are one moment, whose mark still has each line of the script.
+    let index = lab.marks(0).iter().position(|mark| mark.time_ms == 3_000.0).expect("the cuts have a mark");
+    let (mark, label) = (lab.marks(index).remove(0), lab.mark_labels(index).remove(0));
+    assert_eq!(at(mark.frame), "s1 is cut off from s3, s4 and s5.");
+    let lines: Vec<_> = label.earlier.iter().chain([&mark]).map(|mark| mark.words.as_str()).collect();
+    assert_eq!((lines, &*label.label), (vec!["cut s1 - s3", "cut s1 - s4", "cut s1 - s5"], "s1 cut off"));
+}
+
+#[test]
+fn the_search_finds_an_overwrite_by_any_usual_word() {
+    let mut lab = played(FIGURE_8);
+    for word in ["overwritten", "overwrite", "overwrote", "truncate", "truncated", "conflict", "replaced"] {
+        let hits = search(&mut *lab, word);
+        assert!(hits.contains(&121) && hits.contains(&122), "{word}: {hits:?}");
+    }
+}
+
+#[test]
+fn an_assertion_that_fails_by_time_alone_is_an_explained_key_frame() {
+    let mut lab = played(CROSSED_DIALS);
+    let caption = lab.caption(16, 23);
+    assert_eq!(caption.headline, "c and d do not use the same connection");
+    assert!(caption.text.contains("This violates “No deaf pair”."), "{}", caption.text);
+    assert!(caption.text.contains("c and d ignored an incoming connection from each other"), "{}", caption.text);
+    assert!(lab.tables().contains(&23));
+    lab.seek(22, None).expect("the branch exists");
+    assert_eq!(lab.neighbour(1, Unit::Key), 23);
+    let failed_rows = |lab: &mut dyn Lab, frame| {
+        lab.seek(frame, None).expect("the branch exists");
+        let rows = lab.frame(None).rows.into_iter();
+        rows.filter(|row| row.cells.iter().any(|cell| cell.is_failed)).map(|row| row.name).collect::<Vec<_>>()
+    };
+    assert!(failed_rows(&mut *lab, 22).is_empty());
+    assert_eq!(failed_rows(&mut *lab, 23), ["c", "d"]);
+    assert_eq!(lab.frame(None).mark, "failure");
+}
+
+#[test]
+fn an_assertion_is_no_key_frame_once_somebody_has_changed_the_run() {
+    let script = format!("{ELECTION}run 5s\nexpect role a is leader");
+    let mut lab = open(&script, None, false).expect("the script is valid");
+    let run = |lab: &mut dyn Lab, until_ms| lab.run(Limits { until_ms, events_max: usize::MAX }).expect("it runs");
+    run(&mut *lab, 1_000);
+    lab.enqueue("crash a", None).expect("a runs");
+    run(&mut *lab, 5_000);
+    assert_eq!(lab.status().outcome.standing, "broken");
+    assert!(lab.marks(0).iter().all(|mark| mark.kind != "failure"));
+}
+
+#[test]
+fn a_trace_has_captions_tables_and_labels() {
+    let mut lab = open(include_str!("../traces/raft-election.ndjson"), None, false).expect("it is a trace");
+    let elected = search(&mut *lab, "role some is leader")[0];
+    let caption = lab.caption(1, elected);
+    assert!(caption.headline.contains('3') && caption.text.contains("Role"), "{caption:?}");
+    assert_eq!((caption.steps, lab.status().frame), (elected - 1, 0));
+    assert!(lab.tables().contains(&elected));
+    assert_eq!(lab.mark_labels(0).len(), lab.marks(0).len());
+}
+
+#[test]
+fn every_table_of_every_scenario_has_a_well_formed_caption() {
+    let problems = in_parallel(&scripts(), |(name, script)| {
+        let mut lab = played(script);
+        let (tables, marks, labels) = (lab.tables(), lab.marks(0), lab.mark_labels(0));
+        let mut problems = Vec::new();
+        if marks.iter().any(|mark| mark.kind == "failure" && !tables.contains(&mark.frame)) {
+            problems.push(format!("{name}: a failure has no table"));
+        }
+        let is_label = |label: &str| (2..=4).contains(&label.split(' ').count());
+        problems.extend(labels.iter().filter(|it| !is_label(&it.label)).map(|it| format!("{name}: {}", it.label)));
+        let mut dump = String::new(); //DUMP
+        for (since, frame) in [0].iter().chain(&tables).zip(&tables).take(30) {
+            let caption = lab.caption(*since, *frame);
+            let all = caption.paragraph();
+            dump += &format!(
+                "{name} {frame}/{} [{}] {} || {}\n",
+                tables.len(),
+                caption.label,
+                caption.headline,
+                caption.text
+            ); //DUMP
+            let has_stray_mark = ["~", "^", "$", " ?", "  ", ".."].iter().any(|mark| all.contains(mark));
+            if has_stray_mark || !all.ends_with(['.', '…']) || all.chars().count() > 750 || !is_label(&caption.label)
+            {
+                problems.push(format!("{name}, frame {frame}: [{}] {all}", caption.label));
+            }
+        }
+        std::fs::write(format!("/tmp/cap/dump/{}", name.replace('/', "_")), dump).unwrap(); //DUMP
+        problems
+    });
+    assert_eq!(problems.concat(), [""; 0]);
+}
