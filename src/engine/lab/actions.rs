@@ -113,17 +113,20 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             say("the clock of @ ^be set to $0 of normal speed", &[&write_percent(*speed)]).label("clock drift"),
         ),
         Action::Wipe { node } => by(node, say("@ ~lose everything, even ~its disk~s", &[]).label("@ wiped")),
-        Action::Spawn { name, contact: Some(contact), .. } => {
-            (roster.find(name), say("@ ~join through $0", &[contact]).label("@ ~join"))
-        }
-        Action::Spawn { name, contact: None, .. } => (roster.find(name), say("@ ~come online", &[]).label("@ ~start")),
+        Action::Spawn { name, .. } => (roster.find(name), say("@ ~come online", &[]).label("@ ~start")),
         Action::Leave { node } => by(node, say("@ ~leave without notice", &[]).label("@ ~leave")),
         Action::Cut { links } => {
-            let (node, phrase) = link_change(links, roster, "@ ~be cut off from $0", "the link $0 ^be cut");
+            let (node, phrase) =
+                link_change(links, roster, "@ ~be cut off from $0", ["the link $0 ^be cut", "the links $0 *be cut"]);
             (node, phrase.label(if node.is_some() { "@ cut off" } else { "link cut" }))
         }
         Action::Heal { links } => {
-            let (node, phrase) = link_change(links, roster, "@ ~be reconnected to $0", "the link $0 ^be healed");
+            let (node, phrase) = link_change(
+                links,
+                roster,
+                "@ ~be reconnected to $0",
+                ["the link $0 ^be healed", "the links $0 *be healed"],
+            );
             (node, phrase.label(if node.is_some() { "@ reconnected" } else { "link healed" }))
         }
         Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned")),
@@ -205,8 +208,9 @@ fn crash(cause: CrashCause) -> Phrase {
     }
 }
 
-/// Links that join one node to others in both directions are told from that node; any others are listed.
-fn link_change(links: &[(NodeId, NodeId)], roster: &Roster, of_node: &'static str, listed: &'static str) -> Told {
+/// Links that join one node to others in both directions are told from that node; any others are listed, in
+/// the singular or the plural.
+fn link_change(links: &[(NodeId, NodeId)], roster: &Roster, of_node: &'static str, listed: [&'static str; 2]) -> Told {
     let is_centre =
         |node: &NodeId| links.iter().all(|&(from, to)| (from == *node || to == *node) && links.contains(&(to, from)));
     match links.first().and_then(|&(from, to)| [from, to].into_iter().find(is_centre)) {
@@ -214,7 +218,10 @@ fn link_change(links: &[(NodeId, NodeId)], roster: &Roster, of_node: &'static st
             let others: Vec<NodeId> = links.iter().filter(|(from, _)| *from == centre).map(|(_, to)| *to).collect();
             (Some(centre), say(of_node, &[&others]))
         }
-        None => (None, say(listed, &[&link_names(links, roster)])),
+        None => {
+            let names = link_names(links, roster);
+            (None, say(listed[usize::from(names.len() > 1)], &[&names]))
+        }
     }
 }
 

@@ -270,7 +270,12 @@ impl Lab for Opened {
         let mut was = self.contents(Position { frame: before, ..shown });
         let mut moments = Vec::with_capacity(wanted.len());
         for (frame, mark) in wanted {
-            let caption = caption::of_run(&mut self.session.timeline, &failed, before, frame);
+            // Only the key frame's own step is told, with the actions that were ordered at the same instant.
+            let entry =
+                |frame: usize| self.session.timeline.entry(frame).map(|entry| (entry.at_ms, entry.line.is_some()));
+            let is_apart = |since: &usize| entry(*since) != entry(frame).map(|(at_ms, _)| (at_ms, true));
+            let since = (before..frame).rev().find(is_apart).unwrap_or(before);
+            let caption = caption::of_run(&mut self.session.timeline, &failed, since, frame);
             let now = self.contents(Position { frame, ..shown });
             let timeline = &self.session.timeline;
             let world = timeline.world();

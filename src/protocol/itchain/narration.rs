@@ -44,7 +44,6 @@ pub fn importance(note: &Note) -> Importance {
             Importance::Routine
         }
         Note::Consumed { .. }
-        | Note::JoinsThrough(_)
         | Note::Dials(_)
         | Note::KeepsSecond(_)
         | Note::LosesSpare(_)
@@ -155,7 +154,7 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::HasVoted { from, voted_for } => {
             say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[from, voted_for]).label("vote refused")
         }
-        Note::VotesFor { candidate, .. } => say("@ ~vote for $0", &[candidate]),
+        Note::VotesFor { candidate, .. } => say("@ ~vote for $0", &[candidate]).cumulative(),
         Note::NotStanding(from) => say("@ ~ignore a late vote from $0: the election ^be over", &[from]),
         Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
         Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),

@@ -28,21 +28,23 @@ pub fn importance(note: &NetNote) -> Importance {
             | SocketNote::RoutineStarts(_)
             | SocketNote::RoutineStops(_)
             | SocketNote::Ready
+            | SocketNote::SaysHello
+            | SocketNote::Writes { .. }
             | SocketNote::Knows(_)
             | SocketNote::Grants { .. }
             | SocketNote::HasAnswer { .. }
             | SocketNote::Delivers { .. } => Importance::Trivial,
             _ => Importance::Detail,
         },
-        NetNote::PeerConnected { .. }
-        | NetNote::HearsRaw { .. }
+        NetNote::HearsRaw { .. }
         | NetNote::HearsAnswer { .. }
         | NetNote::PingEnds { .. }
         | NetNote::IsGone { .. }
         | NetNote::Broadcast(BroadcastNote::Broadcasts { .. } | BroadcastNote::Hears { is_new: true, .. }) => {
             Importance::Major
         }
-        NetNote::NotOpened { .. }
+        NetNote::PeerConnected { .. }
+        | NetNote::NotOpened { .. }
         | NetNote::Evicts { .. }
         | NetNote::PoolIsFull { .. }
         | NetNote::Retires { .. }
@@ -243,7 +245,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         SocketNote::DropsQueued { bytes } => {
             say("@ ~discard $1 queued for $0", &[peer, &size(bytes)]).label("bytes discarded")
         }
-        SocketNote::Asks { nonce } => say("@ ~send request $1 to $0", &[peer, nonce]),
+        SocketNote::Asks { nonce } => say("@ ~send $0 a request. its nonce ^be $1", &[peer, nonce]),
         SocketNote::HasAnswer { nonce } => say("@ ~match $0’s response to request $1", &[peer, nonce]),
         SocketNote::TimesOut { nonce } => {
             say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce]).label("request times out")

@@ -42,7 +42,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::ChangesMembers(_)
         | Note::Appends { .. }
         | Note::WriteVanishes => Importance::Key,
-        Note::Replicates(_) => Importance::Routine,
+        Note::Replicates(_) | Note::LearnsCommit(_) => Importance::Routine,
         Note::AdoptsTerm { .. }
         | Note::CountsVote { .. }
         | Note::VoteIsLate { .. }
@@ -83,7 +83,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::TermsEnd => say("@ ~fail to start an election: there ^be no higher term", &[]).label("no term left"),
         Note::AsksWhetherElected => {
-            say("@ ~start a PreVote. ~it ~ask whether ~it could win before ~it ~raise the term", &[]).label("@ ~start PreVote")
+            say("@ ~start a PreVote. ~it ~ask for support before raising the term", &[]).label("@ ~start PreVote")
         }
         Note::StandsAgain => say("@ ~time out without a majority", &[]).trigger(),
         Note::BecomesCandidate { term } => {
@@ -109,7 +109,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Would { vote_for, is_granted: false } => {
             say("@ ~refuse $0 a PreVote: the candidate’s term or log ^be behind", &[vote_for]).label("PreVote refused")
         }
-        Note::VotesFor(candidate) => say("@ ~vote for $0", &[candidate]),
+        Note::VotesFor(candidate) => say("@ ~vote for $0", &[candidate]).cumulative(),
         Note::AlreadyVoted { candidate, voted_for: Some(other) } => {
             refusal(say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[candidate, other])).source("§5.2")
         }
@@ -119,7 +119,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::RefusesLog { candidate, own, theirs } => refusal(if own.0 == theirs.0 {
             say(
-                "@ ~refuse to vote for $0: the candidate’s log ^be shorter. it ^end at index $1, the voter’s at index $2",
+                "@ ~refuse to vote for $0: the candidate’s log ^be shorter. it ^end at index $1, not $2",
                 &[candidate, &theirs.1, &own.1],
             )
         } else {
@@ -179,14 +179,15 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 .cumulative()
         }
         Note::DoesNotFit { leader, prev, .. } => {
-            say("@ ~reject entries from $0: the logs *conflict at index $1", &[leader, prev]).source("§5.3").cumulative()
+            say("@ ~reject entries from $0: the logs *conflict at index $1", &[leader, prev])
+                .source("§5.3")
+                .cumulative()
         }
         Note::BadEntries(from) => say("@ ~ignore invalid entries from $0", &[from]),
-        Note::Overwrites { index, old, new } => say(
-            "@ ~overwrite $0 with $1 at index $2. the leader’s entry ^replace the conflicting one",
-            &[&command(old), &command(new), index],
-        )
-        .label("index $2 overwritten"),
+        Note::Overwrites { index, old, new } => {
+            say("@ ~overwrite $0 with $1 at index $2", &[&command(old), &command(new), index])
+                .label("index $2 overwritten")
+        }
         Note::Removes { count, behind, is_conflict } => {
             let args = (behind.saturating_add(1), count_of(*count, "entry"));
             let template = match is_conflict {
@@ -200,7 +201,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~restart replication to $0: $0 ^have lost entries. it had the log up to index $1", &[follower, had])
                 .label("$0 lost entries")
         }
-        Note::IsRefused { by, next } => say("@ ~retry $0 from index $1", &[by, next]),
+        Note::IsRefused { by, next } => say("@ ~resend $0 the log from index $1", &[by, next]),
         Note::AnswerIsLate(from) => say("@ ~ignore a late reply from $0", &[from]),
         Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
         Note::Commits(index) => say("@ ~commit $0 at index $1: a majority ^have stored it", &[&entry(*index), index])

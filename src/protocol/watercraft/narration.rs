@@ -22,8 +22,7 @@ pub fn importance(note: &Note) -> Importance {
         Note::Pings(1..) | Note::Redials(_) | Note::StillNew | Note::RepeatsList(_) | Note::RepeatsRegister(_) => {
             Importance::Routine
         }
-        Note::JoinsThrough(_)
-        | Note::AsksForIntroduction(_)
+        Note::AsksForIntroduction(_)
         | Note::IsIntroduced { .. }
         | Note::WasIntroduced(_)
         | Note::KnowsConnection(_)
@@ -87,8 +86,7 @@ pub fn narrate(note: &Note) -> Phrase {
         Note::KnowsReplaced(from) => say("@ ~learn nothing new from $0 about replaced hosts", &[from]),
 
         Note::Pings(0) => say("@ ~have nobody to ping", &[]),
-        Note::Pings(1) => say("@ ~ping ~its only peer", &[]),
-        Note::Pings(count) => say("@ ~ping ~its $0 peers", &[count]),
+        Note::Pings(count) => say("@ ~send pings. they *go to $0", &[&peers(count)]),
         Note::HearsPing(peer) => say("@ ~see that $0 ^be alive", &[peer]),
         Note::AnswersHost(host) => say("@ ~answer a ping from host $0", &[host]),
         Note::AnswersWithList { to, host } => {

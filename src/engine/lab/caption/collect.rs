@@ -132,17 +132,17 @@ impl Found {
         if let Some(node) = step.node {
             self.add_notes(timeline, step, node, is_key, is_last);
             for (request, answer) in &step.replies {
-                let is_acknowledgement = matches!(step.action, Action::Request { .. }) && !Erased::is_read(request);
+                let (asked, is_read) = (request_text::<Erased>(request, roster), Erased::is_read(request));
+                let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
+                let is_acknowledgement = matches!(step.action, Action::Request { .. }) && !is_read;
                 let template = match answer.kind() {
                     AnswerKind::Failed => "@ ~refuse “$0” with the reply “$1”",
                     AnswerKind::Unknown => "@ ~leave the outcome of “$0” open, replying “$1”",
                     AnswerKind::Done if is_acknowledgement && !step.notes.is_empty() => continue,
-                    AnswerKind::Done if answer.text().is_empty() => "@ ~acknowledge “$0”",
+                    AnswerKind::Done if !is_read && asked.ends_with(&text) => "@ ~confirm “$0” to the client",
                     AnswerKind::Done => "@ ~answer “$0” with “$1”",
                 };
-                let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
-                let phrase = say(template, &[&request_text::<Erased>(request, roster), &text]);
-                self.add((Some(node), phrase), Importance::Detail, Origin::Reply);
+                self.add((Some(node), say(template, &[&asked, &text])), Importance::Detail, Origin::Reply);
             }
             if step.is_cut_short {
                 let template = "@ ~crash in the middle of a step. ~its writes *be on disk; the rest ^be not done";
@@ -172,7 +172,9 @@ impl Found {
         let mut told = Vec::new();
         for (index, note) in step.notes.iter().enumerate() {
             let fallback = if is_key && index == 0 { Importance::Key } else { Importance::Detail };
-            let importance = Erased::importance(note).unwrap_or(fallback);
+            let declared = Erased::importance(note);
+            let importance = declared.unwrap_or(fallback);
+            self.has_phrases |= declared.is_some();
             if importance > Importance::Trivial || is_last {
                 let phrase = phrase_of(note, node, state, world.roster());
                 self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);

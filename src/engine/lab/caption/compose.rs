@@ -6,10 +6,11 @@
 use std::cmp::Reverse;
 
 use super::collect::Found;
+use super::merge::is_same_set;
 use super::{Event, Origin, QUOTED_OF_NODE, label_of};
 use crate::collections::sort_by_key;
 use crate::network::Cause;
-use crate::node::{Importance, Roster};
+use crate::node::{Importance, NodeId, Roster};
 use crate::view::{Tense, Voice, count_of};
 
 /// The most events that the text tells besides the headline, and the characters that they may take together.
@@ -30,7 +31,8 @@ pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, 
     };
     let writer = Writer { roster, is_complete: found.is_complete };
     let mut sentences = writer.explain(lead);
-    let (told, untold) = writer.select(others, steps == 1);
+    let has_trigger = found.events.iter().any(|event| event.phrase.is_trigger);
+    let (told, untold) = writer.select(others, steps == 1 && !has_trigger && lead.origin != Origin::Failure);
     let is_part_of_lead = |event: &Event| {
         event.first.0 == lead.first.0
             && event.first > lead.first
@@ -141,10 +143,10 @@ impl Writer<'_> {
     }
 
     /// The events that fit into the text, in their order, and the number of key events that do not.
-    fn select<'e>(&self, ranked: &[&'e Event], is_one_step: bool) -> (Vec<&'e Event>, usize) {
+    fn select<'e>(&self, ranked: &[&'e Event], tells_input: bool) -> (Vec<&'e Event>, usize) {
         let (mut told, mut chars, mut untold) = (Vec::new(), 0, 0);
         for &event in ranked {
-            if event.importance < Importance::Detail && !(is_one_step && event.origin == Origin::Input) {
+            if event.importance < Importance::Detail && !(tells_input && event.origin == Origin::Input) {
                 continue;
             }
             let length =
@@ -165,6 +167,7 @@ impl Writer<'_> {
     fn tell(&self, events: &[&Event], tense: Tense, opening: &str, sentences: &mut Vec<String>) {
         let mut rest = events;
         let mut dated_ms = events.first().map_or(0, |first| first.at_ms);
+        let mut named: &[NodeId] = &[];
         while let [event, others @ ..] = rest {
             let mut text = if opening.is_empty() {
                 self.clause(event, tense, Start::Pronoun)
@@ -173,16 +176,18 @@ impl Writer<'_> {
             } else if event.origin == Origin::Outside && clock(event.at_ms) != clock(dated_ms) {
                 dated_ms = event.at_ms;
                 format!("At {}, {}", clock(dated_ms), self.clause(event, tense, Start::Clause))
+            } else if named.len() > 1 && is_same_set(named, &event.subjects) {
+                self.clause(event, tense, Start::Pronoun)
             } else {
                 self.clause(event, tense, Start::Sentence)
             };
-            rest = others;
+            (rest, named) = (others, &event.subjects);
             let [what, cause, _] = event.phrase.parts();
             if let [next, others @ ..] = rest
-                && next.subjects == event.subjects
+                && is_same_set(&next.subjects, &event.subjects)
                 && [what, next.phrase.template].iter().all(|template| template.starts_with("@ "))
                 && cause.is_empty()
-                && !what.contains(" and ")
+                && !self.event(event, tense, Start::Verb).contains(" and ")
                 && (next.origin != Origin::Outside || next.at_ms == event.at_ms)
             {
                 text = format!("{text} and {}", self.clause(next, tense, Start::Verb));
@@ -199,6 +204,8 @@ impl Writer<'_> {
         if let Some(first) = lost.first() {
             let place = match first {
                 _ if lost.iter().any(|cause| cause != first) => "",
+                Cause::Cut if lost.len() == 1 => " on a cut link",
+                Cause::Closed if lost.len() == 1 => " on a closed connection",
                 Cause::Cut => " on cut links",
                 Cause::ReceiverDown => " because the receiver was down",
                 Cause::Closed => " on closed connections",

@@ -2,7 +2,7 @@
 //! mutual ones ("b and c dialled each other").
 
 use super::{Event, Origin, QUOTED, QUOTED_OF_NODE};
-use crate::node::NodeId;
+use crate::node::{Importance, NodeId};
 use crate::view::{Arg, Phrase};
 
 /// Merges the events and keeps their order.
@@ -36,7 +36,7 @@ fn differences(one: &Event, other: &Event) -> Vec<usize> {
         .collect()
 }
 
-fn is_same_set(one: &[NodeId], other: &[NodeId]) -> bool {
+pub(super) fn is_same_set(one: &[NodeId], other: &[NodeId]) -> bool {
     one.len() == other.len() && one.iter().all(|node| other.contains(node))
 }
 
@@ -91,7 +91,8 @@ fn join_objects(event: &mut Event, other: &Event) -> bool {
         && !matches!(event.origin, Origin::Failure | Origin::Reply)
         && ![QUOTED, QUOTED_OF_NODE].contains(&event.phrase.template)
         && differences.iter().all(can_be_listed)
-        && differences.iter().filter(|index| matches!(event.phrase.args[**index], Arg::Nodes(_))).count() <= 1;
+        && (differences.len() <= 1
+            || !differences.iter().any(|index| matches!(event.phrase.args[*index], Arg::Nodes(_))));
     if is_listed {
         absorb(event, other);
         event.count = event.count.min(other.count);
@@ -100,28 +101,44 @@ fn join_objects(event: &mut Event, other: &Event) -> bool {
     is_listed
 }
 
-/// If the events of this kind say that each of some nodes did it to all the others, they become one.
+/// The nodes that an event is done to, if they are its first argument.
+fn objects_of(event: &Event) -> &[NodeId] {
+    match event.phrase.args.first() {
+        Some(Arg::Nodes(objects)) if mentions(&event.phrase, 0) == 1 => objects,
+        _ => &[],
+    }
+}
+
+/// If the events of this kind say that each of some nodes did it to all the others, they become one. Otherwise a detail
+/// that only mirrors this event is left out.
 fn join_mutual(events: &mut Vec<Event>, index: usize) {
     let first = events[index].clone();
-    let is_related =
-        |other: &Event| is_same_kind(&first, other) && differences(&first, other).iter().all(|arg| *arg == 0);
-    let Some(Arg::Nodes(objects)) = first.phrase.args.first() else { return };
-    let group = [&first.subjects[..], objects].concat();
-    let is_member = |other: &Event| match &other.phrase.args[..] {
-        [Arg::Nodes(objects), ..] if is_related(other) => is_same_set(&[&other.subjects[..], objects].concat(), &group),
-        _ => false,
+    let group = [&first.subjects[..], objects_of(&first)].concat();
+    if first.subjects.is_empty() || group.len() == first.subjects.len() {
+        return;
+    }
+    let is_member = |other: &Event| {
+        other.first > first.first
+            && is_same_kind(&first, other)
+            && differences(&first, other).iter().all(|arg| *arg == 0)
+            && other.subjects.iter().chain(objects_of(other)).all(|node| group.contains(node))
     };
-    let mut joined = first.clone();
-    events[index + 1..].iter().filter(|other| is_member(other)).for_each(|other| absorb(&mut joined, other));
-    if mentions(&first.phrase, 0) == 1
-        && first.subjects.len() == 1
-        && group.len() > 1
-        && is_same_set(&joined.subjects, &group)
-    {
+    let pairs_of = |event: &Event| event.subjects.len() * objects_of(event).len();
+    let (mut joined, mut pairs) = (first.clone(), pairs_of(&first));
+    for other in events.iter().filter(|other| is_member(other)) {
+        absorb(&mut joined, other);
+        pairs += pairs_of(other);
+    }
+    if pairs == group.len() * (group.len() - 1) {
         joined.phrase.args[0] = Arg::Texts(vec!["each other".to_owned()]);
-        joined.count = first.count * group.len();
+        joined.count = first.count / first.subjects.len() * group.len();
         joined.has_remark = first.has_remark && first.phrase.args.len() == 1 && !first.phrase.parts()[2].contains('$');
         events[index] = joined;
-        events.retain(|other| other.first <= first.first || !is_member(other));
+        events.retain(|other| !is_member(other));
+    } else {
+        let is_mirror = |other: &Event| {
+            is_same_set(&other.subjects, objects_of(&first)) && is_same_set(objects_of(other), &first.subjects)
+        };
+        events.retain(|other| !(other.importance <= Importance::Detail && is_member(other) && is_mirror(other)));
     }
 }

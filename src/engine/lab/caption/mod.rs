@@ -18,7 +18,7 @@ use crate::erased::{Erased, Memory, Value};
 use crate::model::Presentation;
 use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
-use crate::view::{Phrase, Tense, Voice, say};
+use crate::view::{Arg, Phrase, Tense, Voice, say};
 
 pub(super) use recorded::of_recording;
 
@@ -125,14 +125,21 @@ pub(super) fn phrase_of(note: &Value, node: NodeId, state: Option<&Memory>, rost
     })
 }
 
-/// The phrase's label, or else the first words of its event. Several subjects are counted.
+/// The phrase's label, or else the first words of its event. Several nodes are counted.
 pub(super) fn label_of(phrase: &Phrase, subjects: &[NodeId], roster: &Roster) -> String {
     let template = if phrase.label.is_empty() { phrase.parts()[0] } else { phrase.label };
-    let template = if subjects.len() > 1 {
-        template.replace('@', &format!("{} nodes", subjects.len()))
-    } else {
-        template.to_owned()
+    let mut template = template.to_owned();
+    let mut count = |mark: &str, nodes: &[NodeId]| {
+        if nodes.len() > 1 {
+            template = template.replace(mark, &format!("{} nodes", nodes.len()));
+        }
     };
+    count("@", subjects);
+    for (index, arg) in phrase.args.iter().enumerate() {
+        if let Arg::Nodes(nodes) = arg {
+            count(&format!("${index}"), nodes);
+        }
+    }
     shorten(&phrase.start(&template, Voice { subjects, tense: Tense::Present, roster }))
 }
 

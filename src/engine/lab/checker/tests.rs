@@ -29,7 +29,7 @@ fn a_second_vote_in_a_term_breaks_raft_after_six_lines() {
     // Each line says what it does, and what would not happen without it.
     let [first, .., last] = found.lines.as_slice() else { panic!("there are six") };
     assert_eq!(first.words, "force no_leader at a");
-    assert!(first.sentence.starts_with("a runs for leader in term 1"), "{}", first.sentence);
+    assert!(first.sentence.starts_with("a starts an election for term 1"), "{}", first.sentence);
     assert!(first.without.starts_with("Without it this does not happen: "), "{}", first.without);
     assert_eq!(last.without, "Without it nothing breaks.");
     let with_it = known(&Asked { off: Vec::new(), ..asked }, 1);

@@ -21,8 +21,8 @@ fn the_explanation_names_the_topic_and_who_consumed_it() {
             _ => None,
         })
         .collect();
-    assert_eq!(words[0], "On the bus: connection.created → peer, blockchain, consensus.");
-    assert!(words.contains(&"On the bus: message.deliver → gateway.".to_owned()), "{words:?}");
+    assert!(words[0].ends_with("delivers connection.created to peer, blockchain and consensus."), "{words:?}");
+    assert!(words.iter().any(|text| text.ends_with("delivers message.deliver to gateway.")), "{words:?}");
     assert!(notes(&effects).contains(&Note::SavesPeer(NodeId(1))) && sent(&effects).len() == 1);
 }
 
