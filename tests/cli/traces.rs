@@ -28,7 +28,11 @@ fn correct_etcd_runs_pass_and_skipped_lines_are_reported() {
 #[test]
 fn itf_and_tlc_files_show_what_they_contain() {
     for (case, expected_status, parts) in [
-        ("itf-failed.itf.json", 1, &["state 2  failure\nThe next step is not possible.", "✗ Test"][..]),
+        (
+            "itf-failed.itf.json",
+            1,
+            &["state 2  failure\nThe tool reports", "The next step is not possible.", "✗ Test"][..],
+        ),
         ("tlc-dump.json", 1, &["Elect.", "\n  a  follower → leader  0 → 1\n  b  follower ", "✗ Invariant"]),
         ("itf-records-as-nodes.itf.json", 0, &["\n  a  follower → leader  0 → 1\n  b  follower "]),
         ("itf-apalache-counterexample.itf.json", 0, &["does not say whether it is a counterexample"]),

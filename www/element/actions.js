@@ -62,7 +62,7 @@ export function createActions({ lab, alone, playback, shown, forks, emit }) {
       shown.hasActions = true;
       playback.jumped();
       shown.isFollowing = playback.isPlaying();
-      Object.assign(shown, { momentsFrom: null, logFrom: null });
+      Object.assign(shown, { logFrom: null });
       shown.notice = null;
       if (after.branch === before.branch) return;
       after = lab.rename(after.branch, branchName(what, clock(atMs ?? before.timeMs)));

@@ -82,7 +82,7 @@ function drawTimeline(scene, stops) {
       place,
       momentAt: (at) => momentAt(axis, at),
       now: { frame: status.frame, timeMs: nowMs },
-      words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.narrated.sentence}`,
+      words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
       marks,
       eras: () => erasOf(status, marks),
       hits: shown.found?.branch === status.branch ? shown.found.hits : stops,

@@ -9,6 +9,7 @@ import { note } from './shown.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
 import { stopsOf, withinStops } from '../run/stops.js';
+import { nextTable, tablesOf } from '../run/tables.js';
 import { toursByRule } from '../run/tour.js';
 import { withPlainTitle } from '../text/about.js';
 import { nextSpeed } from '../text/words.js';
@@ -29,7 +30,7 @@ export function createCommands(needs) {
     needs;
   /** @type {Handlers} */
   const handlers = {
-    ...seeking({ lab, shown, walk, drawing }),
+    ...seeking({ lab, alone, shown, walk, drawing }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, alone, shown, player, walk, actions }),
     ...viewing({ lab, alone, shown, layout }),
@@ -49,8 +50,15 @@ export function createCommands(needs) {
   };
 }
 
-/** @param {Needs<'lab' | 'shown' | 'walk' | 'drawing'>} needs */
-function seeking({ lab, shown, walk, drawing }) {
+/** @param {Needs<'lab' | 'alone' | 'shown' | 'walk' | 'drawing'>} needs */
+function seeking({ lab, alone, shown, walk, drawing }) {
+  /** Beyond the last table, a run that is not over goes on to its next key frame. @param {number} by */
+  const toTable = (by) => {
+    const status = lab.status();
+    const frame = nextTable(tablesOf(lab, status, [], true), status.frame, by);
+    if (frame !== undefined) return walk.seek(frame);
+    return by > 0 && !shown.recorded.has(status.branch) ? walk.step(1, 'key') : undefined;
+  };
   return /** @satisfies {Partial<Handlers>} */ ({
     seek: ({ frame, branch }) => walk.seek(frame, branch),
     'seek-time': ({ timeMs, frame, isFinal }) => {
@@ -63,7 +71,15 @@ function seeking({ lab, shown, walk, drawing }) {
       const { timeMs, endMs } = lab.status();
       return walk.seekTime(Math.max(0, timeMs + endMs * share), true);
     },
-    step: ({ by, unit }) => walk.step(by, unit ?? shown.unit),
+    step: ({ by, unit = shown.unit }) =>
+      shown.tab === 'over-time' && unit === 'key' ? toTable(by) : walk.step(by, unit),
+    table: ({ by }) => toTable(by),
+    record: () =>
+      alone(async () => {
+        const { frame } = lab.status();
+        await lab.finish();
+        lab.seek(frame);
+      }),
     mark: ({ by }) => walk.toMark(by),
     failure: () => walk.toFailure(),
   });
@@ -141,9 +157,6 @@ function viewing({ lab, alone, shown, layout }) {
     relation: ({ relation }) => set({ relation }),
     sheet: ({ sheet }) => set({ sheet }),
     'sheet-node': ({ node }) => set({ sheetNode: node }),
-    moments: ({ from }) => set({ momentsFrom: from }),
-    'moments-show': ({ part, isOn }) => set({ momentParts: { ...shown.momentParts, [part]: isOn } }),
-    stretch: ({ from }) => shown.unfolded.delete(from) || shown.unfolded.add(from),
     'log-from': ({ from }) => set({ logFrom: from }),
     'log-node': ({ node }) => set({ logNode: node }),
     column: ({ column, isOn }) => shown.columnChoice.set(column, isOn),

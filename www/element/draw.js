@@ -7,18 +7,20 @@ import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
 import { loadedWorkbench } from './load-workbench.js';
 import { PANES } from './panes.js';
-import { hasTools, isInteractive, isOffered, isSplit, lookOf, sinceOf, timeAndFrame, titleOf } from './scene.js';
+import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless, titleOf } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
+import { violationAt } from './violation.js';
 import { isScriptsRun } from '../run/marks.js';
-import { stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
-import { MARKS, count } from '../text/words.js';
+import { MARKS } from '../text/words.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
+import { renderCaption } from '../view/caption.js';
 import { renderColumns } from '../view/columns.js';
 import { renderHelp } from '../view/help.js';
 import { renderOutcome } from '../view/outcome.js';
 import { drawnColumns } from '../view/state.js';
 import { renderStory } from '../view/story.js';
+import { renderViolation } from '../view/violation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
@@ -94,51 +96,33 @@ function drawNotice({ layout, shown, send }) {
 
 /** @param {Scene} scene */
 function drawStory(scene) {
-  const { lab, layout, model, shown, send } = scene;
-  const { narrated, frame } = model;
-  renderStory(
+  const { layout, model, shown, send } = scene;
+  const { narrated, frame, caption } = model;
+  const hosts = renderStory(
     layout.story,
     {
       narrated,
-      when: whenOf(scene),
       isSkimmed: shown.isSkimmed,
-      smaller: stopsOf(shown, model.status).length > 0 ? '' : smallerOf(scene),
-      look: lookOf(narrated.mark),
       suggestions: suggestionsOf(scene),
       struck: shown.struck.get(model.status.branch) ?? null,
       branched: shown.branched,
-      isInteractive: isInteractive(scene),
-      failures: frame.properties
-        .filter((property) => property.standing === 'broken')
-        .map((property) => ({
-          words: property.words || titleOf(lab, property.id),
-          frame: property.frame ?? frame.frame,
-        })),
+      hasDetails: hasTools(shown),
+      isInteractive: isInteractive(scene) && !shown.isGuided,
     },
     send,
   );
+  const names = frame.rows.map(({ name }) => name);
+  renderCaption(hosts.caption, { caption, names, since: captionLabel(scene) });
+  renderViolation(hosts.violation, { violation: violationAt(scene, frame), names, isLine: true }, send);
 }
 
-/**
- * The moment that is told, in the words in which the table's heading says what is marked.
- * @param {Scene} scene
- */
-function whenOf(scene) {
-  const { narrated, smaller } = scene.model;
-  if (narrated.frame === 0) return 'at the start';
-  return smaller === 0 ? `at ${timeAndFrame(scene.lab, narrated.timeMs, narrated.frame)}` : sinceOf(scene);
-}
-
-/**
- * What is marked beside what is told: the smaller steps after a key frame that is still told, or before the one that
- * is.
- * @param {Scene} scene
- */
-function smallerOf(scene) {
-  const { frame, narrated, smaller } = scene.model;
-  if (smaller > 0) return `${count(smaller, 'minor step')} since then.`;
-  const before = frame.frame - frame.since - 1;
-  return before <= 0 || narrated.frame === 0 ? '' : `Marks include ${count(before, 'minor step')}, ${sinceOf(scene)}.`;
+/** The line above the caption, which says what it and the table's marks are compared with. @param {Scene} scene */
+function captionLabel(scene) {
+  const { caption, frame } = scene.model;
+  if (caption.steps === 0) return 'At the start';
+  if (caption.steps === frame.frame) return 'Since the start';
+  if (isTimeless(scene)) return `Since step ${frame.since}`;
+  return `Since the previous ${caption.steps === 1 ? 'step' : 'table'}, at ${clockOf(scene.lab)(caption.sinceMs)}`;
 }
 
 /** @param {Scene} scene */

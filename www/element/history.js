@@ -24,7 +24,7 @@ const REST_MS = 150;
 
 /**
  * `movedAt`: when the shown frame last changed.
- * @type {WeakMap<object, {branch: number, from: number, entries: Map<number, Entry>, frame: number, movedAt: number,
+ * @type {WeakMap<object, {branch: string, from: number, entries: Map<number, Entry>, frame: number, movedAt: number,
  *   fetchedAt: number, timer: number}>}
  */
 const caches = new WeakMap();
@@ -36,12 +36,14 @@ export function drawHistory(scene) {
   show(layout.history, hasHistory(shown));
   if (layout.history.hidden || shown.isSkimmed) return;
   const now = performance.now();
-  const start = { branch: -1, from: 0, entries: new Map(), frame: -1, movedAt: 0, fetchedAt: 0, timer: 0 };
+  const start = { branch: "", from: 0, entries: new Map(), frame: -1, movedAt: 0, fetchedAt: 0, timer: 0 };
   const cache = caches.get(layout) ?? start;
   caches.set(layout, cache);
   clearTimeout(cache.timer);
   if (cache.frame !== status.frame) Object.assign(cache, { frame: status.frame, movedAt: now });
-  if (cache.branch !== status.branch) Object.assign(cache, { branch: status.branch, entries: new Map() });
+  // A key frame becomes a failure when an assertion about it is decided later.
+  const branch = `${status.branch}.${status.outcome.frame}`;
+  if (cache.branch !== branch) Object.assign(cache, { branch, entries: new Map() });
   const from = windowStart(cache.from, keysUpTo(model, status.frame) - 1, status.keys);
   const frames = marks.slice(from, Math.min(status.keys, from + WINDOW)).map((mark) => mark.frame);
   const isMissing = (/** @type {number} */ at) => !cache.entries.has(at);
@@ -63,7 +65,7 @@ export function drawHistory(scene) {
     layout.history,
     {
       branch: status.branch,
-      entries: withFailures(entries, marks.slice(status.keys), from === 0, from + WINDOW >= status.keys),
+      entries,
       frame: status.frame,
       nodes: frame.rows.length > LANES_MAX ? [] : frame.rows.map(({ node, name }) => ({ node, name })),
       hasTerms: termColumn(lab.setup) >= 0,
@@ -98,23 +100,4 @@ function entryOf({ lab, model }, { frame, timeMs, sentence, mark }) {
     isDown: status === 'crashed' || status === 'left',
   }));
   return { frame, timeMs, sentence, mark, lanes };
-}
-
-/**
- * Adds the failures that are not key moments themselves, such as a failed assertion, if they fall inside the window.
- * @param {Entry[]} entries
- * @param {import('../engine/messages.js').Mark[]} failures
- * @param {boolean} isFirst - no moment precedes the window
- * @param {boolean} isLast - none follows it
- */
-export function withFailures(entries, failures, isFirst, isLast) {
-  const all = [...entries];
-  for (const { frame, timeMs, words } of failures) {
-    const at = all.findLastIndex((entry) => entry.frame <= frame);
-    const before = all[at];
-    if (before?.frame === frame) all[at] = { ...before, mark: 'failure' };
-    else if ((before || isFirst) && (at < all.length - 1 || isLast))
-      all.splice(at + 1, 0, { frame, timeMs, sentence: words, mark: 'failure', lanes: before?.lanes ?? [] });
-  }
-  return all;
 }

@@ -14,7 +14,7 @@ import { button, h, icon } from '../view/dom.js';
  */
 export const TABS = [
   { id: 'state', title: 'Now', label: 'State of the nodes', isMain: true },
-  { id: 'over-time', title: 'Over time', label: 'Changes over time', isMain: true },
+  { id: 'over-time', title: 'Over time', label: 'Tables over time', isMain: true },
   { id: 'messages', title: 'Messages', label: 'Messages', isMain: true },
   { id: 'space-time', title: 'Space-time', label: 'Space-time diagram', isMain: true },
   { id: 'picture', title: 'Picture', label: 'Picture of the cluster' },

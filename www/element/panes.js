@@ -2,6 +2,7 @@
  * The tabs: a scene comes in, the view of the chosen tab is rendered.
  */
 
+import { drawOverTime } from './over-time.js';
 import { clockOf, isInteractive, showsHistory, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { drawTable } from './table.js';
 import { keysUpTo } from '../run/marks.js';
@@ -10,17 +11,12 @@ import { renderClients } from '../view/clients.js';
 import { NODES_MAX, renderCluster } from '../view/cluster.js';
 import { renderLogs } from '../view/logs.js';
 import { renderMessages } from '../view/messages.js';
-import { renderOverTime } from '../view/over-time.js';
 import { renderRelations } from '../view/relations.js';
 import { renderSpaceTime } from '../view/space-time.js';
 import { renderSheets } from '../view/sheets.js';
-import { signsOverTime } from '../view/parts/reigns.js';
-import { stretchesBetween } from '../view/parts/stretches.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
-/** How many rows "Over time" holds at once. */
-const MOMENTS = 40;
 const MESSAGES = 40;
 /** How many frames the logs hold at once. */
 const LOG_FRAMES = 60;
@@ -38,34 +34,7 @@ const SMALL_GRID_NODES_MAX = 16;
 /** @type {Record<import('../view/dom.js').Tab, (scene: Scene) => void>} */
 export const PANES = {
   state: drawTable,
-  'over-time': (scene) => {
-    const { layout, shown, model, send } = scene;
-    const { status, marks } = model;
-    const from = windowStart(scene);
-    const moments = momentsOf(scene, from);
-    renderOverTime(
-      layout.panes['over-time'],
-      {
-        moments,
-        between: betweenOf(scene, moments, from),
-        wanted: shown.momentParts,
-        durable: new Set(scene.lab.setup.columns.filter(({ isDurable }) => isDurable).map(({ title }) => title)),
-        signs: signsOf(scene, moments),
-        failures: new Set(marks.flatMap((mark) => (mark.kind === 'failure' ? [mark.frame] : []))),
-        from,
-        total: status.keys,
-        window: MOMENTS,
-        frame: model.frame.frame,
-        branch: nameOf(status, status.branch),
-        nodes: model.frame.rows.map(({ node, name }) => ({ node, name })),
-        isNarrow: shown.isNarrow,
-        clock: clockOf(scene.lab),
-        look: lookOf,
-      },
-      send,
-    );
-    if (shown.momentsFrom === null) keepInView(layout.panes['over-time'], 'tr.is-shown');
-  },
+  'over-time': drawOverTime,
   relations: (scene) => {
     const { lab, layout, shown, model, send } = scene;
     const relation = lab.setup.relations.find((one) => one.id === shown.relation) ?? lab.setup.relations[0];
@@ -241,62 +210,6 @@ function picturedMessages({ lab, shown, model: { frame, isPlaying } }) {
 }
 
 /**
- * The key moments that a list was last given, by their frames.
- * @type {WeakMap<HTMLElement, {branch: number, moments: Map<number, import('../engine/messages.js').Moment>}>}
- */
-const listed = new WeakMap();
-
-/** A window of key moments; the lab is asked only for those that are new. @param {Scene} scene @param {number} from */
-function momentsOf({ lab, layout, model: { status, marks } }, from) {
-  const pane = layout.panes['over-time'];
-  const before = listed.get(pane);
-  const known = before?.branch === status.branch ? before.moments : new Map();
-  const frames = marks.slice(from, Math.min(status.keys, from + MOMENTS)).map(({ frame }) => frame);
-  const isNew = (/** @type {number} */ frame) => !known.has(frame);
-  const [first, last] = [frames.findIndex(isNew), frames.findLastIndex(isNew)];
-  if (first >= 0) for (const moment of lab.overTime(from + first, last - first + 1)) known.set(moment.frame, moment);
-  /** @type {import('../engine/messages.js').Moment[]} */
-  const moments = frames.flatMap((frame) => known.get(frame) ?? []);
-  listed.set(pane, { branch: status.branch, moments: new Map(moments.map((moment) => [moment.frame, moment])) });
-  return moments;
-}
-
-/**
- * What stands between the moments of a window, and behind the last of all. Below table and picture there is no room.
- * @param {Scene} scene
- * @param {import('../engine/messages.js').Moment[]} moments
- * @param {number} from - index of the first among all key frames
- */
-function betweenOf({ shown, model: { status }, storyLog }, moments, from) {
-  const end = from + moments.length < status.keys ? [] : [{ frame: status.frames + 1, timeMs: status.endMs }];
-  return stretchesBetween([...moments, ...end], shown.momentParts, shown.unfolded, (first, behind) =>
-    storyLog(status.branch, first, behind),
-  );
-}
-
-/**
- * The nodes at the first moment of a list, kept while it begins there.
- * @type {WeakMap<HTMLElement, {at: string, rows: import('../engine/messages.js').Row[]}>}
- */
-const firstRows = new WeakMap();
-
-/**
- * What each node was at each moment of a list.
- * @param {Scene} scene
- * @param {import('../engine/messages.js').Moment[]} moments
- */
-function signsOf({ lab, layout, model: { status, frame } }, moments) {
-  const [first] = moments;
-  if (!first) return new Map();
-  const pane = layout.panes['over-time'];
-  const at = `${status.branch}.${first.frame}`;
-  const known = firstRows.get(pane);
-  const rows = known?.at === at ? known.rows : lab.frame({ frame: first.frame }).rows;
-  firstRows.set(pane, { at, rows });
-  return signsOverTime(moments, { rows, shown: frame.rows }, lab.setup.columns);
-}
-
-/**
  * Whether a pane was drawn just now; if not, it is drawn now.
  * @param {HTMLElement} pane
  * @param {boolean} isPlaying
@@ -316,25 +229,13 @@ function isTooSoon(pane, isPlaying) {
 function keepInView(pane, selector) {
   const row = /** @type {HTMLElement | null} */ (pane.querySelector(selector));
   if (!row) return;
-  const heads = /** @type {NodeListOf<HTMLElement>} */ (pane.querySelectorAll('thead, .moment-parts'));
+  const heads = /** @type {NodeListOf<HTMLElement>} */ (pane.querySelectorAll('thead'));
   const head = [...heads].reduce((sum, { offsetHeight }) => sum + offsetHeight, 0);
   const [room, place] = [pane.getBoundingClientRect(), row.getBoundingClientRect()];
   const above = place.top - room.top - head;
   const below = place.bottom - room.top - pane.clientHeight;
   if (above < 0) pane.scrollTop += above;
   else if (below > 0) pane.scrollTop += below;
-}
-
-/**
- * Where the window of key moments starts, so that the shown frame is inside it.
- * @param {Scene} scene
- */
-function windowStart({ model, shown }) {
-  const { status } = model;
-  const lastStart = Math.max(0, status.keys - MOMENTS);
-  if (shown.momentsFrom !== null) return Math.min(shown.momentsFrom, lastStart);
-  if (status.frame === status.frames) return lastStart;
-  return Math.max(0, Math.min(lastStart, keysUpTo(model, status.frame) - 1 - Math.floor(MOMENTS / 2)));
 }
 
 /**

@@ -20,7 +20,7 @@ export function createPlayer({ lab, alone, shown, playback, walk, reflection, em
 
   function play() {
     if (playback.isPlaying()) return;
-    Object.assign(shown, { hasPlayed: true, isFollowing: true, momentsFrom: null, logFrom: null, notice: null });
+    Object.assign(shown, { hasPlayed: true, isFollowing: true, logFrom: null, notice: null });
     playback.play();
     emit('lab-play', { speed: playback.speed() });
   }

@@ -39,7 +39,7 @@ export function createDrawing(needs) {
   const { root, signal, lab, alone, shown, layout, send, forks, playback, reflection, showError } = needs;
   const takeModel = createViewModel();
   const storyLog = createStoryLog(lab);
-  const marksOf = createMarks(lab, !shown.isFree);
+  const marksOf = createMarks(lab);
   const throttle = createThrottle(() => performance.now());
   const skim = createSkim(request);
   let requested = 0;
@@ -49,7 +49,8 @@ export function createDrawing(needs) {
   function draw() {
     if (signal.aborted) return;
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
-    const model = takeModel(lab, eyeOf({ shown, playback }), marksOf);
+    const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));
+    const model = takeModel(lab, { ...eyeOf({ shown, playback }), isSkimmed }, marksOf);
     const { length: nodes } = model.frame.rows;
     shown.isCrowd ||= nodes > NODES_MAX;
     shown.rowsMax = Math.max(shown.rowsMax, nodes);
@@ -57,7 +58,7 @@ export function createDrawing(needs) {
     for (const words of status.notices.slice(noticesSeen)) noteFromEngine(shown, words);
     noticesSeen = status.notices.length;
     const isRushing = nodes > RUSH_NODES && model.isPlaying && model.speed === Infinity;
-    shown.isSkimmed = skim.arrive(status.frame) || isRushing;
+    shown.isSkimmed = isSkimmed || isRushing;
     keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
     reflection.reflect(model);
     throttle.drew(momentOf(status));

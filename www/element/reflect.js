@@ -31,7 +31,7 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
   /**
    * @param {import('../run/view-model.js').ViewModel} model
    */
-  function reflect({ status, frame, narrated, isPlaying }) {
+  function reflect({ status, frame, narrated, caption, isPlaying }) {
     setAttribute(host, 'paused', !isPlaying);
     const broken = frame.properties.filter((property) => property.standing === 'broken');
     setAttribute(host, 'failed', (isExpected && status.outcome.standing === 'broken') || broken.length > 0);
@@ -57,7 +57,8 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
     const now = `${narrated.branch}.${narrated.frame}`;
     if (now === narratedAt || (isPlaying && narrated.mark === '')) return;
     narratedAt = now;
-    words = `${narrated.sentence} ${narrated.changed === 0 ? 'No cell' : count(narrated.changed, 'cell')} changed.`;
+    const changed = `${frame.changed === 0 ? 'No cell' : count(frame.changed, 'cell')} changed.`;
+    words = [`${caption.headline}.`, caption.text, changed].filter(Boolean).join(' ');
     settle();
   }
 

@@ -18,9 +18,7 @@ import { MARKS, clock, grouped } from '../text/words.js';
  * @property {string} relation
  * @property {string} sheet
  * @property {string} sheetNode - whose rows the sheet shows; '' for all
- * @property {number | null} momentsFrom - where the window of "Over time" starts; null: it follows the frame
- * @property {import('../view/parts/stretches.js').Wanted} momentParts - what "Over time" shows beside its sentences
- * @property {Set<number>} unfolded - its quiet stretches that are unfolded, by their first frames
+ * @property {Set<number>} recorded - the branches that "Over time" has run to the end of the scenario
  * @property {number | null} logFrom - where the window of the logs starts; null: it follows the frame
  * @property {string} logNode - whose steps the logs show; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that a person has switched on or off
@@ -201,24 +199,13 @@ export function frameOf({ model: { status, isToRun } }) {
 }
 
 /**
- * From when on the table's marks tell, where that is more than the shown frame: in the table's heading and in the story
- * the same words.
+ * What the table's marks are compared with, if that is not the previous step.
  * @param {Pick<Scene, 'lab' | 'model'>} scene
  */
-export function sinceOf({ lab, model: { frame, narrated, sinceMs } }) {
-  return sinceMs === null
-    ? ''
-    : `since ${timeAndFrame(lab, sinceMs, narrated === frame ? frame.since : narrated.frame)}`;
-}
-
-/**
- * "1.50 s (frame 9)", or "step 9" in a trace.
- * @param {Pick<Lab, 'setup'>} lab
- * @param {number} timeMs
- * @param {number} frame
- */
-export function timeAndFrame(lab, timeMs, frame) {
-  return showsTrace(lab) ? `step ${grouped(frame)}` : `${clock(timeMs)} (frame ${frame})`;
+export function sinceOf({ lab, model: { frame, sinceMs } }) {
+  if (sinceMs === null) return '';
+  const step = `step ${grouped(frame.since)}`;
+  return `since ${showsTrace(lab) ? step : `${clock(sinceMs)} (${step})`}`;
 }
 
 /** @param {Status} status @param {number} id */

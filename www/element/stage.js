@@ -235,7 +235,7 @@ function assemble(host, root, options, opened, signal) {
  */
 function arrived({ lab, shown, playback }, isOtherBranch, end) {
   playback.jumped(end === 'end' ? playback.ranMs() : end === 'finish' ? (lab.setup.endMs ?? 0) : 0);
-  Object.assign(shown, { isFollowing: false, momentsFrom: null, logFrom: null });
+  Object.assign(shown, { isFollowing: false, logFrom: null });
   if (isOtherBranch) shown.branched = null;
 }
 

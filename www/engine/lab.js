@@ -19,6 +19,7 @@ import {
 import { abandon, createDrive, dispose, eventsFor, inTurn, labour, rest, run, sameTurn, takeTurn } from './drive.js';
 import { guarded } from './error.js';
 import { HARMS, SCENARIOS, TOURS, fetchFile } from './files.js';
+import { captionOf, labelledMarks, tablesOf } from './narration.js';
 import { nodesOf } from './script-head.js';
 import { PATIENCE_MS, inTime } from './engine-error.js';
 import { watched } from './watched.js';
@@ -204,26 +205,34 @@ async function reachNodes(drive, { glue, module, url: core }, { module: key, scr
  *   keyof ReturnType<typeof actions>>}
  */
 function queries(core) {
+  /**
+   * Reads at another frame and returns. Unlike `seek`, this does not stop a run that is going on.
+   * @template T
+   * @param {number | undefined} frame
+   * @param {() => T} read
+   */
+  const at = (frame, read) => {
+    if (frame === undefined) return read();
+    const here = core.neighbour(0, 'all');
+    core.seek(frame, undefined);
+    const found = read();
+    core.seek(here, undefined);
+    return found;
+  };
   return {
     status: () => core.status(),
-    frame({ since, frame, isTextOnly = false } = {}) {
-      const read = () => (isTextOnly ? core.frame(since) : drawnFrame(core, since));
-      if (frame === undefined) return read();
-      // To look elsewhere is not to go there: a run that goes on is not ended by it.
-      const here = core.neighbour(0, 'all');
-      core.seek(frame, undefined);
-      const found = read();
-      core.seek(here, undefined);
-      return found;
-    },
+    frame: ({ since, frame, isTextOnly = false } = {}) =>
+      at(frame, () => (isTextOnly ? core.frame(since) : drawnFrame(core, since))),
+    caption: ({ since, frame = core.neighbour(0, 'all') } = {}) => captionOf(core, since ?? Math.max(0, frame - 1), frame),
+    tables: () => tablesOf(core),
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),
     overTime: (from, count) => core.overTime(from, count),
     story: (from, count) => core.story(from, count),
-    messages: (count) => styledMessages(core, count),
+    messages: (count, { frame } = {}) => at(frame, () => styledMessages(core, count)),
     diagrams: () => core.diagrams?.() ?? [],
     choices: (count) => core.choices(count),
-    marks: (from) => core.marks(from),
+    marks: (from) => labelledMarks(core, from),
     neighbour: (by, unit) => core.neighbour(by, unit),
     frameAt: (timeMs, unit) => core.frameAt(timeMs, unit),
     opening: () => core.opening(),

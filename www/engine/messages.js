@@ -6,6 +6,7 @@
  */
 
 /** @typedef {import('./shapes.js').Branch} Branch */
+/** @typedef {import('./shapes.js').Caption} Caption */
 /** @typedef {import('./shapes.js').Choice} Choice */
 /** @typedef {import('./shapes.js').ClientCall} ClientCall */
 /** @typedef {import('./shapes.js').Diagnostic} Diagnostic */
@@ -27,7 +28,7 @@
 /** @typedef {import('./shapes.js').HuntKnown & {summary: string, report: HuntReport}} HuntKnown */
 /** @typedef {import('./shapes.js').HuntReport} HuntReport */
 /** @typedef {import('./shapes.js').Listing} Listing */
-/** @typedef {import('./shapes.js').Mark} Mark */
+/** @typedef {import('./shapes.js').Mark & import('./shapes.js').MarkLabel} Mark */
 /** @typedef {import('./shapes.js').Moment} Moment */
 /** @typedef {import('./shapes.js').Outcome} Outcome */
 /** @typedef {import('./shapes.js').Pair} Pair */
@@ -40,7 +41,6 @@
 /** @typedef {import('./shapes.js').Status} Status */
 /** @typedef {import('./shapes.js').StoryLine} StoryLine */
 /** @typedef {import('./shapes.js').Content['tone']} Tone */
-/** @typedef {import('./shapes.js').MomentCell} OverTimeCell */
 
 /**
  * The core's shapes with what appearance.js merges into them. `place` orders the columns from left to right.
@@ -74,6 +74,9 @@
  * @property {() => Status} status
  * @property {(options?: {since?: number, frame?: number, isTextOnly?: boolean}) => Frame} frame - the shown frame, or
  *   another of the branch; `since` defaults to the frame before it; `isTextOnly` leaves out drawings and `isTimeout`
+ * @property {(options?: {since?: number, frame?: number}) => Caption} caption - what happened after `since` up to
+ *   `frame`, which default as for `frame`
+ * @property {() => number[]} tables - the key frames of the branch that deserve a table of their own
  * @property {() => Diagram[]} diagrams - the protocol's diagrams of the shown frame
  * @property {(conditions: string[]) => void} compute - columns that are conditions: from here on they stand behind the
  *   others in `setup`, and each row of a frame says whether they are so; a mistake changes nothing
@@ -83,7 +86,8 @@
  * @property {(from: number, count: number) => Moment[]} overTime - from the from-th key frame of the branch on
  * @property {(from: number, count: number) => StoryLine[]} story - what so many frames of the branch have to say,
  *   from frame `from` on, 1 being the first
- * @property {(count: number) => Message[]} messages - the last messages up to the shown frame, newest last
+ * @property {(count: number, options?: {frame?: number}) => Message[]} messages - the last messages up to the shown
+ *   frame or another, newest last
  * @property {(count: number) => Choice[]} choices - what can happen next at the shown frame, soonest first
  * @property {(from: number) => Mark[]} marks - of the branch, from the from-th on
  * @property {(frame: number, branch?: number) => Status} seek - clamps to the branch; cheap

@@ -1064,6 +1064,50 @@ export type Mark = {
 };
 
 /**
+ * What a [`Mark`] leaves out.
+ */
+export type MarkLabel = {
+  /**
+   * Two to four words for the timeline.
+   */
+  label: string;
+  /**
+   * Whether it is a failure only because an assertion of the script fails.
+   */
+  isAssertion: boolean;
+  /**
+   * The earlier actions of the same moment, such as the other cuts of a partition.
+   */
+  earlier: Array<Mark>;
+};
+
+/**
+ * What happened between two frames.
+ */
+export type Caption = {
+  /**
+   * The most important event, without a full stop.
+   */
+  headline: string;
+  /**
+   * Its cause and the other events, in sentences. It may be empty.
+   */
+  text: string;
+  /**
+   * Two to four words for the timeline.
+   */
+  label: string;
+  /**
+   * The time of the earlier frame, in milliseconds.
+   */
+  sinceMs: number;
+  /**
+   * The number of steps between the two frames.
+   */
+  steps: number;
+};
+
+/**
  * A node × node grid.
  */
 export type Grid = {

@@ -1,63 +1,41 @@
 /**
- * The table over time as plain text, for a picture: a lab comes in, its last key moments up to the shown frame go out.
+ * Over time as the rows of one table, for an exported image: each table's caption, and the role of each node.
  */
 
-import { createMarks, keysUpTo } from '../run/marks.js';
 import { clockOf } from '../element/scene.js';
-import { count } from '../text/words.js';
-import { SIGNS_MAX, folded } from '../view/over-time.js';
-import { signsOverTime } from '../view/parts/reigns.js';
+import { tablesOf } from '../run/tables.js';
 
 const ROWS_MAX = 40;
-/** So many moments are looked at: a commit that fifty nodes learn is fifty moments and one row. */
-const MOMENTS_MAX = 200;
-/** The changes of so many nodes stand in a row. With more nodes, all that repeats is folded. */
-const NODES_MAX = 7;
-/** Of a longer value only the end is told. */
-const VALUE_CHARS = 60;
+/** With more nodes than this, their columns would leave no room for the captions. */
+const NODES_MAX = 9;
 
 /**
  * @param {import('../engine/messages.js').Lab} lab
- * @param {boolean} isExpected - whether anything is expected of the run
- * @returns {{cells: import('../text/tables.js').Cells, words: string}} `words`: what stands below the table
- * @throws {Error} with a sentence, before the first key moment
+ * @returns {{cells: import('../text/tables.js').Cells, words: string}} `words`: the line below the table
+ * @throws {Error} before the first step
  */
-export function overTimeCells(lab, isExpected) {
-  const [status, { rows: nodes }] = [lab.status(), lab.frame()];
-  const marks = createMarks(lab, isExpected)(status);
-  const end = keysUpTo({ marks, status }, status.frame);
-  const moments = lab.overTime(Math.max(0, end - MOMENTS_MAX), Math.min(end, MOMENTS_MAX));
-  if (!moments[0]) throw new Error('Nothing has happened yet. Go to a later frame.');
-  const { rows: first } = lab.frame({ frame: moments[0].frame });
-  const signs = signsOverTime(moments, { rows: first, shown: nodes }, lab.setup.columns);
-  const hasRoles = [...signs.values()].flat().some(({ word }) => word !== '');
-  const columns = hasRoles && nodes.length <= SIGNS_MAX ? nodes : [];
-  const failures = new Set(marks.flatMap(({ kind, frame }) => (kind === 'failure' ? [frame] : [])));
-  const shown = folded({ moments, nodes, failures }, nodes.length > NODES_MAX).slice(-ROWS_MAX);
-  const rows = shown.map((moment) => [
-    `${clockOf(lab)(moment.timeMs)}${failures.has(moment.frame) ? ' ✗' : ''}`,
-    moment.sentence + (moment.also.length === 0 ? '' : ` Then the same at ${count(moment.also.length, 'more node')}.`),
-    changesOf(moment, nodes),
-    ...columns.map(({ node }) => signs.get(moment.frame)?.find((one) => one.node === node)?.word ?? ''),
+export function overTimeCells(lab) {
+  const shown = lab.frame({ isTextOnly: true });
+  const all = tablesOf(lab, lab.status(), [], true).filter((frame) => frame <= shown.frame);
+  if (all.length === 0) throw new Error('Nothing has happened yet. Go to a later frame.');
+  const role = lab.setup.columns.findIndex(({ kind }) => kind === 'role');
+  const nodes = role >= 0 && shown.rows.length <= NODES_MAX ? shown.rows : [];
+  const first = Math.max(0, all.length - ROWS_MAX);
+  const tables = all.slice(first).map((at, index) => ({
+    frame: lab.frame({ frame: at, isTextOnly: true }),
+    caption: lab.caption({ since: all[first + index - 1] ?? 0, frame: at }),
+  }));
+  const rows = tables.map(({ frame, caption }) => [
+    `${clockOf(lab)(frame.timeMs)}${frame.mark === 'failure' ? ' ✗' : ''}`,
+    `${caption.headline}. ${caption.text}`.trim(),
+    ...nodes.map(({ node }) => {
+      const row = frame.rows.find((one) => one.node === node);
+      return (row?.status === 'running' ? row.cells[role]?.values[0] : row?.status) ?? '';
+    }),
   ]);
-  const legend = shown.some(({ frame }) => failures.has(frame)) ? ' ✗ marks a failure.' : '';
+  const legend = tables.some(({ frame }) => frame.mark === 'failure') ? ' ✗ marks a failure.' : '';
   return {
-    cells: { heads: ['Time', 'What happened', 'What changed', ...columns.map(({ name }) => name)], rows },
-    words: `Key moments from frame ${shown[0]?.frame} to ${status.frame}.${legend}`,
+    cells: { heads: ['Time', 'What happened', ...nodes.map(({ name }) => name)], rows },
+    words: `Tables ${first + 1} to ${all.length}, up to step ${shown.frame}.${legend}`,
   };
-}
-
-/**
- * A line a node. The values with which a node starts, and those that it loses in a crash, are left out.
- * @param {import('../engine/messages.js').Moment} moment
- * @param {{node: number, name: string}[]} nodes
- */
-function changesOf({ cells }, nodes) {
-  const short = (/** @type {string} */ text) =>
-    text.length > VALUE_CHARS ? `…${[...text].slice(-VALUE_CHARS).join('')}` : text || '–';
-  const lines = cells.flatMap(({ node, status, changes }) => {
-    const told = status || changes.map(({ column, was, now }) => `${column} ${short(was)} → ${short(now)}`).join('; ');
-    return told === '' ? [] : [`${nodes.find((one) => one.node === node)?.name}: ${told}`];
-  });
-  return (lines.length > NODES_MAX ? [...lines.slice(0, NODES_MAX), '…'] : lines).join('\n');
 }

@@ -4,7 +4,7 @@
  */
 
 import { pageCore } from './core-query.js';
-import { createMarks } from '../run/marks.js';
+import { createMarks, eachAction } from '../run/marks.js';
 import { toLine } from '../run/moment.js';
 import { loadEngine } from '../run/open.js';
 
@@ -25,9 +25,9 @@ export function createProgress({ script, lab, isShown, showError }) {
   function follow() {
     const shown = lab();
     if (shown === null || !isShown()) return;
-    if (followed?.lab !== shown) followed = { lab: shown, marksAt: createMarks(shown, false) };
+    if (followed?.lab !== shown) followed = { lab: shown, marksAt: createMarks(shown) };
     const status = shown.status();
-    const done = followed.marksAt(status).filter(({ scriptLine }) => scriptLine !== null);
+    const done = eachAction(followed.marksAt(status)).filter(({ scriptLine }) => scriptLine !== null);
     const frames = new Map(done.toReversed().map(({ scriptLine, frame }) => [Number(scriptLine), frame]));
     script.follow({ frames, line: done.findLast(({ frame }) => frame <= status.frame)?.scriptLine ?? null });
   }

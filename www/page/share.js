@@ -128,7 +128,7 @@ async function table(element, address) {
 /** @type {Draw} */
 async function overTime(element, address) {
   const { lab, title } = await momentOf(element);
-  const { cells, words } = overTimeCells(lab, !element.isFree);
+  const { cells, words } = overTimeCells(lab);
   return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
 }
 

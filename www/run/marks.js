@@ -1,6 +1,5 @@
 /**
- * The marks of the shown branch: a lab comes in, its marks so far go out, with the moments at which a scenario's
- * expectations broke.
+ * The marks of the shown branch, one per key frame.
  */
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -8,58 +7,41 @@
 /** @typedef {import('../engine/messages.js').Status} Status */
 
 /**
- * @param {Lab} lab
- * @param {boolean} isExpected - whether anything is expected of the run
+ * Keeps the marks while the run grows. The array stays the same for as long as they do.
+ * @param {Pick<Lab, 'marks'>} lab
  * @returns {(status: Status) => Mark[]}
  */
-export function createMarks(lab, isExpected) {
-  let shownBranch = -1;
+export function createMarks(lab) {
+  let [run, frames] = ['', -1];
   /** @type {Mark[]} */
   let marks = [];
-  /** @type {Map<string, number>} */
-  const times = new Map();
-
-  /**
-   * When a frame was; asked once, because it takes a way there and back.
-   * @param {Status} status
-   * @param {number} at
-   */
-  function timeOf({ branch }, at) {
-    const key = `${branch}.${at}`;
-    const known = times.get(key);
-    if (known !== undefined) return known;
-    const { timeMs } = lab.frame({ frame: at });
-    times.set(key, timeMs);
-    return timeMs;
-  }
-
   return (status) => {
-    const { branch, outcome } = status;
-    if (branch !== shownBranch || marks.length > status.marks) {
-      shownBranch = branch;
-      marks = [];
-    }
-    if (marks.length < status.marks) marks = [...marks, ...lab.marks(marks.length)];
-    if (!isExpected) return marks;
-    const failures = outcome.expectations.flatMap(({ standing, text, words, frame }) => {
-      if (standing !== 'broken' || frame === null) return [];
-      return [
-        {
-          frame,
-          timeMs: timeOf(status, frame),
-          kind: /** @type {const} */ ('failure'),
-          words: `${text}: ${words}`,
-          scriptLine: null,
-        },
-      ];
-    });
-    return failures.length === 0 ? marks : [...marks, ...failures];
+    // An assertion can fail at a frame that has long been recorded.
+    const failed = status.outcome.expectations.map(({ standing, frame }) => (standing === 'broken' ? frame : ''));
+    const now = `${status.branch}:${failed}`;
+    if (now !== run) [run, frames, marks] = [now, -1, []];
+    if (status.frames === frames && status.marks === marks.length) return marks;
+    frames = status.frames;
+    // The last mark moves when another action joins its moment.
+    const kept = Math.max(0, Math.min(marks.length, status.marks) - 1);
+    const fresh = lab.marks(kept);
+    if (kept + fresh.length !== marks.length || fresh[0]?.frame !== marks[kept]?.frame)
+      marks = [...marks.slice(0, kept), ...fresh];
+    return marks;
   };
 }
 
 /**
+ * The marks with one for each action, where several actions share a moment.
+ * @param {Mark[]} marks
+ */
+export function eachAction(marks) {
+  return marks.flatMap((mark) => [...mark.earlier, mark]);
+}
+
+/**
  * How many key frames there are up to a frame, with it.
- * @param {{marks: Mark[], status: Pick<Status, 'keys'>}} run - the marks begin with the key frames, in order
+ * @param {{marks: Mark[], status: Pick<Status, 'keys'>}} run
  * @param {number} frame
  */
 export function keysUpTo({ marks, status }, frame) {
@@ -74,7 +56,7 @@ export function keysUpTo({ marks, status }, frame) {
 
 /** What was done from outside, and by no line of the script. @param {Mark[]} marks */
 export function unscripted(marks) {
-  return marks.filter(({ kind, scriptLine }) => scriptLine === null && ['fault', 'repair', 'action'].includes(kind));
+  return eachAction(marks).filter(({ kind, scriptLine }) => scriptLine === null && ['fault', 'repair', 'action'].includes(kind));
 }
 
 /**

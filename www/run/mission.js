@@ -3,6 +3,8 @@
  * here is shown.
  */
 
+import { eachAction } from './marks.js';
+
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mission} Mission */
@@ -105,7 +107,7 @@ export function followMission(lab, mission) {
 
   return () => {
     const { branch, branches, frame, outcome } = lab.status();
-    const marks = lab.marks(0).filter((mark) => mark.frame <= frame);
+    const marks = eachAction(lab.marks(0)).filter((mark) => mark.frame <= frame);
     const failure = marks.find((mark) => mark.kind === 'failure' && isBroken(branch, mark.frame))?.frame;
     const [wanted] = outcome.expectations;
     const decided = wanted?.standing === 'holds' ? (wanted.frame ?? frame) : Infinity;

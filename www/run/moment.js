@@ -4,6 +4,7 @@
  */
 
 import { runTo } from './journal.js';
+import { eachAction } from './marks.js';
 import { firstFailure } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -71,16 +72,16 @@ export async function toLine(lab, line, signal) {
   const { endMs } = lab.setup;
   const framesMax = endMs === null ? LINE_EVENTS_MAX : EVENTS_MAX;
   for (let seen = 0; !signal.aborted; ) {
-    const marks = lab.marks(seen);
-    const done = marks.find(({ scriptLine }) => scriptLine === line);
+    // The last mark may have absorbed more actions since it was seen.
+    const done = eachAction(lab.marks(Math.max(0, seen - 1))).find(({ scriptLine }) => scriptLine === line);
     if (done) {
       lab.seek(done.frame);
       return true;
     }
-    seen += marks.length;
-    const { frames } = lab.status();
+    const { frames, marks } = lab.status();
+    seen = marks;
     const after = await lab.advance({ untilMs: endMs ?? Number.MAX_SAFE_INTEGER, eventsMax: EVENTS });
-    const isOver = after.frames - frames < EVENTS && after.marks === seen;
+    const isOver = after.frames === frames;
     if (isOver || after.frames > framesMax) return false;
   }
   return false;

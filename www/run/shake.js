@@ -62,7 +62,7 @@ export function brokenAt(lab, frame) {
 
 /** @param {Lab} lab @param {number} from @returns {Failure | null} */
 function failureAfter(lab, from) {
-  const mark = lab.marks(0).find(({ kind, frame }) => kind === 'failure' && frame > from);
+  const mark = lab.marks(0).find(({ kind, frame, isAssertion }) => kind === 'failure' && !isAssertion && frame > from);
   if (!mark) return null;
   const before = brokenAt(lab, mark.frame - 1);
   const property = brokenAt(lab, mark.frame).find((id) => !before.includes(id)) ?? '';

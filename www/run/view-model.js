@@ -1,6 +1,6 @@
 /**
- * One look at a lab: where it stands comes in, one picture goes out, and all that is drawn at once is drawn from it. So
- * the table's heading, its marks, the sentence, the cursor and the outcome cannot tell of different moments.
+ * A snapshot of where a lab stands. Everything is drawn from one snapshot, so the table, its caption and the timeline
+ * cannot show different moments.
  */
 
 import { keysUpTo } from './marks.js';
@@ -17,13 +17,11 @@ import { isDecided } from './verdict.js';
  * @property {Status} status
  * @property {Mark[]} marks
  * @property {Frame} frame - the shown frame; its cells' `was` is what stood at `frame.since`
- * @property {Frame} narrated - whose sentence is shown: the shown frame, or the last key frame before it. It lies
- *   after `frame.since` and not after the shown frame, so what is narrated is among what is marked
+ * @property {Frame} narrated - the shown frame, or while the run plays the last key frame before it
+ * @property {import('../engine/messages.js').Caption} caption - of the steps from `frame.since` to `narrated`
  * @property {import('../engine/messages.js').Standing[]} last - how the properties stand at the last frame of the
  *   branch
- * @property {number | null} sinceMs - where the marks tell of more than the shown frame alone: the time from which on
- *   they do
- * @property {number} smaller - how many frames lie between the narrated frame and the shown one, which is one of them
+ * @property {number | null} sinceMs - the time of `frame.since`, if that is not the previous step
  * @property {number} nowMs - the clock; from the shown frame's time until then nothing happens
  * @property {boolean} isPlaying
  * @property {boolean} isLive - it plays at the end of what is recorded
@@ -39,8 +37,8 @@ import { isDecided } from './verdict.js';
  * @typedef {object} Eye
  * @property {'key' | 'all'} unit
  * @property {import('./stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
- * @property {boolean} isFollowing - it plays, or has just stopped: then, in key frames, the last key frame is narrated
- *   and what has changed from it on stays marked until the next one
+ * @property {boolean} isFollowing - the run plays or has just stopped; the last key frame's changes then stay marked
+ * @property {boolean} [isSkimmed] - frames pass too fast to read, so only the last step is described
  * @property {number} positionMs - where the clock of the playing stands
  * @property {number} ranMs - up to which time the branch has been run
  * @property {boolean} isPlaying
@@ -51,7 +49,7 @@ import { isDecided } from './verdict.js';
  *   before
  */
 
-/** @typedef {{frame: Frame, narrated: Frame}} Frames */
+/** @typedef {Pick<ViewModel, 'frame' | 'narrated' | 'caption'>} Frames */
 
 /**
  * @returns {(lab: Lab, eye: Eye, marksOf: (status: Status) => Mark[]) => ViewModel}
@@ -66,11 +64,11 @@ export function createViewModel() {
     const marks = marksOf(status);
     // A column that somebody adds is the last one.
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
-    const signature = `${status.branch}.${status.frame}.${eye.unit}.${eye.isFollowing}.${eye.isOpening}.${columns}`;
-    const isKey = marks[keysUpTo({ marks, status }, status.frame) - 1]?.frame === status.frame;
-    if (last?.signature !== signature)
-      last = { signature, frames: takeFrames(lab, eye, isKey, last?.frames.narrated ?? null) };
-    const { frame, narrated } = last.frames;
+    const { unit, isFollowing, isPlaying, isOpening, isSkimmed } = eye;
+    const manner = [unit, isFollowing, isPlaying, isOpening, isSkimmed, status.outcome.frame, columns].join();
+    const signature = `${status.branch}.${status.frame}.${manner}`;
+    if (last?.signature !== signature) last = { signature, frames: takeFrames(lab, eye, { status, marks }, last?.frames) };
+    const { frame, narrated, caption } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };
     else if (end.at !== at) end = { at, properties: lab.frame({ frame: status.frames, isTextOnly: true }).properties };
@@ -80,8 +78,8 @@ export function createViewModel() {
       frame,
       narrated,
       last: end.properties,
-      sinceMs: sinceMs(frame, narrated, marks, eye.stops),
-      smaller: frame.frame - narrated.frame,
+      caption,
+      sinceMs: frame.since < frame.frame - 1 ? caption.sinceMs : null,
       nowMs: eye.isFollowing || frame.frame === status.frames ? Math.max(eye.positionMs, frame.timeMs) : frame.timeMs,
       isToRun: lab.setup.endMs !== null && eye.ranMs < lab.setup.endMs && !isDecided(status.outcome),
       isPlaying: eye.isPlaying,
@@ -95,47 +93,35 @@ export function createViewModel() {
 }
 
 /**
+ * The shown frame is compared with the previous table: the previous stop, key frame or step.
  * @param {Lab} lab
  * @param {Eye} eye
- * @param {boolean} isKey - the shown frame is one; to ask for it would cost a whole frame more
- * @param {Frame | null} toldBefore
+ * @param {{status: Status, marks: Mark[]}} run
+ * @param {Frames | undefined} before
  * @returns {Frames}
  */
-function takeFrames(lab, { unit, isFollowing, isOpening, stops = [] }, isKey, toldBefore) {
-  const at =
-    stops.length === 0 ? -1 : stopsOf({ stops }, lab.status()).findIndex(({ frame }) => frame === lab.status().frame);
-  if (at >= 0) return same(at === 0 ? lab.frame() : lab.frame({ since: stops[at - 1]?.frame ?? 0 }));
-  if (isOpening) return same(lab.frame({ since: lab.status().frame }));
-  if (unit === 'all') return same(lab.frame());
-  if (!isFollowing) return same(isKey ? lab.frame({ since: lab.neighbour(-1, 'key') }) : lab.frame());
-  if (isKey) return same(lab.frame());
-  // Between two key frames of a playing run: the sentence stays with the last of them.
-  const key = lab.neighbour(-1, 'key');
-  if (key === 0) return same(lab.frame());
-  const shown = lab.frame({ since: key - 1 });
-  const narrated =
-    toldBefore?.branch === shown.branch && toldBefore.frame === key && toldBefore.since === key - 1
-      ? toldBefore
-      : lab.frame({ frame: key });
-  // Who took the step that is narrated, not the last one.
+function takeFrames(lab, { unit, isFollowing, isPlaying, isOpening, isSkimmed, stops = [] }, run, before) {
+  const shown = run.status.frame;
+  const keyBefore = (/** @type {number} */ at) => run.marks[keysUpTo(run, at - 1) - 1]?.frame ?? 0;
+  /** @param {number} since */
+  const compared = (since) => {
+    const caption = lab.caption({ since, frame: shown });
+    const frame = lab.frame({ since: isOpening ? shown : since });
+    return { frame, narrated: frame, caption };
+  };
+  const stop = stopsOf({ stops }, run.status).findIndex(({ frame }) => frame === shown);
+  if (stop > 0) return compared(stops[stop - 1]?.frame ?? 0);
+  if (unit === 'all' || isSkimmed) return compared(Math.max(0, shown - 1));
+  const key = keyBefore(shown + 1);
+  if (!isFollowing || key === shown || key === 0) return compared(keyBefore(shown));
+  const since = keyBefore(key);
+  if (!isPlaying) return compared(since);
+  // The caption stays with the last key frame, so that it can be read while the run plays.
+  const frame = lab.frame({ since });
+  const isKnown = before?.narrated.branch === frame.branch && before.narrated.frame === key && before.frame.since === since;
+  const narrated = isKnown ? before.narrated : lab.frame({ frame: key });
+  const caption = isKnown ? before.caption : lab.caption({ since, frame: key });
   const actors = new Set(narrated.rows.filter((row) => row.acted).map((row) => row.node));
-  return { frame: { ...shown, rows: shown.rows.map((row) => ({ ...row, acted: actors.has(row.node) })) }, narrated };
-}
-
-/** @param {Frame} frame @returns {Frames} */
-function same(frame) {
-  return { frame, narrated: frame };
-}
-
-/**
- * @param {Frame} frame
- * @param {Frame} narrated
- * @param {Mark[]} marks - among them every key frame
- * @param {import('./stops.js').Stop[]} [stops]
- */
-function sinceMs(frame, narrated, marks, stops = []) {
-  if (narrated !== frame) return narrated.timeMs;
-  if (frame.since >= frame.frame - 1) return null;
-  const isSince = (/** @type {{frame: number}} */ one) => one.frame === frame.since;
-  return (marks.findLast(isSince) ?? stops.find(isSince))?.timeMs ?? 0;
+  const rows = frame.rows.map((row) => ({ ...row, acted: actors.has(row.node) }));
+  return { frame: { ...frame, rows }, narrated, caption };
 }

@@ -35,9 +35,8 @@
  *   | {do: 'relation', relation: string}
  *   | {do: 'sheet', sheet: string}
  *   | {do: 'sheet-node', node: string}
- *   | {do: 'moments', from: number | null}
- *   | {do: 'moments-show', part: 'changes' | 'messages' | 'heartbeats', isOn: boolean}
- *   | {do: 'stretch', from: number}
+ *   | {do: 'table', by: -1 | 1}
+ *   | {do: 'record'}
  *   | {do: 'log-from', from: number}
  *   | {do: 'log-node', node: string}
  *   | {do: 'column-menu'}

@@ -1,315 +1,167 @@
 /**
- * The table over time: a window of key moments comes in, a row a moment goes out. What changed stands under the
- * sentence; beside it each node has one sign, so that a leader's reign is a column that one can see. Between the
- * moments stand the quiet stretches, and the steps that the reader wants.
+ * Over time: a strip of successive tables with Back and Forward, and below it the place for a violation's explanation.
+ *
+ * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
+ * the picture, the table and the caption into them.
  */
 
-import { button, checkbox, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
-import { inOrder } from './parts/stretches.js';
-import { compareLists } from './parts/was-now.js';
+import { button, h, icon, keep, setAttribute, setText } from './dom.js';
 
-/** @typedef {import('../engine/messages.js').Moment} Moment */
-/** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
-/** @typedef {import('./parts/stretches.js').Stretch} Stretch */
 /** @typedef {import('./dom.js').Send} Send */
+/** @typedef {{picture: HTMLElement, table: HTMLElement, caption: HTMLElement}} CardHosts */
+/** @typedef {{when: string, status: string, kind: 'fine' | 'bad' | 'failing' | ''}} CardHead */
 
 /**
  * @typedef {object} OverTimeData
- * @property {Moment[]} moments - the window
- * @property {(StoryLine | Stretch)[]} between - what stands between them
- * @property {import('./parts/stretches.js').Wanted} wanted
- * @property {Set<string>} durable - the titles of the columns that a crash leaves
- * @property {Set<number>} failures - the frames in which something broke
- * @property {number} from - index of the first of them among all key frames
- * @property {number} total - how many key frames there are
- * @property {number} window - how many a window holds
- * @property {number} frame - the shown frame
- * @property {string} branch
- * @property {{node: number, name: string}[]} nodes
- * @property {Map<number, import('./parts/reigns.js').Sign[]>} signs - what each node was, by the moment's frame
- * @property {boolean} isNarrow - there is no room for the signs
- * @property {(timeMs: number) => string} clock
- * @property {(kind: Moment['mark']) => {shape: import('./dom.js').IconName, word: string} | null} look
+ * @property {readonly number[]} tables - their frames
+ * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
+ * @property {number} explained - the index of the table that the explanation is about; -1 for none
+ * @property {string} edition - changes whenever a table of the same frame would look different
+ * @property {boolean} canGoOn - the run can continue beyond its last table
+ * @property {boolean} hasPictures
+ * @property {(index: number, hosts: CardHosts) => CardHead} fill
  */
+
+/**
+ * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
+ *   revealed: string}} Strip
+ */
+
+/** @type {WeakMap<HTMLElement, Strip>} */
+const strips = new WeakMap();
+
+/**
+ * The indices of the cards to build: those in view, and one more on each side.
+ * @param {{left: number, width: number, pitch: number}} view - in pixels; `pitch` is from one card to the next
+ * @param {number} total
+ */
+export function cardsInView({ left, width, pitch }, total) {
+  const first = Math.max(0, Math.floor(left / pitch) - 1);
+  const end = Math.min(total, Math.ceil((left + width) / pitch) + 1);
+  return Array.from({ length: Math.max(0, end - first) }, (_, offset) => first + offset);
+}
 
 /**
  * @param {HTMLElement} host
  * @param {OverTimeData} data
  * @param {Send} send
+ * @returns {HTMLElement} the host for the explanation
  */
 export function renderOverTime(host, data, send) {
-  if (!host.querySelector('table')) build(host, data, send);
-  const table = /** @type {HTMLTableElement} */ (host.querySelector('table'));
-  const [earlier, later] = /** @type {HTMLElement[]} */ ([...host.querySelectorAll('.pager')]);
-  setText(
-    /** @type {Element} */ (table.caption),
-    `What changed when, branch ${data.branch}: ${data.total} key moments. Choose a time to go there.`,
-  );
-  table.classList.toggle('dense', data.nodes.length > SIGNS_FEW);
-  drawHead(/** @type {HTMLElement} */ (table.tHead), data);
-  table.classList.toggle('is-brief', !data.wanted.changes);
-  const rows = inOrder([...folded(data), ...data.between]);
-  const shown = rows.findLast((row) => row.frame <= data.frame && !('steps' in row))?.frame;
+  let strip = strips.get(host);
+  if (!strip) {
+    const made = { ...build(host, send), data, send, pitch: 0, inset: 0, width: 0, revealed: '' };
+    made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
+    new ResizeObserver(() => {
+      if (measure(made)) requestAnimationFrame(() => draw(made));
+    }).observe(made.scroller);
+    strips.set(host, made);
+    strip = made;
+  }
+  Object.assign(strip, { data, send });
+  if (strip.width === 0) measure(strip);
+  draw(strip);
+  return strip.explanation;
+}
+
+/** @param {HTMLElement} host @param {Send} send */
+function build(host, send) {
+  const parts = {
+    back: button(send, { do: 'table', by: -1 }, { class: 'button table-back' }, icon('arrow'), 'Back'),
+    range: h('span', { class: 'table-range' }),
+    forward: button(send, { do: 'table', by: 1 }, { class: 'button primary table-forward' }, 'Forward', icon('arrow')),
+    ruler: h('i', { class: 'strip-ruler' }),
+    track: h('ol', { class: 'strip-track' }),
+    empty: h('p', { class: 'help strip-empty', text: 'Nothing has happened yet. Press Forward.' }),
+    explanation: h('div', { hidden: true }),
+  };
+  const { back, range, forward, ruler, track, empty, explanation } = parts;
+  const scroller = h('div', { class: 'strip' }, ruler, track);
+  host.replaceChildren(h('div', { class: 'strip-nav' }, back, range, forward), scroller, empty, explanation);
+  return { ...parts, scroller };
+}
+
+/** Reads the geometry that the style sheet gives the cards, and tells whether it changed. @param {Strip} strip */
+function measure(strip) {
+  const { width: pitch } = strip.ruler.getBoundingClientRect();
+  const { clientWidth: width } = strip.scroller;
+  if (pitch === strip.pitch && width === strip.width) return false;
+  Object.assign(strip, { pitch, width, inset: strip.ruler.offsetLeft, revealed: '' });
+  return true;
+}
+
+/** @param {Strip} strip */
+function draw(strip) {
+  const { tables, current, canGoOn, hasPictures, edition } = strip.data;
+  strip.track.style.setProperty('--count', String(tables.length));
+  strip.track.classList.toggle('has-pictures', hasPictures);
+  strip.empty.hidden = tables.length > 0;
+  setAttribute(strip.back, 'aria-disabled', current <= 0);
+  setAttribute(strip.forward, 'aria-disabled', current === tables.length - 1 && !canGoOn);
+  if (strip.width === 0) return;
+  const wanted = `${edition}.${current}.${tables[current]}`;
+  if (wanted !== strip.revealed) reveal(strip);
+  strip.revealed = wanted;
+  drawCards(strip);
+}
+
+/** How many cards fit side by side. @param {Strip} strip */
+function capacityOf({ width, inset, pitch }) {
+  return Math.max(1, Math.floor((width - inset) / pitch + 0.05));
+}
+
+/** Scrolls until the current table is in view, with its neighbours where there is room. @param {Strip} strip */
+function reveal(strip) {
+  const { scroller, pitch, data } = strip;
+  const capacity = capacityOf(strip);
+  const [before, after] = [capacity > 1 ? 1 : 0, capacity > 2 ? 1 : 0];
+  const first = Math.max(data.current + after - capacity + 1, Math.round(scroller.scrollLeft / pitch));
+  scroller.scrollLeft = Math.max(0, Math.min(first, data.current - before)) * pitch;
+}
+
+/** @param {Strip} strip */
+function drawCards(strip) {
+  const { scroller, track, pitch, width, inset, explanation, data } = strip;
+  const { tables, current, explained, edition } = data;
+  if (width === 0) return;
+  const left = scroller.scrollLeft;
+  const indices = cardsInView({ left, width, pitch }, tables.length);
+  track.style.setProperty('--first', String(indices[0] ?? 0));
   keep(
-    /** @type {HTMLElement} */ (table.tBodies[0]),
-    rows,
-    (moment) =>
-      `${data.branch}:${moment.frame}+${'also' in moment ? moment.also.length : 'steps' in moment}` +
-      `${data.isNarrow}:${data.nodes.length}:${data.failures.has(moment.frame)}`,
-    (moment) => ('steps' in moment ? stretchOf(moment, data, send) : rowOf(moment, data, send)),
-    (row, moment) => {
-      if ('steps' in moment) return drawStretch(row, moment, data);
-      row.classList.toggle('is-failure', data.failures.has(moment.frame));
-      row.classList.toggle('is-shown', moment.frame === shown);
-      const go = row.querySelector('button');
-      if (go) {
-        if (moment.frame === shown) go.setAttribute('aria-current', 'true');
-        else go.removeAttribute('aria-current');
-      }
+    track,
+    indices,
+    (index) => `${edition}.${index}.${tables[index - 1]}.${tables[index]}`,
+    () => h('li'),
+    (card, index) => {
+      // The table and the picture measure their hosts, so the card is filled once it is in the document.
+      if (!card.firstChild) fillCard(card, index, strip);
+      setAttribute(card, 'aria-current', index === current ? 'step' : null);
     },
   );
-  const after = data.total - data.from - data.moments.length;
-  if (earlier && later) {
-    show(earlier, data.from > 0);
-    setText(earlier, `${data.from} earlier`);
-    onPress(earlier, send, { do: 'moments', from: Math.max(0, data.from - Math.floor(data.window / 2)) });
-    show(later, after > 0);
-    setText(later, `${after} later`);
-    onPress(later, send, { do: 'moments', from: data.from + Math.floor(data.window / 2) });
-  }
+  const first = Math.max(0, Math.min(tables.length - capacityOf(strip), Math.round(left / pitch))) + 1;
+  const last = Math.min(tables.length, first + capacityOf(strip) - 1);
+  const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;
+  setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
+  const pointer = (explained + 0.5) * pitch - left;
+  explanation.style.setProperty('--at', `${pointer}px`);
+  explanation.toggleAttribute('data-points', pointer > inset && pointer < width - 3 * inset);
 }
 
-/** What a reader can have shown, with what that is. */
-const PARTS = /** @type {const} */ ([
-  ['changes', 'The fields that a key moment changes'],
-  ['messages', 'The steps between key moments, each the first time'],
-  ['heartbeats', 'The steps that a node only repeats'],
-]);
-/** With more nodes than this a column of signs each would leave no room for words. */
-export const SIGNS_MAX = 40;
-/** More words than this that came or went are counted. */
-const WORDS_MAX = 6;
-/** With more nodes than this their signs stand close together. */
-const SIGNS_FEW = 10;
-
-/** A moment, and the nodes at which the same happened next. @typedef {Moment & {also: string[]}} MomentRow */
-
-/**
- * One row for a commit that node after node learns in the same words and with the same changes.
- * @param {Pick<OverTimeData, 'moments' | 'nodes' | 'failures'>} data
- * @param {boolean} [isAnyNews] - not for commits alone
- * @returns {MomentRow[]}
- */
-export function folded({ moments, nodes, failures }, isAnyNews = false) {
-  /** @type {MomentRow[]} */
-  const rows = [];
-  let before = '';
-  for (const moment of moments) {
-    const subject = nodes.find(({ name }) => moment.sentence.startsWith(`${name} `));
-    const changes = moment.cells.find(({ node }) => node === subject?.node)?.changes;
-    const isFoldable = subject && (isAnyNews || moment.mark === 'commit') && !failures.has(moment.frame);
-    const news = isFoldable ? JSON.stringify([moment.sentence.slice(subject.name.length), changes]) : '';
-    if (isFoldable && news === before) rows.at(-1)?.also.push(subject.name);
-    else rows.push({ ...moment, also: [] });
-    before = news;
-  }
-  return rows;
-}
-
-/**
- * @param {HTMLElement} host
- * @param {OverTimeData} data
- * @param {Send} send
- */
-function build(host, { wanted }, send) {
-  const boxes = PARTS.map(([part, title]) =>
-    checkbox(send, (isOn) => ({ do: 'moments-show', part, isOn }), { name: part, title, checked: wanted[part] }, part),
+/** @param {HTMLElement} card @param {number} index @param {Strip} strip */
+function fillCard(card, index, { data, send }) {
+  const hosts = {
+    picture: h('div', { class: 'moment-picture' }),
+    table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
+    caption: h('div'),
+  };
+  const head = button(send, { do: 'seek', frame: data.tables[index] ?? 0 }, { class: 'moment-head' });
+  card.className = 'card moment';
+  card.append(head, ...(data.hasPictures ? [hosts.picture] : []), hosts.table, hosts.caption);
+  const { when, status, kind } = data.fill(index, hosts);
+  card.classList.toggle('is-failing', kind === 'failing');
+  head.append(
+    h('span', { class: 'moment-number', text: index + 1 }),
+    h('b', { text: when }),
+    h('span', { class: kind === 'fine' ? 'status' : 'status bad' }, kind && icon(kind === 'fine' ? 'tick' : 'alert'), status),
   );
-  const table = h(
-    'table',
-    { class: 'over-time', part: 'table' },
-    h('caption', { part: 'caption' }),
-    h('thead'),
-    h('tbody'),
-  );
-  host.replaceChildren(
-    h('div', { class: 'moment-parts', role: 'group', 'aria-label': 'Show' }, h('span', { text: 'Show:' }), ...boxes),
-    button(send, { do: 'moments', from: 0 }, { class: 'pager quiet' }),
-    table,
-    button(send, { do: 'moments', from: 0 }, { class: 'pager quiet' }),
-  );
-}
-
-/**
- * @param {HTMLElement} head
- * @param {OverTimeData} data
- */
-function drawHead(head, data) {
-  const columns = signedOf(data);
-  const signature = columns.map((node) => node.name).join('|') + data.isNarrow;
-  if (head.dataset['drawn'] === signature) return;
-  head.dataset['drawn'] = signature;
-  head.replaceChildren(
-    h(
-      'tr',
-      {},
-      h('th', { scope: 'col', text: 'Time' }),
-      h('th', { scope: 'col', text: 'What happened' }),
-      ...columns.map(({ name }) =>
-        h('th', { scope: 'col', class: 'sign-head', title: name }, h('span', { class: 'turned-name', text: name })),
-      ),
-    ),
-  );
-}
-
-/** The nodes that have a column of signs. @param {OverTimeData} data */
-function signedOf({ nodes, isNarrow }) {
-  return isNarrow || nodes.length > SIGNS_MAX ? [] : nodes;
-}
-
-/** @param {Stretch} stretch @param {OverTimeData} data @param {Send} send */
-function stretchOf({ frame }, data, send) {
-  const fold = button(send, { do: 'stretch', from: frame }, {}, h('span'), icon('forward'));
-  return h('tr', { class: 'stretch' }, h('td'), h('td', { colspan: 1 + signedOf(data).length }, fold));
-}
-
-/**
- * The last one grows while the run goes on.
- * @param {HTMLElement} row
- * @param {Stretch} stretch
- * @param {OverTimeData} data
- */
-function drawStretch(row, { steps, spanMs, isUnfolded }, { clock }) {
-  const fold = /** @type {HTMLElement} */ (row.querySelector('button'));
-  setAttribute(fold, 'aria-expanded', String(isUnfolded));
-  const counted = `${steps.toLocaleString('en')} minor ${steps === 1 ? 'step' : 'steps'}`;
-  setText(/** @type {Element} */ (fold.firstChild), `${counted} in ${clock(spanMs)}`);
-}
-
-/**
- * @param {MomentRow | StoryLine} moment
- * @param {OverTimeData} data
- * @param {Send} send
- */
-function rowOf(moment, data, send) {
-  const isFailure = data.failures.has(moment.frame);
-  const mark = isFailure ? 'failure' : moment.mark;
-  const look = data.look(mark);
-  const go = button(
-    send,
-    { do: 'seek', frame: moment.frame },
-    { class: 'go', title: `go to frame ${moment.frame}` },
-    h('span', { class: `mark-sign mark-${mark || 'none'}` }, look ? icon(look.shape) : null),
-    h('span', { text: data.clock(moment.timeMs) }),
-    look ? h('span', { class: 'visually-hidden', text: `, ${look.word}` }) : null,
-  );
-  const sentence = h('td', { class: 'sentence' }, isFailure ? icon('cross') : null, moment.sentence);
-  // A larger target for a pointer; who selects the words stays where they are.
-  sentence.addEventListener('click', () => String(getSelection()) === '' && go.click());
-  const row = h('tr', { class: isFailure ? 'is-failure' : '' }, h('th', { scope: 'row' }, go), sentence);
-  if (!('cells' in moment)) {
-    row.classList.add('minor');
-    sentence.colSpan = 1 + signedOf(data).length;
-    return row;
-  }
-  for (const { node, name } of data.nodes) {
-    const cell = moment.cells.find((one) => one.node === node && (one.changes.length > 0 || one.status !== ''));
-    if (cell)
-      sentence.append(h('p', { class: 'node-changes' }, h('b', { text: `${name} ` }), ...changesOf(cell, data)));
-  }
-  if (moment.also.length > 0)
-    sentence.append(h('p', { class: 'help', text: `Then the same at ${moment.also.join(', ')}.` }));
-  if (signedOf(data).length > 0) row.append(...signsOf(moment, data));
-  return row;
-}
-
-/** What each node was at a moment. @param {Moment} moment @param {OverTimeData} data */
-function signsOf({ frame }, { nodes, signs }) {
-  const all = signs.get(frame) ?? [];
-  return nodes.map(({ node, name }) => {
-    const { sign = '', tone = '', word = 'not there yet' } = all.find((one) => one.node === node) ?? {};
-    return h(
-      'td',
-      { class: `sign tone-${tone}`, title: `${name}: ${word}` },
-      h('span', { role: 'img', 'aria-label': word, text: sign }),
-    );
-  });
-}
-
-/**
- * What changed at one node.
- * @param {import('../engine/messages.js').OverTimeCell | undefined} cell
- * @param {OverTimeData} data
- * @returns {HTMLElement[]}
- */
-function changesOf(cell, { durable }) {
-  if (!cell) return [];
-  const status = cell.status === '' ? [] : [h('span', { class: `status ${cell.status}`, text: cell.status })];
-  // What a node that is gone no longer shows needs no list.
-  if (cell.status === 'crashed' || cell.status === 'left') return status;
-  // Where only the sign moved that parts a list, another column tells of it.
-  // Nor is it news that a node starts with an empty field.
-  const told = cell.changes.filter(
-    ({ isFailed, was, now }) => isFailed || (was === '' ? now !== '–' : listChanges(was, now)?.length !== 0),
-  );
-  const changes = told.map((change) =>
-    h(
-      'span',
-      { class: change.isFailed ? 'change failed' : 'change' },
-      h('span', { class: durable.has(change.column) ? 'column durable' : 'column', text: `${change.column} ` }),
-      change.isFailed ? icon('cross') : null,
-      ...changeWords(change),
-    ),
-  );
-  return [...status, ...changes];
-}
-
-/**
- * What became of a value: of a list only what came and what went.
- * @param {{was: string, now: string}} change
- * @returns {HTMLElement[]}
- */
-function changeWords({ was, now }) {
-  const list = was === '' ? null : listChanges(was, now);
-  if (list) {
-    const words = list
-      .slice(0, list.length > WORDS_MAX ? 1 : WORDS_MAX)
-      .flatMap(({ word, kind }) => [
-        kind === 'gone' ? h('del', { class: 'minus', text: `−${word}` }) : h('ins', { text: `+${word}` }),
-        h('span', { text: ' ' }),
-      ]);
-    if (list.length > WORDS_MAX) words.push(h('span', { class: 'help', text: `… ${list.length} changes` }));
-    return words;
-  }
-  const value = h('span', { class: 'value', text: now === '' ? '–' : now });
-  return was === '' ? [value] : [h('del', { text: was }), h('span', { class: 'to', text: ' → ' }), value];
-}
-
-/**
- * What came to a list and what went from it; null where it is one value before and after. Nothing, where only a sign
- * moved that parts the list.
- * @param {string} was
- * @param {string} now
- */
-export function listChanges(was, now) {
-  const [before, after] = [entriesOf(was), entriesOf(now)];
-  if (before.length < 2 && after.length < 2) return null;
-  // A list that is told by its end only: what left its beginning is still there.
-  const isCut = now.startsWith('…');
-  let isBeginning = isCut;
-  return compareLists(before, after).filter(({ kind }) => {
-    isBeginning = isBeginning && kind === 'gone';
-    return kind !== 'same' && !isBeginning;
-  });
-}
-
-/**
- * The entries of a list: what stands in brackets is one, or what stands between dots. Signs alone and what is left out
- * are none.
- * @param {string} text
- * @returns {string[]}
- */
-function entriesOf(text) {
-  const words = text.includes(' · ') ? text.split(' · ') : (text.match(/\([^)]*\)|\S+/g) ?? []);
-  return words.filter((word) => /[\p{L}\p{N}]/u.test(word) && !word.startsWith('…'));
 }

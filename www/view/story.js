@@ -1,84 +1,66 @@
 /**
- * What happened: the sentence of a frame with its reasons, what to try next, and a word on the branch one is on.
+ * What stands below a table: the places for its caption and for a violation, what to try next, the details of the
+ * latest step, and a word on the branch.
  */
 
-import { button, h, icon, keep, nameFold, onPress, once, setAttribute, setText, show, unfolds } from './dom.js';
+import { button, h, icon, keep, onPress, once, setAttribute, setText, show, unfolds } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {{command: import('./dom.js').Command, title: string, help: string}} Suggestion */
 
-/** A sentence of so many characters stands on a narrow screen without being folded. */
-const SHORT_MAX = 120;
-
 /**
  * @typedef {object} StoryData
- * @property {Frame} narrated - whose sentence is shown: the shown frame, or the last key frame while it plays
- * @property {string} when - "at 4.12 s", "since 4.12 s"
- * @property {string} smaller - "12 smaller steps since then.", or nothing
- * @property {{shape: import('./dom.js').IconName, word: string} | null} look - of its mark
+ * @property {Frame} narrated - whose step is detailed: the shown frame, or the last key frame while the run plays
  * @property {Suggestion[]} suggestions
- * @property {{words: string, name: string, branch: number, frame: number} | null} branched - one has just left this
- *   branch
- * @property {{line: string, name: string, branch: number, frame: number} | null} struck - what was struck out to make
- *   the shown branch
- * @property {boolean} [isSkimmed] - the reasons keep their room, unseen
+ * @property {{words: string, name: string, branch: number, frame: number} | null} branched - the branch that was just
+ *   left
+ * @property {{line: string, name: string, branch: number, frame: number} | null} struck - the action that the shown
+ *   branch was replayed without
+ * @property {boolean} [isSkimmed] - frames pass too fast to read, so the details are not updated
+ * @property {boolean} hasDetails
  * @property {boolean} isInteractive
- * @property {{words: string, frame: number}[]} failures - properties that are broken at the shown frame
  */
 
 /**
  * @param {HTMLElement} host
  * @param {StoryData} data
  * @param {Send} send
+ * @returns {{caption: HTMLElement, violation: HTMLElement}} the hosts for the caption and for a violation
  */
 export function renderStory(host, data, send) {
-  const parts = partsOf(host, send);
+  const parts = made.get(host) ?? build(host, send);
+  made.set(host, parts);
   drawSuggestions(parts.suggestions, data, send);
-  drawHead(parts.head, data);
-  setText(parts.sentence, data.narrated.sentence);
-  drawFailures(parts.failures, data, send);
+  show(parts.fold, data.hasDetails && data.narrated.frame > 0);
+  show(parts.reasons, !parts.fold.hidden);
   if (!data.isSkimmed) drawReasons(parts.reasons, data, send);
-  setText(parts.smaller, data.smaller);
-  show(parts.smaller, data.smaller !== '');
   drawStrike(parts.strike, data, send);
   drawStruck(parts.struck, data, send);
   drawBranched(parts.branched, data, send);
-}
-
-/** Made once a host. @type {WeakMap<HTMLElement, ReturnType<typeof makeParts>>} */
-const made = new WeakMap();
-
-/** @param {HTMLElement} host @param {Send} send */
-function partsOf(host, send) {
-  const parts = made.get(host) ?? makeParts(host, send);
-  if (!made.has(host)) host.replaceChildren(...Object.values(parts));
-  made.set(host, parts);
   return parts;
 }
 
+/** @type {WeakMap<HTMLElement, ReturnType<typeof build>>} */
+const made = new WeakMap();
+
 /** @param {HTMLElement} host @param {Send} send */
-function makeParts(host, send) {
-  const heading = h('h3', {}, h('span', { class: 'mark-sign' }), h('span', { text: 'What happened' }));
-  heading.append(h('span', { class: 'when' }));
-  const strike = button(
-    send,
-    { do: 'strike', frame: 0, line: '' },
-    { class: 'link', text: 'Replay without this action' },
-  );
-  const back = button(send, { do: 'seek', frame: 0 }, { class: 'link', text: 'Put it back' });
-  return {
-    head: h('div', { class: 'story-head' }, heading, unfolds(host, 'Why')),
-    sentence: h('p', { class: 'sentence', part: 'text' }),
-    // What can be tried stands below the room of the sentence, so that it does not move while sentences come and go.
+function build(host, send) {
+  const link = (/** @type {string} */ text) => button(send, '', { class: 'link', text });
+  const parts = {
+    violation: h('div', { hidden: true }),
+    caption: h('div'),
     suggestions: h('div', { class: 'suggestions' }),
-    failures: h('ul', { class: 'failures' }),
+    strike: h('p', { class: 'strike' }, link('Replay without this action')),
+    fold: unfolds(host, 'Details of this step'),
     reasons: h('ol', { class: 'reasons' }),
-    smaller: h('p', { class: 'help smaller' }),
-    strike: h('p', { class: 'strike' }, strike),
-    struck: h('p', { class: 'struck help' }, h('span'), ' ', back),
+    struck: h('p', { class: 'struck help' }, h('span'), ' ', link('Put it back')),
     branched: h('p', { class: 'branched' }),
   };
+  const { violation, caption, suggestions, strike, fold, reasons, struck, branched } = parts;
+  const tools = h('div', { class: 'story-tools' }, suggestions, strike, fold);
+  host.replaceChildren(caption, violation, tools, reasons, struck, branched);
+  return parts;
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
@@ -96,43 +78,15 @@ function drawSuggestions(host, { suggestions }, send) {
   );
 }
 
-/** @param {HTMLElement} host @param {StoryData} data */
-function drawHead(host, data) {
-  const { narrated, look, smaller, failures } = data;
-  const [heading, why] = /** @type {[HTMLElement, HTMLElement]} */ (/** @type {unknown} */ ([...host.children]));
-  const sign = /** @type {HTMLElement} */ (heading.firstElementChild);
-  once(sign, look?.word ?? '', () => {
-    sign.replaceChildren();
-    if (look) sign.append(icon(look.shape), h('span', { class: 'visually-hidden', text: `${look.word}: ` }));
-  });
-  setAttribute(sign, 'class', `mark-sign mark-${narrated.mark || 'none'}`);
-  setText(/** @type {Element} */ (heading.lastElementChild), data.when);
-  const hasMore = smaller !== '' || isStrikable(data) || failures.length > 1 || narrated.sentence.length > SHORT_MAX;
-  nameFold(why, narrated.reasons.length > 0 ? 'Why' : 'More');
-  show(why, narrated.reasons.length > 0 || hasMore);
-}
-
-/** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
-function drawFailures(host, { failures }, send) {
-  keep(
-    host,
-    failures,
-    (failure) => failure.words,
-    ({ words, frame }) => h('li', {}, icon('cross'), `${words} `, linkTo(frame, `since frame ${frame}`, send)),
-  );
-  show(host, failures.length > 0);
-}
-
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
 function drawReasons(host, { narrated }, send) {
-  const { branch, frame, reasons } = narrated;
+  const { branch, frame, sentence, reasons } = narrated;
   once(host, `${branch}.${frame}.${reasons.length}`, () => {
-    const items = reasons.map(({ text, frame: from }) =>
+    const items = [{ text: sentence, frame: null }, ...reasons].map(({ text, frame: from }) =>
       h('li', {}, ...(from === null ? [text] : withLink(text, from, send))),
     );
     host.replaceChildren(...items);
   });
-  show(host, reasons.length > 0);
 }
 
 /**
@@ -143,7 +97,7 @@ function drawReasons(host, { narrated }, send) {
  */
 function withLink(text, frame, send) {
   const words = text.replace(` (frame ${frame})`, '').replace(/\.$/, '');
-  return [`${words} `, h('span', { class: 'bracket' }, '(', linkTo(frame, `frame ${frame}`, send), ')')];
+  return [`${words} `, h('span', { class: 'bracket' }, '(', linkTo(frame, `step ${frame}`, send), ')')];
 }
 
 /** @param {number} frame @param {string} text @param {Send} send */

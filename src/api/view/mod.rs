@@ -6,11 +6,11 @@ mod compat;
 mod diagram;
 mod domain;
 mod frame;
+mod phrase;
 mod role;
 mod sheet;
-mod warning;
-mod phrase;
 mod verbs;
+mod warning;
 mod workload;
 
 use std::any::Any;
@@ -32,11 +32,11 @@ pub use frame::{
     Grid, GridNode, GridPair, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell, Outcome, Param,
     Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetCard, StandingFault, StoryLine, Timer, VerdictCard,
 };
+pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
-pub use warning::{RoundTrips, Warning};
-pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use verbs::Tense;
+pub use warning::{RoundTrips, Warning};
 pub use workload::Workload;
 
 #[doc(hidden)]

@@ -146,6 +146,18 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             (None, say(template, &[&write_duration_ms(*for_ms), seed]).label("random faults"))
         }
         Action::Calm => (None, say("the random faults *end", &[]).label("faults end")),
+        Action::Repeat { repeat } => {
+            let template = "a client ^start to send “$0” every $1. the last request ^be number $2";
+            let (text, count) = (repeat.text.to_string(), repeat.count().to_string());
+            (None, say(template, &[&text, &write_duration_ms(repeat.every_ms), &count]).label("requests repeat"))
+        }
+        Action::Cancel { only: None } => (None, say("all repeated requests *stop", &[]).label("requests stop")),
+        Action::Cancel { only: Some((_, text)) } => {
+            (None, say("the client ^stop sending “$0”", &[&&**text]).label("requests stop"))
+        }
+        Action::Skip { text, why } => {
+            (None, say("the client ^skip “$0”. $1", &[&&**text, &why.trim_end_matches('.')]).label("request skipped"))
+        }
         Action::Switch { rule, on } => {
             let title = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.title);
             (None, say("the rule “$0” ^be turned $1", &[&title, &if *on { "on" } else { "off" }]).label("rule $1"))
@@ -166,7 +178,7 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             (None, say("“$0” ^be set to $1", &[&title, value]).label("network changed"))
         }
         // Only the step of `Befall` knows which fault was drawn, and then it has that fault's action.
-        _ => (None, say("a random fault ^be drawn", &[]).label("random fault")),
+        _ => (None, say("a random fault or a repeated request ^be due", &[]).label("scheduled action")),
     }
 }
 

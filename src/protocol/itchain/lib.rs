@@ -43,8 +43,8 @@ use strum::VariantNames;
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation,
-    RequestForm, RoleInfo, Phrase, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
+    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Phrase, Proof,
+    Relation, RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 

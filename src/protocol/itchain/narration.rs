@@ -305,6 +305,10 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
             say("$0 ^lead but ^reach too few peers to agree on a block", &[leader])
         }
         Note::NothingStored { height } => say("a transaction ^be waiting, but no block ^follow block $0", &[height]),
+        Note::LeaderOutOfReach { leader, node } => say(
+            "not checked: it-chain assumes that the leader reaches every node directly, and $0 does not reach $1",
+            &[leader, node],
+        ),
         Note::LeadersDiffer { one, one_leader, other, other_leader } => say(
             "$0 and $2 *disagree about the leader. $0 ^follow $1, and $2 ^follow $3",
             &[one, one_leader, other, other_leader],

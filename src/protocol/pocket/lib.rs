@@ -45,7 +45,7 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, Opening,
-    Pace, Proof, Relation, RequestForm, RoleInfo, Phrase, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
+    Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 

@@ -63,8 +63,8 @@ use crate::node::{
     Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm,
-    RoleInfo, Phrase, RoundTrips, Showing, Warning, Workload,
+    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, Opening, Pace, Phrase, Proof, Relation,
+    RequestForm, RoleInfo, RoundTrips, Showing, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 

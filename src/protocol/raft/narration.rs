@@ -4,7 +4,7 @@ use crate::members::membership::Membership;
 use crate::node::{Importance, NodeId, Roster};
 use crate::note::Note;
 use crate::numbers::Index;
-use crate::script::{word_of, write};
+use crate::script::{entry_word, word_of, write};
 use crate::state::State;
 use crate::storage::entry::Command;
 use crate::view::{Phrase, count_of, say};
@@ -60,7 +60,10 @@ pub fn importance(note: &Note) -> Importance {
 
 /// The phrase for a note. With the node's state after the step, it names the entries that the note is about.
 pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
-    let name_at = |index: Index| Some(command(&state?.log.get(index)?.command));
+    let name_at = |index: Index| {
+        let entry = state?.log.get(index)?;
+        Some(if entry.expected().is_some() { entry_word(entry) } else { command(&entry.command) })
+    };
     let entry = |index: Index| name_at(index).unwrap_or_else(|| "the entry".to_owned());
     match note {
         Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
@@ -262,6 +265,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::DropsRequest { leader: None } => say("@ ~drop the request: ~it ~know of no leader", &[]),
         Note::BringsAnswer { leader } => say("@ ~pass $0’s reply on to the client", &[leader]),
         Note::GetsNoAnswer => say("@ ~time out waiting for the leader’s reply to a request", &[]),
+        Note::GivesUpPending => say("@ ~tell ~its waiting clients that the outcome ^be unknown", &[]),
+        Note::CountsOldAck(from) => {
+            say("@ ~count an old acknowledgement from $0. it ^confirm a duplicated read and all earlier ones", &[from])
+        }
         Note::HasLease { key } => say("@ ~read $0 locally: ~its lease ^be valid", &[key]).source("thesis §6.4.1"),
         Note::LeaseEnds { round } => say("the lease that @ earned in round $0 ^expire", &[round]),
         Note::ConfirmsRead { key } => say("@ ~confirm ~its leadership with a majority before reading $0", &[key]),
@@ -303,6 +310,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             &[node, &write(request, roster), result],
         )
         .label("stale answer"),
+        Note::RefusalTookEffect { node, request } => {
+            say("$0 refused “$1”, but an earlier answer shows that it took effect", &[node, &write(request, roster)])
+                .label("false refusal")
+        }
         Note::TooManyOrders { key } => say("too many requests for $0 were open at once to check every order", &[key]),
     }
 }

@@ -40,8 +40,8 @@ use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Proof, Relation, RequestForm, RoleInfo,
-    Phrase, RoundTrips, Warning, Workload,
+    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Phrase, Proof, Relation, RequestForm,
+    RoleInfo, RoundTrips, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 

@@ -123,6 +123,7 @@ pub fn narrate(note: &Note) -> Phrase {
         Note::Hears(author) => say("@ ~receive a message from $0", &[author]).label("message delivered"),
         Note::Relays { author, to } => say("@ ~relay the message from $0 to $1", &[author, &peers(to)]),
         Note::AsksToSet(host) => say("@ ~ask host $0 to set a key", &[host]),
+        Note::GivesUpSet(key) => say("@ ~stop waiting for a host to set $0. the outcome ^be unknown", &[key]),
         Note::SetsKey { key, by } => say("@ ~set $0 for $1. the change ^go to every peer", &[key, by]).label("$0 set"),
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
         Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
@@ -143,6 +144,10 @@ pub fn narrate(note: &Note) -> Phrase {
             .label("hosts differ")
         }
         Note::HasNoHost(node) => say("$0 ^have no host", &[node]).label("no host"),
+        Note::NoDirectLink { host, node } => say(
+            "not checked: WaterCraft assumes a direct link from the host to every node, and $0 has none to $1",
+            &[host, node],
+        ),
         Note::GoneHost { node, host } => {
             say("$0 ^accept $1 as host, but that node ^be gone", &[node, host]).label("host is gone")
         }

@@ -1,7 +1,6 @@
 //! Describes changed cells, for protocols without phrases and for recordings.
 
 use super::super::frame::{contents, rows};
-use super::super::words::beginning;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::timeline::Timeline;
@@ -43,7 +42,8 @@ pub(super) fn describe(rows: &[Row], columns: &[ColumnCard]) -> Vec<String> {
         let values = match cell.was.as_deref() {
             _ if cell.text.is_empty() => "was cleared".to_owned(),
             Some(was) if is_short(was) && is_short(&cell.text) => format!("changed from {was} to {}", cell.text),
-            _ => format!("became {}", beginning(&cell.text, VALUE_CHARS_MAX)),
+            _ if is_short(&cell.text) => format!("became {}", cell.text),
+            _ => "changed".to_owned(),
         };
         if rows.len() == 1 { format!("{title} {values}.") } else { format!("At {}, {title} {values}.", list_of(names)) }
     };

@@ -47,6 +47,9 @@ pub(in crate::lab) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, f
     if !others.is_empty() {
         sentences.push(format!("Also: {}.", others.join("; ")));
     }
-    sentences.extend(changes::describe(&table.rows, &setup.columns));
+    // The sentence of a single step says what it changed, unless it is only the name of an action.
+    if frame - since > 1 || headline.split(' ').count() <= 2 {
+        sentences.extend(changes::describe(&table.rows, &setup.columns));
+    }
     Caption::new(headline, &sentences, label, since_ms, frame - since)
 }

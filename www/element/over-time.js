@@ -1,0 +1,112 @@
+/**
+ * Feeds the Over time view: the tables of the shown branch, and the explanation of its failure.
+ */
+
+import { noteUsedColumns, shownColumns } from './columns.js';
+import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { remedyAt, violationAt } from './violation.js';
+import { tablesOf } from '../run/tables.js';
+import { count, grouped } from '../text/words.js';
+import { renderCaption } from '../view/caption.js';
+import { NODES_MAX, renderCluster } from '../view/cluster.js';
+import { renderOverTime } from '../view/over-time.js';
+import { renderState } from '../view/state.js';
+import { renderViolation } from '../view/violation.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../engine/messages.js').Frame} Frame */
+
+/** The messages that a card's picture draws are among this many of the latest. */
+const MESSAGES = 40;
+
+/** The frame that was last explained, by layout. @type {WeakMap<object, {key: string, frame: Frame}>} */
+const explainedFrames = new WeakMap();
+
+/** @param {Scene} scene */
+export function drawOverTime(scene) {
+  const { lab, layout, model, shown, send } = scene;
+  const { status, marks, isPlaying } = model;
+  // The strip tells the whole story, unless a guide is telling it step by step.
+  const isUnrecorded = model.isToRun && !shown.isFree && !shown.recorded.has(status.branch);
+  if (isUnrecorded && !isPlaying && !shown.isGuided) {
+    shown.recorded.add(status.branch);
+    send({ do: 'record' });
+  }
+  if (shown.isSkimmed && layout.panes['over-time'].firstChild) return;
+  const tables = tablesOf(lab, status, marks, !isPlaying);
+  const current = tables.findLastIndex((frame) => frame <= status.frame);
+  const failures = marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame);
+  const failure = failures.find((frame) => frame === tables[current]) ?? failures[0];
+  const explained = failure === undefined ? -1 : tables.indexOf(failure);
+  const hasPictures = shown.canPicture && model.frame.rows.length <= NODES_MAX;
+  const columns = [...shown.columnChoice, lab.setup.columns.length, ...shown.named];
+  const explanation = renderOverTime(
+    layout.panes['over-time'],
+    {
+      tables,
+      current,
+      explained,
+      edition: [status.branch, failures[0], failures.length, hasPictures, isTimeless(scene), ...columns].join(),
+      canGoOn: !showsTrace(lab) && !status.isQuiet && (lab.setup.endMs === null || isUnrecorded),
+      hasPictures,
+      fill: (index, hosts) => {
+        const [since = 0, frame = 0] = [tables[index - 1], tables[index]];
+        return fillCard(scene, { since, frame, isFirstFailure: frame === failures[0], hasPictures }, hosts);
+      },
+    },
+    send,
+  );
+  const frame = failure === undefined ? null : frameToExplain(scene, failure);
+  const violation = frame && violationAt(scene, frame);
+  renderViolation(
+    explanation,
+    {
+      violation: frame && violation && { ...violation, frame: frame.frame, remedy: remedyAt(scene, frame) },
+      names: frame?.rows.map(({ name }) => name) ?? [],
+      place: `in table ${grouped(explained + 1)}`,
+    },
+    send,
+  );
+}
+
+/** @param {Scene} scene @param {number} at */
+function frameToExplain({ lab, layout, model }, at) {
+  const key = `${model.status.branch}.${at}`;
+  const known = explainedFrames.get(layout);
+  const frame = known?.key === key ? known.frame : lab.frame({ frame: at, isTextOnly: true });
+  explainedFrames.set(layout, { key, frame });
+  return frame;
+}
+
+/**
+ * @param {Scene} scene
+ * @param {{since: number, frame: number, isFirstFailure: boolean, hasPictures: boolean}} table
+ * @param {import('../view/over-time.js').CardHosts} hosts
+ * @returns {import('../view/over-time.js').CardHead}
+ */
+function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures }, hosts) {
+  const { lab, shown, send } = scene;
+  const { setup } = lab;
+  const caption = lab.caption({ since, frame: at });
+  const frame = lab.frame({ since, frame: at });
+  const timeless = isTimeless(scene) || showsTrace(lab);
+  const when = timeless ? `Step ${grouped(at)}` : clockOf(lab)(frame.timeMs);
+  const still = { setup, frame, caption: when, isInteractive: false, isCompact: true };
+  noteUsedColumns({ shown, model: { frame } });
+  const columns = shownColumns({ lab, shown, model: { frame } });
+  renderState(hosts.table, { ...still, columns, isNamed: shown.named.length > 0, choice: shown.columnChoice }, send);
+  if (hasPictures) {
+    const messages = frame.inFlight > 0 ? lab.messages(MESSAGES, { frame: at }) : [];
+    const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
+    renderCluster(hosts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
+  }
+  const start = since === 0 ? 'the start' : timeless ? `step ${grouped(since)}` : clockOf(lab)(caption.sinceMs);
+  const names = frame.rows.map(({ name }) => name);
+  const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
+  renderCaption(hosts.caption, { caption, names, since: label, isTitled: true });
+
+  const violation = violationAt(scene, frame);
+  if (!violation) return setup.properties.length > 0 ? { when, status: 'No violation', kind: 'fine' } : { when, status: '', kind: '' };
+  const news = violation.kind === 'assertion' ? 'Assertion fails' : 'Invariant violated';
+  return { when, status: frame.mark === 'failure' ? news : 'Still violated', kind: isFirstFailure ? 'failing' : 'bad' };
+}

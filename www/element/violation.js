@@ -1,0 +1,116 @@
+/**
+ * Finds what is violated at a frame, and which rule would prevent it.
+ */
+
+import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { isScriptsRun } from '../run/marks.js';
+import { rulesOff } from '../text/about.js';
+import { grouped, list } from '../text/words.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../engine/messages.js').Frame} Frame */
+/** @typedef {import('../view/violation.js').Violation} Violation */
+
+/** More nodes or rules than this are counted instead of named. */
+const NAMED_MAX = 4;
+
+/**
+ * The violation that is in force at a frame; of several, the latest. A failed assertion counts only at its own frame.
+ * @param {Scene} scene
+ * @param {Frame} frame - of the shown branch
+ * @returns {Violation | null} without a remedy
+ */
+export function violationAt(scene, frame) {
+  const { lab, model } = scene;
+  const card = (/** @type {{id: string}} */ { id }) => lab.setup.properties.find((one) => one.id === id);
+  const broken = frame.properties.filter(({ standing }) => standing === 'broken');
+  const [latest, ...others] = broken.sort((one, other) => (other.frame ?? 0) - (one.frame ?? 0));
+  if (!latest && frame.mark !== 'failure') return null;
+  const marks = model.marks.filter((mark) => mark.kind === 'failure' && mark.frame <= frame.frame);
+  const assertion = model.status.outcome.expectations.find(
+    (one) => one.standing === 'broken' && one.frame === frame.frame && marks.at(-1)?.frame === frame.frame,
+  );
+  const isAssertion = assertion && marks.at(-1)?.isAssertion && latest?.frame !== frame.frame;
+  // A property that has time to recover stops holding before it counts as violated.
+  const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= (latest.frame ?? 0)) ?? frame);
+  const step = `step ${grouped(start.frame)}`;
+  const common = {
+    cells: failedCells(lab.setup, frame),
+    frame: start.frame,
+    when: isTimeless(scene) || showsTrace(lab) ? step : `${clockOf(lab)(start.timeMs)} · ${step}`,
+    remedy: null,
+  };
+  const titles = (/** @type {{id: string}[]} */ all) => all.map((one) => card(one)?.title ?? one.id);
+  if (isAssertion) {
+    const help = `Line ${assertion.line} of the script expects this.`;
+    return { ...common, kind: 'assertion', title: assertion.text, help, words: assertion.words, others: titles(broken) };
+  }
+  if (!latest) {
+    const help = 'The tool that recorded this trace reports a violation in this state.';
+    return { ...common, kind: 'invariant', title: 'The checked invariant', help, words: frame.sentence, others: [] };
+  }
+  const { title = latest.id, help = '' } = card(latest) ?? {};
+  return { ...common, kind: 'invariant', title, help, words: latest.words, others: titles(others) };
+}
+
+/** @param {Scene['lab']['setup']} setup @param {Frame} frame */
+function failedCells({ columns }, { rows }) {
+  return columns.flatMap(({ title }, index) => {
+    const names = rows.filter(({ cells }) => cells[index]?.isFailed).map(({ name }) => name);
+    return names.length === 0 ? [] : [`“${title}” of ${some(names)}`];
+  });
+}
+
+/** @param {string[]} words */
+function some(words) {
+  const shown = NAMED_MAX - 1;
+  return list(words.length > NAMED_MAX ? [...words.slice(0, shown), `${words.length - shown} others`] : words);
+}
+
+/**
+ * The rules that the script names as the fix, or else the rules that are off.
+ * @param {Scene} scene
+ * @param {Frame} frame - at which something is violated
+ * @returns {import('../view/violation.js').Remedy | null}
+ */
+export function remedyAt(scene, frame) {
+  const { lab, model, shown } = scene;
+  const { rules, verdict } = lab.setup;
+  if (rules.length === 0) return null;
+  const isScript = isScriptsRun(model.status, shown.hasActions, model.marks);
+  const declared = rules.flatMap((rule, index) => {
+    const isOn = frame.rules[index];
+    return isScript && (isOn ? verdict?.fixedWithout : verdict?.fixedBy)?.includes(rule.id) ? [{ ...rule, isOn }] : [];
+  });
+  const suspects = declared.length > 0 ? declared : rulesOff(lab.setup, frame.rules).map((rule) => ({ ...rule, isOn: false }));
+  const [first] = suspects;
+  if (!first) return { label: 'Rules', words: 'No rule is turned off, so none would prevent it.', action: null };
+  const noun = suspects.length === 1 ? 'rule' : 'rules';
+  const state = first.isOn ? 'off' : 'on';
+  const isMixed = suspects.some(({ isOn }) => isOn !== first.isOn);
+  const verb = first.isOn ? 'cause' : 'prevent';
+  const label =
+    declared.length > 0
+      ? `The ${noun} that ${isMixed ? 'decide' : verb}${suspects.length === 1 ? 's' : ''} it`
+      : `The ${noun} that ${suspects.length === 1 ? 'is' : 'are'} off`;
+  const lines = suspects.map(({ id, isOn }) => `rule ${id} ${isOn ? 'off' : 'on'}`);
+  const command = isScript ? { do: /** @type {const} */ ('replay-with'), lines, name: lines.join(', ') } : undoing(scene, lines);
+  const title = `Replay with the ${noun} ${isMixed ? 'switched' : state}`;
+  return {
+    label,
+    words: suspects.length === 1 ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
+    action: command && shown.controls !== 'none' ? { command, title, help: first.isOn ? '' : first.breaksWithout } : null,
+  };
+}
+
+/**
+ * A replay from the start would lose the reader's own actions. If one of them turned the rule off, it is left out.
+ * @param {Scene} scene
+ * @param {string[]} lines - that turn rules on
+ * @returns {import('../view/dom.js').Command | null}
+ */
+function undoing({ model: { marks } }, lines) {
+  const line = lines.length === 1 ? lines[0]?.replace(/on$/, 'off') : undefined;
+  const mark = marks.findLast(({ words }) => words === line);
+  return mark ? { do: 'strike', frame: mark.frame, line: mark.words } : null;
+}

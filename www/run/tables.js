@@ -1,0 +1,32 @@
+/**
+ * The frames that Over time shows as tables: those that the engine chooses, and the last frame of the branch.
+ */
+
+/** @typedef {import('../engine/messages.js').Lab} Lab */
+
+/** The engine's choice changes only with the marks. @type {WeakMap<object, number[]>} */
+const chosen = new WeakMap();
+
+/**
+ * @param {Pick<Lab, 'tables'>} lab
+ * @param {{frames: number}} status
+ * @param {readonly object[]} marks - of the shown branch; the same array for as long as they are the same
+ * @param {boolean} isAtRest - the last frame stays the last for now, so it is worth a table
+ */
+export function tablesOf(lab, { frames }, marks, isAtRest) {
+  const tables = chosen.get(marks) ?? lab.tables();
+  chosen.set(marks, tables);
+  return isAtRest && frames > (tables.at(-1) ?? 0) ? [...tables, frames] : tables;
+}
+
+/**
+ * The table that lies `by` tables from a frame, or the last one in that direction.
+ * @param {readonly number[]} tables
+ * @param {number} from
+ * @param {number} by
+ * @returns {number | undefined} undefined if there is none in that direction
+ */
+export function nextTable(tables, from, by) {
+  if (by > 0) return tables.filter((frame) => frame > from).slice(0, by).at(-1);
+  return tables.filter((frame) => frame < from).slice(by)[0];
+}

@@ -1,0 +1,46 @@
+/**
+ * Narration as nodes: a term takes its colour, and a short node name is set in the sans face, so that it cannot be read
+ * as a word.
+ */
+
+import { h } from '../dom.js';
+import { termClass } from './chip.js';
+
+const TOKEN = /(“[^”]*”|\bterm \d+\b|[\p{L}\p{N}_][\p{L}\p{N}_=#+-]*)/u;
+const SHORT_NAME_MAX = 2;
+/** After "a" or "A", these show that it is a node and not the article: punctuation, a function word or a verb. */
+const AFTER_NAME = new RegExp(
+  '^(?:$|[^ ]| (?:and|or|to|at|by|in|on|of|for|from|with|without|because|but|up|both|still|already|only|twice|' +
+    'repeatedly|had|did|came|became|sent|lost|left|led|took|gave|kept|read|wrote|found|saw|overwrote|\\d+|' +
+    '(?!status |signed |crossed |forged |committed entry)\\p{L}+(?:s|ed))(?![\\p{L}-]))',
+  'u',
+);
+
+/**
+ * Splits a text into plain parts, terms and short node names.
+ * @param {string} text
+ * @param {readonly string[]} names
+ * @returns {{text: string, kind: '' | 'name' | 'term'}[]}
+ */
+export function proseParts(text, names) {
+  const tokens = text.split(TOKEN);
+  return tokens.map((token, index) => {
+    if (/^term \d+$/.test(token)) return { text: token, kind: 'term' };
+    const isName = token.length <= SHORT_NAME_MAX && names.includes(token) && !/^\d*$/.test(token);
+    const isArticle = /^a$/i.test(token) && !AFTER_NAME.test(tokens.slice(index + 1, index + 5).join(''));
+    return { text: token, kind: isName && !isArticle ? 'name' : '' };
+  });
+}
+
+/** @param {string} text @param {readonly string[]} names @returns {(string | HTMLElement)[]} */
+export function prose(text, names) {
+  /** @type {(string | HTMLElement)[]} */
+  const nodes = [];
+  for (const part of proseParts(text, names)) {
+    const look = part.kind === 'term' ? `term-in-text ${termClass(Number(part.text.slice(5)))}` : 'name-in-text';
+    if (part.kind !== '') nodes.push(h('span', { class: look, text: part.text }));
+    else if (typeof nodes.at(-1) === 'string') nodes.push(nodes.pop() + part.text);
+    else nodes.push(part.text);
+  }
+  return nodes;
+}
