@@ -255,7 +255,7 @@ async function inView(page) {
         sentences: wholeOf('.story .sentence'),
         suggestions: wholeOf('.story .try'),
         reasons: wholeOf('.story .reasons li'),
-        failures: wholeOf('.story .failures li'),
+        failures: wholeOf('.story .violation'),
       },
     };
   });
@@ -436,11 +436,11 @@ eachBrowser(
     const page = await openBroken(open);
     await page.emulateMediaType('print');
     const printed = await ask(page, (element) =>
-      ['.sentence', '.reasons', '.failures li:nth-child(2)', '.about .ruled', '.try', '.unfold', '.play'].filter(
+      ['.sentence', '.violation', '.about .ruled', '.try', '.unfold', '.play'].filter(
         (selector) => element.shadowRoot?.querySelector(selector)?.checkVisibility(),
       ),
     );
-    assert.deepEqual(printed, ['.sentence', '.reasons', '.failures li:nth-child(2)', '.about .ruled']);
+    assert.deepEqual(printed, ['.sentence', '.violation', '.about .ruled']);
   },
   { browsers: ['chromium'] },
 ); // only Chromium can be told that it prints

@@ -32,7 +32,7 @@ eachBrowser.main('the host is removed with one press, and the page tells what fo
   const next = await textOf(page, '.state tr:has(.tone-leader) .node-name');
   assert.notEqual(next, host);
   await view(page, 'over-time');
-  const moments = await textsOf(page, '.over-time .sentence');
+  const moments = await textsOf(page, '.moment .caption');
   assert.ok(
     moments.some((sentence) => sentence.includes(host)),
     moments.join('\n'),

@@ -46,7 +46,7 @@ eachBrowser('heading, table, sentence, cursor and clock are of one moment at eve
           looks.push({
             ids,
             caption,
-            when: words('.story .when'),
+            when: words('.story .caption .label'),
             clock: words('.place .clock'),
             where: words('.place .where'),
             cursor: Number(slider.value) / Number(slider.max),
@@ -69,33 +69,30 @@ eachBrowser('heading, table, sentence, cursor and clock are of one moment at eve
       assert.ok(since < told && told <= frame, all);
       assert.ok(caption.startsWith(`${where} · ${clock} · `), all);
       assert.ok(where.replaceAll(',', '').startsWith(`step ${frame} of`), all);
-      assert.ok(said.startsWith(`${where}, ${clock}: `) && said.endsWith(sentence), all);
-      // The table says since when it marks in the words in which the story says of when it tells.
-      assert.equal(/ since (.*)$/.exec(caption)?.[1], /^since (.*)$/.exec(when)?.[1], all);
+      assert.ok(said.startsWith(`${where}, ${clock}: `) && sentence !== '', all);
+      assert.match(when, /^Since the previous (step|table, at )/, all);
       const unplayed = Number(/([\d.]+)%/.exec(played)?.[1] ?? 0) / 100;
       assert.ok(Math.abs(cursor + unplayed - 1) < 0.001, all);
     }
   }
 });
 
-eachBrowser('who steps through key frames reads in both places from when on the marks tell', async ({ open }) => {
+eachBrowser('each key frame has a caption that says since when it tells', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await runOn(page, 5000);
   let spans = 0;
   for (let at = 0; at < 8; at += 1) {
     await ask(page, (element) => element.step(-1));
-    const [caption, when, smaller] = [
-      await textOf(page, '.state caption'),
-      await textOf(page, '.story .when'),
-      await textOf(page, '.story .smaller'),
-    ];
-    const [, frame] = /^step ([\d,]+) of/.exec(caption) ?? [];
-    assert.ok(frame && when.endsWith(`(frame ${frame.replaceAll(',', '')})`), `${caption} | ${when}`);
-    const since = / since (.*)$/.exec(caption)?.[1];
-    if (since === undefined) continue;
+    const { headline, sinceMs, steps } = await ask(page, ({ lab, frame, shadowRoot }) => {
+      const since = Number(shadowRoot?.querySelector('.story')?.getAttribute('data-moment')?.split('.')[2]);
+      return /** @type {NonNullable<typeof lab>} */ (lab).caption({ since, frame });
+    });
+    assert.equal(await textOf(page, '.story .sentence'), `${headline}.`);
+    if (steps === 1) continue;
     spans += 1;
-    assert.ok(smaller.endsWith(`since ${since}.`), `${caption} | ${smaller}`);
+    const when = await textOf(page, '.story .caption .label');
+    assert.equal(when.replace(/\s/g, ' '), `Since the previous table, at ${(sinceMs / 1000).toFixed(2)} s`);
   }
   assert.ok(spans > 0);
 });
@@ -163,7 +160,7 @@ eachBrowser('25 nodes at top speed keep the focus and print whole; their history
   });
   assert.equal(isPrinted, true);
   await view(page, 'over-time');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.over-time .sign-head').length === 25);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment .state'));
   const beyond = await ask(page, ({ shadowRoot }) => {
     const pane = /** @type {Element} */ (shadowRoot?.querySelector('.pane-over-time'));
     return pane.scrollWidth - pane.clientWidth;

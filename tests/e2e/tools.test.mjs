@@ -217,7 +217,7 @@ eachBrowser('what clients were answered stands in order, with the misfit and the
   await until(page, (element) => element.lab?.frame().mark === 'fault');
 });
 
-eachBrowser('beside the picture messages are followed; over time they are shown on demand', async ({ open }) => {
+eachBrowser('beside the picture messages are followed; over time on demand', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
   const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
   await standAt(page, 6);
@@ -227,37 +227,6 @@ eachBrowser('beside the picture messages are followed; over time they are shown 
   assert.equal(await speed(), '1×');
   await page.keyboard.press('s');
   assert.equal(await speed(), 'follow messages');
-  // Over time folds what is quiet, marks what is on disk, and shows what is ticked.
-  const seen = (/** @type {string} */ part) =>
-    ask(
-      page,
-      ({ shadowRoot }, wanted) =>
-        [...(shadowRoot?.querySelectorAll(`.over-time ${wanted}`) ?? [])]
-          .filter((one) => one.checkVisibility())
-          .map((one) => one.textContent?.trim() ?? ''),
-      part,
-    );
-  const tick = async (/** @type {string} */ part) => {
-    await press(page, `.moment-parts [name="${part}"]`);
-    await settle(page);
-  };
-  const durable = await seen('.column.durable');
-  assert.ok(durable.includes('Term') && !durable.includes('Role'), durable.join());
-  assert.deepEqual(await seen('.minor'), []);
-  const [quiet = ''] = await seen('.stretch');
-  assert.match(quiet, /^\d+ minor steps in [\d.]+\ss$/);
-  await press(page, '.stretch button');
-  await settle(page);
-  assert.equal((await seen('.minor')).length, Number.parseInt(quiet, 10));
-  await press(page, '.stretch [aria-expanded="true"]');
-  await tick('messages');
-  const once = await seen('.minor .sentence');
-  await tick('heartbeats');
-  const all = await seen('.minor .sentence');
-  const beats = (/** @type {string[]} */ said) => said.filter((sentence) => sentence.startsWith('Aïcha sends')).length;
-  assert.ok(beats(once) === 1 && beats(all) > 1, all.join('\n'));
-  await tick('changes');
-  assert.deepEqual(await seen('.node-changes'), []);
 });
 
 eachBrowser('a crowd starts all at once, and runs in the page', async ({ open }) => {

@@ -32,7 +32,7 @@ async function parts({ isPlaying = false } = {}) {
     columnChoice: new Map([[2, false]]),
     computed: [],
     isFollowing: false,
-    momentsFrom: 7,
+    logFrom: 7,
     notices: [],
   };
   const emit = (/** @type {string} */ name) => asked.push([name]);
@@ -58,7 +58,7 @@ test('one command plays and pauses, and who plays follows the run again', async 
   const still = await parts();
   await still.carryOut({ do: 'toggle' });
   assert.deepEqual(still.asked, [['play'], ['lab-play']]);
-  assert.deepEqual([still.shown.isFollowing, still.shown.momentsFrom], [true, null]);
+  assert.deepEqual([still.shown.isFollowing, still.shown.logFrom], [true, null]);
   const playing = await parts({ isPlaying: true });
   await playing.carryOut({ do: 'toggle' });
   await playing.carryOut({ do: 'play' });

@@ -8,19 +8,19 @@ import { openLab } from '../fixture/core.mjs';
 /** The rows at the end of a run of Raft, a line each. @param {string} script */
 async function rowsOf(script) {
   const lab = await openLab(`protocol raft\nspacing 0ms\n${script}`, { seed: '1' });
-  assert.throws(() => overTimeCells(lab, true), /Nothing has happened yet/);
+  assert.throws(() => overTimeCells(lab), /Nothing has happened yet/);
   await lab.finish();
-  const { rows } = overTimeCells(lab, true).cells;
+  const { rows } = overTimeCells(lab).cells;
   lab.dispose();
   return rows.map((row) => row.join('|')).join('\n');
 }
 
 test('a missed expectation is marked', async () => {
   const rows = await rowsOf('nodes a b c\nat 1s crash b\nrun 2s\nexpect at 1.5s role a is leader');
-  assert.match(rows, /^1.00\ss ✗\|b crashes.*\|b: crashed\|follower\|crashed\|follower$/m);
+  assert.match(rows, /^1.00\ss ✗\|The assertion .* fails.*b crashed.*\|follower\|crashed\|follower$/m);
 });
 
 test('a commit that fifty nodes learn leaves room for their election', async () => {
   const rows = await rowsOf(`nodes ${Array.from({ length: 50 }, (_, at) => `n${at}`).join(' ')}\nrun 12s`);
-  assert.match(rows, /becomes leader.*Role . candidate → . leader.*the same at \d\d more nodes/s);
+  assert.match(rows, /becomes leader of term \d+\. It has \d\d votes/);
 });

@@ -1,51 +1,64 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { folded, listChanges } from '../../www/view/over-time.js';
+import { createMarks, eachAction } from '../../www/run/marks.js';
+import { nextTable, tablesOf } from '../../www/run/tables.js';
+import { cardsInView } from '../../www/view/over-time.js';
+import { proseParts } from '../../www/view/parts/prose.js';
+import { openLab } from '../fixture/core.mjs';
 
-/** @param {string} was @param {string} now */
-function told(was, now) {
-  return (
-    listChanges(was, now)
-      ?.map(({ word, kind }) => `${kind === 'gone' ? '-' : '+'}${word}`)
-      .join(' ') ?? null
-  );
-}
-
-test('one value is no list, whatever sign stands before it', () => {
-  for (const [was = '', now = ''] of [
-    ['○ follower', '◑ candidate'],
-    ['–', 'Aïcha'],
-    ['3', '4'],
-    ['x=1', '–'],
-  ])
-    assert.equal(told(was, now), null, `${was} | ${now}`);
+test('only the cards in view and their neighbours are built, however many tables there are', () => {
+  assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 100_000), [0, 1, 2, 3]);
+  assert.deepEqual(cardsInView({ left: 4000, width: 390, pitch: 400 }, 100_000), [9, 10, 11]);
+  assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 2), [0, 1]);
+  assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 0), []);
 });
 
-test('of a list is told what came and what went', () => {
-  for (const [was = '', now = '', wanted = ''] of [
-    ['–', 'a b', '+a +b'],
-    ['x=1 y=2', 'x=3 y=2', '-x=1 +x=3'],
-    // A log may hold equal entries, and a bar that is none.
-    ['a₁ ┃ a₁', 'a₁ a₁ ┃ a₁', '+a₁'],
-    ['a₁ ┃ b₁', 'a₁ b₁ ┃', ''],
-    ['…3 a₁ b₁ c₁', '…4 b₁ c₁ d₂', '+d₂'],
-    ['1 (2 parts of 5)', '1 (3 parts of 5)', '-(2 parts of 5) +(3 parts of 5)'],
-    ['dials b · asks c', 'asks c · waits for d', '-dials b +waits for d'],
-  ])
-    assert.equal(told(was, now), wanted, `${was} | ${now}`);
+test('Back and Forward go from table to table, also from a frame between two', () => {
+  const tables = [3, 8, 20];
+  const from = (frame) => [-2, -1, 1, 5].map((by) => nextTable(tables, frame, by));
+  assert.deepEqual(from(10), [3, 8, 20, 20]);
+  assert.deepEqual(from(3), [undefined, undefined, 8, 20]);
+  assert.deepEqual(from(20), [3, 8, undefined, undefined]);
 });
 
-test('followers that learn the same commit share a row, and nothing else does', () => {
-  const nodes = [...'abcde'].map((name, node) => ({ node, name }));
-  const learns = (node, now = '2', mark = 'commit') => ({
-    frame: node,
-    mark,
-    sentence: `${nodes[node].name} learns of a commit.`,
-    cells: [{ node, changes: [{ column: 'Commit', was: '1', now }] }],
-  });
-  const rows = (moments, failures = []) =>
-    folded({ moments, nodes, failures: new Set(failures) }).map(({ frame, also }) => frame + also.join(''));
-  assert.deepEqual(rows([learns(0), learns(1), learns(2), learns(3, '3')]), ['0bc', '3']);
-  assert.deepEqual(rows([learns(0), learns(1), learns(2)], [1]), ['0', '1', '2']);
-  assert.deepEqual(rows([learns(0, '2', 'leader'), learns(1, '2', 'leader')]), ['0', '1']);
+test('the last frame is a table while the run is at rest', () => {
+  const lab = { tables: () => [3, 8] };
+  assert.deepEqual(tablesOf(lab, { frames: 12 }, [], true), [3, 8, 12]);
+  assert.deepEqual(tablesOf(lab, { frames: 12 }, [], false), [3, 8]);
+  assert.deepEqual(tablesOf(lab, { frames: 8 }, [], true), [3, 8]);
+});
+
+test('a short node name is set apart, but not the article or a quotation', () => {
+  const marked = (text) =>
+    proseParts(text, ['a', 'b', 'Michel'])
+      .map((part) => (part.kind === '' ? part.text : `[${part.text}]`))
+      .join('');
+  assert.equal(marked('a sends a heartbeat to b and Michel'), '[a] sends a heartbeat to [b] and Michel');
+  assert.equal(marked('b votes for a in term 2.'), '[b] votes for [a] in [term 2].');
+  assert.equal(marked('a client sent “write a=1” to a.'), 'a client sent “write a=1” to [a].');
+});
+
+test('cuts at one instant share a mark, which keeps every action', async () => {
+  const lab = await openLab('protocol raft\nnodes a b c\nrun 1s', { seed: '1' });
+  await lab.finish();
+  const marksAt = createMarks(lab);
+  const before = marksAt(lab.status());
+  assert.equal(marksAt(lab.status()), before, 'unchanged marks are the same array');
+  lab.act('cut a b');
+  marksAt(lab.status());
+  lab.act('cut a c');
+  const added = marksAt(lab.status()).slice(before.length);
+  assert.deepEqual([added.length, added[0].frame, eachAction(added).length], [1, lab.status().frame, 2]);
+  const { headline, label } = lab.caption({ since: added[0].frame - 2, frame: added[0].frame });
+  assert.deepEqual([headline, label], ['a is cut off from b and c', 'a cut off']);
+  lab.dispose();
+});
+
+test('a failed assertion is a key moment, even between others', async () => {
+  const lab = await openLab('protocol raft\nnodes a b c\nrun 9s\nexpect at 8s role everyone is leader', { seed: '1' });
+  await lab.finish();
+  const failures = lab.marks(0).filter(({ kind }) => kind === 'failure');
+  assert.deepEqual(failures.map(({ label }) => label), ['Assertion fails']);
+  assert.ok(lab.tables().includes(failures[0].frame));
+  lab.dispose();
 });

@@ -64,7 +64,7 @@ test('it pauses on a commit, and on a failure', async () => {
 
 test('the words of a search count beside them, also while somebody leads', async () => {
   const said = await pausesOf(STORY, ['leader'], 'store some has x=1');
-  assert.deepEqual(subjects(said).slice(0, 2), ['Aïcha becomes leader', 'Aïcha commits entry']);
+  assert.deepEqual(subjects(said).slice(0, 2), ['Aïcha becomes leader', 'Aïcha commits x=1']);
 });
 
 test('the few moments that are offered of a story are its turns, not the votes of its first election', async () => {

@@ -33,22 +33,19 @@ test('whatever frame is looked at, what is narrated is among what is marked', as
     for (const isFollowing of [true, false]) {
       for (let at = 1; at <= frames; at += 1) {
         lab.seek(at);
-        const { frame, narrated, status, id, sinceMs, smaller } = look({ unit, isFollowing });
+        const { frame, narrated, status, id, caption } = look({ unit, isFollowing });
         const where = `${unit} ${isFollowing} ${id}`;
         assert.equal(lab.status().frame, at, 'looking changes nothing');
         assert.deepEqual([status.frame, status.timeMs, frame.frame], [at, frame.timeMs, at], where);
         assert.ok(frame.since < narrated.frame && narrated.frame <= frame.frame, where);
         assert.equal(id, `${status.branch}.${at}.${frame.since}.${narrated.frame}`);
-        assert.equal(smaller, at - narrated.frame);
+        assert.equal(caption.steps, at - frame.since, where);
         assert.deepEqual(
           frame.rows.filter((row) => row.acted).map((row) => row.name),
           narrated.rows.filter((row) => row.acted).map((row) => row.name),
           where,
         );
-        if (narrated !== frame) {
-          spans += 1;
-          assert.equal(sinceMs, narrated.timeMs, where);
-        }
+        if (narrated !== frame) spans += 1;
         if (unit === 'all') assert.equal(frame.since, at - 1);
       }
     }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { windowStart, withFailures } from '../../www/element/history.js';
+import { windowStart } from '../../www/element/history.js';
 import { suggest } from '../../www/element/suggest.js';
 import { rulesOff } from '../../www/text/about.js';
 import { secondSideOf } from '../../www/view/partition.js';
@@ -43,14 +43,4 @@ test('the history’s window holds the current moment, and does not move while i
   }
   assert.equal(windowStart(100, 110, 1000), 100);
   assert.equal(windowStart(100, 3, 5), 0);
-});
-
-test('a failed assertion has a row in the history, even between key moments', () => {
-  const entries = /** @type {any} */ ([10, 20].map((frame) => ({ frame, mark: 'news', lanes: [] })));
-  const rows = (/** @type {number} */ frame, isAll = true) =>
-    withFailures(entries, /** @type {any} */ ([{ frame }]), isAll, isAll).map((row) => `${row.frame} ${row.mark}`);
-  assert.deepEqual(rows(15), ['10 news', '15 failure', '20 news']);
-  assert.deepEqual(rows(20), ['10 news', '20 failure']);
-  assert.deepEqual(rows(25), ['10 news', '20 news', '25 failure']);
-  assert.deepEqual(rows(25, false), ['10 news', '20 news']);
 });

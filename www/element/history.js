@@ -36,7 +36,7 @@ export function drawHistory(scene) {
   show(layout.history, hasHistory(shown));
   if (layout.history.hidden || shown.isSkimmed) return;
   const now = performance.now();
-  const start = { branch: "", from: 0, entries: new Map(), frame: -1, movedAt: 0, fetchedAt: 0, timer: 0 };
+  const start = { branch: '', from: 0, entries: new Map(), frame: -1, movedAt: 0, fetchedAt: 0, timer: 0 };
   const cache = caches.get(layout) ?? start;
   caches.set(layout, cache);
   clearTimeout(cache.timer);

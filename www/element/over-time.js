@@ -106,7 +106,10 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures }, host
   renderCaption(hosts.caption, { caption, names, since: label, isTitled: true });
 
   const violation = violationAt(scene, frame);
-  if (!violation) return setup.properties.length > 0 ? { when, status: 'No violation', kind: 'fine' } : { when, status: '', kind: '' };
+  if (!violation)
+    return setup.properties.length > 0
+      ? { when, status: 'No violation', kind: 'fine' }
+      : { when, status: '', kind: '' };
   const news = violation.kind === 'assertion' ? 'Assertion fails' : 'Invariant violated';
   return { when, status: frame.mark === 'failure' ? news : 'Still violated', kind: isFirstFailure ? 'failing' : 'bad' };
 }

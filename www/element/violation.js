@@ -43,7 +43,14 @@ export function violationAt(scene, frame) {
   const titles = (/** @type {{id: string}[]} */ all) => all.map((one) => card(one)?.title ?? one.id);
   if (isAssertion) {
     const help = `Line ${assertion.line} of the script expects this.`;
-    return { ...common, kind: 'assertion', title: assertion.text, help, words: assertion.words, others: titles(broken) };
+    return {
+      ...common,
+      kind: 'assertion',
+      title: assertion.text,
+      help,
+      words: assertion.words,
+      others: titles(broken),
+    };
   }
   if (!latest) {
     const help = 'The tool that recorded this trace reports a violation in this state.';
@@ -82,7 +89,8 @@ export function remedyAt(scene, frame) {
     const isOn = frame.rules[index];
     return isScript && (isOn ? verdict?.fixedWithout : verdict?.fixedBy)?.includes(rule.id) ? [{ ...rule, isOn }] : [];
   });
-  const suspects = declared.length > 0 ? declared : rulesOff(lab.setup, frame.rules).map((rule) => ({ ...rule, isOn: false }));
+  const suspects =
+    declared.length > 0 ? declared : rulesOff(lab.setup, frame.rules).map((rule) => ({ ...rule, isOn: false }));
   const [first] = suspects;
   if (!first) return { label: 'Rules', words: 'No rule is turned off, so none would prevent it.', action: null };
   const noun = suspects.length === 1 ? 'rule' : 'rules';
@@ -94,12 +102,15 @@ export function remedyAt(scene, frame) {
       ? `The ${noun} that ${isMixed ? 'decide' : verb}${suspects.length === 1 ? 's' : ''} it`
       : `The ${noun} that ${suspects.length === 1 ? 'is' : 'are'} off`;
   const lines = suspects.map(({ id, isOn }) => `rule ${id} ${isOn ? 'off' : 'on'}`);
-  const command = isScript ? { do: /** @type {const} */ ('replay-with'), lines, name: lines.join(', ') } : undoing(scene, lines);
+  const command = isScript
+    ? { do: /** @type {const} */ ('replay-with'), lines, name: lines.join(', ') }
+    : undoing(scene, lines);
   const title = `Replay with the ${noun} ${isMixed ? 'switched' : state}`;
   return {
     label,
     words: suspects.length === 1 ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
-    action: command && shown.controls !== 'none' ? { command, title, help: first.isOn ? '' : first.breaksWithout } : null,
+    action:
+      command && shown.controls !== 'none' ? { command, title, help: first.isOn ? '' : first.breaksWithout } : null,
   };
 }
 

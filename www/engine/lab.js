@@ -223,7 +223,8 @@ function queries(core) {
     status: () => core.status(),
     frame: ({ since, frame, isTextOnly = false } = {}) =>
       at(frame, () => (isTextOnly ? core.frame(since) : drawnFrame(core, since))),
-    caption: ({ since, frame = core.neighbour(0, 'all') } = {}) => captionOf(core, since ?? Math.max(0, frame - 1), frame),
+    caption: ({ since, frame = core.neighbour(0, 'all') } = {}) =>
+      captionOf(core, since ?? Math.max(0, frame - 1), frame),
     tables: () => tablesOf(core),
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),

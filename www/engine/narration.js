@@ -15,9 +15,11 @@ export function captionOf(core, since, frame) {
 /** @param {Core} core @param {number} from @returns {import('./messages.js').Mark[]} */
 export function labelledMarks(core, from) {
   const labels = core.markLabels?.(from) ?? [];
-  return core.marks(from).map((/** @type {import('./shapes.js').Mark} */ mark, /** @type {number} */ index) =>
-    Object.assign(mark, labels[index] ?? { label: mark.words, isAssertion: false, earlier: [] }),
-  );
+  return core
+    .marks(from)
+    .map((/** @type {import('./shapes.js').Mark} */ mark, /** @type {number} */ index) =>
+      Object.assign(mark, labels[index] ?? { label: mark.words, isAssertion: false, earlier: [] }),
+    );
 }
 
 /** @param {Core} core @returns {number[]} */

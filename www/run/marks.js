@@ -56,7 +56,9 @@ export function keysUpTo({ marks, status }, frame) {
 
 /** What was done from outside, and by no line of the script. @param {Mark[]} marks */
 export function unscripted(marks) {
-  return eachAction(marks).filter(({ kind, scriptLine }) => scriptLine === null && ['fault', 'repair', 'action'].includes(kind));
+  return eachAction(marks).filter(
+    ({ kind, scriptLine }) => scriptLine === null && ['fault', 'repair', 'action'].includes(kind),
+  );
 }
 
 /**

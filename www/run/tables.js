@@ -27,6 +27,10 @@ export function tablesOf(lab, { frames }, marks, isAtRest) {
  * @returns {number | undefined} undefined if there is none in that direction
  */
 export function nextTable(tables, from, by) {
-  if (by > 0) return tables.filter((frame) => frame > from).slice(0, by).at(-1);
+  if (by > 0)
+    return tables
+      .filter((frame) => frame > from)
+      .slice(0, by)
+      .at(-1);
   return tables.filter((frame) => frame < from).slice(by)[0];
 }

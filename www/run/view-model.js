@@ -67,7 +67,8 @@ export function createViewModel() {
     const { unit, isFollowing, isPlaying, isOpening, isSkimmed } = eye;
     const manner = [unit, isFollowing, isPlaying, isOpening, isSkimmed, status.outcome.frame, columns].join();
     const signature = `${status.branch}.${status.frame}.${manner}`;
-    if (last?.signature !== signature) last = { signature, frames: takeFrames(lab, eye, { status, marks }, last?.frames) };
+    if (last?.signature !== signature)
+      last = { signature, frames: takeFrames(lab, eye, { status, marks }, last?.frames) };
     const { frame, narrated, caption } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };
@@ -118,7 +119,8 @@ function takeFrames(lab, { unit, isFollowing, isPlaying, isOpening, isSkimmed, s
   if (!isPlaying) return compared(since);
   // The caption stays with the last key frame, so that it can be read while the run plays.
   const frame = lab.frame({ since });
-  const isKnown = before?.narrated.branch === frame.branch && before.narrated.frame === key && before.frame.since === since;
+  const isKnown =
+    before?.narrated.branch === frame.branch && before.narrated.frame === key && before.frame.since === since;
   const narrated = isKnown ? before.narrated : lab.frame({ frame: key });
   const caption = isKnown ? before.caption : lab.caption({ since, frame: key });
   const actors = new Set(narrated.rows.filter((row) => row.acted).map((row) => row.node));

@@ -162,6 +162,11 @@ function fillCard(card, index, { data, send }) {
   head.append(
     h('span', { class: 'moment-number', text: index + 1 }),
     h('b', { text: when }),
-    h('span', { class: kind === 'fine' ? 'status' : 'status bad' }, kind && icon(kind === 'fine' ? 'tick' : 'alert'), status),
+    h(
+      'span',
+      { class: kind === 'fine' ? 'status' : 'status bad' },
+      kind && icon(kind === 'fine' ? 'tick' : 'alert'),
+      status,
+    ),
   );
 }

@@ -77,7 +77,8 @@ function sectionsOf({ kind, title, help, words, cells, others, frame, remedy }, 
   if (remedy) {
     const { action } = remedy;
     const last = section(remedy.label, remedy.words);
-    if (action) last.append(button(send, action.command, { class: 'button primary', title: action.help }, action.title));
+    if (action)
+      last.append(button(send, action.command, { class: 'button primary', title: action.help }, action.title));
     sections.push(last);
   }
   return sections;

@@ -1,0 +1,48 @@
+// Over time: the strip of tables, and the explanation of a violation.
+
+import assert from 'node:assert/strict';
+import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, explore, press, settle, textOf, textsOf, until, view } from './lab.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+
+/** Shows the strip of the open scenario, at its first failure. @param {Page} page */
+async function showFailure(page) {
+  await explore(page);
+  await ask(page, (element) => element.pause());
+  await view(page, 'over-time');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.explanation button.status'));
+  await press(page, '.explanation button.status');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment.is-failing[aria-current]'));
+  await settle(page);
+}
+
+eachBrowser('the first failing table is marked and explained, and its rule can be turned on', async ({ open }) => {
+  const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
+  await showFailure(page);
+  assert.equal(await textOf(page, '.moment.is-failing .sentence'), 'c and d do not use the same connection');
+  assert.equal(await textOf(page, '.explanation h3'), 'No deaf pair');
+  assert.match(await textOf(page, '.explanation'), /What went wrong.*The cells that show it.*The rule that prevents it/);
+  await assertAccessible(page, 'consensus-lab');
+
+  await press(page, '.table-back');
+  await settle(page);
+  assert.equal(await textOf(page, '.moment[aria-current] .sentence'), 'b becomes host');
+  await press(page, '.table-forward');
+  await until(page, (element) => element.lab?.frame().mark === 'failure');
+
+  await view(page, 'state');
+  assert.match(await textOf(page, '.story .violation'), /^No deaf pair is violated\. c and d/);
+  await view(page, 'over-time');
+  await press(page, '.explanation .button');
+  await until(page, ({ lab, shadowRoot }) => lab?.status().branch === 1 && !shadowRoot?.querySelector('.is-failing'));
+});
+
+eachBrowser('a long run builds only the tables in view, and fits a phone', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/fig-8`, { width: 360, height: 740 });
+  await showFailure(page);
+  assert.match(await textOf(page, '.table-range'), /^Table \d+ of \d\d$/);
+  const cards = await textsOf(page, '.moment');
+  assert.ok(cards.length <= 4, `${cards.length} cards are built`);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
+});
