@@ -436,8 +436,8 @@ eachBrowser(
     const page = await openBroken(open);
     await page.emulateMediaType('print');
     const printed = await ask(page, (element) =>
-      ['.sentence', '.violation', '.about .ruled', '.try', '.unfold', '.play'].filter(
-        (selector) => element.shadowRoot?.querySelector(selector)?.checkVisibility(),
+      ['.sentence', '.violation', '.about .ruled', '.try', '.unfold', '.play'].filter((selector) =>
+        element.shadowRoot?.querySelector(selector)?.checkVisibility(),
       ),
     );
     assert.deepEqual(printed, ['.sentence', '.violation', '.about .ruled']);

@@ -71,7 +71,7 @@ eachBrowser('a block that is stored is a new row of its node, and an old one a s
 eachBrowser('a cell that changes is marked, with what it was; who leaves takes the rows along', async ({ open }) => {
   const page = await open();
   await setStage(page);
-  await goTo(page, "Block 1 is tampered with at B");
+  await goTo(page, 'Block 1 is tampered with at B');
   const changed = await textsOf(page, '.sheet td.changed');
   assert.ok(
     changed.some((cell) => cell.startsWith('✓ → ')),

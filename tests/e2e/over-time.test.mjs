@@ -22,7 +22,10 @@ eachBrowser('the first failing table is marked and explained, and its rule can b
   await showFailure(page);
   assert.equal(await textOf(page, '.moment.is-failing .sentence'), 'c and d do not use the same connection');
   assert.equal(await textOf(page, '.explanation h3'), 'No deaf pair');
-  assert.match(await textOf(page, '.explanation'), /What went wrong.*The cells that show it.*The rule that prevents it/);
+  assert.match(
+    await textOf(page, '.explanation'),
+    /What went wrong.*The cells that show it.*The rule that prevents it/,
+  );
   await assertAccessible(page, 'consensus-lab');
 
   await press(page, '.table-back');

@@ -58,7 +58,10 @@ test('a failed assertion is a key moment, even between others', async () => {
   const lab = await openLab('protocol raft\nnodes a b c\nrun 9s\nexpect at 8s role everyone is leader', { seed: '1' });
   await lab.finish();
   const failures = lab.marks(0).filter(({ kind }) => kind === 'failure');
-  assert.deepEqual(failures.map(({ label }) => label), ['Assertion fails']);
+  assert.deepEqual(
+    failures.map(({ label }) => label),
+    ['Assertion fails'],
+  );
   assert.ok(lab.tables().includes(failures[0].frame));
   lab.dispose();
 });

@@ -7,7 +7,7 @@ import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
 import { loadedWorkbench } from './load-workbench.js';
 import { PANES } from './panes.js';
-import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless, titleOf } from './scene.js';
+import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
 import { violationAt } from './violation.js';
 import { isScriptsRun } from '../run/marks.js';
