@@ -141,9 +141,9 @@ export function isPictured(shown) {
   return (shown.tab === 'picture' && !shown.isCrowd) || isSplit(shown);
 }
 
-/** @param {Shown} shown */
-export function hasTools({ controls, isGuided, isToolWanted }) {
-  return controls === 'full' && (!isGuided || isToolWanted);
+/** A guide and the strip of Over time need the tools' space, unless a tool is asked for. @param {Shown} shown */
+export function hasTools({ controls, isGuided, isToolWanted, tab }) {
+  return controls === 'full' && (isToolWanted || !(isGuided || tab === 'over-time'));
 }
 
 /** @param {Shown} shown */

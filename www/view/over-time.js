@@ -76,7 +76,7 @@ function build(host, send) {
     explanation: h('div', { hidden: true }),
   };
   const { back, range, forward, ruler, track, empty, explanation } = parts;
-  const scroller = h('div', { class: 'strip' }, ruler, track);
+  const scroller = h('div', { class: 'strip-view' }, ruler, track);
   host.replaceChildren(h('div', { class: 'strip-nav' }, back, range, forward), scroller, empty, explanation);
   return { ...parts, scroller };
 }
