@@ -77,10 +77,12 @@ eachBrowser('an embed snippet keeps a script that contains an end tag', async ({
 
 eachBrowser('an untitled trace has its file’s name, steps for times, and no verdict', async ({ open }) => {
   const page = await open(PAGE);
-  await drop(page, await sample(page, 'cases/itf-two-change.itf.json'), ['second.json', 'third.json']);
+  const looping = (await sample(page, 'cases/itf-two-change.itf.json')).replace('{', '{"loop": 0, ');
+  await drop(page, looping, ['second.json', 'third.json']);
   await until(page, (element) => element.lab?.setup.module === 'trace');
   assert.match(await page.$eval('#said', (said) => said.textContent), /Not opened: second\.json, third\.json/);
   assert.equal(await textOf(page, '.title'), 'dropped.txt');
+  assert.match(await textOf(page, '.notices'), /repeats from state 0.*whether it is a counterexample/);
   await ask(page, (element) => element.seek(2));
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   for (const part of ['.story', '.pane-state']) assert.doesNotMatch(await textOf(page, part), /\d\.\d\d s/, part);

@@ -55,7 +55,9 @@ export function createDrawing(needs) {
     shown.isCrowd ||= nodes > NODES_MAX;
     shown.rowsMax = Math.max(shown.rowsMax, nodes);
     const { status } = model;
-    for (const words of status.notices.slice(noticesSeen)) noteFromEngine(shown, words);
+    // One notice is shown at a time, and a trace may open with several.
+    const fresh = new Set(status.notices.slice(noticesSeen));
+    if (fresh.size > 0) noteFromEngine(shown, [...fresh].join(' '));
     noticesSeen = status.notices.length;
     const isRushing = nodes > RUSH_NODES && model.isPlaying && model.speed === Infinity;
     shown.isSkimmed = isSkimmed || isRushing;
