@@ -52,15 +52,19 @@ macro_rules! export_figures {
     };
 }
 
-/// Reads `{heads, rows}`.
+/// Reads `{heads, rows}`. With `snapshot` and `shown` too, it is the table of those columns with typed cells.
 pub fn table(cells: JsValue) -> Result<Table, JsValue> {
     #[derive(Deserialize)]
     struct Cells {
         heads: Vec<String>,
         rows: Vec<Vec<String>>,
+        snapshot: Option<Snapshot>,
+        shown: Option<Vec<usize>>,
     }
-    let Cells { heads, rows } = from_value(cells)?;
-    Ok(Table::plain(heads, rows))
+    Ok(match from_value(cells)? {
+        Cells { snapshot: Some(snapshot), shown: Some(shown), .. } => Table::of_snapshot(&snapshot, &shown),
+        Cells { heads, rows, .. } => Table::plain(heads, rows),
+    })
 }
 
 /// Reads a frame to which `messages` and `story` were added.

@@ -418,7 +418,7 @@ fn the_element_of_a_sequence_walks_its_frames() {
 fn each_view_is_drawn_as_what_it_is() {
     let view_of = |text: &str| match [">Node<", "<circle", "| Node |"].map(|sign| text.contains(sign)) {
         [true, false, false] | [false, false, true] => "table",
-        [false, true, false] if text.contains("r=\"1.25\"") => "picture",
+        [false, true, false] if text.contains("r=\"2.3\"") => "picture",
         [false, true, false] => "space-time",
         _ => panic!("{text}"),
     };

@@ -19,22 +19,22 @@ const BLOCKS = [
 ];
 
 /**
- * Within the page: heads, cells and sentence of a table, without what was before and without the timers.
+ * Within the page: each node's name, role, term and violations, which a figure and the element must show alike, and the
+ * sentence. Their other columns depend on the width.
  * @param {Element} table
  * @param {Element | null | undefined} sentence
  */
 function shownIn(table, sentence) {
   const wordsOf = (/** @type {Element} */ cell) => {
     const now = /** @type {Element} */ (cell.cloneNode(true));
-    for (const other of now.querySelectorAll('del, small, .status, .durable-sign, .visually-hidden')) other.remove();
-    for (const added of now.querySelectorAll('ins')) added.textContent = added.textContent?.slice(1) ?? '';
-    const words = (now.textContent ?? '').replace(/^[✗→\s]+/, '').replace(/\s+/g, ' ');
-    const marks = ['failed', 'changed'].find((mark) => cell.matches(`td.${mark}`));
-    return marks ? `${words.trim() || '–'} (${marks})` : words.trim();
+    for (const other of now.querySelectorAll('del, small, .visually-hidden')) other.remove();
+    const words = (now.textContent ?? '').replace(/^[✗→\s]+/, '').trim();
+    const mark = ['failed', 'changed'].find((one) => cell.matches(`td.${one}`));
+    return mark ? `${words} (${mark})` : words;
   };
-  const rows = [...table.querySelectorAll('tr')].map((row) => [...row.children].map(wordsOf));
-  const timers = rows[0]?.indexOf('Timers');
-  return { rows: rows.map((row) => row.filter((_, at) => at !== timers).join(' | ')), sentence: sentence?.textContent };
+  const rows = [...table.querySelectorAll('tr:not(.side-heading)')].map((row) => [...row.children].map(wordsOf));
+  const shared = (rows[0] ?? []).flatMap((head, at) => (['Node', 'Role', 'Term'].includes(head) ? [at] : []));
+  return { rows: rows.map((row) => shared.map((at) => row[at]).join(' | ')).sort(), sentence: sentence?.textContent };
 }
 
 eachBrowser(

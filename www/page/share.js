@@ -48,6 +48,21 @@ function columnsOf(lab, frames) {
   return [...new Set(scenes.flatMap((scene) => shownColumns(scene)))].sort((a, b) => a - b);
 }
 
+/**
+ * A frame as the renderer of figures reads it.
+ * @param {Lab} lab
+ * @param {import('../engine/messages.js').Frame} frame
+ * @param {import('../engine/messages.js').Message[]} [messages]
+ */
+function snapshotOf({ setup }, frame, messages = []) {
+  return { ...frame, columns: setup.columns, messages, story: [] };
+}
+
+/** A table with typed cells. @param {Lab} lab @param {import('../engine/messages.js').Frame} frame @param {number[]} shown */
+function typedCells(lab, frame, shown) {
+  return { ...cellsOf(lab.setup, frame, shown), snapshot: snapshotOf(lab, frame), shown };
+}
+
 /** Of what every form tells. @param {ConsensusLab} element */
 async function momentOf(element) {
   const lab = await element.ready;
@@ -121,7 +136,8 @@ async function embed({ shown, scenario, copy }) {
 
 /** @type {Draw} */
 async function table(element, address) {
-  const { cells, title, words } = await momentOf(element);
+  const { lab, frame, title, words } = await momentOf(element);
+  const cells = typedCells(lab, frame, columnsOf(lab, [frame]));
   return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
 }
 
@@ -142,7 +158,7 @@ async function sentences(element) {
 /** @type {Draw} */
 async function picture(element, address) {
   const { lab, frame, title, words } = await momentOf(element);
-  const snapshot = { ...frame, messages: lab.messages(PICTURE_MESSAGES), story: [] };
+  const snapshot = snapshotOf(lab, frame, lab.messages(PICTURE_MESSAGES));
   return render(({ pictureSvg }) => pictureSvg(snapshot, { title, caption: words, url: address }));
 }
 
@@ -177,9 +193,9 @@ async function slides(element, frames) {
     moments.map(({ frame, messages }) => ({
       time: clockOf(lab)(frame.timeMs),
       sentence: frame.sentence,
-      table: tableHtml(cellsOf(lab.setup, frame, columns)),
+      table: tableHtml(typedCells(lab, frame, columns)),
       columns: columns.length + 1,
-      picture: pictureSvg({ ...frame, messages, story: [] }, null),
+      picture: pictureSvg(snapshotOf(lab, frame, messages), null),
       notes: frame.reasons.map(({ text }) => text),
     })),
   );

@@ -77,11 +77,16 @@ fn violations(seen: &Seen) -> impl Iterator<Item = &str> {
 }
 
 fn table(figure: &Figure, seen: &Seen) -> Table {
-    Table::of_frame(&seen.frame, &figure.setup.columns, &figure.columns(&seen.frame))
+    Table::of_snapshot(&snapshot(figure, seen), &figure.columns(&seen.frame))
+}
+
+fn snapshot(figure: &Figure, seen: &Seen) -> Snapshot {
+    let snapshot = Snapshot::new(&seen.frame, &seen.messages, &seen.story);
+    snapshot.with_columns(&figure.setup.columns, &figure.appearance, &seen.drawings)
 }
 
 fn draw(figure: &Figure, seen: &Seen, view: View) -> Drawing {
-    let snapshot = Snapshot::new(&seen.frame, &seen.messages, &seen.story);
+    let snapshot = snapshot(figure, seen);
     match view {
         View::Table => table(figure, seen).draw(Style::Inline),
         View::Picture => snapshot.picture(Style::Inline),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
-use consensus_lab_api::view::{Card, ColumnCard, EnvelopeCard, Frame, Setup, StoryLine};
+use consensus_lab_api::view::{Appearance, Card, ColumnCard, EnvelopeCard, Frame, RowDrawings, Setup, StoryLine};
 use consensus_lab_engine::lab::{Caption, Lab, Limits, Moment, Progress, Unit};
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure};
 use serde::Serialize;
@@ -40,6 +40,7 @@ impl From<Diagnostic> for FigureError {
 /// A run and what is shown of it.
 pub struct Figure {
     pub setup: Setup,
+    pub appearance: Appearance,
     /// The last frame of the run.
     pub frames: usize,
     /// What came of the run, for people.
@@ -60,6 +61,8 @@ pub struct Seen {
     pub messages: Vec<EnvelopeCard>,
     /// What the last frames up to then have to say.
     pub story: Vec<StoryLine>,
+    #[serde(skip)]
+    pub drawings: Vec<RowDrawings>,
 }
 
 #[derive(Serialize)]
@@ -106,6 +109,7 @@ impl Figure {
             seen.push(Seen {
                 frame: lab.frame(since),
                 caption: lab.caption(since.unwrap_or(frame), frame),
+                drawings: lab.drawings(since.unwrap_or(frame.saturating_sub(1))),
                 messages: lab.messages(MESSAGES_MAX),
                 story: lab.story(from, frame + 1 - from.min(frame + 1)),
             });
@@ -113,7 +117,14 @@ impl Figure {
         // Few fonts for reading have the coloured signs of a terminal.
         let verdict = measured.words.replace('✅', "✓").replace('❌', "✗");
         let claim = claim_of(&scenario, &measured);
-        Ok(Self { setup: lab.setup(), frames: lab.status().frames, verdict, claim, moments: seen })
+        Ok(Self {
+            setup: lab.setup(),
+            appearance: lab.appearance(),
+            frames: lab.status().frames,
+            verdict,
+            claim,
+            moments: seen,
+        })
     }
 
     /// The places of the columns that the table of a moment shows: those that hold something, or did at a moment before

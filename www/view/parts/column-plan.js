@@ -173,9 +173,9 @@ export function planColumns(setup, survey, wishes, rows, room) {
     slot.width += more;
     free -= more;
   };
-  if (survey.script.hasRequests) widen(sequence, SEQUENCE.preferred);
   const mayGrow = !sequence && !isTight && !wishes.isNamed && setup.appearance.columns.length > 0;
   for (const kind of isCompact ? [] : ROOMY_FIRST) {
+    if (kind !== 'tally' && survey.script.hasRequests) widen(sequence, SEQUENCE.preferred);
     const group = chosen.filter((slot) => slot.kind === kind);
     const more = group.reduce((sum, slot) => sum + slot.roomy - slot.width, 0);
     if (more > free - (mayGrow ? RESERVE : 0)) continue;

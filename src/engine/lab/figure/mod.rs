@@ -20,6 +20,7 @@ mod svg;
 mod table;
 #[cfg(test)]
 mod tests;
+mod tokens;
 
 pub use snapshot::Snapshot;
 pub use svg::{Drawing, Style};

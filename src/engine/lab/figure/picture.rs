@@ -5,20 +5,20 @@ use std::fmt::Write as _;
 
 use super::escape_html;
 use super::snapshot::{Message, Node, Snapshot};
-use super::svg::{ACCENT, BOLD, Drawing, FAILED, MUTED, Point, Style, angle, line, round, text};
+use super::svg::{BOLD, CHAR_WIDTH, Drawing, FAILED, MUTED, Point, Style, WHITE, angle, crown, hue, line, round, text};
 
 /// A larger ring would be unreadable in a column of text.
 const INLINE_NODES_MAX: usize = 24;
-const NODE_WIDTH: f64 = 6.0;
-const NODE_HEIGHT: f64 = 5.6;
+const RADIUS: f64 = 2.3;
+const NODE_WIDTH: f64 = 8.0;
+const NODE_HEIGHT: f64 = 8.0;
 /// A message keeps this distance from the nodes.
-const CLEARANCE: f64 = 3.2;
+const CLEARANCE: f64 = 4.4;
 /// Offsets to the right of the line between two nodes. A standalone picture takes the first that is free.
 const OFFSETS: [f64; 4] = [0.9, 2.5, 4.1, 5.7];
 const MESSAGE_GAP: f64 = 1.44;
-/// The tones of the cell that holds a node's role, with their colours in a standalone picture.
-const ROLES: [(&str, &str); 4] =
-    [("leader", "#7a4b00"), ("follower", "#333"), ("candidate", "#6a3fa0"), ("joining", "#0d6a6a")];
+/// The tones of the cell that holds a node's role.
+const ROLES: [&str; 4] = ["leader", "follower", "candidate", "joining"];
 
 impl Snapshot {
     /// Draws the cluster.
@@ -30,7 +30,7 @@ impl Snapshot {
             return Drawing { width: 30.0, height: 2.5, body };
         }
         let size = count as f64;
-        let (rx, ry) = ((1.2 * size).max(14.0), (0.95 * size).max(8.5));
+        let (rx, ry) = ((1.3 * size).max(14.0), (1.2 * size).max(9.5));
         let (width, height) = (round(2.0 * rx + NODE_WIDTH), round(2.0 * ry + NODE_HEIGHT));
         let middle = Point { x: width / 2.0, y: height / 2.0 };
         let place = |index: usize| {
@@ -39,7 +39,9 @@ impl Snapshot {
         };
         let ends = |from: &str, to: &str| Some((place(self.index_of(from)?), place(self.index_of(to)?)));
         for (from, to) in self.cuts.iter().filter_map(|cut| ends(&cut.from, &cut.to)) {
-            line(&mut body, from, to, &format!(" stroke=\"{FAILED}\" stroke-dasharray=\".5 .35\""));
+            let share = (RADIUS / (to.x - from.x).hypot(to.y - from.y)).min(0.5);
+            let at = |share: f64| Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+            line(&mut body, at(share), at(1.0 - share), " stroke-dasharray=\".5 .35\" opacity=\".3\"");
         }
         let mut taken = Vec::new();
         for message in &self.messages {
@@ -51,10 +53,11 @@ impl Snapshot {
             };
             let at = spots.into_iter().find(is_free).unwrap_or(spots[0]);
             taken.push(at);
-            draw_message(&mut body, message, at, angle(from, to), style);
+            let sender = self.index_of(&message.from).and_then(|index| self.term_of(&self.rows[index]));
+            draw_message(&mut body, message, at, angle(from, to), hue(sender.unwrap_or(1)));
         }
         for (index, node) in self.rows.iter().enumerate() {
-            draw_node(&mut body, node, place(index), style);
+            draw_node(&mut body, node, self.term_of(node), place(index));
         }
         Drawing { width, height, body }
     }
@@ -81,10 +84,10 @@ impl Snapshot {
     }
 }
 
-fn draw_message(out: &mut String, message: &Message, at: Point, angle: f64, style: Style) {
+fn draw_message(out: &mut String, message: &Message, at: Point, angle: f64, colour: &str) {
     let (colour, shape, angle) = match message.fate.as_str() {
-        "lost" => (FAILED, "M-.5 -.5l1 1M.5 -.5l-1 1", 0.0),
-        _ => (ACCENT, "M-.8 0h1.6M.2 -.6l.6 .6l-.6 .6", angle),
+        "lost" => (hue(0), "M-.5 -.5l1 1M.5 -.5l-1 1", 0.0),
+        _ => (colour, "M-.8 0h1.6M.2 -.6l.6 .6l-.6 .6", angle),
     };
     let (x, y) = (round(at.x), round(at.y));
     let _ = write!(
@@ -93,37 +96,41 @@ fn draw_message(out: &mut String, message: &Message, at: Point, angle: f64, styl
          <title>{}</title></path>",
         escape_html(&format!("{} {} → {}: {}", message.kind, message.from, message.to, message.fate)),
     );
-    if style == Style::Inline {
-        text(out, Point { x: at.x, y: at.y + 1.5 }, "middle", " font-size=\".7\" opacity=\".75\"", &message.kind);
-    }
+    let label = if message.label.is_empty() { &message.kind } else { &message.label };
+    text(out, Point { x: at.x, y: at.y + 1.4 }, "middle", " font-size=\".75\"", label);
 }
 
-fn draw_node(out: &mut String, node: &Node, at: Point, style: Style) {
-    let role = node.cells.iter().find_map(|cell| Some((&cell.text, ROLES.iter().find(|role| role.0 == cell.tone)?)));
-    let role = role.filter(|_| !node.is_down());
-    let label = match (role, node.status.as_str()) {
-        (Some((role, _)), "running") => role.clone(),
-        (Some((role, _)), status) => format!("{status}, {role}"),
+/// A disc with the name and the term. A leader is solid and crowned, and a node that is down is dashed.
+fn draw_node(out: &mut String, node: &Node, term: Option<u64>, at: Point) {
+    let role = node.cells.iter().find(|cell| ROLES.contains(&&*cell.tone)).filter(|_| !node.is_down());
+    let label = match (role.map(|role| role.values.first().unwrap_or(&role.text)), node.status.as_str()) {
+        (Some(role), "running") => role.clone(),
+        (Some(role), status) => format!("{status}, {role}"),
         (None, "running") => String::new(),
         (None, status) => status.to_owned(),
     };
-    let (colour, dashes) = if node.is_down() { (FAILED, " stroke-dasharray=\".4 .3\"") } else { ("currentColor", "") };
-    let stroke_width = if matches!(role, Some((_, ("leader", _)))) { ".35" } else { ".13" };
-    let (fill, role_colour) = match style {
-        Style::Inline => ("", None),
-        Style::Standalone => (" fill=\"#f4f4ef\"", role.map(|(_, (_, colour))| *colour)),
+    let is_leader = role.is_some_and(|role| role.tone == "leader");
+    let colour = hue(if node.is_down() { 0 } else { term.unwrap_or(1) });
+    let look = match (node.is_down(), is_leader) {
+        (true, _) => " fill-opacity=\".08\" stroke-dasharray=\".4 .3\"",
+        (false, true) => "",
+        (false, false) => " fill-opacity=\".14\"",
     };
-    let (x, y, colour) = (round(at.x), round(at.y - 1.1), role_colour.unwrap_or(colour));
-    let _ = write!(
-        out,
-        "<circle cx=\"{x}\" cy=\"{y}\" r=\"1.25\" stroke=\"{colour}\" stroke-width=\"{stroke_width}\"{dashes}{fill}/>"
-    );
-    if node.acted {
-        let _ = write!(out, "<circle cx=\"{x}\" cy=\"{y}\" r=\".85\"/>");
+    let (x, y) = (round(at.x), round(at.y));
+    let _ = write!(out, "<circle cx=\"{x}\" cy=\"{y}\" r=\"{RADIUS}\" fill=\"{colour}\" stroke=\"{colour}\"{look}/>");
+    if node.cells.iter().any(|cell| cell.is_failed) {
+        let radius = round(RADIUS + 0.3);
+        let _ = write!(out, "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" stroke=\"{FAILED}\" stroke-width=\".2\"/>");
     }
-    let initial: String = node.name.chars().take(1).collect();
-    text(out, Point { x: at.x, y: at.y - 0.75 }, "middle", BOLD, &initial);
-    text(out, Point { x: at.x, y: at.y + 1.3 }, "middle", BOLD, &node.name);
-    let look = role_colour.map_or_else(|| MUTED.to_owned(), |colour| format!(" font-size=\".87\" color=\"{colour}\""));
-    text(out, Point { x: at.x, y: at.y + 2.4 }, "middle", &look, &label);
+    let ink = if is_leader { WHITE } else { "" };
+    let size = round((1.9 * RADIUS / (node.name.chars().count() as f64 * CHAR_WIDTH)).min(1.1));
+    let name_at = Point { y: at.y + if term.is_some() { 0.0 } else { 0.35 }, ..at };
+    text(out, name_at, "middle", &format!(" font-size=\"{size}\"{BOLD}{ink}"), &node.name);
+    if let Some(term) = term {
+        text(out, Point { y: at.y + 1.1, ..at }, "middle", &format!(" font-size=\".8\"{ink}"), &format!("term {term}"));
+    }
+    if is_leader {
+        crown(out, Point { x: at.x - 0.75 * RADIUS, y: at.y - 0.75 * RADIUS });
+    }
+    text(out, Point { y: at.y + RADIUS + 1.25, ..at }, "middle", if is_leader { BOLD } else { MUTED }, &label);
 }

@@ -14,8 +14,14 @@ const MARGIN: f64 = 1.6;
 const TITLE_SIZE: f64 = 1.2;
 const SHEET_WIDTH_MIN: f64 = 26.0;
 
-pub(super) const ACCENT: &str = "#3f7fbf";
-pub(super) const FAILED: &str = "#d0453a";
+/// The colours of no term and of terms 1 to 5, as on the page. They carry white text, on a light or a dark ground.
+const HUES: [&str; 6] = ["#6b707c", "#2f66e0", "#0b8257", "#8a45b8", "#a36100", "#1c7288"];
+
+pub(super) const ACCENT: &str = HUES[1];
+pub(super) const FAILED: &str = "#d62c44";
+pub(super) const CHANGED: &str = " fill=\"#ffd94d\" fill-opacity=\".24\" stroke=\"#dcb93f\" stroke-width=\".07\"";
+pub(super) const VIOLATED: &str = " fill=\"#d62c44\" fill-opacity=\".1\" stroke=\"#d62c44\"";
+pub(super) const WHITE: &str = " color=\"#fff\"";
 pub(super) const BOLD: &str = " font-weight=\"600\"";
 pub(super) const MUTED: &str = " font-size=\".87\" opacity=\".75\"";
 
@@ -23,9 +29,9 @@ pub(super) const MUTED: &str = " font-size=\".87\" opacity=\".75\"";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
     /// In a column of text, light or dark: compact, and in the colour of the surrounding text. Users commit these
-    /// figures and compare them with `render --check`, so a change to the output is a breaking change.
+    /// figures and compare them with `render --check`, so every change to the output belongs in the changelog.
     Inline,
-    /// By itself on a white background, as on a slide: wider, and with a colour for each role.
+    /// By itself on a white background, as on a slide: with wider cells, and messages that avoid each other.
     Standalone,
 }
 
@@ -120,6 +126,33 @@ pub(super) fn text(out: &mut String, at: Point, anchor: &str, attributes: &str, 
 pub(super) fn line(out: &mut String, from: Point, to: Point, attributes: &str) {
     let [x1, y1, x2, y2] = [from.x, from.y, to.x, to.y].map(round);
     let _ = write!(out, "<path d=\"M{x1} {y1}L{x2} {y2}\"{attributes}/>");
+}
+
+pub(super) fn rect(out: &mut String, corner: Point, (width, height): (f64, f64), radius: f64, attributes: &str) {
+    let [x, y, width, height, radius] = [corner.x, corner.y, width, height, radius].map(round);
+    let _ =
+        write!(out, "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"{radius}\"{attributes}/>");
+}
+
+/// The leader's badge, centred on a point.
+pub(super) fn crown(out: &mut String, at: Point) {
+    rect(
+        out,
+        Point { x: at.x - 0.7, y: at.y - 0.7 },
+        (1.4, 1.4),
+        0.7,
+        " fill=\"#191c23\" stroke=\"#ffcb3d\" stroke-width=\".05\"",
+    );
+    let (x, y) = (round(at.x - 0.42), round(at.y - 0.22));
+    let _ = write!(
+        out,
+        "<path d=\"M{x} {y}l.22 .2l.2 -.34l.2 .34l.22 -.2l-.08 .56h-.68z\" fill=\"#ffcb3d\" stroke=\"none\"/>"
+    );
+}
+
+/// The colour of a term.
+pub(super) fn hue(term: u64) -> &'static str {
+    HUES[term.checked_sub(1).map_or(0, |term| 1 + (term % 5) as usize)]
 }
 
 /// Wraps text at `chars_max` characters and at newlines. A longer word is split, except in an inline figure.

@@ -2,9 +2,12 @@
 
 use std::iter::once;
 
-use super::svg::{ACCENT, BOLD, CHAR_WIDTH, Drawing, FAILED, LINE, PADDING, Point, Style, line, round, text, wrap};
+use super::snapshot::{Snapshot, Value};
+use super::svg::{
+    BOLD, CHANGED, CHAR_WIDTH, Drawing, LINE, PADDING, Point, Style, VIOLATED, line, rect, round, text, wrap,
+};
+use super::tokens::{self, Token, cell_tokens, sequence_tokens, sequence_window, width_of};
 use super::{escape_html, escape_markdown};
-use crate::view::{ColumnCard, Frame, Row};
 
 /// Text in rows and columns. The first column holds the row headings.
 #[derive(Clone, Debug)]
@@ -17,7 +20,7 @@ pub struct Table {
 struct TableRow {
     name: String,
     /// The status of a node that is not running.
-    status: Option<&'static str>,
+    status: Option<String>,
     fields: Vec<Field>,
 }
 
@@ -28,27 +31,43 @@ struct Field {
     was: Option<String>,
     is_changed: bool,
     is_failed: bool,
-    /// Cleared because the node has just become leader. Struck out, the votes that it won with would look lost.
-    is_spent: bool,
+    /// What HTML and SVG show instead of the text, if the cell is typed.
+    tokens: Vec<Token>,
+    /// Its changes are marked entry by entry.
+    is_sequence: bool,
 }
 
 impl Table {
-    /// The state of the nodes at a frame, with changes and failures marked. `shown` are indices into `columns`.
-    pub fn of_frame(frame: &Frame, columns: &[ColumnCard], shown: &[usize]) -> Self {
-        let row = |row: &Row| {
-            let is_new_leader = row.cells.iter().any(|cell| cell.tone == "leader" && cell.is_changed);
-            let field = |index: &usize| {
-                let Some(cell) = row.cells.get(*index) else { return Field::default() };
-                let was = cell.was.clone().filter(|was| !was.is_empty());
-                let is_cleared = was.is_some() && ["", "–"].contains(&&*cell.text);
-                let is_spent = is_new_leader && is_cleared && !cell.is_failed && !columns[*index].is_durable;
-                Field { text: cell.text.clone(), was, is_changed: cell.is_changed, is_failed: cell.is_failed, is_spent }
-            };
-            let status = Some(row.status).filter(|status| *status != "running");
-            TableRow { name: row.name.clone(), status, fields: shown.iter().map(field).collect() }
-        };
-        let heads = once("Node").chain(shown.iter().map(|index| columns[*index].title));
-        Self { heads: heads.map(str::to_owned).collect(), rows: frame.rows.iter().map(row).collect() }
+    /// The state of the nodes, with changes and violations marked. `shown` are indices of the snapshot's
+    /// [columns](Snapshot::with_columns); unknown ones are left out.
+    pub fn of_snapshot(snapshot: &Snapshot, shown: &[usize]) -> Self {
+        let (mut heads, empty) = (vec!["Node".to_owned()], Value::default());
+        let mut rows: Vec<TableRow> = Vec::new();
+        for node in &snapshot.rows {
+            let status = Some(node.status.clone()).filter(|status| status != "running");
+            rows.push(TableRow { name: node.name.clone(), status, fields: Vec::new() });
+        }
+        for (index, column) in shown.iter().filter_map(|index| Some((*index, snapshot.columns.get(*index)?))) {
+            let cells: Vec<&Value> = snapshot.rows.iter().map(|node| node.cells.get(index).unwrap_or(&empty)).collect();
+            let window = (column.kind == "sequence").then(|| sequence_window(&cells)).flatten();
+            let start = window.as_ref().map(|window| *window.start()).filter(|start| *start > 1);
+            heads.push(start.map_or_else(|| column.title.clone(), |start| format!("{} from #{start}", column.title)));
+            let mut sequences = window.map(|window| sequence_tokens(&cells, window)).unwrap_or_default().into_iter();
+            for ((row, node), cell) in rows.iter_mut().zip(&snapshot.rows).zip(cells) {
+                let sequence = sequences.next();
+                let is_lost = node.is_down() && cell.text.is_empty() && column.kind != "role";
+                let term = snapshot.term_of(node).unwrap_or(1);
+                row.fields.push(Field {
+                    text: cell.text.clone(),
+                    was: cell.was.clone().filter(|was| !was.is_empty() && !is_lost),
+                    is_changed: cell.is_changed && !is_lost,
+                    is_failed: cell.is_failed,
+                    is_sequence: sequence.is_some(),
+                    tokens: sequence.unwrap_or_else(|| cell_tokens(&column.kind, cell, node, term)),
+                });
+            }
+        }
+        Self { heads, rows }
     }
 
     /// A table without marks. Rows are padded or truncated to the number of `heads`.
@@ -72,7 +91,11 @@ impl Table {
         out.extend(self.heads.iter().map(|head| format!("<th scope=\"col\">{}</th>", escape_html(head))));
         out += "</tr></thead><tbody>";
         for row in &self.rows {
-            let status = row.status.map(|status| format!(" <small>{status}</small>")).unwrap_or_default();
+            let status = row
+                .status
+                .as_ref()
+                .map(|status| format!(" <small>{}</small>", escape_html(status)))
+                .unwrap_or_default();
             out += &format!("<tr><th scope=\"row\">{}{status}</th>", escape_html(&row.name));
             out.extend(row.fields.iter().map(Field::html));
             out += "</tr>";
@@ -94,33 +117,53 @@ impl Table {
     /// Draws the table, wrapping long cells.
     pub fn draw(&self, style: Style) -> Drawing {
         let chars_max = if style == Style::Inline { 28 } else { 72 };
-        let cell = |(text, underline): (String, Option<&'static str>)| (wrap(&text, chars_max, style), underline);
-        let mut rows: Vec<Vec<_>> = vec![self.heads.iter().map(|head| cell((head.clone(), None))).collect()];
-        for row in &self.rows {
-            rows.push(once((row.heading(), None)).chain(row.fields.iter().map(Field::marked)).map(cell).collect());
-        }
-        let chars = |at: usize| rows.iter().flat_map(|row| &row[at].0).map(|text| text.chars().count()).max();
-        let widths: Vec<f64> =
-            (0..self.heads.len()).map(|at| chars(at).unwrap_or(0) as f64 * CHAR_WIDTH + 3.0 * PADDING).collect();
+        let plain = |text: String| Field { text, ..Field::default() };
+        let mut rows: Vec<Vec<Field>> = vec![self.heads.iter().cloned().map(plain).collect()];
+        rows.extend(self.rows.iter().map(|row| once(plain(row.heading())).chain(row.fields.iter().cloned()).collect()));
+        let lines =
+            |field: &Field| if field.tokens.is_empty() { wrap(&field.marked(), chars_max, style) } else { Vec::new() };
+        let content_width = |field: &Field| {
+            let chars = lines(field).iter().map(|line| line.chars().count()).max().unwrap_or(0);
+            (chars as f64 * CHAR_WIDTH).max(width_of(&field.tokens))
+        };
+        let column_width =
+            |at: usize| rows.iter().map(|row| content_width(&row[at])).fold(0.0, f64::max) + 3.0 * PADDING;
+        let widths: Vec<f64> = (0..self.heads.len()).map(column_width).collect();
         let width: f64 = widths.iter().sum();
         let (mut top, mut body) = (0.0, String::new());
         for (number, row) in rows.iter().enumerate() {
-            let bottom = top + row.iter().map(|(lines, _)| lines.len()).max().unwrap_or(1) as f64 * LINE + PADDING;
-            line(&mut body, Point { x: 0.0, y: bottom }, Point { x: width, y: bottom }, " opacity=\".25\"");
-            let mut left = 0.0;
-            for (at, ((lines, underline), cell_width)) in row.iter().zip(&widths).enumerate() {
-                let weight = if number == 0 || at == 0 { BOLD } else { "" };
-                for (down, content) in (1..).zip(lines) {
-                    let baseline = Point { x: left + PADDING, y: top + f64::from(down) * LINE - 0.15 };
-                    text(&mut body, baseline, "", weight, content);
+            let height = row.iter().map(|field| lines(field).len()).fold(1, usize::max) as f64 * LINE + 2.0 * PADDING;
+            line(&mut body, Point { x: 0.0, y: top + height }, Point { x: width, y: top + height }, " opacity=\".15\"");
+            let (mut left, middle) = (0.0, top + PADDING + LINE / 2.0);
+            for (at, (field, cell_width)) in row.iter().zip(&widths).enumerate() {
+                if field.is_failed || (field.is_changed && !field.is_sequence) {
+                    let look = if field.is_failed { VIOLATED } else { CHANGED };
+                    rect(
+                        &mut body,
+                        Point { x: left + 0.1, y: top + 0.15 },
+                        (cell_width - 0.3, height - 0.3),
+                        0.5,
+                        look,
+                    );
                 }
-                if let Some(colour) = underline {
-                    let stroke = format!(" stroke=\"{colour}\" stroke-width=\".18\"");
-                    line(&mut body, Point { x: left, y: bottom }, Point { x: left + cell_width, y: bottom }, &stroke);
+                let weight = if number == 0 || at == 0 { BOLD } else { "" };
+                for (down, content) in (0..).zip(lines(field)) {
+                    let baseline = Point { x: left + PADDING, y: middle + 0.34 + f64::from(down) * LINE };
+                    text(&mut body, baseline, "", weight, &content);
+                }
+                tokens::draw(&mut body, &field.tokens, Point { x: left + PADDING, y: middle });
+                if field.is_failed && !field.tokens.is_empty() {
+                    text(
+                        &mut body,
+                        Point { x: left + cell_width - 0.3, y: top + 0.95 },
+                        "end",
+                        " font-size=\".8\"",
+                        "✗",
+                    );
                 }
                 left += cell_width;
             }
-            top = bottom;
+            top += height;
         }
         Drawing { width: round(width), height: round(top + PADDING), body }
     }
@@ -128,7 +171,7 @@ impl Table {
 
 impl TableRow {
     fn heading(&self) -> String {
-        self.status.map_or_else(|| self.name.clone(), |status| format!("{} ({status})", self.name))
+        self.status.as_ref().map_or_else(|| self.name.clone(), |status| format!("{} ({status})", self.name))
     }
 }
 
@@ -147,14 +190,14 @@ impl Field {
     }
 
     fn html(&self) -> String {
-        let class = match (self.is_failed, self.is_changed) {
+        let class = match (self.is_failed, self.is_changed && !self.is_sequence) {
             (true, _) => " class=\"failed\"",
             (false, true) => " class=\"changed\"",
             (false, false) => "",
         };
         let (sign, now) = (self.sign(), escape_html(self.now()));
         match self.replaced() {
-            _ if self.is_spent => "<td class=\"changed\"><i>no longer needed</i></td>".to_owned(),
+            _ if !self.tokens.is_empty() => format!("<td{class}>{sign}{}</td>", tokens::html(&self.tokens)),
             Some(was) => format!("<td{class}>{sign}<del>{}</del> → <b>{now}</b></td>", escape_html(was)),
             None => format!("<td{class}>{sign}{now}</td>"),
         }
@@ -169,10 +212,9 @@ impl Field {
         }
     }
 
-    /// The text in a drawing, and the colour of the line under it.
-    fn marked(&self) -> (String, Option<&'static str>) {
+    /// The text in a drawing.
+    fn marked(&self) -> String {
         let was = self.replaced().map(|was| format!("{was} → ")).unwrap_or_default();
-        let colour = if self.is_failed { Some(FAILED) } else { self.is_changed.then_some(ACCENT) };
-        (format!("{}{was}{}", self.sign(), self.now()), colour)
+        format!("{}{was}{}", self.sign(), self.now())
     }
 }

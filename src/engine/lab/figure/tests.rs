@@ -39,3 +39,37 @@ fn long_text_is_wrapped_without_loss_or_overlap() {
     assert!(lines[1..].windows(2).all(|pair| pair[1].1 > pair[0].1 + 1.0), "{svg}");
     assert!(lines.iter().all(|line| line.1 * 15.0 < number(&svg, "height")), "{svg}");
 }
+
+/// A deposed leader overwrites its second entry, while another node is down.
+fn overwrite() -> Snapshot {
+    let script = "protocol raft\nnodes s1 s2 s3\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -no_op\n\
+        at 0ms force no_leader at s1\nat 100ms write x=1 to s1\nat 500ms cut s1\nat 600ms write x=2 to s1\n\
+        at 700ms force no_leader at s2\nat 800ms write x=3 to s2\nat 900ms crash s3\nat 1s heal s1\n";
+    let mut lab = crate::testing::open(script, Some("7"), false).expect("the script is valid");
+    lab.run(crate::lab::Limits { until_ms: 4_500, events_max: 1_000 }).expect("it runs");
+    let since = lab.frame_at(999, crate::lab::Unit::All);
+    Snapshot::new(&lab.frame(Some(since)), &[], &[]).with_columns(
+        &lab.setup().columns,
+        &lab.appearance(),
+        &lab.drawings(since),
+    )
+}
+
+#[test]
+fn a_log_is_aligned_by_index_and_an_overwritten_entry_is_struck() {
+    let table = Table::of_snapshot(&overwrite(), &[0, 1, 2]);
+    let html = table.html("");
+    assert!(html.contains("<del class=\"entry t1\">x=2 T1</del> → <b class=\"entry t2 new\">x=3 T2</b>"), "{html}");
+    assert!(html.matches("entry t2 wide").count() == 2, "the other rows have not changed: {html}");
+    let svg = table.draw(Style::Inline).svg("");
+    let firsts: Vec<f64> = texts(&svg).iter().filter(|text| text.2 == "x=1 T1").map(|text| text.0).collect();
+    assert_eq!(firsts, [firsts[0]; 3]);
+    assert!(table.markdown().contains("x=3₂"), "Markdown keeps the texts");
+}
+
+#[test]
+fn a_node_is_drawn_with_its_term_and_role() {
+    let svg = overwrite().picture(Style::Inline).svg("");
+    let words: Vec<&str> = texts(&svg).iter().map(|text| text.2).collect();
+    assert_eq!(words, ["s1", "term 2", "follower", "s2", "term 2", "leader", "s3", "term 2", "crashed"]);
+}
