@@ -73,20 +73,20 @@ pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
     let (word, title) = match timer {
         Timer::Redial(node) => {
             let name = roster.name(node);
-            return (format!("redial:{name}"), format!("dials {name} again"));
+            return (format!("redial:{name}"), format!("redial of {name}"));
         }
         Timer::OwnVote(stage, id) => {
             let word = format!("own_vote:{}:{}", stage_word(stage).to_lowercase(), id.height);
-            return (word, "its own vote is on its disk".to_owned());
+            return (word, "disk write of its vote".to_owned());
         }
-        Timer::Election => ("election", "wait in the election"),
-        Timer::ElectionLimit => ("election_limit", "end of the election"),
+        Timer::Election => ("election", "election timeout"),
+        Timer::ElectionLimit => ("election_limit", "election deadline"),
         Timer::Batch => ("batch", "next batch"),
-        Timer::View => ("view", "gives up on the leader"),
-        Timer::Sync => ("sync", "wait for a block"),
-        Timer::Gossip => ("gossip", "time to gossip"),
-        Timer::Rotate => ("rotate", "end of the term of office"),
-        Timer::Standing => ("standing", "asks who was not heard"),
+        Timer::View => ("view", "leader timeout"),
+        Timer::Sync => ("sync", "block request timeout"),
+        Timer::Gossip => ("gossip", "next gossip round"),
+        Timer::Rotate => ("rotate", "leader rotation"),
+        Timer::Standing => ("standing", "status poll"),
     };
     (word.to_owned(), title.to_owned())
 }

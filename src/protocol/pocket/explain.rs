@@ -117,13 +117,13 @@ pub fn timer_word(timer: NetTimer, roster: &Roster) -> String {
 /// The words for a timer on a page.
 pub fn timer_title(timer: NetTimer, roster: &Roster) -> String {
     match timer {
-        NetTimer::Socket(id, SocketTimer::Opening) => format!("gives up on opening socket {}", id.0),
-        NetTimer::Socket(id, SocketTimer::Request(nonce)) => format!("request {nonce} over socket {}", id.0),
-        NetTimer::Socket(id, SocketTimer::Idle) => format!("socket {} idle", id.0),
-        NetTimer::Socket(id, SocketTimer::Flush) => format!("socket {} sends the rest", id.0),
+        NetTimer::Socket(id, SocketTimer::Opening) => format!("handshake timeout of socket {}", id.0),
+        NetTimer::Socket(id, SocketTimer::Request(nonce)) => format!("timeout of request {nonce} on socket {}", id.0),
+        NetTimer::Socket(id, SocketTimer::Idle) => format!("idle timeout of socket {}", id.0),
+        NetTimer::Socket(id, SocketTimer::Flush) => format!("flush timeout of socket {}", id.0),
         NetTimer::Answer(id, nonce) => format!("answer to request {nonce} over socket {}", id.0),
         NetTimer::CleanUp(id) => format!("offer {} to neighbours", broadcast(id, roster)),
-        NetTimer::Retire(id) => format!("give up socket {}", id.0),
-        NetTimer::Probe(id) => format!("gives up socket {}", id.0),
+        NetTimer::Retire(id) => format!("retirement of socket {}", id.0),
+        NetTimer::Probe(id) => format!("probe timeout of socket {}", id.0),
     }
 }

@@ -288,7 +288,7 @@ impl Exhibit for WaterCraft {
     fn timer_title(timer: &Timer, roster: &Roster) -> String {
         match timer {
             Timer::Tick => "next round".to_owned(),
-            Timer::Silent(peer) => format!("waits for {}", roster.name(*peer)),
+            Timer::Silent(peer) => format!("ping timeout for {}", roster.name(*peer)),
         }
     }
 
