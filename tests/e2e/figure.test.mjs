@@ -28,7 +28,7 @@ function shownIn(table, sentence) {
   const wordsOf = (/** @type {Element} */ cell) => {
     const now = /** @type {Element} */ (cell.cloneNode(true));
     for (const other of now.querySelectorAll('del, small, .visually-hidden')) other.remove();
-    const words = (now.textContent ?? '').replace(/^[✗→\s]+/, '').trim();
+    const words = (now.textContent ?? '').replace(/[✗→]/g, '').trim();
     const mark = ['failed', 'changed'].find((one) => cell.matches(`td.${one}`));
     return mark ? `${words} (${mark})` : words;
   };

@@ -38,7 +38,10 @@ impl Snapshot {
             if count == 1 { middle } else { Point { x: middle.x + rx * angle.cos(), y: middle.y + ry * angle.sin() } }
         };
         let ends = |from: &str, to: &str| Some((place(self.index_of(from)?), place(self.index_of(to)?)));
-        for (from, to) in self.cuts.iter().filter_map(|cut| ends(&cut.from, &cut.to)) {
+        let is_up = |name: &str| self.index_of(name).is_some_and(|index| !self.rows[index].is_down());
+        for (from, to) in
+            self.cuts.iter().filter(|cut| is_up(&cut.from) && is_up(&cut.to)).filter_map(|cut| ends(&cut.from, &cut.to))
+        {
             let share = (RADIUS / (to.x - from.x).hypot(to.y - from.y)).min(0.5);
             let at = |share: f64| Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
             line(&mut body, at(share), at(1.0 - share), " stroke-dasharray=\".5 .35\" opacity=\".3\"");

@@ -197,7 +197,9 @@ impl Field {
         };
         let (sign, now) = (self.sign(), escape_html(self.now()));
         match self.replaced() {
-            _ if !self.tokens.is_empty() => format!("<td{class}>{sign}{}</td>", tokens::html(&self.tokens)),
+            _ if !self.tokens.is_empty() => {
+                format!("<td{class}>{}{}</td>", tokens::html(&self.tokens), if self.is_failed { " ✗" } else { "" })
+            }
             Some(was) => format!("<td{class}>{sign}<del>{}</del> → <b>{now}</b></td>", escape_html(was)),
             None => format!("<td{class}>{sign}{now}</td>"),
         }

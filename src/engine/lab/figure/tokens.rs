@@ -70,7 +70,7 @@ pub(super) fn cell_tokens(kind: &str, cell: &Value, node: &Node, term: u64) -> V
         }
         ("term", _, [number]) => after_was(was, token(Look::Term, number, number.parse().unwrap_or(0))),
         ("node", _, [name]) => after_was(was, token(Look::Chip, name, 0)),
-        ("nodes", _, names) if names.len() <= NAMES_MAX => {
+        ("nodes", _, names) if names.len() <= NAMES_MAX && !cell.text.is_empty() => {
             let removed =
                 was.into_iter().flat_map(|was| was.split(' ')).filter(|was| names.iter().all(|now| now != was));
             let chips = names.iter().map(|name| token(Look::Chip, name, 0));
