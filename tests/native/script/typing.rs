@@ -157,7 +157,7 @@ fn an_offer_says_what_it_is() {
         -vote_once – A node votes once in a term
         +vote_once – A node votes once in a term
         heartbeat=3s – Between two rounds of a leader.
-        role – ○ follower, ◔ pre-candidate (asks whether it would be elected), ◑ candidate or ♛ leader."#]]
+        role – Follower, pre-candidate (asks whether it would be elected), candidate or leader."#]]
     .assert_eq(&told.join("\n"));
 }
 
