@@ -1,11 +1,11 @@
 /**
- * The comparison of two branches: which two, or one of their moments, comes in; its panel is drawn.
+ * Opens the comparison of two branches, and keeps it at the moment that the player shows.
  */
 
 import { shownColumns } from './columns.js';
 import { keepFocus } from './focus.js';
 import { nameOf } from './scene.js';
-import { contrastsOf, inEach } from '../run/comparison.js';
+import { contrastsOf, inEach, stepsOf } from '../run/comparison.js';
 import { clock } from '../text/words.js';
 import { renderCompare } from '../view/compare.js';
 import { show } from '../view/dom.js';
@@ -17,44 +17,88 @@ import { show } from '../view/dom.js';
  * @property {number[]} branches
  * @property {import('../engine/messages.js').Difference} found
  * @property {import('../run/comparison.js').Contrast[]} moments
+ * @property {boolean} isStepwise
+ * @property {import('../view/compare.js').Side['violation'][]} violations
+ * @property {number} at - the index of the shown moment
  */
 
-/** @param {Needs<'root' | 'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'walk' | 'send'>} needs */
-export function createComparison({ root, lab, alone, shown, layout, playback, walk, send }) {
+/** The picture draws those of the latest messages that are still in flight. */
+const MESSAGES = 80;
+
+/** @param {Needs<'root' | 'signal' | 'lab' | 'alone' | 'shown' | 'layout' | 'playback' | 'walk' | 'send'>} needs */
+export function createComparison({ root, signal, lab, alone, shown, layout, playback, walk, send }) {
   const view = { root, lab, shown, layout, send };
   /** @type {Compared | undefined} */
   let current;
+
+  function follow() {
+    const compared = current;
+    if (!compared || layout.compare.hidden) return;
+    const { branch, frame } = lab.status();
+    const side = compared.branches.indexOf(branch);
+    if (side < 0) return show(layout.compare, false);
+    if (compared.moments[compared.at]?.frames[side] === frame) return;
+    const at = compared.moments.findLastIndex(({ frames }) => (frames[side] ?? 0) <= frame);
+    if (Math.max(0, at) !== compared.at) void alone(() => draw(view, Object.assign(compared, { at: Math.max(0, at) })));
+  }
+  root.host.addEventListener('lab-framechange', follow, { signal });
+
+  /** Moves both sides, and the player, to one of the compared moments. @param {number} at */
+  async function goTo(at) {
+    const compared = current;
+    const moment = compared?.moments[at];
+    if (!compared || !moment) return;
+    compared.at = at;
+    const frame = moment.frames[compared.branches.indexOf(lab.status().branch)];
+    if (frame !== undefined) await walk.seek(frame);
+    await alone(() => draw(view, compared));
+  }
+
   return {
     /** Shows where two branches diverge. @param {number} a @param {number} b */
     async compare(a, b) {
       playback.pause();
       await alone(async () => {
+        const branches = [a, b];
         const found = await lab.compare(a, b);
-        current = { branches: [a, b], found, moments: contrastsOf(lab, [a, b], found.conduct) };
-        draw(view, current, 0);
+        const steps = stepsOf(lab, branches, found.conduct);
+        const moments = steps ?? contrastsOf(lab, branches, found.conduct);
+        const at = steps?.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) ?? 0;
+        const violations = inEach(lab, branches, (_, { frames }) => violationAt(lab, frames));
+        current = { branches, found, moments, isStepwise: steps !== null, violations, at };
         show(layout.compare, true);
+        draw(view, current);
       });
-      layout.compare.scrollIntoView({ block: 'nearest' });
     },
-    /** Moves both sides, and the shown run, to another of the compared moments. @param {number} at */
-    async goTo(at) {
-      const compared = current;
-      const moment = compared?.moments[at];
-      if (!compared || !moment) return;
-      const frame = moment.frames[compared.branches.indexOf(lab.status().branch)];
-      if (frame !== undefined) await walk.seek(frame);
-      await alone(() => draw(view, compared, at));
-    },
+    goTo,
   };
 }
 
-/** @param {Needs<'root' | 'lab' | 'shown' | 'layout' | 'send'>} needs @param {Compared} compared @param {number} at */
-function draw({ root, lab, shown, layout, send }, { branches, found, moments }, at) {
-  const sides = inEach(lab, branches, (side, status) => ({
-    name: nameOf(status, status.branch),
-    frame: lab.frame({ frame: moments[at]?.frames[side] ?? 0 }),
-  }));
+/** The earliest violation up to a frame. @param {Needs<'lab'>['lab']} lab @param {number} frame */
+function violationAt(lab, frame) {
+  const violated = lab.frame({ frame }).properties.filter(({ standing }) => standing === 'broken');
+  const [first] = violated.sort((one, other) => (one.frame ?? frame) - (other.frame ?? frame));
+  const title = lab.setup.properties.find(({ id }) => id === first?.id)?.title;
+  return first ? { title: title ?? first.id, words: first.words, frame: first.frame ?? frame } : null;
+}
+
+/** @param {Needs<'root' | 'lab' | 'shown' | 'layout' | 'send'>} needs @param {Compared} compared */
+function draw({ root, lab, shown, layout, send }, compared) {
+  const { branches, moments, at, violations } = compared;
+  const { setup } = lab;
+  const sides = inEach(lab, branches, (side, status) => {
+    const { frame } = lab.seek(moments[at]?.frames[side] ?? 0);
+    const since = Math.max(0, Math.min(frame, moments[at - 1]?.frames[side] ?? frame - 1));
+    return {
+      name: nameOf(status, status.branch),
+      frame: lab.frame({ since }),
+      caption: since < frame ? lab.caption({ since, frame }) : null,
+      messages: lab.messages(MESSAGES),
+      links: setup.linkRelation ? lab.grid(setup.linkRelation) : null,
+      violation: violations[side] ?? null,
+    };
+  });
   const columns = sides.flatMap(({ frame }) => shownColumns({ lab, shown, model: { frame } }));
-  const data = { found, sides, moments, at, columns, setup: lab.setup, clock };
+  const data = { ...compared, sides, columns, setup, description: shown.about.description, clock };
   keepFocus(root, layout.body, () => renderCompare(layout.compare, data, send));
 }

@@ -1,5 +1,5 @@
 /**
- * Two branches on one clock: a lab comes in, the moments at which they tell different things go out.
+ * Pairs the frames of two branches for a comparison: by time, or step by step where time stands still.
  */
 
 import { keysUpTo } from './marks.js';
@@ -75,4 +75,39 @@ export function contrastsOf(lab, branches, conduct) {
   const later = times.map((moment, at) => ({ ...moment, frames: frames.map((own) => own[at] ?? 0) }));
   if (firstMs === Infinity) return later;
   return [parting, ...later.filter((one) => one.frames.some((frame, side) => frame > (parting.frames[side] ?? 0)))];
+}
+
+/** A longer sequence of steps at one instant is compared by time. */
+const STEPS_MAX = 60;
+/** Lines that set a run up. They are no steps of a counterexample. */
+const SETUP_LINE = /^(start|rule) /;
+
+/**
+ * The last steps of the first branch, if they all happen at one instant and include the first difference, as in a
+ * counterexample. Each is paired with the same step of the second branch, which stands still where it has none.
+ * @param {Lab} lab
+ * @param {number[]} branches - two
+ * @param {number[] | null} conduct - the frames at which their behaviour first differs
+ * @returns {Contrast[] | null}
+ */
+export function stepsOf(lab, branches, conduct) {
+  const [own = [], others = []] = inEach(lab, branches, (_, { frames }) => {
+    /** @type {import('../engine/messages.js').Frame[]} */
+    const steps = [];
+    for (let at = frames; at > 0 && steps.length <= STEPS_MAX; at -= 1) {
+      const step = lab.frame({ frame: at });
+      if (step.timeMs !== (steps[0] ?? step).timeMs || SETUP_LINE.test(step.line)) break;
+      steps.unshift(step);
+    }
+    return steps;
+  });
+  const hasDifference = own.some(({ frame }) => frame === conduct?.[0]);
+  if (own.length < 2 || own.length > STEPS_MAX || !hasDifference || own[0]?.timeMs !== others[0]?.timeMs) return null;
+  let next = 0;
+  return own.map(({ frame, timeMs, line, sentence }) => {
+    const match = others.findIndex((step, at) => at >= next && step.line === line);
+    if (match >= 0) next = match + 1;
+    const other = others[next - 1]?.frame ?? (others[0]?.frame ?? 1) - 1;
+    return { timeMs, frames: [frame, other], sentences: [[sentence], others[match] ? [others[match].sentence] : []] };
+  });
 }

@@ -1,28 +1,40 @@
 /**
- * Two branches at one moment: both frames come in, one table goes out, with both values in each cell that differs.
- * Below it stands what happens in only one of them, over time.
+ * Two branches side by side at one moment, each with its picture, table and caption, next to the list of moments at
+ * which they differ. A counterexample is shown this way, with its rule off and on.
  */
 
-import { button, h, icon, keep, onPress, setAttribute, setText } from './dom.js';
+import { renderCaption } from './caption.js';
+import { renderCluster } from './cluster.js';
+import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
+import { renderState } from './state.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('./dom.js').Send} Send */
 
 /**
+ * `violation`: the first invariant that the branch violates, at any time.
+ * @typedef {object} Side
+ * @property {string} name
+ * @property {Frame} frame
+ * @property {ReturnType<import('../engine/messages.js').Lab['caption']> | null} caption - null if it took no step
+ * @property {import('./cluster.js').ClusterData['messages']} messages
+ * @property {import('../engine/messages.js').Grid | null} links
+ * @property {{title: string, words: string, frame: number} | null} violation
+ */
+
+/**
  * @typedef {object} CompareData
  * @property {import('../engine/messages.js').Difference} found
- * @property {{name: string, frame: Frame}[]} sides - two, at the shown moment
- * @property {{timeMs: number, sentences: string[][], unlistedFromMs?: number}[]} moments - with what happens in each
- *   side alone
- * @property {number} at - the place of the shown moment
- * @property {number[]} columns - those that are shown even where nothing differs in them
- * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'rules' | 'properties'>} setup
+ * @property {Side[]} sides - two, at the shown moment
+ * @property {import('../run/comparison.js').Contrast[]} moments
+ * @property {boolean} isStepwise - the moments are the steps of a counterexample
+ * @property {number} at - the index of the shown moment
+ * @property {number[]} columns - shown even where they do not differ
+ * @property {import('../engine/messages.js').Setup} setup
+ * @property {string} description - of the scenario
  * @property {(timeMs: number) => string} clock
  */
 
-/** So many moments are listed around the shown one. */
-const MOMENTS = 4;
-/** So many sentences stand for one side of a moment, and so many settings of one kind; more are counted. */
 const [SENTENCES_MAX, SETTINGS_MAX] = [2, 8];
 
 const WALKS = /** @type {const} */ ([
@@ -32,141 +44,182 @@ const WALKS = /** @type {const} */ ([
   ['last', 'last moment of both runs'],
 ]);
 
+/** @type {WeakMap<HTMLElement, ReturnType<typeof build>>} */
+const built = new WeakMap();
+
 /**
  * @param {HTMLElement} host
  * @param {CompareData} data
  * @param {Send} send
  */
 export function renderCompare(host, data, send) {
-  const { found, sides, moments, at } = data;
+  const { found, sides, moments, at, isStepwise, setup } = data;
   const [one, other] = sides;
   if (!one || !other) return;
-  if (!host.firstChild) build(host, send);
-  const [head, words, buttons, room, list] = host.children;
-  if (!head || !words || !buttons || !room || !list) return;
-  head.firstElementChild?.replaceChildren(both(one.name, other.name));
-  setText(words, found.words);
-  const targets = [0, at - 1, at + 1, moments.length - 1];
-  for (const [index, to] of targets.entries()) {
-    const walk = onPress(/** @type {HTMLElement} */ (buttons.children[index]), send, { do: 'compare-at', at: to });
+  const parts = built.get(host) ?? build(host, send);
+  built.set(host, parts);
+  const isCounterexample = isStepwise && one.violation !== null;
+  const title = isCounterexample ? `${moments.length} steps violate ${one.violation?.title}` : '';
+  setText(parts.title, title || `“${one.name}” and “${other.name}”`);
+  setText(parts.words, (isCounterexample && rulesSentence(one, other, setup)) || found.words);
+  setText(parts.listTitle, isStepwise ? 'Steps' : 'Differences');
+  setText(parts.description, isStepwise ? data.description : '');
+  for (const [index, to] of [firstDifference(data), at - 1, at + 1, moments.length - 1].entries()) {
+    const walk = onPress(/** @type {HTMLElement} */ (parts.walks[index]), send, { do: 'compare-at', at: to });
     setAttribute(walk, 'aria-disabled', to === at || !moments[to]);
   }
-  keep(
-    buttons,
-    sides,
-    (_, side) => side,
-    () => h('button', { type: 'button', class: 'quiet' }),
-    (go, { name, frame: { branch, frame } }) =>
-      setText(onPress(go, send, { do: 'seek', branch, frame }), `Frame ${frame} of “${name}”`),
-  );
-  room.replaceChildren(tableOf(one.frame, other.frame, data));
-  drawMoments(list, data, send);
+  drawMoments(parts.list, data, send);
+  parts.settings.replaceChildren(...settingRows(one.frame, other.frame, setup));
+  const differs = differingCells(one.frame, other.frame);
+  const columns = columnsOf(data, differs);
+  for (const [index, column] of parts.columns.entries())
+    drawSide(column, { ...data, sides: index === 0 ? [one, other] : [other, one], columns }, differs, send);
 }
 
 /** @param {HTMLElement} host @param {Send} send */
 function build(host, send) {
-  const closing = { class: 'quiet', 'aria-label': 'close the comparison' };
+  const [title, words] = [h('h3'), h('p')];
+  const close = button(send, { do: 'compare-close' }, { class: 'button primary', text: 'Close the comparison' });
   const walks = WALKS.map(([sign, title]) =>
-    h('button', { type: 'button', class: 'walk', 'aria-label': title, title }, icon(sign)),
+    h('button', { type: 'button', class: 'button quiet square', 'aria-label': title, title }, icon(sign)),
   );
+  const [listTitle, list, description] = [h('b'), h('ol', { class: 'contrasts' }), h('p', { class: 'help' })];
+  const settings = h('dl', { class: 'differences' });
+  const columns = [buildSide(), buildSide()];
   host.replaceChildren(
-    h('div', { class: 'menu-head' }, h('h3'), button(send, { do: 'compare-close' }, closing, icon('cross'))),
-    h('p'),
-    h('p', { class: 'buttons' }, ...walks),
-    h('div', { class: 'scroller', role: 'region', 'aria-label': 'Both runs at this moment', tabindex: 0 }),
-    h('ol', { class: 'contrasts', 'aria-label': 'Differences over time' }),
+    h('div', { class: 'compare-head' }, title, words, close),
+    h(
+      'div',
+      { class: 'card compare-steps' },
+      h('div', { class: 'compare-bar' }, listTitle, ...walks),
+      list,
+      description,
+      settings,
+    ),
+    ...columns.map(({ card }) => card),
   );
+  return { title, words, walks, listTitle, list, description, settings, columns };
 }
 
-/** Of the first branch and of the second, each in the look that it has in the heading. @param {...string} texts */
-function both(...[here, there]) {
-  const between = h('span', { class: 'visually-hidden', text: ' versus ' });
-  return h('span', { class: 'both' }, h('span', { text: here || '–' }), between, h('span', { text: there || '–' }));
-}
-
-/** @param {Frame} one @param {Frame} other @param {CompareData} data */
-function tableOf(one, other, data) {
-  const { setup, columns } = data;
-  const names = [...new Set([...one.rows, ...other.rows].map((row) => row.name))];
-  const nodes = names.map((name) => [one, other].map(({ rows }) => rows.find((row) => row.name === name)));
-  const all = [
-    {
-      title: 'Status',
-      isUsual: false,
-      isDetail: false,
-      cells: nodes.map((rows) => rows.map((row) => row?.status ?? 'absent')),
-    },
-    ...setup.columns.map(({ title, isDetail }, index) => ({
-      title,
-      isDetail,
-      isUsual: columns.includes(index),
-      cells: nodes.map((rows) => rows.map((row) => row?.cells[index]?.text || '–')),
-    })),
-  ].map((field) => ({ ...field, isAlike: field.cells.every(([here, there]) => here === there) }));
-  // Details are shown where nothing else tells the two apart.
-  const isFine = all.every(({ isAlike, isDetail }) => isAlike || isDetail);
-  const fields = all.filter(({ isUsual, isAlike, isDetail }) => isUsual || (!isAlike && (isFine || !isDetail)));
-  const hidden = all.filter((field) => !field.isAlike && !fields.includes(field)).map(({ title }) => title);
-  const more = hidden.length === 0 ? '' : `. Hidden columns differ too: ${hidden.join(', ')}.`;
-  const heads = fields.map(({ title, isAlike }) => h('th', { scope: 'col', class: isAlike && 'alike', text: title }));
-  const rows = names.map((name, node) => {
-    const values = fields.map(({ cells, isAlike }) => {
-      const [here = '', there = ''] = cells[node] ?? [];
-      if (here === there) return h('td', { class: isAlike && 'alike', text: here });
-      return h('td', { class: 'changed' }, both(here, there));
-    });
-    return h('tr', {}, h('th', { scope: 'row', text: name }), ...values);
-  });
-  const note = fields.every(({ isAlike }) => isAlike) ? '. No cell differs here.' : more;
-  return h(
-    'table',
-    { class: 'differences' },
-    h('caption', { text: captionOf(data) + note }),
-    h('thead', {}, h('tr', {}, h('th', { scope: 'col', text: 'Node' }), ...heads)),
-    h('tbody', {}, ...rows),
-    h('tfoot', {}, ...settingRows(one, other, setup, fields.length)),
-  );
-}
-
-/** @param {CompareData} data */
-function captionOf({ found, moments, at, clock }) {
-  const time = clock(moments[at]?.timeMs ?? 0);
-  if (at === 0 && found.conduct) return `First difference, at ${time}`;
-  return `Differences at ${time}${at === moments.length - 1 ? ', the last moment both runs reach' : ''}`;
+function buildSide() {
+  const badge = h('span', { class: 'badge' });
+  const place = h('button', { type: 'button', class: 'link compare-place' });
+  const parts = {
+    picture: h('div', { class: 'compare-picture' }),
+    table: h('div', { class: 'compare-table' }),
+    caption: h('div'),
+    idle: h('p', { class: 'compare-idle', text: 'This run takes no step here.' }),
+    outcome: h('p', { class: 'compare-outcome' }),
+  };
+  const bar = h('div', { class: 'compare-bar' }, badge, place);
+  return { card: h('div', { class: 'card compare-side' }, bar, ...Object.values(parts)), badge, place, ...parts };
 }
 
 /**
- * What differs and belongs to no node, a row each kind.
- * @param {Frame} one
- * @param {Frame} other
- * @param {CompareData['setup']} setup
- * @param {number} colspan
+ * @param {ReturnType<typeof buildSide>} parts
+ * @param {CompareData} data - its first side is drawn
+ * @param {Set<string>} differs
+ * @param {Send} send
  */
-function settingRows(one, other, setup, colspan) {
-  const kinds = {
-    'must stay true': setup.properties.flatMap(({ title }, index) =>
-      pairOf(title, harmOf(one, index), harmOf(other, index)),
-    ),
-    links: linksOf(one, other),
-    rules: setup.rules.flatMap(({ title }, index) =>
-      pairOf(title, one.rules[index] ? 'on' : 'off', other.rules[index] ? 'on' : 'off'),
-    ),
-    parameters: paramsOf(one.params, other.params),
-    network: paramsOf(one.network, other.network),
-    'in flight': pairOf('messages', String(one.inFlight), String(other.inFlight)),
-  };
-  return Object.entries(kinds).flatMap(([kind, pairs]) => {
-    if (pairs.length === 0) return [];
-    const told = pairs.slice(0, SETTINGS_MAX).map(([what, ...texts]) => h('span', {}, `${what}: `, both(...texts)));
-    const cell = h('td', { colspan }, ...told, moreOf(pairs, SETTINGS_MAX));
-    return [h('tr', {}, h('th', { scope: 'row', text: kind }), cell)];
-  });
+function drawSide(parts, data, differs, send) {
+  const { setup, columns, at, isStepwise, clock } = data;
+  const [{ name, frame, caption, messages, links, violation }, other] = /** @type {[Side, Side]} */ (data.sides);
+  const switched = setup.rules.findIndex((_, index) => frame.rules[index] !== other.frame.rules[index]);
+  const isOff = isStepwise && frame.rules[switched] === false;
+  const rule = isStepwise ? setup.rules[switched]?.title : undefined;
+  setText(parts.badge, rule === undefined ? name : `Rule ${isOff ? 'off' : 'on'}: ${rule}`);
+  parts.badge.classList.toggle('off', isOff);
+  const when = isStepwise ? `Step ${at + 1}` : clock(frame.timeMs);
+  setText(parts.place, `${when}${at === firstDifference(data) && data.found.conduct ? ' · first difference' : ''}`);
+  setAttribute(parts.place, 'title', `Go to frame ${frame.frame} of “${name}”`);
+  onPress(parts.place, send, { do: 'seek', branch: frame.branch, frame: frame.frame });
+  const still = { setup, frame, caption: `${name}, ${when}`, isInteractive: false, isCompact: true };
+  renderCluster(parts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
+  renderState(parts.table, { ...still, columns, differs, aheadMs: 0 }, send);
+  show(parts.caption, caption !== null);
+  show(parts.idle, caption === null);
+  if (caption) renderCaption(parts.caption, { caption, names: frame.rows.map((row) => row.name) });
+  parts.outcome.classList.toggle('is-violated', violation !== null);
+  const isPast = violation !== null && violation.frame <= frame.frame;
+  const verdict = violation ? `${violation.title} is violated${isPast ? '' : ' later'}.` : 'No invariant is violated.';
+  parts.outcome.replaceChildren(icon(violation ? 'alert' : 'tick'), h('b', { text: verdict }), violation?.words ?? '');
 }
 
-/** @param {Frame} frame @param {number} property - by its place */
-function harmOf({ properties }, property) {
-  const { standing, words } = properties[property] ?? {};
-  return standing === 'broken' ? `✗ ${words || 'broken'}` : 'not broken';
+/** @param {Side} one @param {Side} other @param {CompareData['setup']} setup */
+function rulesSentence(one, other, { rules }) {
+  const off = rules.filter((_, index) => !one.frame.rules[index] && other.frame.rules[index]);
+  if (off.length === 0) return '';
+  const fixed = other.violation ? '' : ` With ${off.length > 1 ? 'them' : 'it'} on, the same steps are harmless.`;
+  return `This happens without ${off.map(({ title }) => `“${title}”`).join(' and ')}.${fixed}`;
+}
+
+/** @param {CompareData} data */
+function firstDifference({ found, moments, isStepwise }) {
+  return isStepwise ? moments.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) : 0;
+}
+
+/** The keys "node:column" of the cells whose texts differ. @param {Frame} one @param {Frame} other */
+function differingCells(one, other) {
+  return new Set(
+    one.rows.flatMap(({ node, cells }) => {
+      const theirs = other.rows.find((row) => row.node === node)?.cells;
+      return cells.flatMap(({ text }, column) => (text === theirs?.[column]?.text ? [] : `${node}:${column}`));
+    }),
+  );
+}
+
+/** A detail column is added only if nothing else tells the two apart. @param {CompareData} data @param {Set<string>} differs */
+function columnsOf({ columns, setup }, differs) {
+  const differing = [...differs].map((key) => Number(key.split(':')[1]));
+  const main = differing.filter((column) => !setup.columns[column]?.isDetail);
+  return [...new Set([...columns, ...(main.length > 0 ? main : differing)])];
+}
+
+/** @param {Element} list @param {CompareData} data @param {Send} send */
+function drawMoments(list, data, send) {
+  const { moments, at, isStepwise, sides, clock } = data;
+  keep(
+    list,
+    moments,
+    (_, index) => index,
+    () => h('li', {}, h('button', { type: 'button' }, h('i'), h('span'), h('small'))),
+    (item, { timeMs, frames, sentences, unlistedFromMs }, index) => {
+      const go = onPress(/** @type {HTMLElement} */ (item.firstElementChild), send, { do: 'compare-at', at: index });
+      const [here = '', there = ''] = sentences.map(
+        (own) => own.slice(0, SENTENCES_MAX).join(' ') + moreOf(own, SENTENCES_MAX),
+      );
+      const violation = sides[0]?.violation?.frame === frames[0] ? sides[0]?.violation : null;
+      const cut = unlistedFromMs === undefined ? '' : ` Differences from ${clock(unlistedFromMs)} on are not listed.`;
+      const first = index === firstDifference(data) ? 'The two runs first differ here.' : '';
+      const texts = isStepwise
+        ? [String(index + 1), here, violation ? `${violation.title} is violated.` : first]
+        : here === '' && there === ''
+          ? [clock(timeMs), `The last moment that both runs reach.${cut}`, '']
+          : [clock(timeMs), here || '–', `${sides[1]?.name}: ${there || '–'}`];
+      for (const [part, text] of texts.entries()) setText(/** @type {Element} */ (go.children[part]), text);
+      setAttribute(item, 'aria-current', index === at);
+      item.classList.toggle('is-violated', Boolean(violation));
+    },
+  );
+  const current = /** @type {HTMLElement | undefined} */ (list.children[at]);
+  if (current) list.scrollTop = current.offsetTop - (list.clientHeight - current.offsetHeight) / 2;
+}
+
+/** The differences that belong to no node. @param {Frame} one @param {Frame} other @param {CompareData['setup']} setup */
+function settingRows(one, other, setup) {
+  const kinds = {
+    Links: linksOf(one, other),
+    Rules: setup.rules.flatMap(({ title }, index) =>
+      pairOf(title, one.rules[index] ? 'on' : 'off', other.rules[index] ? 'on' : 'off'),
+    ),
+    Parameters: paramsOf(one.params, other.params),
+    Network: paramsOf(one.network, other.network),
+    'In flight': pairOf('messages', String(one.inFlight), String(other.inFlight)),
+  };
+  return Object.entries(kinds).flatMap(([kind, pairs]) => {
+    const text = pairs.slice(0, SETTINGS_MAX).join('; ') + moreOf(pairs, SETTINGS_MAX);
+    return pairs.length === 0 ? [] : [h('dt', { text: kind }), h('dd', { text })];
+  });
 }
 
 /** @param {unknown[]} all @param {number} shown */
@@ -174,31 +227,9 @@ function moreOf({ length }, shown) {
   return length > shown ? ` (${length - shown} more)` : '';
 }
 
-/** @param {Element} list @param {CompareData} data @param {Send} send */
-function drawMoments(list, { moments, at, clock }, send) {
-  const from = Math.max(0, Math.min(at - 1, moments.length - MOMENTS));
-  keep(
-    list,
-    moments.slice(from, from + MOMENTS),
-    (_, index) => from + index,
-    () => h('li', {}, h('button', { type: 'button', class: 'link' }), h('span')),
-    (item, { timeMs, sentences, unlistedFromMs }, index) => {
-      const go = /** @type {HTMLElement} */ (item.firstElementChild);
-      setText(onPress(go, send, { do: 'compare-at', at: from + index }), clock(timeMs));
-      setAttribute(item, 'aria-current', from + index === at);
-      const texts = sentences.map((own) => own.slice(0, SENTENCES_MAX).join(' ') + moreOf(own, SENTENCES_MAX));
-      const isEnd = sentences.flat().length === 0;
-      const cut = unlistedFromMs === undefined ? '' : ` Differences from ${clock(unlistedFromMs)} on are not listed.`;
-      item.lastChild?.replaceWith(
-        isEnd ? h('span', { text: `The last moment both runs reach.${cut}` }) : both(...texts),
-      );
-    },
-  );
-}
-
-/** @param {string} what @param {string} here @param {string} there @returns {[string, string, string][]} */
+/** @param {string} what @param {string} here @param {string} there */
 function pairOf(what, here, there) {
-  return here === there ? [] : [[what, here, there]];
+  return here === there ? [] : [`${what}: ${here} versus ${there}`];
 }
 
 /** @param {Frame} one @param {Frame} other */
