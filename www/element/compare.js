@@ -2,7 +2,7 @@
  * Opens the comparison of two branches, and keeps it at the moment that the player shows.
  */
 
-import { shownColumns } from './columns.js';
+import { columnsAt } from './columns.js';
 import { keepFocus } from './focus.js';
 import { nameOf } from './scene.js';
 import { contrastsOf, inEach, stepsOf } from '../run/comparison.js';
@@ -98,7 +98,7 @@ function draw({ root, lab, shown, layout, send }, compared) {
       violation: violations[side] ?? null,
     };
   });
-  const columns = sides.flatMap(({ frame }) => shownColumns({ lab, shown, model: { frame } }));
+  const columns = sides.flatMap(({ frame }) => columnsAt(setup, frame));
   const data = { ...compared, sides, columns, setup, description: shown.about.description, clock };
   keepFocus(root, layout.body, () => renderCompare(layout.compare, data, send));
 }

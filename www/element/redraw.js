@@ -99,6 +99,7 @@ function eyeOf({ shown, playback }) {
   return {
     unit: shown.unit,
     stops: shown.stops,
+    since: shown.since,
     isFollowing: shown.isFollowing,
     positionMs: playback.position(),
     ranMs: playback.ranMs(),

@@ -107,5 +107,5 @@ async function compareWith(element, rules) {
   for (const rule of rules) await element.act(`rule ${rule} on`);
   const { branch } = await lab.finish();
   const difference = await element.compare(0, branch);
-  if (difference?.conduct) await element.show(branch, difference.conduct[1]);
+  if (difference?.conduct) await element.show(0, difference.conduct[0]);
 }

@@ -79,8 +79,6 @@ export function contrastsOf(lab, branches, conduct) {
 
 /** A longer sequence of steps at one instant is compared by time. */
 const STEPS_MAX = 60;
-/** Lines that set a run up. They are no steps of a counterexample. */
-const SETUP_LINE = /^(start|rule) /;
 
 /**
  * The last steps of the first branch, if they all happen at one instant and include the first difference, as in a
@@ -96,7 +94,8 @@ export function stepsOf(lab, branches, conduct) {
     const steps = [];
     for (let at = frames; at > 0 && steps.length <= STEPS_MAX; at -= 1) {
       const step = lab.frame({ frame: at });
-      if (step.timeMs !== (steps[0] ?? step).timeMs || SETUP_LINE.test(step.line)) break;
+      const isSetup = step.line.startsWith('rule ') || step.rows.some(({ statusWas }) => statusWas === 'absent');
+      if (isSetup || step.timeMs !== (steps[0] ?? step).timeMs) break;
       steps.unshift(step);
     }
     return steps;

@@ -37,6 +37,7 @@ import { isDecided } from './verdict.js';
  * @typedef {object} Eye
  * @property {'key' | 'all'} unit
  * @property {import('./stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
+ * @property {{branch: number, frame: number, since: number} | null} [since] - a frame whose previous table is given
  * @property {boolean} isFollowing - the run plays or has just stopped; the last key frame's changes then stay marked
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so only the last step is described
  * @property {number} positionMs - where the clock of the playing stands
@@ -64,9 +65,9 @@ export function createViewModel() {
     const marks = marksOf(status);
     // A column that somebody adds is the last one.
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
-    const { unit, isFollowing, isPlaying, isOpening, isSkimmed } = eye;
-    const manner = [unit, isFollowing, isPlaying, isOpening, isSkimmed, status.outcome.frame, columns].join();
-    const signature = `${status.branch}.${status.frame}.${manner}`;
+    const { unit, isFollowing, isPlaying, isOpening, isSkimmed, since } = eye;
+    const manner = [unit, isFollowing, isPlaying, isOpening, isSkimmed, since?.since, since?.frame, status.outcome.frame, columns];
+    const signature = `${status.branch}.${status.frame}.${manner.join()}`;
     if (last?.signature !== signature)
       last = { signature, frames: takeFrames(lab, eye, { status, marks }, last?.frames) };
     const { frame, narrated, caption } = last.frames;
@@ -101,7 +102,7 @@ export function createViewModel() {
  * @param {Frames | undefined} before
  * @returns {Frames}
  */
-function takeFrames(lab, { unit, isFollowing, isPlaying, isOpening, isSkimmed, stops = [] }, run, before) {
+function takeFrames(lab, { unit, isFollowing, isPlaying, isOpening, isSkimmed, stops = [], since: chosen }, run, before) {
   const shown = run.status.frame;
   const keyBefore = (/** @type {number} */ at) => run.marks[keysUpTo(run, at - 1) - 1]?.frame ?? 0;
   /** @param {number} since */
@@ -110,6 +111,7 @@ function takeFrames(lab, { unit, isFollowing, isPlaying, isOpening, isSkimmed, s
     const frame = lab.frame({ since: isOpening ? shown : since });
     return { frame, narrated: frame, caption };
   };
+  if (chosen?.branch === run.status.branch && chosen.frame === shown) return compared(Math.min(chosen.since, shown));
   const stop = stopsOf({ stops }, run.status).findIndex(({ frame }) => frame === shown);
   if (stop > 0) return compared(stops[stop - 1]?.frame ?? 0);
   if (unit === 'all' || isSkimmed) return compared(Math.max(0, shown - 1));

@@ -125,7 +125,7 @@ function draw(picture) {
   const isDrawn = length > 0 && length <= NODES_MAX;
   const tooMany = `The picture shows up to ${NODES_MAX} nodes. The table has all ${length}.`;
   setAttribute(room, 'data-empty', !isDrawn);
-  setAttribute(room, 'data-compact', isCompact);
+  setAttribute(room, 'data-linked', Boolean(data.links));
   setText(picture.notice, isDrawn ? '' : length === 0 ? 'No node has started yet.' : tooMany);
   setText(picture.caption, isCompact ? '' : `${data.caption} · ${frame.inFlight} in flight`);
   if (!isDrawn) {
@@ -139,7 +139,9 @@ function draw(picture) {
   const layoutKey = `${size.width} ${height} ${sides.join('|')}`;
   const layout = (layoutKey === picture.layoutKey && picture.layout) || layOut(sides, { width: size.width, height });
   Object.assign(picture, { layout, layoutKey });
-  const [cuts, connections] = [cutLinks(frame.cuts), connectionsOf(data.links, frame.rows)];
+  const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
+  const cuts = cutLinks(frame.cuts).filter(({ from, to }) => !down.has(from) && !down.has(to));
+  const connections = connectionsOf(data.links, frame.rows);
   once(picture.ground, `${layoutKey}${JSON.stringify([cuts, connections])}`, () => {
     room.style.setProperty('--height', `${height}em`);
     setAttribute(room, 'data-parted', layout.regions.length > 0);

@@ -35,7 +35,7 @@ import { renderState } from './state.js';
  * @property {(timeMs: number) => string} clock
  */
 
-const [SENTENCES_MAX, SETTINGS_MAX] = [2, 8];
+const [SENTENCES_MAX, SETTINGS_MAX, PINNED_MAX] = [2, 8, 3];
 
 const WALKS = /** @type {const} */ ([
   ['first', 'first difference'],
@@ -71,9 +71,8 @@ export function renderCompare(host, data, send) {
   drawMoments(parts.list, data, send);
   parts.settings.replaceChildren(...settingRows(one.frame, other.frame, setup));
   const differs = differingCells(one.frame, other.frame);
-  const columns = columnsOf(data, differs);
   for (const [index, column] of parts.columns.entries())
-    drawSide(column, { ...data, sides: index === 0 ? [one, other] : [other, one], columns }, differs, send);
+    drawSide(column, { ...data, sides: index === 0 ? [one, other] : [other, one] }, differs, send);
 }
 
 /** @param {HTMLElement} host @param {Send} send */
@@ -135,7 +134,7 @@ function drawSide(parts, data, differs, send) {
   onPress(parts.place, send, { do: 'seek', branch: frame.branch, frame: frame.frame });
   const still = { setup, frame, caption: `${name}, ${when}`, isInteractive: false, isCompact: true };
   renderCluster(parts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
-  renderState(parts.table, { ...still, columns, differs, aheadMs: 0 }, send);
+  renderState(parts.table, { ...still, columns, differs, choice: pinnedColumns(setup, differs) }, send);
   show(parts.caption, caption !== null);
   show(parts.idle, caption === null);
   if (caption) renderCaption(parts.caption, { caption, names: frame.rows.map((row) => row.name) });
@@ -168,11 +167,15 @@ function differingCells(one, other) {
   );
 }
 
-/** A detail column is added only if nothing else tells the two apart. @param {CompareData} data @param {Set<string>} differs */
-function columnsOf({ columns, setup }, differs) {
-  const differing = [...differs].map((key) => Number(key.split(':')[1]));
+/**
+ * The columns that differ. A detail column counts only if nothing else tells the two apart.
+ * @param {CompareData['setup']} setup
+ * @param {Set<string>} differs
+ */
+function pinnedColumns(setup, differs) {
+  const differing = [...new Set([...differs].map((key) => Number(key.split(':')[1])))];
   const main = differing.filter((column) => !setup.columns[column]?.isDetail);
-  return [...new Set([...columns, ...(main.length > 0 ? main : differing)])];
+  return new Map((main.length > 0 ? main : differing).slice(0, PINNED_MAX).map((column) => [column, true]));
 }
 
 /** @param {Element} list @param {CompareData} data @param {Send} send */
