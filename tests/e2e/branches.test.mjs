@@ -46,8 +46,8 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
   });
   await press(page, '[aria-label="last moment of both runs"]');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:last-child[aria-current]'));
-  const rows = await textsOf(page, '.compare tfoot tr');
-  for (const kind of ['links', 'rules', 'network'])
+  const rows = await textsOf(page, '.differences dt');
+  for (const kind of ['Links', 'Rules', 'Network'])
     assert.ok(
       rows.some((row) => row.startsWith(kind)),
       `${kind}: ${rows.join('\n')}`,

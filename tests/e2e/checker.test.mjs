@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, explore, openChecker, press, settle, tool, until, view } from './lab.mjs';
+import { ask, explore, openChecker, press, settle, textOf, textsOf, tool, until, view } from './lab.mjs';
 
 /**
  * The lab page with the panel open, and a rule turned off there.
@@ -75,11 +75,15 @@ eachBrowser('what was found is compared with the same run with the rule on, and 
   const compare = await page.waitForSelector('.checker-buttons button:nth-child(2)');
   await compare?.click();
   await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);
-  await page.waitForFunction(() =>
-    /First difference/.test(
-      document.getElementById('lab')?.shadowRoot?.querySelector('.differences')?.textContent ?? '',
-    ),
-  );
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
+  assert.equal(await textOf(page, '.compare h3'), '6 steps violate Election safety');
+  assert.deepEqual(await textsOf(page, '.compare-place'), Array(2).fill('Step 5 · first difference'));
+  const [off, on] = await textsOf(page, '.compare .caption .sentence');
+  assert.ok(/^b votes for c/.test(off) && /^b refuses/.test(on), `${off} | ${on}`);
+  await assertAccessible(page);
+  // The player moves both sides.
+  await ask(page, (element) => element.step(1));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts .is-violated[aria-current]'));
   await openChecker(page);
   await page.locator('.checker-buttons ::-p-text(Make it a mission)').click();
   await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');

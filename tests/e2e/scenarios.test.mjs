@@ -181,17 +181,18 @@ eachBrowser(
       await textOf(page, '.compare p'),
       /^Different settings from the start; the nodes first act differently at frame \d+ of “main” and frame \d+ of /,
     );
-    assert.match(await textOf(page, '.compare caption'), /^First difference, at \d/);
+    assert.match(await textOf(page, '.compare-place'), /^\d.* · first difference$/);
     const [, frame = ''] = /at frame (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
-    assert.deepEqual(await textsOf(page, '.compare td.changed'), ['Aïcha versus –']);
-    await press(page, '.compare .buttons .quiet');
+    assert.equal((await textsOf(page, '.compare .differs')).length, 2, 'one cell differs, on each side');
+    await press(page, '.compare-place');
     await until(page, (element) => element.branch === 0);
     assert.equal(String(await ask(page, (element) => element.frame)), frame);
     await press(page, '[aria-label="next difference"]');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:nth-child(2)[aria-current]'));
-    assert.match(await textOf(page, '.compare tbody tr:last-child td.changed'), /leader versus .*candidate/);
+    assert.match((await textsOf(page, '.compare tbody tr:last-child .differs')).join(), /leader.*candidate/);
     assert.equal(await ask(page, (element) => element.status?.timeMs), 10_020, 'the shown run goes along');
     await assertAccessible(page);
+    await press(page, '.compare-head button');
     await ask(page, (element) => element.show(1));
     // A link carries the words too.
     const link = await ask(page, (element) => element.toURL());

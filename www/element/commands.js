@@ -153,7 +153,8 @@ function viewing({ lab, alone, shown, layout }) {
       if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
       shown.tool = tool;
     },
-    since: ({ frame }) => set({ isOpening: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),
+    since: ({ frame }) =>
+      set({ isOpening: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),
     relation: ({ relation }) => set({ relation }),
     sheet: ({ sheet }) => set({ sheet }),
     'sheet-node': ({ node }) => set({ sheetNode: node }),

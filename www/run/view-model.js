@@ -66,7 +66,17 @@ export function createViewModel() {
     // A column that somebody adds is the last one.
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
     const { unit, isFollowing, isPlaying, isOpening, isSkimmed, since } = eye;
-    const manner = [unit, isFollowing, isPlaying, isOpening, isSkimmed, since?.since, since?.frame, status.outcome.frame, columns];
+    const manner = [
+      unit,
+      isFollowing,
+      isPlaying,
+      isOpening,
+      isSkimmed,
+      since?.since,
+      since?.frame,
+      status.outcome.frame,
+      columns,
+    ];
     const signature = `${status.branch}.${status.frame}.${manner.join()}`;
     if (last?.signature !== signature)
       last = { signature, frames: takeFrames(lab, eye, { status, marks }, last?.frames) };
@@ -102,7 +112,12 @@ export function createViewModel() {
  * @param {Frames | undefined} before
  * @returns {Frames}
  */
-function takeFrames(lab, { unit, isFollowing, isPlaying, isOpening, isSkimmed, stops = [], since: chosen }, run, before) {
+function takeFrames(
+  lab,
+  { unit, isFollowing, isPlaying, isOpening, isSkimmed, stops = [], since: chosen },
+  run,
+  before,
+) {
   const shown = run.status.frame;
   const keyBefore = (/** @type {number} */ at) => run.marks[keysUpTo(run, at - 1) - 1]?.frame ?? 0;
   /** @param {number} since */
