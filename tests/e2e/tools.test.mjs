@@ -4,7 +4,21 @@
 import assert from 'node:assert/strict';
 import { readLink } from '../../www/run/link.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, explore, press, settle, textOf, textsOf, tool, until, untilHead, view } from './lab.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  explore,
+  press,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  untilHead,
+  view,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -523,4 +537,20 @@ eachBrowser('whoever presents has notes in a window of their own', async ({ open
   assert.ok(await page.$(':root[data-present]'));
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('iframe') === null);
+});
+
+eachBrowser('a compare-and-set is sent by hand, and the Clients view tells the outcomes apart', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/f-read-empty`);
+  await standAt(page, 21);
+  await tool(page, 'clients');
+  await ask(page, ({ shadowRoot }) => {
+    const fields = shadowRoot?.querySelectorAll('input[aria-label^="Compare and set"]') ?? [];
+    for (const [index, field] of [...fields].entries()) Object.assign(field, { value: ['x', '1', '2'][index] });
+  });
+  await press(page, '[aria-label="Send: Compare and set"]');
+  await drawn(page);
+  await runOn(page, 1000);
+  await view(page, 'clients');
+  await until(page, (element) => element.shadowRoot?.querySelector('.call.refused'));
+  assert.deepEqual(await textsOf(page, '.call-words'), ['read x → empty value', 'cas x 1 2 → refused: x is not 1']);
 });
