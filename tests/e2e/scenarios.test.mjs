@@ -44,7 +44,7 @@ eachBrowser.main('a scenario that breaks is marked where it breaks, and one pres
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
   await settle(page);
-  assert.match(await textOf(page, '.outcome'), /fails at frame \d+, as intended/);
+  assert.match(await textOf(page, '.outcome'), /fails at step \d+, as intended/);
   assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
   const first = Number(/\d+/.exec(await textOf(page, '.outcome'))?.[0]);
   await press(page, '.outcome');

@@ -48,18 +48,18 @@ test('what was not checked is said to be so', () => {
 
 test('nothing is well while a property is broken, wherever one looks', () => {
   assert.equal(verdict(), 'holds null: works, as intended');
-  const broken = 'broken 37: the script got what it expected, but Leader completeness failed at frame 37';
+  const broken = 'broken 37: the script got what it expected, but Leader completeness failed at step 37';
   assert.equal(verdict({ now: brokenAt(37), last: brokenAt(37) }), broken);
   assert.equal(verdict({ last: brokenAt(37) }), broken);
   assert.equal(
     verdict({ outcome: { ...HOLDS, standing: 'open', words: '… 0 of 1 expectations checked' }, now: brokenAt(37) }),
-    'broken 37: Leader completeness failed at frame 37',
+    'broken 37: Leader completeness failed at step 37',
   );
 });
 
 test('the first failure is the earliest of all, and the words name it', () => {
-  assert.equal(verdict({ outcome: BROKEN, last: brokenAt(37) }, 'broken'), 'broken 37: fails at frame 37, as intended');
-  assert.equal(verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'), 'broken 40: fails at frame 40, as intended');
+  assert.equal(verdict({ outcome: BROKEN, last: brokenAt(37) }, 'broken'), 'broken 37: fails at step 37, as intended');
+  assert.equal(verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'), 'broken 40: fails at step 40, as intended');
   assert.equal(firstFailure({ frame: null }, FINE), null);
   assert.equal(firstFailure({ frame: 0 }, brokenAt(3)), 0);
 });
@@ -68,18 +68,18 @@ test('a branch in which it came otherwise than in the script is no mistake', () 
   assert.equal(verdict({ isScript: false }, 'broken'), 'holds null: works now; the original script fails');
   assert.equal(
     verdict({ outcome: BROKEN, isScript: false }),
-    'broken 40: fails at frame 40 now; the original script works',
+    'broken 40: fails at step 40 now; the original script works',
   );
-  assert.equal(verdict({ outcome: BROKEN }), 'broken 40: fails at frame 40 – the script promised it would work');
+  assert.equal(verdict({ outcome: BROKEN }), 'broken 40: fails at step 40 – the script promised it would work');
 });
 
 test('a story that somebody has spoilt is not told as a failure of the protocol', () => {
   const missed = expectations.map((one) => ({ ...one, standing: /** @type {const} */ ('broken'), frame: 40 }));
   const run = { outcome: { ...BROKEN, expectations: missed }, isScript: false };
-  assert.equal(verdict(run), 'broken 40: the script expected something else at frame 40');
-  assert.match(verdict({ ...run, last: brokenAt(50) }), /fails at frame 40/);
-  assert.match(verdict({ ...run, isScript: true }), /fails at frame 40/);
-  assert.match(verdict(run, 'broken'), /fails at frame 40, as intended/);
+  assert.equal(verdict(run), 'broken 40: the script expected something else at step 40');
+  assert.match(verdict({ ...run, last: brokenAt(50) }), /fails at step 40/);
+  assert.match(verdict({ ...run, isScript: true }), /fails at step 40/);
+  assert.match(verdict(run, 'broken'), /fails at step 40, as intended/);
 });
 
 test('a cluster in which nobody leads is not said to be well', () => {

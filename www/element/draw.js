@@ -24,6 +24,8 @@ import { renderViolation } from '../view/violation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
+/** A table with no more rows than this gets space before its caption does. */
+const FEW_ROWS = 7;
 /** A suggested write avoids the values written in this many of the latest marks. */
 const RECENT_MARKS = 500;
 
@@ -49,6 +51,7 @@ function drawFrame({ layout, shown, model }) {
   setAttribute(body, 'data-view', shown.tab);
   setAttribute(body, 'data-split', isSplit(shown));
   setAttribute(body, 'data-tools', hasTools(shown));
+  setAttribute(body, 'data-few', shown.rowsMax <= FEW_ROWS);
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
   setAttribute(body, 'data-opening', model.isOpening);

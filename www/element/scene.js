@@ -128,7 +128,7 @@ export function isInteractive({ lab, shown }) {
 }
 
 /** The height in em that an embed needs for a row of the table, and for the picture, caption and player. */
-const EMBED_EM = { row: 2.7, rest: 23 };
+const EMBED_EM = { row: 2.45, rest: 24 };
 
 /** Whether the picture is shown together with the table. @param {Shown} shown */
 export function isSplit({ canPicture, isCrowd, tab, controls, heightEm, rowsMax }) {

@@ -48,15 +48,15 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
     // Whoever interferes with a story can spoil it without any fault of the protocol's.
     const isSpoilt = !isScript && setup.verdict?.declared !== 'broken' && broken.length === 0;
     if (isSpoilt && outcome.expectations.some((one) => one.standing === 'broken' && one.frame === frame))
-      return { standing: 'broken', words: `the script expected something else at frame ${frame}`, frame };
-    return { standing: 'broken', words: `fails at frame ${frame}${declared(setup, 'broken', isScript)}`, frame };
+      return { standing: 'broken', words: `the script expected something else at step ${frame}`, frame };
+    return { standing: 'broken', words: `fails at step ${frame}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
     const names = broken.length > NAMED_MAX ? `${broken.length} properties` : list(broken);
     const but = isMeasured && outcome.standing === 'holds' ? 'the script got what it expected, but ' : '';
     return {
       standing: 'broken',
-      words: `${but}${names} failed at frame ${frame}`,
+      words: `${but}${names} failed at step ${frame}`,
       frame,
     };
   }
