@@ -100,7 +100,7 @@ eachBrowser(
     await press(page, '[aria-label="Restart Zoé"]');
     await until(page, (element) => /crash Zoé\n.*restart Zoé/s.test(element.script));
     await ask(page, (element) => element.act('rule vote_once off'));
-    assert.equal(await textOf(page, '.rules-off'), '1 rule off');
+    assert.equal(await textOf(page, '.rules-off b'), '1 rule off');
     await press(page, '.rules-off');
     await press(page, '.unusual li button');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.rules-off[hidden]'));
