@@ -52,6 +52,7 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
       rows.some((row) => row.startsWith(kind)),
       `${kind}: ${rows.join('\n')}`,
     );
+  await press(page, '.compare-head button');
   // A slider sets the network, and shows the value of the shown branch.
   const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
   const before = await latency();

@@ -127,7 +127,6 @@ eachBrowser(
         cuts: lab.frame().cuts.length,
         words: root.querySelector('.cluster-cuts')?.textContent ?? '',
         sentFrame: underWay[0]?.sentFrame ?? -1,
-        lostFrame: lab.messages(80).findLast(({ fate }) => fate === 'lost')?.fateFrame ?? -1,
       };
     });
     assert.deepEqual(found.darts, found.wanted);
@@ -184,16 +183,6 @@ eachBrowser(
     );
     await page.keyboard.press('Enter');
     await untilFrame(found.sentFrame);
-    // A message that the partition stops is drawn between the two regions.
-    await resize(page, { width: 1280, height: 900 });
-    await showAt(page, 'picture', found.lostFrame);
-    const isBetween = await ask(page, ({ shadowRoot }) => {
-      const [one, other, lost] = [...shadowRoot.querySelectorAll('.cluster-region, .dart.lost')].map((part) =>
-        part.getBoundingClientRect(),
-      );
-      return lost.right > one.right && lost.left < other.left;
-    });
-    assert.ok(isBetween);
   },
 );
 
@@ -304,3 +293,17 @@ eachBrowser(
     assert.ok(named > 200, `names were shown in ${named} places`);
   },
 );
+
+eachBrowser('a message that a partition stops is drawn between its two regions', async ({ open }) => {
+  const page = await open();
+  await play(page, 'raft/x-partition-two-three', 'raft');
+  const lostFrame = await ask(page, ({ lab }) => lab.messages(200).findLast(({ fate }) => fate === 'lost').fateFrame);
+  await showAt(page, 'picture', lostFrame);
+  const isBetween = await ask(page, ({ shadowRoot }) => {
+    const [one, other, lost] = [...shadowRoot.querySelectorAll('.cluster-region, .dart.lost')].map((part) =>
+      part.getBoundingClientRect(),
+    );
+    return lost.right > one.right && lost.left < other.left;
+  });
+  assert.ok(isBetween);
+});
