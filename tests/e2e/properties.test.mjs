@@ -60,7 +60,7 @@ eachBrowser('a property that is set before or after the class is known is its at
 
 /** Values that can be told from the defaults by looking at the element, each with what is then seen. */
 const SEEN = {
-  scenario: ['raft/a-s12-late-node-wins', 'A node that fell behind must not win'],
+  scenario: ['raft/a-s12-late-node-wins', 'A node with an outdated log wins the election'],
   seed: ['7', '7'],
   rules: ['vote_once:off', 'false'],
   transport: ['sockets', 'sockets'],

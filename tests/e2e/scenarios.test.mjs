@@ -99,16 +99,19 @@ eachBrowser(
     await page.keyboard.press('ArrowRight');
     const all = await look();
     assert.deepEqual([all.isOpen, all.active, all.value], ['true', 'Live cluster', 'Live cluster']);
-    assert.ok(all.options.length > 150 && all.groups.includes('Raft: the talk, step by step'), all.groups.join());
+    assert.ok(
+      all.options.length > 150 && all.groups.includes('Raft: the raft-conference talk, step by step'),
+      all.groups.join(),
+    );
     await assertAccessible(page);
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('leader zebra');
     assert.equal((await look()).options.length, 0, 'no title has these words');
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
-    await page.keyboard.type('log_length fell behind');
+    await page.keyboard.type('log_length outdated');
     const few = await look();
-    assert.deepEqual(few.options, [few.active, '●○○ Build Raft, card by card · 15 min'], 'the hit, and its tour');
-    assert.equal(few.active, '✗ a-s12 · A node that fell behind must not win');
+    assert.deepEqual(few.options, [few.active, '●○○ Build Raft, rule by rule · 15 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ a-s12 · A node with an outdated log wins the election');
     assert.match(few.count, /^2 of \d+ scenarios/);
     // What was only looked at is not chosen.
     await page.keyboard.press('Escape');
@@ -130,7 +133,7 @@ eachBrowser(
     // What the rules of a protocol say is known once it was shown.
     await choose(page, 'raft/a-s13-late-node-refused');
     await until(page, (element) => element.lab?.setup.protocol.key === 'raft');
-    await page.waitForFunction(() => document.title.startsWith('A shorter log gets no vote'));
+    await page.waitForFunction(() => document.title.startsWith('A candidate with a shorter log gets no votes'));
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('no vote for a candidate with a shorter log');
     await page.waitForFunction(() =>
@@ -148,7 +151,7 @@ eachBrowser(
     await choose(page, 'raft/a-s12-late-node-wins');
     await until(page, (element) => element.lab?.setup.endMs);
     await settle(page);
-    assert.match(await textOf(page, '.about .description'), /2 and 3 are with two of three nodes/);
+    assert.match(await textOf(page, '.about .description'), /Entries 2 and 3 are lost/);
     assert.match(
       await textOf(page, '.about .claim'),
       /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end$/,
@@ -198,7 +201,7 @@ eachBrowser(
     const link = await ask(page, (element) => element.toURL());
     await page.goto('about:blank');
     await page.goto(link);
-    assert.match(await textOf(page, '.about .description'), /2 and 3 are with two of three nodes/);
+    assert.match(await textOf(page, '.about .description'), /Entries 2 and 3 are lost/);
   },
 );
 

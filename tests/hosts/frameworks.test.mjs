@@ -51,7 +51,7 @@ for (const name of ['react', 'vue', 'svelte']) {
       await page.waitForSelector('consensus-lab[ready]');
       const first = {
         heading: 'A chapter',
-        title: 'A node that fell behind must not win',
+        title: 'A node with an outdated log wins the election',
         seed: '7',
         frame: 7,
         votesOnce: false,
