@@ -451,10 +451,7 @@ eachBrowser(
     const page = await openBroken(open);
     const folded = await inView(page);
     assert.ok(folded.rows >= 1, `${folded.rows} rows are in view`);
-    assert.match(
-      folded.onBar.suggestions.join(),
-      /^Turn on “A leader counts only for entries of its own term” and replay$/,
-    );
+    assert.match(folded.onBar.suggestions.join(), /^Turn on “Only commit entries from the current term” and replay$/);
     assert.deepEqual(
       [folded.onBar.sentences.length, folded.onBar.failures.length, folded.onBar.reasons.length],
       [1, 1, 0],

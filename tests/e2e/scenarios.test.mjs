@@ -315,11 +315,11 @@ eachBrowser(
             .map((one) => one.textContent?.trim() ?? ''),
         selector,
       );
-    assert.equal(await textOf(page, '.rules-words'), 'Rule set B15 (“An entry that a majority has is committed”).');
+    assert.equal(await textOf(page, '.rules-words'), 'Rule set B15 (“Commit entries stored on a majority”).');
     assert.ok((await seen('.rule-groups h4')).includes('Snapshots'));
     const all = (await seen('.rules li')).length;
     await page.locator('consensus-lab >>> .rules-filter input').fill('log vote shorter');
-    assert.deepEqual(await seen('.rule-groups h4'), ['Votes look at logs']);
+    assert.deepEqual(await seen('.rule-groups h4'), ['Election restriction']);
     assert.deepEqual(await seen('.rule-title'), ['No vote for a candidate with a shorter log']);
     await page.locator('consensus-lab >>> .rules-filter input').fill('zebra');
     assert.equal((await seen('.rules li')).length, 0);

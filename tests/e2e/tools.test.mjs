@@ -87,7 +87,7 @@ eachBrowser('a mission counts what is done, gives hints, and compares with par',
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
   await page.waitForSelector('[role="option"][data-id^="mission "]');
-  await choose(page, 'two nodes lead in one term');
+  await choose(page, 'mission raft/1-two-leaders');
   await untilScore(page, '0 actions · par 6');
   await settle(page);
   await drawn(page);

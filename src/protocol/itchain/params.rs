@@ -31,9 +31,9 @@ pub struct Params {
     pub patience_ms: u32,
     /// How long a node waits for a block that it fetches.
     pub sync_ms: u32,
-    /// The time between two dials of a node that does not answer.
+    /// Time between attempts to dial an unresponsive node.
     pub redial_ms: u32,
-    /// The time between two pushes of the table to neighbours.
+    /// Time between sending the peer table to neighbours.
     pub gossip_ms: u32,
     /// How long a leader stays in office where leaders rotate.
     pub rotation_ms: u32,
@@ -66,32 +66,35 @@ type Time = (&'static str, &'static str, &'static str, fn(&mut Params) -> &mut u
 const TIMES: [Time; 8] = [
     (
         "batch",
-        "Batch time",
-        "How long transactions wait in a pool before they go to the leader, or into a block.",
+        "Batch interval",
+        "How long transactions wait in a pool before they are sent to the leader or put into a block.",
         |params| &mut params.batch_ms,
     ),
     (
         "election",
-        "Election wait",
-        "The shortest wait before a node stands as a candidate; the longest is twice that.",
+        "Election timeout",
+        "Minimum time before a node becomes a candidate. The maximum is twice as long.",
         |params| &mut params.election_ms,
     ),
-    ("election_limit", "Election limit", "When an election that does not finish ends without a leader.", |params| {
-        &mut params.election_limit_ms
-    }),
-    ("patience", "Patience", "How long a node waits for a block before it gives up on the leader.", |params| {
+    (
+        "election_limit",
+        "Election deadline",
+        "Time after which an unfinished election ends without a leader.",
+        |params| &mut params.election_limit_ms,
+    ),
+    ("patience", "Leader timeout", "How long a node waits for a block before it gives up on the leader.", |params| {
         &mut params.patience_ms
     }),
-    ("sync", "Sync wait", "How long a node waits for a block that it fetches from a peer.", |params| {
+    ("sync", "Block request timeout", "How long a node waits for a block that it fetches from a peer.", |params| {
         &mut params.sync_ms
     }),
-    ("redial", "Redial time", "The time between two dials of a node that does not answer.", |params| {
+    ("redial", "Redial interval", "Time between attempts to dial an unresponsive node.", |params| {
         &mut params.redial_ms
     }),
-    ("gossip", "Gossip time", "The time between two pushes of the table to neighbours.", |params| {
-        &mut params.gossip_ms
+    ("gossip", "Gossip interval", "Time between sending the peer table to neighbours.", |params| &mut params.gossip_ms),
+    ("rotation", "Rotation interval", "How long each node leads when leader rotation is on.", |params| {
+        &mut params.rotation_ms
     }),
-    ("rotation", "Term of office", "How long a node leads where leaders rotate.", |params| &mut params.rotation_ms),
 ];
 
 const ENGINES: [(&str, Engine); 2] = [("pbft", Engine::Pbft), ("solo", Engine::Solo)];
@@ -114,7 +117,7 @@ impl ParamBook for Params {
         cards.push(ParamCard {
             id: "engine",
             title: "Engine",
-            help: "How blocks are agreed on: by PBFT's votes, or not at all.",
+            help: "The consensus engine: PBFT voting, or none.",
             unit: "",
             value: ENGINES.iter().find(|(_, engine)| *engine == self.engine).map_or("", |(word, _)| word).to_owned(),
             choices: &[ENGINES[0].0, ENGINES[1].0],
@@ -122,7 +125,8 @@ impl ParamBook for Params {
         cards.push(ParamCard {
             id: "network",
             title: "Network",
-            help: "The network's name in the configuration of genesis: nodes that start with another have another chain.",
+            help: "The network's name in the genesis configuration. Nodes that start with different names have \
+                   different chains.",
             unit: "",
             value: self.network.clone(),
             choices: &[],

@@ -18,7 +18,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "role",
         title: "Role",
-        help: "Peer component: leader, peer, or its part in an election.",
+        help: "Peer component: leader, peer, or the node's role in an election.",
         is_durable: false,
         cell: &|node| match (node.state.peers.phase, node.state.leader()) {
             (_, Some(leader)) if leader == node.me => Content::word("leader").toned("leader"),
@@ -45,7 +45,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "peers",
         title: "Peers",
-        help: "Peer component: whom its PLTable lists, the node itself included.",
+        help: "Peer component: the nodes in its PLTable, including itself.",
         is_durable: false,
         cell: &|node| node.listed(node.state.peers.table().iter().copied()),
     },
@@ -62,14 +62,14 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "connected",
         title: "Connected",
-        help: "Gateway: with whom there is an open connection.",
+        help: "Gateway: the peers to which it has an open connection.",
         is_durable: false,
         cell: &|node| node.listed(node.state.gateway.links.keys().copied()),
     },
     Column {
         id: "dials",
         title: "Dialling",
-        help: "Gateway: whom it dials at the moment, or will dial again.",
+        help: "Gateway: the peers that it is dialling or will redial.",
         is_durable: false,
         cell: &|node| {
             let gateway = &node.state.gateway;
@@ -87,7 +87,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "stage",
         title: "Phase",
-        help: "Consensus: how far the node is in agreeing on a block.",
+        help: "Consensus: the node's phase in the current round.",
         is_durable: false,
         cell: &|node| match &node.state.consensus.round {
             None => Content::word("Idle"),
@@ -110,21 +110,21 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "prevotes",
         title: "Prevotes",
-        help: "Consensus: whose Prevotes it counts; ✗ marks one for another block.",
+        help: "Consensus: the Prevotes received; ✗ marks one for a different block.",
         is_durable: false,
         cell: &|node| cells::votes(node, Stage::Prevote),
     },
     Column {
         id: "precommits",
         title: "PreCommits",
-        help: "Consensus: whose PreCommits it counts; ✗ marks one for another block.",
+        help: "Consensus: the PreCommits received; ✗ marks one for a different block.",
         is_durable: false,
         cell: &|node| cells::votes(node, Stage::PreCommit),
     },
     Column {
         id: "early",
         title: "Early votes",
-        help: "Consensus: votes that wait for the proposal to which they belong.",
+        help: "Consensus: votes buffered until their proposal arrives.",
         is_durable: false,
         cell: &|node| {
             let early = node.state.consensus.early.iter();
@@ -137,7 +137,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "bound",
         title: "Locked on",
-        help: "Consensus: the block for which it saw a quorum of Prevotes, and votes for no other.",
+        help: "Consensus: the block for which it saw a quorum of Prevotes. It votes for no other block.",
         is_durable: false,
         cell: &|node| match &node.state.consensus.promise.lock {
             None => Content::none(),
@@ -147,7 +147,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "height",
         title: "Height",
-        help: "Blockchain: the height of its last block; genesis has 0.",
+        help: "Blockchain: the height of its last block. The genesis block has height 0.",
         is_durable: false,
         cell: &|node| Content::number(node.state.blockchain.chain.height()),
     },
@@ -178,14 +178,14 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "staged",
         title: "Staged",
-        help: "Blockchain: agreed blocks that wait for those before them, by height.",
+        help: "Blockchain: the heights of agreed blocks that are waiting for their predecessors.",
         is_durable: false,
         cell: &|node| Content::list(node.state.blockchain.staged.keys().map(ToString::to_string).collect(), "–"),
     },
     Column {
         id: "fetches",
         title: "Fetches",
-        help: "Blockchain: from whom it fetches blocks, and up to which height.",
+        help: "Blockchain: the peer from which it is fetching blocks, and the target height.",
         is_durable: false,
         cell: &|node| match &node.state.blockchain.sync {
             None => Content::none(),
@@ -199,7 +199,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "errors",
         title: "Chain errors",
-        help: "Blockchain: what a check of its whole chain finds, by height.",
+        help: "Blockchain: the errors found by validating its whole chain, by height.",
         is_durable: false,
         cell: &|node| {
             let block_errors = node.state.blockchain.chain.block_errors().iter();
@@ -221,7 +221,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "failed",
         title: "Failed",
-        help: "Ivm: transactions that are stored and failed when they were executed.",
+        help: "Ivm: stored transactions whose execution failed.",
         is_durable: false,
         cell: &|node| {
             let failures = node.state.ivm.failures().iter();
@@ -234,7 +234,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "stored",
         title: "On disk",
-        help: "What a crash leaves: the height of the chain, the peers, and how many transactions.",
+        help: "The state that survives a crash: chain height, peers and number of transactions.",
         is_durable: true,
         cell: &|node| {
             let peers = node.names(node.disk.peers.iter().copied());
@@ -268,7 +268,7 @@ pub static RELATIONS: &[Relation<ItChain>] = &[
     Relation {
         id: "connection",
         title: "Connections",
-        help: "Each row shows the connections that this node uses: → it dialled, ← it was dialled.",
+        help: "Each row shows the connections that this node uses: → outbound, ← inbound.",
         pair: &connection,
     },
     Relation {
@@ -352,36 +352,36 @@ pub static REQUESTS: &[RequestForm] = &[
     RequestForm {
         verb: "tx",
         line: "tx {call} to {at}",
-        title: "Make a transaction",
+        title: "Submit a transaction",
         help: "mint NAME AMOUNT, transfer NAME NAME AMOUNT, initA or incA; the answer is the transaction's id.",
         example: "tx mint alice 100",
     },
     RequestForm {
         verb: "query",
         line: "query {call}",
-        title: "Look something up",
-        help: "get NAME or getA, in this node's own world state; no transaction comes of it.",
+        title: "Query the state",
+        help: "get NAME or getA. Reads this node's world state without creating a transaction.",
         example: "query get alice",
     },
     RequestForm {
         verb: "dial",
         line: "dial {node}",
         title: "Dial",
-        help: "The node connects with another one.",
+        help: "The node connects to another node.",
         example: "",
     },
     RequestForm {
         verb: "join",
         line: "join {node}",
         title: "Join",
-        help: "The node connects with another one and with all that it knows.",
+        help: "The node connects to another node and to all of that node's peers.",
         example: "",
     },
     RequestForm {
         verb: "close",
         line: "close {node}",
         title: "Close a connection",
-        help: "The node closes its connection with another one.",
+        help: "The node closes its connection to another node.",
         example: "",
     },
     RequestForm {
@@ -395,14 +395,15 @@ pub static REQUESTS: &[RequestForm] = &[
         verb: "prove",
         line: "prove {transaction}",
         title: "Prove a transaction",
-        help: "The node proves with the Merkle tree's hashes that a stored block has a transaction, like b#1.",
+        help: "The node gives a Merkle proof that a stored block contains a transaction, such as b#1.",
         example: "",
     },
     RequestForm {
         verb: "tamper",
         line: "tamper {height} {part}",
         title: "Tamper with a block",
-        help: "A fault: changes the transaction, link, seal or creator of a stored block; resealed makes the seals fit.",
+        help: "A fault: changes the transaction, link, seal or creator of a stored block; resealed recomputes the \
+               seals.",
         example: "",
     },
     RequestForm {

@@ -313,8 +313,7 @@ fn carried<P: Exhibit>(decoded: &Decoded) -> Option<P::Message> {
 impl Exhibit for NullSink {
     const KEY: &'static str = "pocket";
     const TITLE: &'static str = "Pocket-style sockets";
-    const SUMMARY: &'static str =
-        "The transport under a node: sockets as state machines, chunks, requests, broadcasts.";
+    const SUMMARY: &'static str = "A node’s transport layer: socket state machines, chunks, requests and broadcasts.";
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof =
         Proof { ask: "broadcast k{n} at {node}", shows: "broadcasts everyone has {node}#1", nodes_min: 3 };
@@ -327,7 +326,7 @@ impl Exhibit for NullSink {
         &[Column {
             id: "consensus",
             title: "Consensus",
-            help: "What the consensus was handed, the youngest last.",
+            help: "Messages delivered to the consensus layer, newest last.",
             is_durable: false,
             cell: &|node: &Showing<'_, Self>| {
                 let texts = node.state.texts.iter().map(|(from, text)| format!("{}:{text}", node.name(*from)));
@@ -372,7 +371,7 @@ impl Exhibit for NullSink {
             verb: "send",
             line: "send {text} to {node}",
             title: "Send",
-            help: "The consensus of the node sends a text to that of another.",
+            help: "The node’s consensus layer sends a message to another node.",
             example: "",
         }]
     }

@@ -17,11 +17,11 @@ pub struct Params {
     pub window_bytes: u32,
     /// The most encoded bytes that wait for the link. Fixed for a socket when it opens.
     pub write_buffer_bytes: u32,
-    /// How long a request waits for its answer.
+    /// How long a request waits for its response.
     pub request_ms: u32,
-    /// How long a socket may take to be dialled, and again to be authenticated.
+    /// Time limit for dialling a socket, and separately for authenticating it.
     pub handshake_ms: u32,
-    /// How long a closing socket tries to send what is queued.
+    /// How long a closing socket tries to flush its queue.
     pub flush_ms: u32,
     /// How long a socket that hears nothing stays open; 0: for ever.
     pub idle_ms: u32,
@@ -84,7 +84,7 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "buffer_size",
         title: "Buffer size",
-        help: "The most bytes of a chunk, its nine bytes of header included.",
+        help: "Maximum size of a chunk in bytes, including its nine-byte header.",
         unit: Unit::Bytes,
         least: 16,
         most: BUFFER_BYTES_MAX,
@@ -93,7 +93,7 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "receive_window",
         title: "Receive window",
-        help: "The most bytes that a peer sends before they are read; a socket tells its peer when it opens, and keeps it.",
+        help: "Maximum number of unread bytes that a peer may send. It is announced and fixed when a socket opens.",
         unit: Unit::Bytes,
         least: 128,
         most: BYTES_MAX,
@@ -102,7 +102,8 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "write_buffer",
         title: "Write buffer",
-        help: "The most encoded bytes that wait for the link; further writers wait. A socket keeps what it opened with.",
+        help: "Maximum number of encoded bytes queued for sending before writers block. It is fixed when a socket \
+               opens.",
         unit: Unit::Bytes,
         least: 16,
         most: BYTES_MAX,
@@ -111,7 +112,7 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "request_timeout",
         title: "Request timeout",
-        help: "How long a request waits for its answer.",
+        help: "How long a request waits for its response.",
         unit: Unit::Ms,
         least: 1,
         most: TIME_MAX_MS,
@@ -120,7 +121,7 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "handshake_timeout",
         title: "Handshake timeout",
-        help: "How long a socket may take to be dialled, and again to be authenticated.",
+        help: "Time limit for dialling a socket, and separately for authenticating it.",
         unit: Unit::Ms,
         least: 1,
         most: TIME_MAX_MS,
@@ -129,7 +130,7 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "flush_timeout",
         title: "Flush timeout",
-        help: "How long a closing socket tries to send what is queued.",
+        help: "How long a closing socket tries to flush its queue.",
         unit: Unit::Ms,
         least: 1,
         most: TIME_MAX_MS,
@@ -138,7 +139,7 @@ const NUMBERS: [Number; 7] = [
     Number {
         id: "idle_timeout",
         title: "Idle timeout",
-        help: "How long a socket that hears nothing stays open, from the last byte that it hears; 0 keeps it for ever.",
+        help: "How long a socket stays open after the last byte that it received. 0 disables the timeout.",
         unit: Unit::Ms,
         least: 0,
         most: TIME_MAX_MS,

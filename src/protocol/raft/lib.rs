@@ -229,7 +229,7 @@ impl Exhibit for Raft {
     const KEY: &'static str = "raft";
     const TITLE: &'static str = "Raft";
     const SUMMARY: &'static str =
-        "A majority elects a leader, and what a majority has in its log is applied everywhere.";
+        "A majority elects a leader, and every node applies the log entries that a majority has stored.";
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof = Proof { ask: "write k{n}=1 to {node}", shows: "store everyone has k{n}=1", nodes_min: 3 };
 

@@ -16,23 +16,23 @@ const WINDOW_MAX: u32 = 256;
 /// The parameters as they stand. Times are milliseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Params {
-    /// Between two rounds of a leader.
+    /// Time between a leader’s heartbeats.
     pub heartbeat_ms: u32,
-    /// How long a follower waits for a leader, at least.
+    /// Minimum time that a follower waits for a leader.
     pub no_leader_ms: u32,
-    /// How long a candidate waits for votes, at least.
+    /// Minimum time that a candidate waits for votes.
     pub election_ms: u32,
     /// What chance adds to the two above, at most.
     pub spread_ms: u32,
     /// Where timers are not random: what is added to the two above, times the place of the node, from 1.
     pub stagger_ms: u32,
-    /// The most entries in one message.
+    /// Maximum number of entries in one message.
     pub batch: u32,
     /// The most messages with entries under way to one follower.
     pub window: u32,
-    /// So many applied entries in the log make a snapshot due.
+    /// Number of applied entries in the log that triggers a snapshot.
     pub compact: u32,
-    /// The most parts of a snapshot in one message.
+    /// Maximum number of snapshot parts in one message.
     pub chunk: u32,
     /// Whether old and new members decide together until somebody asks the leader to settle it (§6).
     pub settles_by_hand: bool,
@@ -86,51 +86,63 @@ fn entries() -> [Entry; 9] {
     let number =
         |id, title, help, field: fn(&mut Params) -> &mut u32, most| entry(id, title, help, "", field, (1, most));
     [
-        time("heartbeat", "Heartbeat", "Between two rounds of a leader.", |params| &mut params.heartbeat_ms, TIME_MS.0),
+        time(
+            "heartbeat",
+            "Heartbeat interval",
+            "Time between a leader’s heartbeats.",
+            |params| &mut params.heartbeat_ms,
+            TIME_MS.0,
+        ),
         time(
             "no_leader",
-            "No leader",
-            "How long a follower waits for a leader, at least.",
+            "Election timeout",
+            "Minimum time that a follower waits for a leader.",
             |params| &mut params.no_leader_ms,
             TIME_MS.0,
         ),
         time(
             "election",
-            "Election",
-            "How long a candidate waits for votes, at least.",
+            "Candidate timeout",
+            "Minimum time that a candidate waits for votes.",
             |params| &mut params.election_ms,
             TIME_MS.0,
         ),
-        time("spread", "Spread", "What chance adds to both, at most.", |params| &mut params.spread_ms, 0),
+        time("spread", "Spread", "Maximum random addition to both timeouts.", |params| &mut params.spread_ms, 0),
         time(
             "stagger",
             "Stagger",
-            "Where timers are not random: added to both once a place, from 1.",
+            "Without randomized timeouts: added to both timeouts, multiplied by the node’s position (from 1).",
             |params| &mut params.stagger_ms,
             0,
         ),
         number(
             "batch",
-            "Batch",
-            "The most entries in one message.",
+            "Batch size",
+            "Maximum number of entries in one message.",
             |params| &mut params.batch,
             u32::try_from(ENTRIES_MAX).unwrap_or(u32::MAX),
         ),
         number(
             "window",
-            "Window",
-            "The most messages with entries in flight to one follower.",
+            "Pipeline window",
+            "Maximum number of messages with entries in flight to one follower.",
             |params| &mut params.window,
             WINDOW_MAX,
         ),
         number(
             "compact",
-            "Compaction",
-            "So many applied entries in the log make a snapshot due.",
+            "Snapshot threshold",
+            "Number of applied entries in the log that triggers a snapshot.",
             |params| &mut params.compact,
             COMPACT_MAX,
         ),
-        number("chunk", "Chunk", "The most parts of a snapshot in one message.", |params| &mut params.chunk, 1_000),
+        number(
+            "chunk",
+            "Snapshot chunk size",
+            "Maximum number of snapshot parts in one message.",
+            |params| &mut params.chunk,
+            1_000,
+        ),
     ]
 }
 
@@ -144,8 +156,8 @@ impl ParamBook for Params {
         };
         let settles = ParamCard {
             id: "settles",
-            title: "Who settles a change",
-            help: "Who ends the time in which old and new members decide together: the leader, or a “settle” by hand.",
+            title: "Leaving joint consensus",
+            help: "Whether the leader leaves the joint configuration automatically or waits for a “settle” request.",
             unit: "",
             value: SETTLES
                 .iter()

@@ -145,7 +145,7 @@ pub fn registration() -> Registration {
 impl Exhibit for WaterCraft {
     const KEY: &'static str = "watercraft";
     const TITLE: &'static str = "WaterCraft";
-    const SUMMARY: &'static str = "Nodes form a group. A fixed order decides who is host, so nobody has to vote.";
+    const SUMMARY: &'static str = "Nodes form a group. A fixed order determines the host, so no election is needed.";
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof = Proof { ask: "set k{n} 1 at {node}", shows: "register everyone has k{n}=1", nodes_min: 3 };
 

@@ -80,15 +80,15 @@ impl ParamBook for Params {
             ParamCard {
                 id: "step",
                 title: "STEP",
-                help: "The time between two ticks of a node: the host pings once a STEP.",
+                help: "A node’s tick interval. The host pings once per STEP.",
                 unit: "ms",
                 value: write_duration_ms(self.step_ms.into()),
                 choices: &[],
             },
             ParamCard {
                 id: "patience",
-                title: "Patience",
-                help: "How long a node may be silent, in tenths of STEP: 25 is two and a half STEP.",
+                title: "Ping timeout",
+                help: "How long a node may be silent, in tenths of a STEP: 25 means 2.5 STEPs.",
                 unit: "",
                 value: self.patience_tenths.to_string(),
                 choices: &[],
@@ -96,7 +96,7 @@ impl ParamBook for Params {
             ParamCard {
                 id: "host",
                 title: "Host",
-                help: "Which of the nodes that a node knows, itself included, it accepts as host.",
+                help: "How a node chooses its host among the nodes that it knows, including itself.",
                 unit: "",
                 value: policy.map_or("smallest", |(word, _)| word).to_owned(),
                 choices: &["smallest", "oldest", "largest", "keep-first"],

@@ -44,14 +44,14 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
     Property {
         id: "known_host",
         title: "The host is known",
-        help: "A node takes itself for the host or somebody that it knows.",
+        help: "A node’s host is either itself or a node that it knows.",
         demand: Demand::Always,
         check: &known_host,
     },
     Property {
         id: "same_register",
         title: "The same register",
-        help: "Every node has the register of its host, if it reaches it.",
+        help: "Every node that can reach its host has the same register as the host.",
         demand: Demand::Settles(&settle_ms),
         check: &same_register,
     },

@@ -62,7 +62,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "deaf",
         title: "Deaf to",
-        help: "Peers that dialled while the node dialled them, and over whose connection it does not hear them.",
+        help: "Peers whose dial crossed this node’s, and whose connection it does not listen to.",
         is_durable: false,
         cell: &|node| {
             let is_deaf = !node.rules.hears_both();
@@ -73,14 +73,14 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "dials",
         title: "Dialling",
-        help: "Whom the node dials at the moment.",
+        help: "The peers that the node is currently dialling.",
         is_durable: false,
         cell: &|node| node.listed(node.state.dialling.iter().copied()),
     },
     Column {
         id: "received",
         title: "Received",
-        help: "The last user messages that reached the node: who wrote them, and the text.",
+        help: "The latest user messages that the node received, with sender and text.",
         is_durable: false,
         cell: &|node| {
             let received = node.state.received.iter();
@@ -90,7 +90,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "register",
         title: "Register",
-        help: "The shared register as the node last had it from its host.",
+        help: "The shared register, as last received from the host.",
         is_durable: false,
         cell: &|node| {
             let entries = node.state.register.iter();
@@ -100,7 +100,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "addresses",
         title: "Address book",
-        help: "Whom the node remembers on its disk.",
+        help: "The addresses stored on the node’s disk.",
         is_durable: true,
         cell: &|node| node.listed(node.disk.0.iter().copied()),
     },
@@ -143,7 +143,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
     Relation {
         id: "connection",
         title: "Connections",
-        help: "Each row shows the connections that this node uses: → it dialled, ← it was dialled.",
+        help: "Each row shows the connections that this node uses: → outbound, ← inbound.",
         pair: &connection,
     },
 ];
@@ -184,14 +184,14 @@ pub static REQUESTS: &[RequestForm] = &[
     RequestForm {
         verb: "send",
         line: "send {text}",
-        title: "Tell everybody",
+        title: "Send to all nodes",
         help: "The node sends the text to its host, which relays it.",
         example: "send hello",
     },
     RequestForm {
         verb: "send",
         line: "send {text} to {node}",
-        title: "Tell one node",
+        title: "Send to one node",
         help: "The node sends the text straight to a peer.",
         example: "",
     },
@@ -199,7 +199,7 @@ pub static REQUESTS: &[RequestForm] = &[
         verb: "dial",
         line: "dial {node}",
         title: "Dial",
-        help: "The node connects to another one, and so to its network.",
+        help: "The node connects to another node and joins its network.",
         example: "",
     },
     RequestForm {

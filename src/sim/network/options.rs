@@ -14,9 +14,9 @@ pub struct Options {
     pub latency_ms: u64,
     /// What chance adds to that, at most.
     pub jitter_ms: u64,
-    /// How long from a dial until the dialled node has the connection.
+    /// Time from a dial until the connection opens at the dialled node.
     pub connect_ms: u64,
-    /// How long a dialler waits for an answer that never comes.
+    /// How long a node waits before an unanswered dial fails.
     pub dial_timeout_ms: u64,
     /// How many messages in a million are lost.
     pub loss: u32,
@@ -77,26 +77,26 @@ impl ParamBook for Options {
         let share =
             |id, title, help, value| ParamCard { id, title, help, unit: "%", value: write_share(value), choices: &[] };
         vec![
-            delay("latency", "Latency", "How long a message is in flight at least.", self.latency_ms),
-            delay("jitter", "Jitter", "What chance adds to the latency, at most.", self.jitter_ms),
+            delay("latency", "Latency", "Minimum time that a message is in flight.", self.latency_ms),
+            delay("jitter", "Jitter", "Maximum random delay added to the latency.", self.jitter_ms),
             delay(
                 "connect",
                 "Time to connect",
-                "How long from a dial until the dialled node has the connection.",
+                "Time from a dial until the connection opens at the dialled node.",
                 self.connect_ms,
             ),
             delay(
                 "dial-timeout",
-                "Dial time-out",
-                "How long a dialler waits for an answer that never comes.",
+                "Dial timeout",
+                "How long a node waits before an unanswered dial fails.",
                 self.dial_timeout_ms,
             ),
-            share("loss", "Loss", "How many messages are lost.", self.loss),
-            share("duplication", "Duplication", "How many messages arrive twice.", self.duplication),
+            share("loss", "Loss", "Percentage of messages that are lost.", self.loss),
+            share("duplication", "Duplication", "Percentage of messages that are delivered twice.", self.duplication),
             share(
                 "reordering",
                 "Reordering",
-                "How many messages later ones on the same link may overtake.",
+                "Percentage of messages that later ones on the same link may overtake.",
                 self.reordering,
             ),
         ]

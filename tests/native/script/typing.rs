@@ -152,11 +152,11 @@ fn an_offer_says_what_it_is() {
     ];
     expect![[r#"
         seed – The number from which all chance is drawn
-        crash – Loses all but its disk
-        write x=1 at Jean – A value, like 7; a key and a value, like x=1; or a sum, like x+=1.
-        -vote_once – A node votes once in a term
-        +vote_once – A node votes once in a term
-        heartbeat=3s – Between two rounds of a leader.
+        crash – Crashes a node; only its disk survives
+        write x=1 at Jean – A value, like 7; a key and a value, like x=1; or an increment, like x+=1.
+        -vote_once – One vote per term
+        +vote_once – One vote per term
+        heartbeat=3s – Time between a leader’s heartbeats.
         role – Follower, pre-candidate (asks whether it would be elected), candidate or leader."#]]
     .assert_eq(&told.join("\n"));
 }

@@ -1,4 +1,4 @@
-//! The winner of the latest term is accepted, whoever voted for it.
+//! Accept the winner of the latest term.
 
 use crate::message::Leader;
 use crate::node::RuleCard;
@@ -7,14 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "accept_winner",
-    title: "The winner of the latest term is accepted, whoever voted for it",
-    source: "A fault of the first implementation",
-    breaks_without: "Who voted for another candidate, or came late, has no leader.",
+    title: "Accept the winner of the latest term",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "A node that voted for another candidate, or joined late, has no leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node follows a winner: it voted for it or not, and has this leader or none.
+    /// Whether a node accepts an election's winner, given whether it voted for it and its current leader.
     pub fn accepts_winner(&self, has_voted_for: bool, own: Option<Leader>, winner: Leader) -> bool {
         let is_newer = match own {
             Some(own) => winner.term > own.term || (winner.term == own.term && winner.node == own.node),

@@ -1,4 +1,4 @@
-//! Old nodes are told of a new one.
+//! Announce new nodes to existing peers.
 
 use crate::node::RuleCard;
 
@@ -6,16 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "announce_newcomers",
-    title: "Old nodes are told of a new one",
+    title: "Announce new nodes to existing peers",
     source: "The working note of May 2018",
-    breaks_without: "Those whom the newcomer does not find by itself never hear of it.",
+    breaks_without: "Nodes that the new node does not discover by itself never learn of it.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node tells the others of one with which it is connected now: that one has dialled it. Where it dials
-    /// that one itself, somebody has told it of the newcomer, and the others as well: if all did, n newcomers would
-    /// cost n³ messages.
+    /// Whether a node announces a newly connected peer. It does so only for inbound connections: if it dialled, the
+    /// peer has already been announced. If every node announced, n new nodes would cost n³ messages.
     pub fn announces(&self, was_dialled: bool, is_dialling: bool) -> bool {
         self.announce_newcomers && was_dialled && !is_dialling
     }

@@ -1,4 +1,4 @@
-//! A node without a leader asks for one.
+//! A node without a leader asks its peers.
 
 use crate::message::Leader;
 use crate::node::RuleCard;
@@ -7,9 +7,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "ask_leader",
-    title: "A node without a leader asks for one",
-    source: "it-chain's later join",
-    breaks_without: "A node whose table is not smaller than the other's learns of no leader.",
+    title: "A node without a leader asks its peers",
+    source: "it-chain's later join procedure",
+    breaks_without: "A node does not learn the leader from a peer unless that peer's table is larger.",
     default: true,
 };
 

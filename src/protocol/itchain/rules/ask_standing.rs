@@ -1,4 +1,4 @@
-//! The leader asks those from whom it has heard nothing.
+//! The leader polls silent peers.
 
 use crate::message::Term;
 use crate::node::{NodeId, RuleCard};
@@ -7,14 +7,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "ask_standing",
-    title: "The leader asks those from whom it has heard nothing",
-    source: "Added: the texts say everything once",
-    breaks_without: "A leader that was cut off returns and goes on leading its old term. It stays a block behind while nobody writes.",
+    title: "The leader polls silent peers",
+    source: "Added: the design documents send each message only once",
+    breaks_without: "A leader that was isolated rejoins and keeps leading its old term. It stays a block behind until \
+                     a client writes.",
     default: true,
 };
 
 impl Rules {
-    /// Whom a node asks where they stand, of those who may have missed something. Only a leader asks.
+    /// The peers to poll for their status, among those that may have missed a message. Only a leader polls.
     pub fn whom_to_ask(&self, leads_in: Option<Term>, unheard: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
         if self.ask_standing && leads_in.is_some() { unheard.collect() } else { Vec::new() }
     }

@@ -1,4 +1,4 @@
-//! Who sees that it is behind fetches what it lacks.
+//! Fetch missing blocks when behind.
 
 use crate::ledger::block::Height;
 use crate::node::RuleCard;
@@ -7,9 +7,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "catch_up",
-    title: "A node that is behind fetches missing blocks",
+    title: "Fetch missing blocks when behind",
     source: "it-chain's design notes on synchronisation",
-    breaks_without: "A node that missed one block takes no further one.",
+    breaks_without: "A node that misses one block accepts no later block.",
     default: true,
 };
 
@@ -19,7 +19,7 @@ impl Rules {
         self.catch_up
     }
 
-    /// Whether a node with a chain of this height tells it to another, which is known to have one of that height.
+    /// Whether a node reports its chain height to a peer, given the peer's known height.
     pub fn tells_height(&self, own: Height, theirs: Height) -> bool {
         self.catch_up && own > theirs
     }

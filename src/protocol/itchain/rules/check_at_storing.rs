@@ -1,4 +1,4 @@
-//! A block is checked before it is stored.
+//! Validate a block before storing it.
 
 use crate::ledger::block::{Block, BlockError};
 use crate::ledger::chain::Chain;
@@ -8,14 +8,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "check_at_storing",
-    title: "A block is checked before it is stored",
+    title: "Validate a block before storing it",
     source: "it-chain's block storage",
-    breaks_without: "A block that does not fit behind the last one gets into the chain.",
+    breaks_without: "A block that does not link to the previous one is added to the chain.",
     default: true,
 };
 
 impl Rules {
-    /// What forbids storing a block.
+    /// The error that prevents storing a block, if any.
     pub fn block_error_at_storing(&self, chain: &Chain, block: &Block) -> Option<BlockError> {
         if self.check_at_storing { chain.check(block).err() } else { None }
     }

@@ -1,4 +1,4 @@
-//! A block is checked before a node votes for it.
+//! Validate a block before voting for it.
 
 use crate::ledger::block::{Block, BlockError};
 use crate::ledger::chain::Chain;
@@ -8,14 +8,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "check_before_voting",
-    title: "A block is checked before a node votes for it",
-    source: "A fault of the first implementation",
-    breaks_without: "A quorum agrees on a block that nobody can store.",
+    title: "Validate a block before voting for it",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "A quorum agrees on a block that no node can store.",
     default: true,
 };
 
 impl Rules {
-    /// What forbids voting for a block.
+    /// The error that prevents voting for a block, if any.
     pub fn block_error_before_voting(&self, chain: &Chain, block: &Block) -> Option<BlockError> {
         if self.check_before_voting { chain.check(block).err() } else { None }
     }

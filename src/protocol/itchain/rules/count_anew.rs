@@ -1,4 +1,4 @@
-//! Votes are counted anew in each round.
+//! Reset the vote count in each round.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "count_anew",
-    title: "Votes are counted anew in each round",
-    source: "A fault of the first implementation",
-    breaks_without: "The votes of one voter in several rounds add up, and a leader has fewer voters than votes.",
+    title: "Reset the vote count in each round",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "One voter's votes from several rounds add up, so a leader has more votes than voters.",
     default: true,
 };
 
@@ -18,7 +18,7 @@ impl Rules {
         self.count_anew
     }
 
-    /// How many votes a candidate counts after one more, of so many voters; so many it counted before.
+    /// A candidate's vote count after another vote, given the number of voters and the previous count.
     pub fn count_votes(&self, voters: usize, counted: u32) -> u32 {
         if self.count_anew { u32::try_from(voters).unwrap_or(u32::MAX) } else { counted.saturating_add(1) }
     }

@@ -1,4 +1,4 @@
-//! Everybody votes, and counts its own vote.
+//! Every node votes and counts its own vote.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,19 +6,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "count_own_vote",
-    title: "Everybody votes, and counts its own vote",
-    source: "A fault of the first implementation",
-    breaks_without: "With four nodes and one silent nobody has a quorum.",
+    title: "Every node votes and counts its own vote",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "With one of four nodes silent, no node reaches a quorum.",
     default: true,
 };
 
 impl Rules {
-    /// Whether own votes count.
+    /// Whether a node counts its own vote.
     pub fn counts_own_vote(&self) -> bool {
         self.count_own_vote
     }
 
-    /// Whether a node votes for what this one proposes: as told, all but the proposer do.
+    /// Whether a node votes on this proposer's block. In the original design, all but the proposer do.
     pub fn votes_for(&self, me: NodeId, proposer: NodeId) -> bool {
         self.count_own_vote || me != proposer
     }

@@ -1,4 +1,4 @@
-//! Who is disconnected is struck from the table.
+//! Remove disconnected nodes from the peer table.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "delete_gone",
-    title: "A disconnected node is removed from the table",
-    source: "The P2P component's text (July 2018)",
-    breaks_without: "The table goes on listing nodes that are gone, and a lost leader is never replaced.",
+    title: "Remove disconnected nodes from the peer table",
+    source: "The P2P component's design document (July 2018)",
+    breaks_without: "The peer table keeps listing nodes that have left, and a failed leader is never replaced.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a peer whose connection closed is struck from the table.
+    /// Whether a peer is removed from the table when its connection closes.
     pub fn deletes_the_gone(&self) -> bool {
         self.delete_gone
     }

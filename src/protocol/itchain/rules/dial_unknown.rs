@@ -1,4 +1,4 @@
-//! Who is listed and unknown is dialled.
+//! Dial unknown nodes from a peer's table.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "dial_unknown",
-    title: "Call every listed node you do not know",
-    source: "The P2P component's text (July 2018)",
-    breaks_without: "A newcomer knows only the node through which it joined.",
+    title: "Dial unknown nodes from a peer's table",
+    source: "The P2P component's design document (July 2018)",
+    breaks_without: "A new node knows only the node through which it joined.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node dials those in a table that it does not know.
+    /// Whether a node dials the unknown nodes in a table that it receives.
     pub fn dials_unknown(&self) -> bool {
         self.dial_unknown
     }

@@ -1,4 +1,4 @@
-//! Votes of what is over make room for newer ones.
+//! Discard stale votes.
 
 use crate::ledger::block::Height;
 use crate::message::StateId;
@@ -8,9 +8,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "drop_stale_votes",
-    title: "Old votes make room for new ones",
-    source: "A fault of the first implementation",
-    breaks_without: "An old vote that was never read keeps its sender's later ones from being heard.",
+    title: "Discard stale votes",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "An unprocessed old vote blocks later votes from the same sender.",
     default: true,
 };
 
@@ -20,7 +20,7 @@ impl Rules {
         self.drop_stale_votes && vote.height <= stored
     }
 
-    /// Whether a vote that waits for its proposal makes room for one of its sender for another proposal.
+    /// Whether a buffered vote is replaced by the same sender's vote for another proposal.
     pub fn makes_room(&self, kept: StateId, new: StateId) -> bool {
         self.drop_stale_votes && kept < new
     }

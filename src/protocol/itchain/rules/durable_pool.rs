@@ -1,4 +1,4 @@
-//! The pool is kept on disk.
+//! Persist the transaction pool.
 
 use crate::ledger::disk::Durable;
 use crate::ledger::transaction::Transaction;
@@ -8,9 +8,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "durable_pool",
-    title: "The pool is kept on disk",
+    title: "Persist the transaction pool",
     source: "The working note of May 2018",
-    breaks_without: "A node that crashes loses the transactions that it has answered for.",
+    breaks_without: "A node that crashes loses transactions that it has acknowledged.",
     default: true,
 };
 

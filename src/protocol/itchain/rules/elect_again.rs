@@ -1,4 +1,4 @@
-//! An election without a result begins anew.
+//! Retry a failed election.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "elect_again",
-    title: "An election without a result begins anew",
-    source: "Added: the texts end it, and say nothing of what then",
-    breaks_without: "When the limit of an election is reached nobody leads, and nobody ever stands again.",
+    title: "Retry a failed election",
+    source: "Added: the design documents end the election without saying what follows",
+    breaks_without: "After an election reaches its deadline there is no leader, and no node starts another election.",
     default: true,
 };
 
 impl Rules {
-    /// Whether the end of an election without a result is the beginning of another.
+    /// Whether a new election starts when one ends without a leader.
     pub fn elects_again(&self) -> bool {
         self.elect_again
     }

@@ -1,4 +1,4 @@
-//! The loss of the leader starts an election.
+//! Start an election when the leader is lost.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "elect_on_loss",
-    title: "The loss of the leader starts an election",
-    source: "The P2P component's text (July 2018); missing in its code",
-    breaks_without: "The leader leaves, and nobody follows it.",
+    title: "Start an election when the leader is lost",
+    source: "The P2P component's design document (July 2018); missing from its code",
+    breaks_without: "When the leader leaves, no node replaces it.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Who comes back without a leader starts an election.
+//! Start an election after restarting without a leader.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "elect_on_return",
-    title: "A node that returns without a leader starts an election",
-    source: "A fault of the first implementation",
-    breaks_without: "When all nodes have crashed and started again, nobody leads.",
+    title: "Start an election after restarting without a leader",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "After all nodes have crashed and restarted, there is no leader.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! If one source fails, another is asked.
+//! Retry a failed fetch with another peer.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "fetch_elsewhere",
-    title: "If one source fails, another is asked",
+    title: "Retry a failed fetch with another peer",
     source: "it-chain's design notes on synchronisation",
-    breaks_without: "The node from which a newcomer fetches dies, and the newcomer stays behind.",
+    breaks_without: "If the peer from which a new node fetches blocks crashes, the new node stays behind.",
     default: true,
 };
 

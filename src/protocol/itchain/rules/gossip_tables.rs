@@ -1,4 +1,4 @@
-//! Tables are pushed to neighbours, time and again.
+//! Gossip peer tables periodically.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "gossip_tables",
-    title: "Tables are pushed to neighbours, time and again",
+    title: "Gossip peer tables periodically",
     source: "An early note on gossip",
-    breaks_without: "Nothing breaks where every two nodes exchange tables as they meet.",
+    breaks_without: "Nothing fails as long as every pair of nodes exchanges tables on connecting.",
     default: false,
 };
 

@@ -1,30 +1,31 @@
-//! Waits grow with each that was in vain.
+//! Exponential backoff for timeouts.
 
 use crate::node::{Delay, RuleCard};
 
 use super::Rules;
 
-/// A wait doubles at most so often.
+/// Maximum number of times that a timeout doubles.
 const DOUBLINGS_MAX: u8 = 6;
-/// So many waits at least fit into an election before its limit ends it.
+/// Minimum number of timeouts that fit within an election's deadline.
 const ROUNDS_MIN: u32 = 4;
 
 pub const CARD: RuleCard = RuleCard {
     id: "grow_waits",
-    title: "Waits grow with each that was in vain",
-    source: "Added: the texts wait for 150 to 300 milliseconds, whatever the network",
-    breaks_without: "Where an answer takes longer than the wait nobody is ever elected: each candidate stands again too soon.",
+    title: "Exponential backoff for timeouts",
+    source: "Added: the design documents wait 150 to 300 milliseconds on any network",
+    breaks_without: "If a reply takes longer than the timeout, no leader is ever elected: every candidate retries too \
+                     soon.",
     default: true,
 };
 
 impl Rules {
-    /// A wait after so many of its kind that were in vain.
+    /// The timeout after the given number of failed attempts.
     pub fn grown(&self, wait: Delay, in_vain: u8) -> Delay {
         let factor = if self.grow_waits { 1 << in_vain.min(DOUBLINGS_MAX) } else { 1 };
         Delay::between(wait.min_ms.saturating_mul(factor), wait.max_ms.saturating_mul(factor))
     }
 
-    /// The limit of an election after so many rounds in vain: it leaves time for a few more.
+    /// The election deadline after the given number of failed rounds. It leaves time for a few more.
     pub fn grown_limit_ms(&self, limit_ms: u32, wait: Delay, in_vain: u8) -> u32 {
         let rounds_ms = self.grown(wait, in_vain).max_ms.saturating_mul(ROUNDS_MIN);
         if self.grow_waits && in_vain > 0 { limit_ms.max(rounds_ms) } else { limit_ms }

@@ -1,4 +1,4 @@
-//! Of two crossed dials both stay open.
+//! Keep both connections of crossed dials.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "keep_crossed_dials",
-    title: "Of two crossed dials both stay open",
-    source: "A fault of the first implementation",
-    breaks_without: "Two nodes that dial each other at once both close the newer connection, and so lose both.",
+    title: "Keep both connections of crossed dials",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "Two nodes that dial each other simultaneously each close the newer connection, and so lose both.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! A node remembers across a crash how it voted.
+//! Persist votes and locks.
 
 use std::sync::Arc;
 
@@ -9,9 +9,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "keep_promises",
-    title: "A node remembers across a crash how it voted",
+    title: "Persist votes and locks",
     source: "Castro and Liskov, Practical Byzantine Fault Tolerance (1999)",
-    breaks_without: "A node that crashes and comes back votes for a second block at the same height.",
+    breaks_without: "A node that restarts votes for a second block at the same height.",
     default: true,
 };
 
@@ -21,7 +21,7 @@ impl Rules {
         self.keep_promises
     }
 
-    /// The vote and the promise that bind a node that starts from this disk.
+    /// The vote and the lock that a node restores from its disk.
     pub fn promises_at_start(&self, disk: &Durable) -> Option<(Ballot, Arc<Promise>)> {
         self.keep_promises.then(|| (disk.ballot, disk.promise.clone()))
     }

@@ -1,4 +1,4 @@
-//! A pool keeps its transactions until they are stored.
+//! Keep transactions in the pool until committed.
 
 use crate::node::RuleCard;
 
@@ -6,20 +6,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "keep_until_commit",
-    title: "A pool keeps its transactions until they are stored",
-    source: "The comment in the pool's own code",
-    breaks_without: "A transaction that was sent or proposed and came to nothing is lost.",
+    title: "Keep transactions in the pool until committed",
+    source: "A comment in the transaction pool's code",
+    breaks_without: "A transaction is lost if it is forwarded or proposed but never committed.",
     default: true,
 };
 
 impl Rules {
-    /// Which of the transactions that a node hands on leave its pool at once; `None`: they stay until a block has them.
+    /// The forwarded transactions that leave the pool immediately; `None` if they stay until they are in a block.
     pub fn given_away<'t, T>(&self, handed_on: &'t [T]) -> Option<&'t [T]> {
         (!self.keep_until_commit).then_some(handed_on)
     }
 
-    /// Whether a leader waits with its next block: what is in its pool may be in the block that is agreed on, or
-    /// fetched.
+    /// Whether a leader delays its next block, because its pool may overlap a block being agreed on or fetched.
     pub fn waits_with_proposal(&self, is_agreeing: bool, is_fetching: bool) -> bool {
         self.keep_until_commit && (is_agreeing || is_fetching)
     }

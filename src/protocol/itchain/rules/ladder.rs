@@ -1,14 +1,15 @@
-//! Named choices of rules: it-chain as it was told, and as it was built.
+//! Presets: it-chain as designed and as first implemented.
 
 use crate::node::RulePreset;
 
 pub const PRESETS: &[RulePreset] = &[
-    RulePreset { id: "told", title: "As the texts of 2018 tell it", rules: TOLD },
-    RulePreset { id: "built", title: "As the first implementation did it", rules: BUILT },
+    RulePreset { id: "told", title: "As designed in 2018", rules: TOLD },
+    RulePreset { id: "built", title: "As first implemented", rules: BUILT },
 ];
 
-// The notes tell two ways of making a newcomer known: it dials whom a table lists, or the old nodes are told of it.
-// Both at once make each pair dial each other, which the texts do not foresee; the ladders take the later one.
+// The design notes give two ways to introduce a new node: it dials the nodes in a peer's table, or it is announced to
+// them. Together they make every pair dial each other, which the notes do not foresee, so the presets use the later
+// one.
 
 const TOLD: &[&str] = &[
     "dial_unknown",

@@ -1,4 +1,4 @@
-//! The first node leads once it is dialled.
+//! The first node becomes leader when dialled.
 
 use crate::message::Leader;
 use crate::node::RuleCard;
@@ -7,19 +7,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "lead_on_first_dial",
-    title: "The first node leads once it is dialled",
+    title: "The first node becomes leader when dialled",
     source: "The working note of May 2018",
-    breaks_without: "Two nodes that start as the first of a network both lead from the beginning.",
+    breaks_without: "Two nodes that each start as the first node of a network are both leaders from the start.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a node makes itself the leader over a new connection: it was dialled, and knows of none.
+    /// Whether a node becomes leader on a new connection: it was dialled and knows no leader.
     pub fn leads_when_connected(&self, was_dialled: bool, leader: Option<Leader>) -> bool {
         self.lead_on_first_dial && was_dialled && leader.is_none()
     }
 
-    /// Whether a node that joins nobody leads from its start on.
+    /// Whether a node with no peer to join is leader from startup.
     pub fn leads_at_boot(&self) -> bool {
         !self.lead_on_first_dial
     }

@@ -1,4 +1,4 @@
-//! The leader of the later term counts, whoever's table is larger.
+//! Prefer the leader with the later term.
 
 use crate::message::Leader;
 use crate::node::{Roster, RuleCard};
@@ -7,15 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leader_by_term",
-    title: "The leader of the later term counts, whoever's table is larger",
-    source: "A fault of the first implementation",
-    breaks_without: "Two networks meet, each table is in turn the larger one, and they end with two leaders.",
+    title: "Prefer the leader with the later term",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "When two networks merge, each peer table is the larger one in turn, and two leaders remain.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node takes the leader of another's table in place of its own. Each side: the leader and how many nodes
-    /// the table lists.
+    /// Whether a node adopts the leader of a peer's table. Each side is given as its leader and its table size.
     pub fn adopts(&self, roster: &Roster, own: (Option<Leader>, u32), theirs: (Option<Leader>, u32)) -> bool {
         let Some(their_leader) = theirs.0 else { return false };
         match own.0 {
@@ -26,8 +25,8 @@ impl Rules {
         }
     }
 
-    /// Whether a node goes over to another leader of the same term. That there are two is no mistake: below four nodes
-    /// nobody votes.
+    /// Whether a node switches to another leader of the same term. Two such leaders are legitimate, because there is no
+    /// election below four nodes.
     pub fn settles(&self, roster: &Roster, own: Leader, theirs: Leader) -> bool {
         self.leader_by_term && theirs.term == own.term && theirs.is_named_before(own, roster)
     }

@@ -1,4 +1,4 @@
-//! Only the leader's proposals count.
+//! Accept proposals only from the leader.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leader_only",
-    title: "Only the leader's proposals count",
+    title: "Accept proposals only from the leader",
     source: "it-chain's PBFT",
-    breaks_without: "Anybody's block is agreed on and stored.",
+    breaks_without: "A block proposed by any node is agreed on and stored.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a proposal of this node counts where that one leads.
+    /// Whether a proposal from this node is accepted, given the current leader.
     pub fn accepts_proposer(&self, proposer: NodeId, leader: Option<NodeId>) -> bool {
         !self.leader_only || leader == Some(proposer)
     }

@@ -1,4 +1,4 @@
-//! What comes early is looked at when its time comes.
+//! Buffer early messages.
 
 use crate::message::Term;
 use crate::node::RuleCard;
@@ -7,19 +7,20 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "look_again",
-    title: "Early messages are kept until needed",
-    source: "A fault of the first implementation",
-    breaks_without: "Votes that overtake their proposal lie unread, and some node never finishes.",
+    title: "Buffer early messages",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "Votes that arrive before their proposal are never processed, so some node never finishes the \
+                     round.",
     default: true,
 };
 
 impl Rules {
-    /// Whether early votes are looked at as soon as their proposal is there.
+    /// Whether buffered votes are processed as soon as their proposal arrives.
     pub fn looks_again(&self) -> bool {
         self.look_again
     }
 
-    /// Whether a proposal of this term waits for the news that its proposer leads.
+    /// Whether a proposal of this term is buffered until its proposer is known to be the leader.
     pub fn may_be_early(&self, term: Term, own: Term) -> bool {
         self.look_again && term > own
     }

@@ -1,4 +1,4 @@
-//! A majority elects the leader.
+//! Elect the leader by majority.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "majority",
-    title: "A majority elects the leader",
-    source: "The P2P component's text (July 2018) asks for all votes",
-    breaks_without: "One silent node in the table, and no candidate ever has all votes.",
+    title: "Elect the leader by majority",
+    source: "The P2P component's design document (July 2018) requires all votes",
+    breaks_without: "If one node in the peer table is silent, no candidate ever gets all the votes.",
     default: true,
 };
 
 impl Rules {
-    /// How many votes of others a candidate needs where the table lists so many nodes.
+    /// The number of votes that a candidate needs from other nodes, given the size of its peer table.
     pub fn votes_needed(&self, size: u32) -> u32 {
         if self.majority { size / 2 } else { size.saturating_sub(1) }
     }

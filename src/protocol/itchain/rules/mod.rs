@@ -1,5 +1,5 @@
-//! The rules: what the texts tell, and the repairs of what they leave open or the first implementation got wrong. One
-//! file each, with what it decides; only these files can read a switch.
+//! it-chain's rules: those of the design documents, and fixes for gaps in them and for bugs in the first
+//! implementation. Each rule has one file, and only these files can read its switch.
 
 mod ladder;
 
@@ -12,8 +12,8 @@ const fn group(title: &'static str, from: &'static str) -> RuleGroup {
 
 const GROUPS: &[RuleGroup] = &[
     group("Joining", "lead_on_first_dial"),
-    group("Which leader counts", "tie_smaller_leader"),
-    group("Connections and tables", "keep_crossed_dials"),
+    group("Conflicting leaders", "tie_smaller_leader"),
+    group("Connections and peer tables", "keep_crossed_dials"),
     group("Election", "elect_on_loss"),
     group("Transactions", "keep_until_commit"),
     group("Blocks", "seal_covers_all"),

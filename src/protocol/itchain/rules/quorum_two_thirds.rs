@@ -8,12 +8,12 @@ pub const CARD: RuleCard = RuleCard {
     id: "quorum_two_thirds",
     title: "A quorum is more than two thirds",
     source: "it-chain, issue 565",
-    breaks_without: "Two quorums of a third need not share a node, and one leader that lies splits the chain.",
+    breaks_without: "Two quorums of one third need not intersect, so a single Byzantine leader can fork the chain.",
     default: true,
 };
 
 impl Rules {
-    /// How many votes agree on a block where so many take part.
+    /// The quorum size for the given number of participants.
     pub fn quorum(&self, representatives: usize) -> u32 {
         let thirds = if self.quorum_two_thirds { 2 * representatives / 3 } else { representatives / 3 };
         u32::try_from(thirds).unwrap_or(u32::MAX).saturating_add(1)

@@ -1,4 +1,4 @@
-//! Who does not answer is dialled again.
+//! Redial unresponsive nodes.
 
 use crate::collections::SortedSet;
 use crate::ledger::disk::Durable;
@@ -9,31 +9,31 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "redial",
-    title: "A node that does not answer is dialled again",
-    source: "A fault of the first implementation",
-    breaks_without: "A node that starts a moment before the one through which it joins stays alone.",
+    title: "Redial unresponsive nodes",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "A node that starts just before the node through which it joins stays isolated.",
     default: true,
 };
 
-/// How often a node that does not answer is dialled at even times. Then its peer strikes it, and dials more seldom.
+/// Number of dials at a fixed interval. After that the peer is removed from the table and dialled less often.
 pub const REDIALS_OFTEN: u8 = 5;
-/// From then on the time between two dials doubles, at most so often.
+/// Maximum number of times that the redial interval then doubles.
 pub const REDIAL_DOUBLINGS_MAX: u8 = 2;
 
 impl Rules {
-    /// After how long a node is dialled again that did not answer so many times; `None` for never.
+    /// The delay before redialling a node after the given number of failures; `None` if it is not redialled.
     pub fn redial_delay(&self, params: &Params, tries: u8) -> Option<Delay> {
         let doublings = tries.saturating_sub(REDIALS_OFTEN).min(REDIAL_DOUBLINGS_MAX);
         self.redial.then(|| Delay::exactly(params.redial_ms.saturating_mul(1 << doublings)))
     }
 
-    /// After how long a peer is dialled again whose connection ended; `None` for never. Who had dialled does so first,
-    /// so that the two do not dial each other.
+    /// The delay before redialling a peer whose connection closed; `None` if it is not redialled. The original dialler
+    /// goes first, to avoid crossed dials.
     pub fn redial_delay_after_loss(&self, params: &Params, has_dialled: bool) -> Option<Delay> {
         self.redial.then(|| Delay::exactly(params.redial_ms.saturating_mul(if has_dialled { 1 } else { 2 })))
     }
 
-    /// With whom a node that starts from this disk wants to be connected again.
+    /// The peers to which a node reconnects when it starts from this disk.
     pub fn wanted_at_start(&self, disk: &Durable) -> SortedSet<NodeId> {
         if self.redial { disk.wanted.clone() } else { SortedSet::new() }
     }

@@ -1,4 +1,4 @@
-//! The leader hands its office on.
+//! Leader rotation.
 
 use crate::collections::SortedSet;
 use crate::node::{NodeId, Roster, RuleCard};
@@ -7,19 +7,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "rotate_leader",
-    title: "Leaders take turns",
-    source: "it-chain's architecture text",
-    breaks_without: "A leader that leaves out what others bring does so for as long as it is there.",
+    title: "Leader rotation",
+    source: "it-chain's architecture document",
+    breaks_without: "A leader can censor other nodes' transactions for as long as it runs.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a leader hands on after its time.
+    /// Whether a leader hands over when its time is up.
     pub fn rotates(&self) -> bool {
         self.rotate_leader
     }
 
-    /// To whom of its table a leader hands on: the next in the order of names. `None` if it stays in office.
+    /// The leader's successor: the next peer in name order. `None` if it stays leader.
     pub fn successor(&self, roster: &Roster, table: &SortedSet<NodeId>, leader: NodeId) -> Option<NodeId> {
         self.rotate_leader.then(|| {
             let order = roster.in_order(table.iter().copied().collect());

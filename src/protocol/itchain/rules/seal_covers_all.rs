@@ -1,4 +1,4 @@
-//! A block's seal covers its height and its creator.
+//! The seal covers a block's height and creator.
 
 use crate::ledger::block::Cover;
 use crate::node::RuleCard;
@@ -7,9 +7,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "seal_covers_all",
-    title: "A block's seal covers its height and its creator",
-    source: "A fault of the first implementation",
-    breaks_without: "Who made a block can be changed afterwards, and no check sees it.",
+    title: "The seal covers a block's height and creator",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "A block's creator can be changed afterwards without any check detecting it.",
     default: true,
 };
 

@@ -1,17 +1,17 @@
-//! Below four nodes the smallest id leads without an election.
+//! Below four nodes, the smallest id is leader.
 
 use crate::node::RuleCard;
 
-/// From so many nodes on there is an election.
+/// Minimum number of nodes for an election.
 const ELECTORATE_MIN: u32 = 4;
 
 use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "small_cluster",
-    title: "Below four nodes the smallest id leads without an election",
-    source: "The P2P component's text (July 2018); so coded",
-    breaks_without: "Two or three nodes hold an election where one look at the table would do.",
+    title: "Below four nodes, the smallest id is leader",
+    source: "The P2P component's design document (July 2018) and its code",
+    breaks_without: "Two or three nodes hold an election although the peer table alone could decide.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Who changes its leader tells its peers.
+//! Announce a leader change to peers.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "spread_leader",
-    title: "A node that changes its leader tells its peers",
-    source: "A fault of the first implementation",
-    breaks_without: "When two networks meet, those who do not exchange tables afterwards keep the leader that lost.",
+    title: "Announce a leader change to peers",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "When two networks merge, nodes that do not exchange tables afterwards keep the losing leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node that takes another leader sends its table on.
+    /// Whether a node sends its table to its peers when it changes leader.
     pub fn spreads_leader(&self) -> bool {
         self.spread_leader
     }

@@ -1,4 +1,4 @@
-//! Blocks agreed on meanwhile wait for those before them.
+//! Stage agreed blocks while syncing.
 
 use crate::ledger::block::Height;
 use crate::message::Propose;
@@ -9,20 +9,20 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "stage_while_syncing",
-    title: "Blocks agreed on meanwhile wait for those before them",
+    title: "Stage agreed blocks while syncing",
     source: "it-chain, issues 866 and 867",
-    breaks_without: "A block that is agreed on while a node fetches older ones is missing in its chain.",
+    breaks_without: "A block that is agreed on while a node fetches older blocks is missing from its chain.",
     default: true,
 };
 
 impl Rules {
-    /// Whether an agreed block of this height waits, while the chain needs `next` and so many wait already.
+    /// Whether an agreed block of this height is staged, given the `next` height needed and the number already staged.
     pub fn stages(&self, height: Height, next: Height, staged: usize) -> bool {
         self.stage_while_syncing && staged < STAGED_MAX && height >= next
     }
 
-    /// The round in which a node counts the votes for a proposal that it cannot judge yet. It takes the place of no
-    /// other round than an earlier one of its kind.
+    /// The round in which a node counts votes for a proposal that it cannot validate yet. It replaces only an earlier
+    /// round of the same kind.
     pub fn round_to_listen_to(&self, current: Option<&Round>, proposal: &Propose) -> Option<Round> {
         let is_free = current.is_none_or(|round| round.is_listening && round.id < proposal.id);
         (self.stage_while_syncing && is_free).then(|| {

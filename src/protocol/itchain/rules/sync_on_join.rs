@@ -1,4 +1,4 @@
-//! A newcomer fetches the blocks that it lacks.
+//! Sync the chain on joining.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "sync_on_join",
-    title: "A newcomer fetches the blocks that it lacks",
+    title: "Sync the chain on joining",
     source: "it-chain's synchronisation",
-    breaks_without: "A newcomer stays at height 0, and takes no block that the others agree on.",
+    breaks_without: "A new node stays at height 0 and accepts none of the blocks that the others agree on.",
     default: true,
 };
 

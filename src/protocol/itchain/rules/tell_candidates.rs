@@ -1,4 +1,4 @@
-//! Who stands where there is a leader is told of it.
+//! Tell a candidate about the current leader.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,10 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "tell_candidates",
-    title: "A candidate is told when there is a leader",
-    source: "Added: as told, who has a leader does not answer",
-    breaks_without: "A node that loses no more than its connection with the leader stands for ever, and nobody answers.",
+    title: "Tell a candidate about the current leader",
+    source: "Added: in the design documents, a node that has a leader does not reply",
+    breaks_without: "A node that only loses its connection to the leader remains a candidate forever, and no node \
+                     replies.",
     default: true,
 };
 

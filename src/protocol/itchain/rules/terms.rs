@@ -1,4 +1,4 @@
-//! Each election has a term, and a vote counts in its own.
+//! Election terms.
 
 use crate::ledger::seal::Seal;
 use crate::message::{StateId, Term};
@@ -8,14 +8,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "terms",
-    title: "Each election has a term, and a vote counts in its own",
-    source: "A fault of the first implementation",
-    breaks_without: "Votes and results of different elections are taken for one another.",
+    title: "Election terms",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "Votes and results from different elections are confused with each other.",
     default: true,
 };
 
 impl Rules {
-    /// A term as it is sent: as told, there are none.
+    /// The term to put in a message. The original design has no terms.
     pub fn stamp(&self, term: Term) -> Term {
         if self.terms { term } else { 0 }
     }
@@ -30,7 +30,7 @@ impl Rules {
         self.terms
     }
 
-    /// Whether a term is over, seen from another one.
+    /// Whether a term is stale relative to another.
     pub fn is_over(&self, term: Term, own: Term) -> bool {
         self.terms && term < own
     }
@@ -45,13 +45,13 @@ impl Rules {
         self.terms && term != own
     }
 
-    /// Whether a vote for a block would go back on an earlier one: as told, only in the very same round.
+    /// Whether a vote for a block contradicts an earlier vote. In the original design, only one in the same round can.
     pub fn contradicts(&self, (voted, block): (StateId, Seal), (id, seal): (StateId, Seal)) -> bool {
         let goes_back = id.term < voted.term || (id.term == voted.term && block != seal);
         if voted == id { block != seal } else { self.terms && voted.height == id.height && goes_back }
     }
 
-    /// For whom a candidate votes as it stands: for itself, or as told for nobody yet.
+    /// A new candidate's vote: itself or, in the original design, none yet.
     pub fn own_vote(&self, me: NodeId) -> Option<NodeId> {
         self.terms.then_some(me)
     }

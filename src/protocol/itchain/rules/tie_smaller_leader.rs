@@ -1,4 +1,4 @@
-//! Between tables of one size the leader with the smaller id counts.
+//! Break ties by the smaller leader id.
 
 use crate::message::Leader;
 use crate::node::{Roster, RuleCard};
@@ -7,9 +7,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "tie_smaller_leader",
-    title: "Between tables of one size the leader with the smaller id counts",
-    source: "Added: the texts leave it open",
-    breaks_without: "Two nodes that both started as the first of a network keep two leaders for ever.",
+    title: "Break ties by the smaller leader id",
+    source: "Added: the design documents do not cover peer tables of equal size",
+    breaks_without: "Two nodes that each started as the first node of a network keep two leaders forever.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Who waits in vain votes for the next in line.
+//! View change: a node that times out on the leader votes for the next one in order.
 
 use crate::ledger::block::Block;
 use crate::message::{Lock, StateId, Term};
@@ -10,38 +10,38 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "view_change",
-    title: "A node that waits in vain votes for the next in line",
+    title: "View change",
     source: "Castro and Liskov, Practical Byzantine Fault Tolerance (1999)",
-    breaks_without: "A leader that falls silent in the middle of a block blocks that height for ever.",
+    breaks_without: "A leader that goes silent in the middle of a round blocks that height forever.",
     default: true,
 };
 
-/// The patience doubles with each leader that is given up on, at most so often.
+/// Maximum number of times that the leader timeout doubles, once per abandoned leader.
 const DOUBLINGS_MAX: u8 = 4;
 
 impl Rules {
-    /// Whether a node gives up on a silent leader, hears others who do, and drops the old leader's round for a new one.
+    /// Whether a node abandons a silent leader, accepts view changes from others, and drops the old leader's round.
     pub fn changes_views(&self) -> bool {
         self.view_change
     }
 
-    /// How long a node waits for a block after it gave up on so many leaders; `None` if it waits for ever.
+    /// The leader timeout after the given number of abandoned leaders; `None` if the node waits forever.
     pub fn patience(&self, params: &Params, in_vain: u8) -> Option<Delay> {
         let doublings = in_vain.saturating_sub(1).min(DOUBLINGS_MAX);
         self.view_change.then(|| Delay::exactly(params.patience_ms.saturating_mul(1 << doublings)))
     }
 
-    /// What a node binds itself to, under later leaders too, when it sees a quorum of Prevotes in this round.
+    /// The lock that a node takes on seeing a quorum of Prevotes in this round. It also holds under later leaders.
     pub fn lock_on(&self, round: &Round) -> Option<Lock> {
         self.view_change.then(|| Lock { term: round.id.term, block: round.block.clone() })
     }
 
-    /// Whether a proposal takes the place of another one that is under way.
+    /// Whether a proposal replaces one that is in progress.
     pub fn replaces(&self, current: StateId, new: StateId) -> bool {
         self.view_change && new.term > current.term
     }
 
-    /// Whether a node that saw a quorum for one block may not vote for another, for which one was seen in this term.
+    /// Whether a lock on one block forbids voting for another, for which a quorum was seen in this term.
     pub fn is_bound(&self, lock: Option<&Lock>, block: &Block, voted_in: Option<Term>) -> bool {
         let is_free = |lock: &Lock| {
             lock.block.seal == block.seal || lock.block.height != block.height || voted_in > Some(lock.term)

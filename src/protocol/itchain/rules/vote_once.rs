@@ -1,4 +1,4 @@
-//! A node votes for one candidate.
+//! One vote per election.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "vote_once",
-    title: "A node votes for one candidate",
-    source: "The P2P component's text (July 2018)",
-    breaks_without: "One node's vote makes two leaders.",
+    title: "One vote per election",
+    source: "The P2P component's design document (July 2018)",
+    breaks_without: "One node votes for two candidates, and both become leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node that has voted so may vote for this candidate.
+    /// Whether a node may vote for this candidate, given its earlier vote.
     pub fn may_vote_for(&self, voted_for: Option<NodeId>, candidate: NodeId) -> bool {
         !self.vote_once || voted_for.is_none_or(|voted_for| self.terms && voted_for == candidate)
     }

@@ -1,4 +1,4 @@
-//! A vote counts for the block that it names.
+//! Count a vote only for the block it names.
 
 use crate::ledger::seal::Seal;
 use crate::node::RuleCard;
@@ -7,9 +7,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "votes_name_block",
-    title: "A vote counts for the block that it names",
-    source: "A fault of the first implementation",
-    breaks_without: "Votes for two different blocks add up, and a node stores one that no quorum voted for.",
+    title: "Count a vote only for the block it names",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "Votes for two different blocks add up, and a node stores a block that no quorum voted for.",
     default: true,
 };
 

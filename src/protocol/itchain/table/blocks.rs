@@ -16,14 +16,15 @@ const LISTED_MAX: usize = 6;
 pub const BLOCKS: Sheet<ItChain> = Sheet {
     id: "blocks",
     title: "Blocks",
-    help: "The stored blocks, newest first: each names the seal of the one before, and its seal covers what stands in it.",
+    help: "The stored blocks, newest first. Each links to the previous block's seal, and its own seal covers its \
+           contents.",
     is_durable: true,
     columns: &[
-        column("height", "Height", "Its place in the chain; genesis has 0."),
-        column("seal", "Seal", "The beginning of the SHA-256 over its fields."),
-        column("previous", "Previous", "The seal of the block before, as this block names it."),
-        column("check", "Check", "What a check of the chain finds wrong with it: ✓ nothing."),
-        column("creator", "Created by", "The leader that made it; nobody made genesis."),
+        column("height", "Height", "The block's position in the chain. The genesis block has height 0."),
+        column("seal", "Seal", "A prefix of the SHA-256 hash of its fields."),
+        column("previous", "Previous", "The previous block's seal, as recorded in this block."),
+        column("check", "Check", "The block's validation error, or ✓ if it is valid."),
+        column("creator", "Created by", "The leader that created it. The genesis block has no creator."),
         column("merkle", "Merkle root", "The root of the tree of its transactions’ hashes."),
         column("transactions", "Transactions", "Their ids and calls, in the order in which they were executed."),
     ],

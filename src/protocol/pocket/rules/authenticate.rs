@@ -1,4 +1,4 @@
-//! Both ends say hello with a key and a signature.
+//! Both ends of a connection start with a hello that carries a key and a signature.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "authenticate",
-    title: "Both ends say hello with a key and a signature",
+    title: "Authenticated handshake",
     source: "Pocket, issue 41 and the draft ee85d551",
-    breaks_without: "Whoever dials is taken for a peer, and a stranger's bytes are read as chunks.",
+    breaks_without: "Any node that connects is accepted as a peer, and its bytes are read as chunks.",
     default: true,
 };
 
 impl Rules {
-    /// Whether the ends of a new connection say hello before anything else.
+    /// Whether a new connection starts with a handshake.
     pub fn asks_for_hello(&self) -> bool {
         self.authenticate
     }

@@ -1,4 +1,4 @@
-//! An acknowledgement names who gives it and who gets it.
+//! Check an acknowledgement's sender and receiver.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "check_acks",
-    title: "An acknowledgement must name sender and receiver",
+    title: "Check an acknowledgement's sender and receiver",
     source: "Network module, acknowledgement check: unrecognised ACK",
-    breaks_without: "An acknowledgement of another node counts for one that never heard the broadcast.",
+    breaks_without: "Another node's acknowledgement is credited to a node that never received the broadcast.",
     default: true,
 };
 
 impl Rules {
-    /// Whether an acknowledgement, as it names its giver and its getter, is the one that is waited for.
+    /// Whether an acknowledgement's sender and receiver match the expected ones.
     pub fn is_ack_of(&self, named: (NodeId, NodeId), waited_for: (NodeId, NodeId)) -> bool {
         !self.check_acks || named == waited_for
     }

@@ -1,4 +1,4 @@
-//! The writer refuses a payload that is too big.
+//! Reject oversized payloads at the writer.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "check_at_writer",
-    title: "The writer refuses a payload that is too big",
-    source: "Left open by the text, which checks at the reader",
-    breaks_without: "A payload that no reader accepts crosses the whole link before it is refused, and its writer never hears.",
+    title: "Reject oversized payloads at the writer",
+    source: "Not covered by the specification, which checks at the reader",
+    breaks_without: "An oversized payload crosses the link before it is rejected, and the writer is never notified.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a writer refuses a payload of this length where a chunk holds so much.
+    /// Whether a writer rejects a payload of this length, given the capacity of a chunk.
     pub fn refuses_to_write(&self, length: u32, body_max: u32) -> bool {
         self.check_at_writer && !self.split_payloads && length > body_max
     }

@@ -1,4 +1,4 @@
-//! Who has a broadcast offers it to the left and to the right.
+//! Offer each broadcast to the neighbours.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "clean_up",
-    title: "Neighbours are asked whether they have a broadcast",
-    source: "RainTree, daisy-chain clean-up, “I got, you want?”: specified, never built",
-    breaks_without: "In most sizes of network the tree leaves nodes out, and nobody notices.",
+    title: "Offer each broadcast to the neighbours",
+    source: "RainTree, daisy-chain clean-up, “I got, you want?”: specified but never implemented",
+    breaks_without: "For most network sizes the tree misses some nodes, and this goes undetected.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node offers what it has heard to its neighbours on the ring.
+    /// Whether a node offers the broadcasts that it has received to its neighbours on the ring.
     pub fn cleans_up(&self) -> bool {
         self.clean_up
     }

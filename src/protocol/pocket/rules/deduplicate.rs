@@ -1,4 +1,4 @@
-//! A broadcast reaches the consensus once.
+//! Deduplicate broadcasts.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "deduplicate",
-    title: "A broadcast reaches the consensus once",
-    source: "RainTree: copies are told apart by their number at the edge to the application",
-    breaks_without: "The consensus hears a broadcast as often as copies of it arrive.",
+    title: "Deduplicate broadcasts",
+    source: "RainTree: copies are identified by their number before delivery to the application",
+    breaks_without: "The consensus layer receives a broadcast once for every copy that arrives.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a copy is handed on.
+    /// Whether a copy is delivered to the consensus layer.
     pub fn hands_on(&self, is_new: bool) -> bool {
         is_new || !self.deduplicate
     }

@@ -1,4 +1,4 @@
-//! A node dials the configured nodes at its start.
+//! Dial the configured peers at startup.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "dial_at_start",
-    title: "A node dials the configured nodes at its start",
-    source: "The laboratory's own; the first implementation dials at the first send",
+    title: "Dial the configured peers at startup",
+    source: "Added: the first implementation dials on the first send",
     breaks_without: "The first message to a node waits for a dial and a handshake.",
     default: false,
 };
 
 impl Rules {
-    /// Whom of the configured nodes that come after it a node dials at once.
+    /// The configured nodes after this one that it dials at startup.
     pub fn dialled_at_start(&self, later: Vec<NodeId>) -> Vec<NodeId> {
         if self.dial_at_start { later } else { Vec::new() }
     }

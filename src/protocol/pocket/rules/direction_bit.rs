@@ -1,4 +1,4 @@
-//! A chunk says whether it is an answer.
+//! Mark responses with a direction bit.
 
 use crate::node::RuleCard;
 use crate::wire::chunk_reader::Packet;
@@ -7,24 +7,26 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "direction_bit",
-    title: "A chunk says whether it is an answer",
+    title: "Mark responses with a direction bit",
     source: "Bug 5 of the first implementation",
-    breaks_without: "Both ends count from 1: a peer's request is taken for the answer to one's own request of the same number. And an answer that comes late is taken for a request: both ends answer each other for ever.",
+    breaks_without: "Both ends number requests from 1, so a peer's request is mistaken for the response with the same \
+                     number. A late response is also mistaken for a request, and the two ends reply to each other \
+                     forever.",
     default: true,
 };
 
 impl Rules {
-    /// Whether the writer of an answer marks it as one.
+    /// Whether the writer marks responses.
     pub fn marks_answers(&self) -> bool {
         self.direction_bit
     }
 
-    /// Whether a packet may answer a request: it says so, or it has a nonce.
+    /// Whether a packet can be a response: it is marked as one or, without the rule, has a nonce.
     pub fn may_answer(&self, packet: &Packet) -> bool {
         if self.direction_bit { packet.is_response } else { packet.nonce != 0 }
     }
 
-    /// Whether a packet that answers no request is an answer that came late, and nothing for the sink.
+    /// Whether a packet that matches no request is a late response, which must not reach the sink.
     pub fn is_late(&self, packet: &Packet) -> bool {
         self.direction_bit && packet.is_response
     }

@@ -1,4 +1,4 @@
-//! A pool has a limit for each kind of socket.
+//! Enforce the pool's socket limits.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "enforce_limits",
-    title: "A pool has a limit",
-    source: "Specification: at most 125 inbound and 125 outbound sockets; the first implementation reads the limits and heeds none",
-    breaks_without: "Anybody can open as many sockets at a node as they like.",
+    title: "Enforce the pool's socket limits",
+    source: "Specification: at most 125 inbound and 125 outbound sockets; the first implementation reads the limits \
+             but ignores them",
+    breaks_without: "Any peer can open an unlimited number of sockets to a node.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a pool with so many sockets of a kind takes no more.
+    /// Whether a pool with this many sockets of one kind is full.
     pub fn is_full(&self, sockets: usize, limit: u32) -> bool {
         self.enforce_limits && u32::try_from(sockets).is_ok_and(|sockets| sockets >= limit)
     }

@@ -1,4 +1,4 @@
-//! What is queued is sent before a socket closes.
+//! Flush the queue before closing.
 
 use crate::node::RuleCard;
 use crate::socket::CloseCause;
@@ -7,14 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "flush_on_close",
-    title: "A socket sends its queue before it closes",
-    source: "Left open by the text",
-    breaks_without: "Whatever the link had not taken yet is lost, and its writers believe that it was sent.",
+    title: "Flush the queue before closing",
+    source: "Not covered by the specification",
+    breaks_without: "Data that is still queued is lost, although its writers believe that it was sent.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a socket that closes for this reason sends what is queued before.
+    /// Whether a socket that closes for this reason flushes its queue first.
     pub fn flushes(&self, cause: CloseCause) -> bool {
         self.flush_on_close && cause.leaves_link_whole()
     }

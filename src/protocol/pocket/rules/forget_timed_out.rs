@@ -1,4 +1,4 @@
-//! A request that timed out is forgotten.
+//! Remove timed-out requests.
 
 use crate::error::StreamError;
 use crate::node::RuleCard;
@@ -7,19 +7,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "forget_timed_out",
-    title: "A request that timed out is forgotten",
+    title: "Remove timed-out requests",
     source: "Bug 4 of the first implementation",
-    breaks_without: "Its answer, when it comes late after all, breaks the socket.",
+    breaks_without: "A late response to a timed-out request makes the socket fail.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a request without an answer stays in the list of those that wait.
+    /// Whether a timed-out request stays in the pending list.
     pub fn keeps_request(&self, is_timed_out: bool) -> bool {
         !(self.forget_timed_out && is_timed_out)
     }
 
-    /// How the socket breaks at the answer to a request that timed out and is still listed; `None` if it is dropped.
+    /// The error caused by a response to a timed-out request that is still pending; `None` if the response is dropped.
     pub fn late_answer_error(&self, nonce: u32) -> Option<StreamError> {
         (!self.forget_timed_out).then_some(StreamError::LateAnswer(nonce))
     }

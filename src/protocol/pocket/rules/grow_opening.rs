@@ -1,22 +1,23 @@
-//! The wait for a dial and for a hello grows.
+//! Exponential backoff for dial and handshake timeouts.
 
 use crate::node::RuleCard;
 
 use super::Rules;
 
-/// The wait doubles at most so often.
+/// Maximum number of times that the timeout doubles.
 pub const OPENING_DOUBLINGS_MAX: u8 = 4;
 
 pub const CARD: RuleCard = RuleCard {
     id: "grow_opening",
-    title: "The wait for a dial and for a hello grows",
-    source: "The laboratory's own: the text has a fixed time",
-    breaks_without: "Where a hello takes longer than the wait no socket ever opens, however often one dials.",
+    title: "Exponential backoff for dial and handshake timeouts",
+    source: "Added: the specification has a fixed timeout",
+    breaks_without: "If the handshake takes longer than the timeout, no socket ever opens, however often the node \
+                     redials.",
     default: true,
 };
 
 impl Rules {
-    /// How long a socket may take to open after so many with this peer that took too long.
+    /// The timeout for opening a socket, given the number of earlier timeouts with this peer.
     pub fn opening_ms(&self, wait_ms: u32, in_vain: u8) -> u32 {
         if self.grow_opening { wait_ms.saturating_mul(1 << in_vain.min(OPENING_DOUBLINGS_MAX)) } else { wait_ms }
     }

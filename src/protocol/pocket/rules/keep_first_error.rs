@@ -1,4 +1,4 @@
-//! The first error of a socket is the one that is kept.
+//! Keep a socket's first error.
 
 use crate::error::SocketError;
 use crate::node::RuleCard;
@@ -7,14 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "keep_first_error",
-    title: "The first error of a socket is the one that is kept",
-    source: "Pocket, the text; bug 12 of the first implementation",
-    breaks_without: "A later error hides what went wrong.",
+    title: "Keep a socket's first error",
+    source: "Pocket specification; bug 12 of the first implementation",
+    breaks_without: "A later error hides the original cause.",
     default: true,
 };
 
 impl Rules {
-    /// The error that a socket remembers, of the one that it has and one that comes.
+    /// The error that a socket keeps, given its current error and a new one.
     pub fn kept(&self, has: Option<SocketError>, comes: SocketError) -> SocketError {
         has.filter(|_| self.keep_first_error).unwrap_or(comes)
     }

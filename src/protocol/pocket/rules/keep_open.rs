@@ -1,4 +1,4 @@
-//! A bad chunk is skipped and the socket stays open.
+//! Skip a bad chunk and keep the socket open.
 
 use crate::error::{Class, SocketError};
 use crate::node::RuleCard;
@@ -7,14 +7,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "keep_open",
-    title: "A bad chunk is skipped and the socket stays open",
-    source: "Pocket, the text on error handling",
-    breaks_without: "One chunk with a wrong flag or too long a body closes the socket. All that was in flight is lost.",
+    title: "Skip a bad chunk and keep the socket open",
+    source: "Pocket specification, error handling",
+    breaks_without: "One chunk with an invalid flag or an oversized body closes the socket, and all data in flight is \
+                     lost.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a socket goes on after this error: the chunk is skipped by exactly its length, and counted.
+    /// Whether a socket survives this error. The chunk is then skipped by its exact length and counted.
     pub fn survives(&self, error: SocketError) -> bool {
         self.keep_open && error.class() == Class::Chunk
     }

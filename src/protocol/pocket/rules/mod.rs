@@ -1,5 +1,5 @@
-//! The rules: what the text tells, and the repairs of what the first implementation got wrong. One file each, with what
-//! it decides; only these files can read a switch.
+//! The rules of the socket layer: those of the specification, and fixes for bugs in the first implementation. Each rule
+//! has one file, and only these files can read its switch.
 
 use crate::node::RuleGroup;
 use consensus_lab_api::rule_book;
@@ -11,9 +11,9 @@ const fn group(title: &'static str, from: &'static str) -> RuleGroup {
 const GROUPS: &[RuleGroup] = &[
     group("Opening a socket", "authenticate"),
     group("Chunks", "keep_open"),
-    group("Requests and answers", "direction_bit"),
+    group("Requests and responses", "direction_bit"),
     group("Errors and closing", "keep_first_error"),
-    group("The pool", "dial_at_start"),
+    group("Socket pool", "dial_at_start"),
     group("Broadcasts", "rain_tree"),
 ];
 

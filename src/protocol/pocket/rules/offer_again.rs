@@ -1,32 +1,33 @@
-//! Whoever does not answer an offer is asked again.
+//! Retry unanswered broadcast offers.
 
 use crate::node::RuleCard;
 
 use super::Rules;
 
-/// The wait between two rounds of offers doubles at most so often.
+/// Maximum number of times that the delay between rounds of offers doubles.
 pub const OFFER_DOUBLINGS_MAX: u8 = 5;
-/// So many rounds there are at most.
+/// Maximum number of rounds.
 pub const OFFER_ROUNDS_MAX: u8 = 32;
-/// After so many rounds, whoever did not answer gets the text itself.
+/// Number of rounds after which unresponsive nodes are sent the broadcast itself.
 const ASKED_ROUNDS: u8 = 3;
 
 pub const CARD: RuleCard = RuleCard {
     id: "offer_again",
-    title: "A broadcast is offered again where nobody answered",
-    source: "The laboratory's own: RainTree's clean-up offers it once",
-    breaks_without: "What is told while links are cut, or before a slow socket opens, never reaches the others.",
+    title: "Retry unanswered broadcast offers",
+    source: "Added: RainTree's clean-up offers a broadcast only once",
+    breaks_without: "A broadcast sent while links are cut, or before a slow socket opens, never reaches the other \
+                     nodes.",
     default: true,
 };
 
 impl Rules {
-    /// How long a node waits after so many rounds of offers, if one more is due.
+    /// The delay after the given number of rounds of offers, if another round is due.
     pub fn offers_again_after_ms(&self, clean_up_ms: u32, rounds: u8) -> Option<u32> {
         let is_due = self.clean_up && self.offer_again && rounds < OFFER_ROUNDS_MAX;
         is_due.then(|| clean_up_ms.saturating_mul(1 << rounds.min(OFFER_DOUBLINGS_MAX)))
     }
 
-    /// Whether a node that does not answer offers is told all the same.
+    /// Whether a node that ignores offers is sent the broadcast anyway.
     pub fn tells_unasked(&self, rounds: u8) -> bool {
         self.offer_again && rounds > ASKED_ROUNDS
     }

@@ -1,4 +1,4 @@
-//! Whoever writes and hears nothing asks whether the other end is still there.
+//! A node that writes to a socket and receives nothing probes the peer.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "probe_silence",
-    title: "A silent peer is asked whether it is still there",
-    source: "The laboratory's own, as a TCP keepalive",
-    breaks_without: "A link that is cut leaves half a socket, and all that is written to it is lost; a credit that is lost stops a writer for ever.",
+    title: "Keepalive probes",
+    source: "Added, modelled on TCP keepalive",
+    breaks_without: "A cut link leaves a half-open socket that loses everything written to it, and a lost credit \
+                     blocks a writer forever.",
     default: true,
 };
 
 impl Rules {
-    /// Whether silence counts once something was written.
+    /// Whether a write starts the silence timer.
     pub fn probes_silence(&self) -> bool {
         self.probe_silence
     }

@@ -1,4 +1,4 @@
-//! A broadcast goes down a tree.
+//! Broadcast along a tree (RainTree).
 
 use crate::broadcast::raintree::{levels, places};
 use crate::node::{NodeId, RuleCard};
@@ -7,20 +7,20 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "rain_tree",
-    title: "A broadcast goes down a tree",
-    source: "RainTree: at each level to the nodes at one third and at two thirds of one's list",
-    breaks_without: "Who broadcasts sends a message to every other node itself.",
+    title: "Broadcast along a tree (RainTree)",
+    source: "RainTree: at each level, send to the nodes one third and two thirds of the way along the list",
+    breaks_without: "The source of a broadcast sends it directly to every other node.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node passes on a broadcast that reached it at this level: a leaf does not.
+    /// Whether a node forwards a broadcast that it received at this level. A leaf does not.
     pub fn passes_on(&self, reached: u8) -> bool {
         self.rain_tree && reached > 1
     }
 
-    /// Who gets a copy that is not to be passed on from the first of a ring, which begins a broadcast: without a tree
-    /// everybody else, with one those who are told twice.
+    /// The nodes to which the source (the first of the ring) sends a copy that must not be forwarded: all others
+    /// without a tree, and the redundant targets with one.
     pub fn told_directly(&self, ring: &[NodeId]) -> Vec<NodeId> {
         if !self.rain_tree {
             return ring.iter().skip(1).copied().collect();

@@ -1,4 +1,4 @@
-//! The first two are told twice.
+//! Send twice to the tree's first two targets.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "redundancy",
-    title: "The first two of the tree are told twice",
-    source: "RainTree, redundancy layer: specified, never built",
-    breaks_without: "A node at the top of the tree may fail to read its one copy. Nothing else tells it.",
+    title: "Send twice to the tree's first two targets",
+    source: "RainTree, redundancy layer: specified but never implemented",
+    breaks_without: "If a node at the top of the tree fails to read its only copy, it gets no other.",
     default: true,
 };
 
 impl Rules {
-    /// Whom of the first targets the node that begins a broadcast tells once more.
+    /// The first targets to which the source of a broadcast sends a second copy.
     pub fn told_twice(&self, first: Vec<NodeId>) -> Vec<NodeId> {
         if self.redundancy { first } else { Vec::new() }
     }

@@ -1,4 +1,4 @@
-//! A writer that waits lets go of the buffer when the socket closes.
+//! Release blocked writers on close.
 
 use crate::node::RuleCard;
 
@@ -6,24 +6,25 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "release_writer",
-    title: "A writer that waits lets go of the buffer when the socket closes",
+    title: "Release blocked writers on close",
     source: "Bug 3 of the first implementation",
-    breaks_without: "The writer keeps the buffer's lock, closing waits for the lock, and the socket never closes.",
+    breaks_without: "A blocked writer holds the buffer's lock and closing waits for that lock, so the socket never \
+                     closes.",
     default: true,
 };
 
 impl Rules {
-    /// Whether closing that was stuck because of a writer goes on when the socket is closed once more.
+    /// Whether a close that a writer blocked resumes when the socket is closed again.
     pub fn resumes_closing(&self) -> bool {
         self.release_writer
     }
 
-    /// Whether credit ends a closing: all is sent, and it was a flush that waited or a writer that lets go.
+    /// Whether credit completes a close: everything is sent, and either a flush was waiting or the writer is released.
     pub fn finishes_closing(&self, is_drained: bool, is_flushing: bool) -> bool {
         is_drained && (is_flushing || self.release_writer)
     }
 
-    /// Whether closing waits for ever while so many writers wait.
+    /// Whether closing blocks forever, given the number of blocked writers.
     pub fn sticks_in_closing(&self, writers: usize) -> bool {
         !self.release_writer && writers > 0
     }

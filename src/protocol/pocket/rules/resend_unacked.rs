@@ -1,4 +1,4 @@
-//! A copy that is not acknowledged goes to the neighbours instead.
+//! Resend unacknowledged copies to the neighbours.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "resend_unacked",
-    title: "Without an acknowledgement the neighbours get the copy",
-    source: "RainTree, ACK/ADJUST/RESEND: specified, never built",
-    breaks_without: "A node that is down takes its branch of the tree with it.",
+    title: "Resend unacknowledged copies to the neighbours",
+    source: "RainTree, ACK/ADJUST/RESEND: specified but never implemented",
+    breaks_without: "If a node is down, its whole subtree misses the broadcast.",
     default: true,
 };
 
 impl Rules {
-    /// Who gets the copy that a node did not acknowledge, out of those beside it; a second copy is not replaced.
+    /// The neighbours that get a copy that a node did not acknowledge. A redundant copy is not resent.
     pub fn adjusted(&self, is_second: bool, beside: Vec<NodeId>) -> Vec<NodeId> {
         if self.resend_unacked && !is_second { beside } else { Vec::new() }
     }

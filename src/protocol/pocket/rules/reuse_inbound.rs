@@ -1,4 +1,4 @@
-//! A socket that the other end dialled is as good as one's own.
+//! Reuse inbound sockets for sending.
 
 use crate::node::RuleCard;
 use crate::socket::Kind;
@@ -7,9 +7,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "reuse_inbound",
-    title: "A socket that the peer dialled is used for sending too",
+    title: "Reuse inbound sockets for sending",
     source: "Network module, dial: reuse an inbound socket, else an outbound one, else create one",
-    breaks_without: "Two nodes that talk to each other have two sockets where one would do.",
+    breaks_without: "Two nodes that talk to each other use two sockets where one would be enough.",
     default: true,
 };
 

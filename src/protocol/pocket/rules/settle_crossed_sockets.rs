@@ -1,4 +1,4 @@
-//! Of two sockets that two nodes dialled to each other at once, one remains.
+//! Keep the smaller name's socket of crossed dials.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "settle_crossed_sockets",
-    title: "Of two crossed sockets the smaller name's remains",
-    source: "The laboratory's own repair of a glare, as WaterCraft's for crossed dials",
-    breaks_without: "Two nodes that dial each other at the same moment keep two sockets for ever.",
+    title: "Keep the smaller name's socket of crossed dials",
+    source: "Added: resolves simultaneous dials (glare) as WaterCraft does",
+    breaks_without: "Two nodes that dial each other at the same time keep two sockets forever.",
     default: true,
 };
 
 impl Rules {
-    /// Whether the dialler of the socket that lost gives it up.
+    /// Whether the node that dialled the losing socket closes it.
     pub fn settles_crossed(&self) -> bool {
         self.settle_crossed_sockets
     }

@@ -1,4 +1,4 @@
-//! A big payload crosses in several chunks.
+//! Split large payloads into chunks.
 
 use crate::node::RuleCard;
 use crate::wire::Header;
@@ -8,19 +8,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "split_payloads",
-    title: "A big payload crosses in several chunks",
-    source: "Pocket, a TODO of the write buffer",
-    breaks_without: "A payload that is one byte too big for a chunk never arrives.",
+    title: "Split large payloads into chunks",
+    source: "Pocket, a TODO in the write buffer",
+    breaks_without: "A payload that is even one byte too large for a chunk never arrives.",
     default: true,
 };
 
 impl Rules {
-    /// The most bytes of a payload that a writer puts into one chunk.
+    /// Maximum number of payload bytes in one chunk.
     pub fn part_max(&self, body_max: u32) -> u32 {
         if self.split_payloads { body_max } else { PAYLOAD_BYTES_MAX }
     }
 
-    /// Whether a reader knows what to do with a chunk that says that others follow it.
+    /// Whether a reader accepts a chunk that is marked as continued.
     pub fn knows_parts(&self, header: &Header) -> bool {
         self.split_payloads || !header.has_more
     }

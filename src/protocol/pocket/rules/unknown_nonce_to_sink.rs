@@ -1,4 +1,4 @@
-//! A nonce that nobody waits for is a request.
+//! Treat an unknown nonce as a request.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "unknown_nonce_to_sink",
-    title: "A nonce that nobody waits for is a request",
+    title: "Treat an unknown nonce as a request",
     source: "Pocket, f0aa9c62",
-    breaks_without: "The reader waits for ever for somebody to take the packet, and nothing after it is read.",
+    breaks_without: "The reader blocks forever waiting for the packet to be claimed, and reads nothing after it.",
     default: true,
 };
 
 impl Rules {
-    /// Whether the reader waits for ever with a packet of this nonce, for which no request waits.
+    /// Whether the reader blocks forever on a packet whose nonce matches no pending request.
     pub fn sticks_at(&self, nonce: u32) -> bool {
         !self.unknown_nonce_to_sink && nonce != 0
     }

@@ -37,34 +37,33 @@ pub fn all_but_sockets<P: Exhibit>() -> Vec<&'static str> {
 /// The columns, in their order.
 pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
     vec![
-        column("sockets", "Sockets", "Its sockets: with whom, and in which state each is.", &sockets),
+        column("sockets", "Sockets", "The node's sockets, with the peer and state of each.", &sockets),
         column(
             "routines",
             "Routines",
-            "How many routines run: one listens, and each open socket has one that reads and one \
-             that writes.",
+            "Number of running routines: one listener, plus a reader and a writer for each open socket.",
             &routines,
         ),
-        column("net", "Network module", "Whether it listens.", &status),
-        column("inbound", "Inbound", "How many open sockets others dialled.", &|node| open(node, Kind::Inbound)),
-        column("outbound", "Outbound", "How many open sockets it dialled.", &|node| open(node, Kind::Outbound)),
+        column("net", "Network module", "Whether the node is listening.", &status),
+        column("inbound", "Inbound", "Number of open inbound sockets.", &|node| open(node, Kind::Inbound)),
+        column("outbound", "Outbound", "Number of open outbound sockets.", &|node| open(node, Kind::Outbound)),
         column(
             "reading",
             "Reading",
-            "What the read routine of each open socket waits for: the rest of a header or of a body, room in the sink.",
+            "What each open socket's reader is waiting for: the rest of a header or body, or space in the sink.",
             &|node| each(node, |socket| read_name(socket.read_routine())),
         ),
         column(
             "writing",
             "Writing",
-            "What the write routine of each open socket waits for, data or credit, and how many writers wait for it.",
+            "What each open socket's write routine is waiting for (data or credit), and how many writers are blocked.",
             &|node| each(node, |socket| write_name(socket.write_routine(), socket.waiting_writers())),
         ),
-        column("path", "Path", "The states that its sockets went through, the youngest last.", &|node| {
+        column("path", "Path", "The state history of its sockets, newest last.", &|node| {
             let states = node.state.net.recent().states();
             words(states.map(|(peer, state)| format!("{}:{}", node.name(peer), state.word())).collect())
         }),
-        column("callbacks", "Opened, closed", "How often a socket was announced as opened, and as closed.", &|node| {
+        column("callbacks", "Opened, closed", "How many times a socket was reported open, and closed.", &|node| {
             let (opened, closed) = node.state.net.callbacks();
             words(vec![opened.to_string(), closed.to_string()])
         }),
@@ -74,7 +73,7 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             "How many bytes each of its sockets sent, hello and headers included.",
             &|node| counted(node, |counters| counters.bytes_out),
         ),
-        column("bytes_in", "Bytes in", "How many bytes came to each of its sockets.", &|node| {
+        column("bytes_in", "Bytes in", "How many bytes each of its sockets received.", &|node| {
             counted(node, |counters| counters.bytes_in)
         }),
         column("packets_out", "Packets out", "How many packets each of its sockets wrote.", &|node| {
@@ -91,35 +90,28 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
         column("queued", "Queued", "How many bytes wait to be sent.", &|node| {
             Content::number(node.state.net.sockets().map(|pooled| pooled.socket.queued_bytes()).sum())
         }),
-        column("unread", "Unread", "How many bytes have come and were not read.", &|node| {
+        column("unread", "Unread", "How many received bytes have not been read yet.", &|node| {
             Content::number(node.state.net.sockets().map(|pooled| pooled.socket.unread_bytes()).sum())
         }),
         column("requests", "Requests", "How many requests wait for a response.", &|node| {
             Content::number(node.state.net.sockets().map(|pooled| pooled.socket.pending().count() as u64).sum())
         }),
-        column(
-            "answers",
-            "Answers",
-            "What its requests came to, and what it was refused, the youngest last.",
-            &|node| {
-                let outcomes = node.state.net.recent().outcomes();
-                let peer = |peer: Option<_>| peer.map_or_else(|| "nobody".to_owned(), |peer| node.name(peer));
-                lines(
-                    outcomes.map(|outcome| format!("{}:{}", peer(outcome.peer), reply_name(&outcome.reply))).collect(),
-                )
-            },
-        ),
+        column("answers", "Answers", "The outcomes of its requests, including refusals, newest last.", &|node| {
+            let outcomes = node.state.net.recent().outcomes();
+            let peer = |peer: Option<_>| peer.map_or_else(|| "nobody".to_owned(), |peer| node.name(peer));
+            lines(outcomes.map(|outcome| format!("{}:{}", peer(outcome.peer), reply_name(&outcome.reply))).collect())
+        }),
         column("rejected", "Rejected", "How many chunks were rejected.", &|node| {
             bad_unless_zero(node.state.net.all_sockets().map(|socket| socket.counters().rejected).sum())
         }),
         column(
             "ignored",
             "Ignored",
-            "What was dropped without harm: empty chunks, late answers, pieces that came twice.",
+            "Input that was safely discarded: empty chunks, late responses and duplicate fragments.",
             &ignored,
         ),
         column("errors", "Errors", "The first error of each socket that failed, open or closed.", &errors),
-        column("heard", "Delivered", "Raw packets that came, the youngest last.", &|node| {
+        column("heard", "Delivered", "Raw packets received, newest last.", &|node| {
             let heard = node.state.net.heard();
             let text = |heard: &ReceivedPacket| match heard.is_whole() {
                 true => heard.text.clone(),
@@ -131,28 +123,31 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             let known = node.state.net.broadcasts().iter();
             words(known.map(|told| broadcast(told.id, node.roster)).collect())
         }),
-        column("reads", "Reads", "How many copies of broadcasts came.", &|node| {
+        column("reads", "Reads", "How many copies of broadcasts it received.", &|node| {
             of_broadcasts(node, |told| told.received)
         }),
         column("writes", "Writes", "How many copies of broadcasts it sent.", &|node| {
             of_broadcasts(node, |told| told.sent)
         }),
-        column("duplicates", "Duplicates", "How many copies came of broadcasts that it knew.", &|node| {
+        column("duplicates", "Duplicates", "How many copies it received of broadcasts that it already had.", &|node| {
             of_broadcasts(node, |told| told.duplicates)
         }),
-        column("handed", "Handed on", "How many copies of broadcasts the consensus got.", &|node| {
-            of_broadcasts(node, |told| told.handed)
-        }),
+        column(
+            "handed",
+            "Handed on",
+            "How many copies of broadcasts were delivered to the consensus layer.",
+            &|node| of_broadcasts(node, |told| told.handed),
+        ),
         Column {
             is_durable: true,
             ..column(
                 "starts",
                 "Starts",
-                "How often the node has started, as its disk says: it names its broadcasts by it.",
+                "The node's start count, which is stored on disk and used in its broadcast ids.",
                 &|node| Content::number(node.disk.starts.into()),
             )
         },
-        column("lost", "Lost", "How many messages of the consensus came to nothing.", &|node| {
+        column("lost", "Lost", "How many of the consensus layer's messages were lost.", &|node| {
             bad_unless_zero(node.state.net.lost().into())
         }),
     ]

@@ -13,7 +13,7 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "sockets",
             title: "Sockets",
-            help: "One row per socket: those that are there, and those that closed last.",
+            help: "One row per current or recently closed socket.",
             is_durable: false,
             columns: SOCKETS,
             rows: &sockets,
@@ -21,7 +21,7 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "routines",
             title: "Routines",
-            help: "One row per routine: one listens, each open socket has one that reads and one that writes.",
+            help: "One row per routine: the listener, plus a reader and a writer for each open socket.",
             is_durable: false,
             columns: ROUTINES,
             rows: &routines,
@@ -29,7 +29,7 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "pool",
             title: "Pool",
-            help: "How much there is of what has a limit.",
+            help: "Current use of each limited resource.",
             is_durable: false,
             columns: POOL,
             rows: &pool,
@@ -37,7 +37,8 @@ pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
         Sheet {
             id: "coverage",
             title: "Broadcast coverage",
-            help: "One row per broadcast that reached the node: at which level, how often, and what became of its copies.",
+            help: "One row per broadcast received: its tree level, the copies received, and the outcome of the copies \
+                   sent.",
             is_durable: false,
             columns: COVERAGE,
             rows: &coverage,
@@ -51,15 +52,15 @@ const fn of(id: &'static str, title: &'static str, help: &'static str) -> SheetC
 
 const SOCKETS: &[SheetColumn] = &[
     of("socket", "Socket", "Its number at this node, and the peer."),
-    of("kind", "Kind", "Who dialled: outbound, this node; inbound, the peer."),
-    of("state", "State", "Where in its life it is."),
-    of("owner", "For", "The consensus asked for it, or it is the pool's."),
-    of("peer_id", "Peer id", "The beginning of the key that the peer showed."),
+    of("kind", "Kind", "Outbound if this node dialled, inbound if the peer did."),
+    of("state", "State", "The socket's lifecycle state."),
+    of("owner", "For", "Whether the consensus layer requested it or it belongs to the pool."),
+    of("peer_id", "Peer id", "A prefix of the key that the peer presented."),
     of("queued", "Queued", "Bytes that wait to be sent."),
-    of("unread", "Unread", "Bytes that came and were not read."),
+    of("unread", "Unread", "Bytes received but not yet read."),
     of("out", "Out", "Bytes and packets that were sent."),
     of("in", "In", "Bytes and packets that were read."),
-    of("rejected", "Rejected", "Chunks that were wrong."),
+    of("rejected", "Rejected", "Invalid chunks received."),
     of("pending", "Pending", "The nonces of requests that wait for a response."),
     of("error", "First error", "The error that ended it."),
 ];
@@ -71,20 +72,20 @@ const ROUTINES: &[SheetColumn] = &[
 ];
 
 const POOL: &[SheetColumn] = &[
-    of("what", "What", "What has a limit."),
-    of("count", "There are", "How much of it there is."),
-    of("limit", "Limit", "How much there may be."),
+    of("what", "What", "The limited resource."),
+    of("count", "There are", "The amount in use."),
+    of("limit", "Limit", "The maximum allowed."),
 ];
 
 const COVERAGE: &[SheetColumn] = &[
-    of("broadcast", "Broadcast", "Who began it, and which of that node's it is."),
-    of("text", "Text", "What it says."),
-    of("level", "Level", "The level of the tree at which it came first."),
-    of("received", "Received", "How many copies came."),
+    of("broadcast", "Broadcast", "The source node and its number for the broadcast."),
+    of("text", "Text", "The broadcast's content."),
+    of("level", "Level", "The tree level at which it was first received."),
+    of("received", "Received", "How many copies it received."),
     of("duplicates", "Duplicates", "How many of them it had already."),
     of("sent", "Sent", "How many copies it sent."),
     of("acked", "Acknowledged", "How many of those were acknowledged."),
-    of("unacked", "Not acknowledged", "How many were not, in time."),
+    of("unacked", "Not acknowledged", "How many were not acknowledged in time."),
 ];
 
 fn bytes_and_packets(bytes: u64, packets: u64) -> Content {

@@ -28,61 +28,62 @@ pub static PROPERTIES: &[Property<Raft>] = &[
     Property {
         id: "election_safety",
         title: "Election safety",
-        help: "At most one leader was elected in a term. Term 0, in which nobody is elected, does not count: where terms \
-               are off, nothing is compared.",
+        help: "At most one leader is elected in a term. Term 0 has no election and is exempt, so nothing is checked \
+               when terms are off.",
         demand: Demand::Always,
         check: &|cluster| found(cluster, Law::ElectionSafety),
     },
     Property {
         id: "leader_append_only",
         title: "Leader append-only",
-        help: "No leader removed or replaced entries of its own log while it led.",
+        help: "A leader never deletes or overwrites entries in its own log.",
         demand: Demand::Always,
         check: &|cluster| found(cluster, Law::LeaderAppendOnly),
     },
     Property {
         id: "log_matching",
         title: "Log matching",
-        help: "No two logs ever had an entry of the same index and term and were not the same up to it. Where entries \
-               carry no terms, this says that one log was always the beginning of the other.",
+        help: "If two logs ever contain an entry with the same index and term, they are identical up to that entry. If \
+               entries have no terms, one log must always be a prefix of the other.",
         demand: Demand::Always,
         check: &|cluster| found(cluster, Law::LogMatching),
     },
     Property {
         id: "leader_completeness",
         title: "Leader completeness",
-        help: "Each leader had all entries that were committed in earlier terms. Where terms are off, there are none.",
+        help: "Every leader has all entries committed in earlier terms. When terms are off, there are no such entries.",
         demand: Demand::Always,
         check: &|cluster| found(cluster, Law::LeaderCompleteness),
     },
     Property {
         id: "state_machine_safety",
         title: "State machine safety",
-        help: "No two nodes applied different entries at the same index.",
+        help: "No two nodes apply different entries at the same index.",
         demand: Demand::Always,
         check: &|cluster| found(cluster, Law::StateMachineSafety),
     },
     Property {
         id: "linearizability",
         title: "Linearizability",
-        help: "There is an order of the clients’ requests that explains each answer, and in which a request that was \
-               answered before another was asked comes first. A request that was definitely refused has no effect. \
-               A client that numbers its commands has them carried out in that order, each once; without numbers a \
-               write that the network doubles may be carried out twice.",
+        help: "Some sequential order of the clients’ requests explains every response and respects real time: a \
+               request that completed before another began comes first. A request that was definitely refused has no \
+               effect. Commands with serial numbers are applied in that order, once each; without them, a write that \
+               the network duplicates may be applied twice.",
         demand: Demand::Always,
         check: &linearizability,
     },
     Property {
         id: "available",
         title: "A leader with a majority",
-        help: "Some leader reaches a majority of the voters, and they reach it: what is asked of it can be committed.",
+        help: "Some leader can communicate in both directions with a majority of the voters, so it can commit \
+               requests.",
         demand: Demand::Serves(&|_| 0),
         check: &available,
     },
     Property {
         id: "progress",
         title: "Requests get through",
-        help: "Within the cluster’s patience the next entry that waits is committed, and a leadership transfer ends.",
+        help: "Within the convergence timeout, the next pending entry is committed and any leadership transfer ends.",
         demand: Demand::Serves(&Params::patience_ms),
         check: &progress,
     },

@@ -1,4 +1,4 @@
-//! Many entries go in one message.
+//! The leader sends several entries in one message.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "batching",
-    title: "Many entries go in one message",
+    title: "Batch entries",
     source: "Raft §5.3; thesis §10.2.2",
-    breaks_without: "Each entry takes a message of its own.",
+    breaks_without: "Each entry needs its own message.",
     default: true,
 };
 
 impl Rules {
-    /// The most entries that one message carries.
+    /// Maximum number of entries in one message.
     pub fn entries_max(&self, batch: u32) -> usize {
         match (self.incremental, self.batching) {
             (false, _) => usize::MAX,

@@ -1,4 +1,4 @@
-//! Who wants to lead asks the others.
+//! A node must win an election to become leader.
 
 use crate::node::RuleCard;
 
@@ -7,13 +7,13 @@ use super::Rules;
 pub const CARD: RuleCard = RuleCard {
     id: "candidate",
     title: "Candidates ask for votes",
-    source: "Raft §5.2; the talk, A5 and B9",
-    breaks_without: "A node that is cut off leads by itself: there are two leaders.",
+    source: "Raft §5.2; raft-conference, steps A5 and B9",
+    breaks_without: "An isolated node makes itself leader, so there are two leaders.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node whose patience ends asks for votes; otherwise it leads at once.
+    /// Whether a node requests votes when its election timeout expires. Otherwise it becomes leader immediately.
     pub fn asks_for_votes(&self) -> bool {
         self.candidate
     }

@@ -1,4 +1,4 @@
-//! A candidate follows a leader that it hears.
+//! A candidate steps down for a leader.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "candidate_steps_down",
-    title: "A candidate follows a leader that it hears",
-    source: "Raft §5.2; the talk, B10 and B17",
-    breaks_without: "A candidate stays one for ever, with a leader before its eyes.",
+    title: "A candidate steps down for a leader",
+    source: "Raft §5.2; raft-conference, steps B10 and B17",
+    breaks_without: "A candidate remains a candidate forever, even though it hears from a leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a candidate that hears a leader of this term follows it. A leader of an earlier term is none.
+    /// Whether a candidate becomes a follower on hearing from a leader of term `heard`. Stale leaders are ignored.
     pub fn follows_heard_leader(&self, own: Term, heard: Term) -> bool {
         self.candidate_steps_down && !self.is_stale(own, heard)
     }

@@ -1,4 +1,4 @@
-//! A candidate that sees a higher term follows.
+//! A candidate steps down on a higher term.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "candidate_yields",
-    title: "A candidate that sees a higher term follows",
-    source: "Raft §5.1; the talk, A7 and B14",
-    breaks_without: "Two candidates count up their terms and neither votes for the other.",
+    title: "A candidate steps down on a higher term",
+    source: "Raft §5.1; raft-conference, steps A7 and B14",
+    breaks_without: "Two candidates keep incrementing their terms, and neither votes for the other.",
     default: true,
 };
 

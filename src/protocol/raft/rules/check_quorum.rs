@@ -1,4 +1,4 @@
-//! A leader that hears no majority steps down.
+//! CheckQuorum: a leader that does not hear from a majority steps down.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "check_quorum",
-    title: "A leader that hears no majority steps down",
+    title: "CheckQuorum",
     source: "Thesis §6.2 (CheckQuorum)",
-    breaks_without: "A leader that is cut off goes on leading by itself: it takes writes that it can never commit.",
+    breaks_without: "An isolated leader stays leader and accepts writes that it can never commit.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a leader that hears no majority steps down.
+    /// Whether a leader steps down when it does not hear from a majority.
     pub fn checks_quorum(&self) -> bool {
         self.check_quorum && self.acknowledges()
     }

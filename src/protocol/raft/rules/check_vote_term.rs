@@ -1,4 +1,4 @@
-//! A vote counts only in the election for which it was given.
+//! Only count votes from the current term.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "check_vote_term",
-    title: "A vote counts only in the election for which it was given",
+    title: "Only count votes from the current term",
     source: "Raft §5.2",
-    breaks_without: "A late yes of an earlier election makes a leader without a majority.",
+    breaks_without: "A delayed vote from an earlier election elects a leader without a majority.",
     default: true,
 };
 
 impl Rules {
-    /// Whether an answer of this term counts in the election of the own term.
+    /// Whether a vote from term `theirs` counts in the election of term `own`.
     pub fn counts_vote(&self, own: Term, theirs: Term) -> bool {
         !self.check_vote_term || own == theirs
     }

@@ -1,4 +1,4 @@
-//! A snapshot goes piece by piece.
+//! Send snapshots in chunks.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "chunked_snapshots",
-    title: "A snapshot goes piece by piece",
+    title: "Send snapshots in chunks",
     source: "Raft §7, Figure 13",
-    breaks_without: "One message carries the whole snapshot, however large; if it is lost, all of it goes again.",
+    breaks_without: "One message carries the whole snapshot, however large. If it is lost, all of it is resent.",
     default: true,
 };
 
 impl Rules {
-    /// The most parts of a snapshot that one message carries.
+    /// Maximum number of snapshot parts in one message.
     pub fn parts_max(&self, chunk: u32) -> usize {
         if self.chunked_snapshots { usize::try_from(chunk).unwrap_or(usize::MAX) } else { usize::MAX }
     }

@@ -1,4 +1,4 @@
-//! A command that is sent twice is done once.
+//! Client sessions: a command that is sent twice is applied once.
 
 use crate::node::RuleCard;
 
@@ -7,15 +7,16 @@ use crate::storage::entry::ClientSession;
 
 pub const CARD: RuleCard = RuleCard {
     id: "client_sessions",
-    title: "A repeated command runs only once",
+    title: "Client sessions",
     source: "Raft §8; thesis §6.3",
-    breaks_without: "A client that tries again adds twice; so does a network that doubles what was handed on.",
+    breaks_without: "A command is applied twice if the client retries it or the network duplicates a forwarded \
+                     request.",
     default: true,
 };
 
-// The log itself says which commands are numbered, so that every store does the same, whenever the rule is switched.
+// The log records which commands belong to a session, so all state machines agree even if the rule is toggled.
 impl Rules {
-    /// What of a client's number a leader writes into the log.
+    /// The session information that the leader stores in the log entry.
     pub fn logged(&self, session: Option<ClientSession>) -> Option<ClientSession> {
         session.filter(|_| self.client_sessions)
     }

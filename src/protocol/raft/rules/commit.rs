@@ -1,4 +1,4 @@
-//! What a majority has is committed.
+//! Commit entries stored on a majority.
 
 use crate::node::RuleCard;
 
@@ -7,9 +7,9 @@ use crate::numbers::{Index, Term};
 
 pub const CARD: RuleCard = RuleCard {
     id: "commit",
-    title: "An entry that a majority has is committed",
-    source: "Raft §5.3; the talk, B15",
-    breaks_without: "A leader says yes to a write that nobody else has, and the write is lost.",
+    title: "Commit entries stored on a majority",
+    source: "Raft §5.3; raft-conference, step B15",
+    breaks_without: "A leader acknowledges a write that no other node has, and the write is lost.",
     default: true,
 };
 
@@ -19,19 +19,19 @@ impl Rules {
         self.commit
     }
 
-    /// Up to where a follower commits whose log is the leader's up to `match_index`; `None` if that is nothing new.
+    /// The new commit index of a follower whose log matches the leader's up to `match_index`, if it advances.
     pub fn follower_commit_index(&self, own: Index, leader_commit: Index, match_index: Index) -> Option<Index> {
         let commit_index = leader_commit.min(match_index);
         (self.commit && commit_index > own).then_some(commit_index)
     }
 
-    /// Whether a follower answers what a leader sends.
+    /// Whether a follower replies to AppendEntries.
     pub fn acknowledges(&self) -> bool {
         self.commit || self.incremental
     }
 
-    /// Up to where a leader's log is committed. `majority` is the largest index that a majority has, `term` the term
-    /// of the entry there.
+    /// The leader's new commit index. `majority` is the highest index stored on a majority, and `term` is the term of
+    /// that entry.
     pub fn commit_index(&self, majority: Index, term: Option<Term>, current: Term, last: Index) -> Option<Index> {
         (self.commit && self.has_enough(majority, last) && self.may_commit(term, current)).then_some(majority)
     }

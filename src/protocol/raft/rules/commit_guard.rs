@@ -1,4 +1,4 @@
-//! A follower refuses a leader that has committed less.
+//! Reject a leader with a lower commit index.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,15 @@ use crate::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
     id: "commit_guard",
-    title: "A follower refuses a leader that has committed less",
-    source: "The talk, B16",
-    breaks_without: "In the talk, where logs are not compared in votes, an empty log wins and a committed entry is lost.",
+    title: "Reject a leader with a lower commit index",
+    source: "raft-conference, step B16",
+    breaks_without: "In raft-conference, where votes do not compare logs, a node with an empty log wins and a \
+                     committed entry is lost.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a follower that knows of more committed entries refuses this leader.
+    /// Whether a follower rejects this leader because its own commit index is higher.
     pub fn refuses_commit(&self, own: Index, leader_commit: Index) -> bool {
         self.commit_guard && leader_commit < own
     }

@@ -1,4 +1,4 @@
-//! Commit when a majority has all that the leader has.
+//! Commit only when a majority has the whole log.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use crate::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
     id: "commit_when_equal",
-    title: "Commit when a majority has all that the leader has",
-    source: "The talk, B15",
-    breaks_without: "This is how the talk counts. A leader that keeps receiving writes commits nothing.",
+    title: "Commit only when a majority has the whole log",
+    source: "raft-conference, step B15",
+    breaks_without: "This is what raft-conference does. With it, a leader that keeps receiving writes commits nothing.",
     default: false,
 };
 
 impl Rules {
-    /// Whether it is enough that a majority has a leader's log, which ends at `last`, up to this index.
+    /// Whether a leader whose log ends at `last` may commit when a majority has stored it up to `majority`.
     pub fn has_enough(&self, majority: Index, last: Index) -> bool {
         !self.commit_when_equal || majority == last
     }

@@ -1,4 +1,4 @@
-//! The log is cut behind a snapshot.
+//! Log compaction: entries that a snapshot covers are discarded.
 
 use crate::node::RuleCard;
 
@@ -6,20 +6,20 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "compaction",
-    title: "The log is cut behind a snapshot",
+    title: "Log compaction",
     source: "Raft §7; thesis §5.1",
-    breaks_without: "The log grows for ever, and with it the disk and the time of a restart.",
+    breaks_without: "The log grows without bound, and so do disk usage and restart time.",
     default: true,
 };
 
 impl Rules {
-    /// Whether snapshots are taken. Where whole logs are sent, or nothing is committed, none can be.
+    /// Whether snapshots are taken. They require incremental replication and commitment.
     pub fn compacts(&self) -> bool {
         self.compaction && self.incremental && self.commit
     }
 
-    /// Whether a snapshot is due, and how many of the applied entries stay in the log then, so that a follower that is
-    /// a little behind needs no snapshot. While a snapshot is being sent, the next one waits four times as long.
+    /// If a snapshot is due, the number of applied entries to keep so that a slightly lagging follower needs no
+    /// snapshot. The threshold is four times as high while a snapshot is being sent.
     pub fn kept_entries(&self, applied: u64, compact: u32, is_sending: impl Fn() -> bool) -> Option<u64> {
         let compact = u64::from(compact);
         let is_due = self.compacts() && applied >= compact && (applied >= compact * 4 || !is_sending());

@@ -1,4 +1,4 @@
-//! Entries fit only behind the same entry.
+//! A follower accepts entries only if the preceding entry matches the leader's.
 
 use crate::node::RuleCard;
 
@@ -8,23 +8,24 @@ use crate::storage::entry::Entry;
 
 pub const CARD: RuleCard = RuleCard {
     id: "consistency_check",
-    title: "New entries must follow the same entry",
+    title: "AppendEntries consistency check",
     source: "Raft §5.3, Log Matching",
-    breaks_without: "Entries are put behind others than they stood behind: logs part for ever.",
+    breaks_without: "A follower appends entries after a different prefix than the leader's, and the logs diverge \
+                     permanently.",
     default: true,
 };
 
-/// Why the end of a follower's log goes.
+/// Why a follower truncates its log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Truncation {
-    /// The leader has other entries there.
+    /// The entries conflict with the leader's.
     Conflict,
-    /// The log is to end where the message does, whether anything contradicts it or not.
+    /// The log is cut to end where the message ends, even without a conflict.
     Replacement,
 }
 
 impl Rules {
-    /// Whether entries fit behind a place where the own term is this; `None` where there is no entry.
+    /// Whether the consistency check passes. `own` is the term of the preceding entry, or `None` if it is missing.
     pub fn fits(&self, own: Option<Term>, prev_log_term: Term) -> bool {
         match own {
             None => false,
@@ -32,14 +33,14 @@ impl Rules {
         }
     }
 
-    /// Whether an entry that is there already is the one that is sent. Where logs fit, the term tells (§5.3); a log
-    /// that is replaced whole is compared whole.
+    /// Whether an existing entry equals the received one. With the consistency check, equal terms suffice (§5.3); when
+    /// whole logs are sent, the entries are compared in full.
     pub fn is_same(&self, own: &Entry, sent: &Entry) -> bool {
         if self.incremental { self.consistency_check && own.term == sent.term } else { own == sent }
     }
 
-    /// Why a follower removes what it has behind the last entry that it shares with a message; `None` if that stays.
-    /// `has_more` says that the message goes on behind that entry.
+    /// Why a follower truncates its log after the last entry that it shares with a message; `None` if it does not.
+    /// `has_more` is true if the message has further entries.
     pub fn truncation(&self, has_more: bool) -> Option<Truncation> {
         if self.incremental && self.consistency_check {
             has_more.then_some(Truncation::Conflict)

@@ -1,4 +1,4 @@
-//! Entries are on the disk before they are acknowledged.
+//! Persist entries before acknowledging them.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "durable_log",
-    title: "Save entries before acknowledging them",
+    title: "Persist entries before acknowledging them",
     source: "Raft Figure 2",
-    breaks_without: "A majority that crashes takes committed entries with it.",
+    breaks_without: "Committed entries are lost when a majority crashes.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Term and vote are on the disk before they are told.
+//! Persist term and vote before replying.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "durable_vote",
-    title: "Save term and vote before replying",
+    title: "Persist term and vote before replying",
     source: "Raft Figure 2; thesis §3.8",
-    breaks_without: "A node that crashes votes twice in a term: two leaders.",
+    breaks_without: "A node that restarts can vote twice in a term, which allows two leaders.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! A candidate that does not win stands again.
+//! Retry an election that times out.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "election_retry",
-    title: "A candidate that does not win stands again",
-    source: "Raft §5.2; the talk, B13",
-    breaks_without: "After a split vote two candidates wait for ever.",
+    title: "Retry an election that times out",
+    source: "Raft §5.2; raft-conference, step B13",
+    breaks_without: "After a split vote, both candidates wait forever.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Each entry carries the term in which it was made.
+//! Entries record their term.
 
 use crate::node::RuleCard;
 
@@ -7,9 +7,9 @@ use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "entry_term",
-    title: "Each entry carries the term in which it was made",
-    source: "Raft §5.3; the talk, A9",
-    breaks_without: "Two different entries at one place cannot be told apart.",
+    title: "Entries record their term",
+    source: "Raft §5.3; raft-conference, step A9",
+    breaks_without: "Two different entries at the same index cannot be distinguished.",
     default: true,
 };
 

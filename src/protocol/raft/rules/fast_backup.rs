@@ -1,4 +1,4 @@
-//! A refusal says where to look next.
+//! A rejected AppendEntries tells the leader how far to back up.
 
 use crate::node::RuleCard;
 
@@ -7,16 +7,15 @@ use crate::numbers::{Index, Term};
 
 pub const CARD: RuleCard = RuleCard {
     id: "fast_backup",
-    title: "A refusal says where to look next",
+    title: "Fast log backtracking",
     source: "Raft §5.3, last paragraphs",
-    breaks_without: "A leader goes back one entry a round: a long way takes long.",
+    breaks_without: "The leader backs up one entry per round trip, so a long divergence is slow to repair.",
     default: true,
 };
 
 impl Rules {
-    /// What to send next after a refusal behind `prev`: the follower's log ends at `last`, and where it has another
-    /// term there, that term begins at the conflict's index in its log; `own_end` is where that term ends in the
-    /// leader's.
+    /// The next index after a rejection at `prev`. `last` is the follower's last index, `conflict` is its conflicting
+    /// term with that term's first index, and `own_end` gives a term's last index in the leader's log.
     pub fn next_after_refusal(
         &self,
         prev: Index,

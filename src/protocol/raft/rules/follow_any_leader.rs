@@ -1,4 +1,4 @@
-//! A candidate follows whatever leader it hears, an old one too.
+//! A candidate steps down even for a stale leader.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "follow_any_leader",
-    title: "A candidate follows whatever leader it hears, an old one too",
-    source: "The talk, B10",
-    breaks_without: "This is what the talk’s code does. A candidate gives up for a leader that it then refuses.",
+    title: "A candidate steps down even for a stale leader",
+    source: "raft-conference, step B10",
+    breaks_without: "This is what the code of raft-conference does. With it, a candidate steps down for a leader that \
+                     it then rejects.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a candidate gives up for a leader of an earlier term, too.
+    /// Whether a candidate also steps down for a leader of an earlier term.
     pub fn follows_any_leader(&self) -> bool {
         self.candidate_steps_down && self.follow_any_leader
     }

@@ -1,4 +1,4 @@
-//! A follower hands a write on to the leader.
+//! Forward writes to the leader.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "forward",
-    title: "A follower hands a write on to the leader",
-    source: "The talk, A3 and B8",
-    breaks_without: "A write to a follower appears nowhere.",
+    title: "Forward writes to the leader",
+    source: "raft-conference, steps A3 and B8",
+    breaks_without: "A write sent to a follower never reaches a log.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node that is no leader hands a client's request on.
+    /// Whether a non-leader forwards client requests.
     pub fn forwards(&self) -> bool {
         self.forward
     }

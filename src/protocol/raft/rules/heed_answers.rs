@@ -1,4 +1,4 @@
-//! A higher term in an answer is heeded too.
+//! Adopt a higher term from a reply.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "heed_answers",
-    title: "A higher term in a reply counts too",
+    title: "Adopt a higher term from a reply",
     source: "Raft §5.1, Rules for Servers",
-    breaks_without: "A leader that is refused because of its old term goes on leading.",
+    breaks_without: "A leader that is rejected for its stale term stays leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node adopts a higher term of which an answer tells it.
+    /// Whether a node adopts a higher term that it sees in a reply.
     pub fn heeds_answers(&self) -> bool {
         self.heed_answers
     }

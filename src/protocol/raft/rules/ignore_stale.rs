@@ -1,4 +1,4 @@
-//! What an old leader or candidate sends is refused.
+//! Reject messages from an earlier term.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "ignore_stale",
-    title: "Messages from an earlier term are refused",
-    source: "Raft §5.1; the talk, A8 and B11",
-    breaks_without: "An old leader overwrites the logs of the new one for a moment.",
+    title: "Reject messages from an earlier term",
+    source: "Raft §5.1; raft-conference, steps A8 and B11",
+    breaks_without: "A stale leader temporarily overwrites the new leader's entries.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a message of this term is too old to be heeded.
+    /// Whether a message from term `theirs` is rejected as stale.
     pub fn is_stale(&self, own: Term, theirs: Term) -> bool {
         self.term && self.ignore_stale && theirs < own
     }

@@ -1,4 +1,4 @@
-//! Only what is missing is sent.
+//! Send only missing entries.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use crate::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
     id: "incremental",
-    title: "Send only what is missing",
-    source: "Raft §5.3; the talk, A11",
-    breaks_without: "Every heartbeat carries the whole log: the cost grows for ever.",
+    title: "Send only missing entries",
+    source: "Raft §5.3; raft-conference, step A11",
+    breaks_without: "Every heartbeat carries the whole log, so its cost grows without bound.",
     default: true,
 };
 
 impl Rules {
-    /// The most entries of one message, where a batch has so many: the whole log knows no bound.
+    /// Maximum number of entries in one message: `batch`, or unlimited when whole logs are sent.
     pub fn sent_max(&self, batch: usize) -> usize {
         if self.incremental { batch } else { usize::MAX }
     }
@@ -24,7 +24,7 @@ impl Rules {
         self.incremental && next <= base
     }
 
-    /// Whether a leader sends what a follower still lacks as soon as it has answered.
+    /// Whether a leader sends a follower its remaining entries as soon as it replies.
     pub fn sends_on_answer(&self) -> bool {
         self.incremental && self.push
     }
@@ -34,7 +34,7 @@ impl Rules {
         if self.incremental { next } else { first }
     }
 
-    /// Whether a follower keeps its log where it agrees, and does not replace it.
+    /// Whether a follower keeps the matching prefix of its log instead of replacing it.
     pub fn keeps_prefix(&self) -> bool {
         self.incremental
     }

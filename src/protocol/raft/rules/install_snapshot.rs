@@ -1,4 +1,4 @@
-//! A leader sends its snapshot to who lacks what is cut.
+//! InstallSnapshot for lagging followers.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "install_snapshot",
-    title: "A leader sends its snapshot to a node that is too far behind",
+    title: "InstallSnapshot for lagging followers",
     source: "Raft §7, Figure 13",
-    breaks_without: "A follower that lacks entries which no log has any more never catches up.",
+    breaks_without: "A follower that needs entries that have been compacted never catches up.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a leader sends its snapshot to a follower whose next entry is cut off.
+    /// Whether a leader sends its snapshot to a follower whose next entry has been compacted.
     pub fn sends_snapshots(&self) -> bool {
         self.install_snapshot
     }

@@ -1,4 +1,4 @@
-//! Replacing members needs a majority of the old and of the new.
+//! Joint consensus: replacing members requires majorities of both the old and the new configuration.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "joint_consensus",
-    title: "Replacing members needs a majority of the old and of the new",
+    title: "Joint consensus",
     source: "Raft §6; thesis §4.3",
-    breaks_without: "The old and the new members elect a leader each, in the same term.",
+    breaks_without: "The old and the new configuration can each elect a leader in the same term.",
     default: true,
 };
 
 impl Rules {
-    /// Whether replacing members goes through a time in which both the old and the new must agree.
+    /// Whether replacing members goes through a joint configuration.
     pub fn joins_both(&self) -> bool {
         self.joint_consensus
     }

@@ -1,9 +1,10 @@
-//! The ladders: which rules stand after each step of the talk, of its later plan, and of the paper.
+//! Presets: the rules in effect after each step of raft-conference (track A), of its later plan (track B), and in the
+//! Raft paper.
 
 use crate::node::RulePreset;
 
-/// Track A, in the order of its cards, told as in its first code: whoever becomes a follower forgets its vote, and what
-/// is stale gets no answer.
+/// Track A in step order, as in its first code: a node resets its vote on becoming a follower, and stale messages get
+/// no reply.
 const A: [&str; 23] = [
     "persist",
     "one_leader",
@@ -30,8 +31,7 @@ const A: [&str; 23] = [
     "batching",
 ];
 
-/// Track B from its sixth card on, told as in its code: there nobody learns anything from a refusal, and a candidate
-/// follows whatever leader it hears.
+/// Track B from step 6, as in its code: rejections are not acted on, and a candidate steps down for any leader.
 const B: [&str; 19] = [
     "persist",
     "one_leader",
@@ -54,7 +54,7 @@ const B: [&str; 19] = [
     "commit_guard",
 ];
 
-/// The same from its seventeenth card on: there a candidate looks at a leader's term.
+/// Track B from step 17, where a candidate checks the leader's term.
 const B_TO_THE_END: [&str; 22] = [
     "persist",
     "one_leader",
@@ -80,7 +80,7 @@ const B_TO_THE_END: [&str; 22] = [
     "random_timers",
 ];
 
-/// What §5 of the paper has, and a leader's first empty entry of §8.
+/// The rules of §5 of the paper, plus the no-op entry of §8.
 const PAPER: [&str; 32] = [
     "start_as_followers",
     "one_leader",
@@ -120,37 +120,37 @@ const fn step(id: &'static str, title: &'static str, ladder: &'static [&'static 
     RulePreset { id, title, rules: ladder.split_at(count).0 }
 }
 
-/// All ladders, a preset a step.
+/// One preset for each step of each ladder.
 pub const PRESETS: &[RulePreset] = &[
-    step("A1", "A leader stores", &A, 1),
-    step("A2", "The leader copies its log", &A, 3),
-    step("A3", "Writes go to the leader", &A, 4),
+    step("A1", "The leader stores writes", &A, 1),
+    step("A2", "The leader replicates its log", &A, 3),
+    step("A3", "Forward writes to the leader", &A, 4),
     step("A4", "A follower takes over", &A, 5),
     step("A5", "Candidates ask for votes", &A, 8),
     step("A6", "No vote for a candidate with a shorter log", &A, 9),
     step("A7", "Terms", &A, 15),
-    step("A8", "Old leaders are ignored", &A, 18),
-    step("A9", "Entries carry terms", &A, 19),
-    step("A10", "Votes compare terms of entries", &A, 20),
-    step("A11", "Send only what is missing", &A, 23),
+    step("A8", "Ignore stale leaders", &A, 18),
+    step("A9", "Entries record their term", &A, 19),
+    step("A10", "Vote only for an up-to-date log", &A, 20),
+    step("A11", "Send only missing entries", &A, 23),
     step("B1", "A node starts", &B, 0),
-    step("B2", "It stores", &B, 1),
+    step("B2", "The node stores writes", &B, 1),
     step("B3", "Three nodes", &B, 1),
     step("B4", "One leader", &B, 2),
-    RulePreset { id: "B5", title: "It sends what it gets", rules: &["persist", "one_leader", "push"] },
-    step("B6", "It sends again and again", &B, 3),
+    RulePreset { id: "B5", title: "Replicate writes immediately", rules: &["persist", "one_leader", "push"] },
+    step("B6", "Periodic heartbeats", &B, 3),
     step("B7", "A follower takes over", &B, 4),
-    step("B8", "Writes go to the leader", &B, 5),
+    step("B8", "Forward writes to the leader", &B, 5),
     step("B9", "Candidates ask for votes", &B, 8),
-    step("B10", "A candidate follows a leader", &B, 10),
-    step("B11", "Terms, and old leaders are ignored", &B, 12),
-    step("B12", "An old leader follows", &B, 13),
-    step("B13", "A candidate tries again", &B, 14),
-    step("B14", "A candidate yields to a higher term", &B, 16),
-    step("B15", "An entry that a majority has is committed", &B, 18),
-    step("B16", "No leader that committed less", &B, 19),
-    step("B17", "A leader yields to a candidate", &B_TO_THE_END, 20),
-    step("B18", "All start as followers", &B_TO_THE_END, 21),
-    step("B19", "Waiting times are random", &B_TO_THE_END, 22),
+    step("B10", "A candidate steps down for a leader", &B, 10),
+    step("B11", "Terms, and ignoring stale leaders", &B, 12),
+    step("B12", "A stale leader steps down", &B, 13),
+    step("B13", "Retry an election that times out", &B, 14),
+    step("B14", "A candidate steps down on a higher term", &B, 16),
+    step("B15", "Commit entries stored on a majority", &B, 18),
+    step("B16", "Reject a leader with a lower commit index", &B, 19),
+    step("B17", "A leader steps down for a candidate", &B_TO_THE_END, 20),
+    step("B18", "All nodes start as followers", &B_TO_THE_END, 21),
+    step("B19", "Randomized election timeouts", &B_TO_THE_END, 22),
     step("paper", "Everything in §5 of the paper", &PAPER, 32),
 ];

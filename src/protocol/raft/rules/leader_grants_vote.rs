@@ -1,4 +1,4 @@
-//! A leader gives its vote to a candidate of a higher term, whatever its log.
+//! A leader votes for a higher term without comparing logs.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leader_grants_vote",
-    title: "A leader gives its vote to a candidate of a higher term, whatever its log",
-    source: "The talk, B17",
-    breaks_without: "In the talk, the leader and the only complete log keep each other from leading.",
+    title: "A leader votes for a higher term without comparing logs",
+    source: "raft-conference, step B17",
+    breaks_without: "In raft-conference, the leader and the only node with a complete log prevent each other from \
+                     leading.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a leader votes without a look at the logs.
+    /// Whether a leader grants its vote without comparing logs.
     pub fn leader_grants_vote(&self) -> bool {
         self.leader_grants_vote
     }

@@ -1,4 +1,4 @@
-//! A leader that is asked for a vote in a higher term follows.
+//! A leader steps down for a candidate with a higher term.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leader_heeds_candidates",
-    title: "A leader that is asked for a vote in a higher term follows",
-    source: "Raft §5.1; the talk, A7 and B17",
-    breaks_without: "A leader that nobody heeds any more keeps the only complete log from being elected.",
+    title: "A leader steps down for a candidate with a higher term",
+    source: "Raft §5.1; raft-conference, steps A7 and B17",
+    breaks_without: "A leader that no node follows any more blocks the election of the only node with a complete log.",
     default: true,
 };
 

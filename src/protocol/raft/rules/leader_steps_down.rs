@@ -1,4 +1,4 @@
-//! A leader that sees a higher term follows.
+//! A leader steps down on a higher term.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leader_steps_down",
-    title: "A leader that sees a higher term follows",
-    source: "Raft §5.1; the talk, A7 and B12",
-    breaks_without: "Two leaders of different terms stay side by side.",
+    title: "A leader steps down on a higher term",
+    source: "Raft §5.1; raft-conference, steps A7 and B12",
+    breaks_without: "Two leaders of different terms coexist.",
     default: true,
 };
 

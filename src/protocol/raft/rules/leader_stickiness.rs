@@ -1,4 +1,4 @@
-//! Who hears a leader takes no part in an election.
+//! Leader stickiness: a node that has recently heard from a leader ignores elections.
 
 use crate::node::{Delay, RuleCard};
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leader_stickiness",
-    title: "A node that hears its leader ignores elections",
+    title: "Leader stickiness",
     source: "Thesis §4.2.3",
-    breaks_without: "A server that was removed, or hears nobody, disrupts a cluster that works.",
+    breaks_without: "A server that was removed, or that receives no messages, disrupts a healthy cluster.",
     default: true,
 };
 
@@ -18,18 +18,18 @@ impl Rules {
         self.leader_stickiness && hears_majority
     }
 
-    /// Whether a request for a vote is not heeded: this node heard a leader lately, or leads and heard a majority
-    /// lately, and the leader did not send the candidate.
+    /// Whether a vote request is ignored: this node recently heard from a leader (or, as leader, from a majority), and
+    /// the election is not a leadership transfer.
     pub fn is_disruptive(&self, is_sticky: bool, is_transfer: bool) -> bool {
         self.leader_stickiness && is_sticky && !is_transfer
     }
 
-    /// Whether a node keeps the time since it heard a leader, or as a leader a majority.
+    /// Whether a node tracks when it last heard from a leader or, as leader, from a majority.
     pub fn remembers_leader(&self) -> bool {
         self.leader_stickiness
     }
 
-    /// After how long a leader looks whether it still hears a majority; `None`: it does not look.
+    /// The delay until a leader's next quorum check; `None` if it does not check.
     pub fn next_quorum_check(&self, no_leader_ms: u32) -> Option<Delay> {
         ((self.check_quorum || self.leader_stickiness) && self.acknowledges()).then(|| Delay::exactly(no_leader_ms))
     }

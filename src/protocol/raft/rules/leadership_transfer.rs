@@ -1,4 +1,4 @@
-//! A leader hands its place to a member that has its whole log.
+//! A leader transfers leadership to a member whose log is up to date.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "leadership_transfer",
-    title: "A leader hands its place to a member that has its whole log",
+    title: "Leadership transfer",
     source: "Thesis §3.10",
-    breaks_without: "A leader that is to go leaves a gap of an election timeout behind.",
+    breaks_without: "When a leader is taken out of service, the cluster has no leader for an election timeout.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a leader hands its place over when it is asked to.
+    /// Whether a leader transfers leadership on request.
     pub fn transfers(&self) -> bool {
         self.leadership_transfer && self.acknowledges()
     }

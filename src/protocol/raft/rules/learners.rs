@@ -1,4 +1,4 @@
-//! A new server learns the log before it votes.
+//! New servers catch up as learners.
 
 use crate::collections::SortedSet;
 use crate::node::{NodeId, RuleCard};
@@ -10,19 +10,20 @@ use crate::numbers::Index;
 
 pub const CARD: RuleCard = RuleCard {
     id: "learners",
-    title: "A new server learns the log before it votes",
+    title: "New servers catch up as learners",
     source: "Thesis §4.2.1; Raft §6",
-    breaks_without: "A new server counts for the majority before it has the log: one crash more, and nothing is committed.",
+    breaks_without: "A new server counts toward the majority before it has the log, so one more crash stops all \
+                     commits.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a change asks for a learner where there are none.
+    /// Whether a change is refused because it adds a learner while learners are disabled.
     pub fn refuses_learner(&self, change: &Change) -> bool {
         !self.learners && matches!(change, Change::Learn(_))
     }
 
-    /// The new ones among the coming voters, if they are to be learners for now: none votes before all have learned.
+    /// The new voters, if they must be learners first. None is promoted until all have caught up.
     pub fn who_learns_first(
         &self,
         members: &Membership,
@@ -34,7 +35,7 @@ impl Rules {
         (self.learners && !new.iter().all(is_ready)).then_some(new)
     }
 
-    /// Whether a learner may vote now: it has answered, and what it lacks fits in one message.
+    /// Whether a learner has caught up: it has replied, and its missing entries fit in one message.
     pub fn has_learned(&self, match_index: Index, last: Index, batch: u32) -> bool {
         match_index > 0 && last.saturating_sub(match_index) <= batch.into()
     }

@@ -1,40 +1,39 @@
-//! A leader answers reads at once while a majority cannot have elected another.
+//! Lease reads: a leader serves reads locally while no other leader can have been elected.
 
 use crate::node::RuleCard;
 
 use super::Rules;
 
-// Off by default: it trusts clocks, and that a node acts at once on what its clock says. One that is stopped between
-// its look at the clock and its answer is wrong. What it also needs is kept elsewhere: who heard a leader elects no
-// other (leader stickiness), and a leader that ever handed its place over has no lease in that term. Somebody who ends
-// the timer of the former by hand has set that node's clock forward, and a lease may break.
+// Off by default because it trusts clocks and assumes that a node does not pause between checking its lease and
+// replying. It also relies on leader stickiness, and on a leader holding no lease for the rest of a term in which it
+// started a transfer. Forcing the stickiness timer amounts to advancing that node's clock and can invalidate a lease.
 pub const CARD: RuleCard = RuleCard {
     id: "lease_read",
-    title: "A leader answers reads at once while a majority heard it lately",
+    title: "Lease reads",
     source: "Thesis §6.4.1",
-    breaks_without: "Each read costs a round of messages.",
+    breaks_without: "Every read costs a round of messages.",
     default: false,
 };
 
 impl Rules {
-    /// How long a round vouches for a leader once a majority has answered it, from when it was sent; a tenth is left
-    /// for clocks that differ. `None` where reads do not go by a lease.
+    /// The lease granted by a round that a majority acknowledged, measured from when it was sent, with a 10% margin for
+    /// clock drift. `None` if reads do not use leases.
     pub fn lease_ms(&self, no_leader_ms: u32) -> Option<u32> {
         (self.lease_read && self.confirms_reads()).then(|| no_leader_ms - no_leader_ms / 10)
     }
 
-    /// Whether leases count on what clocks say.
+    /// Whether correctness depends on clocks.
     pub fn trusts_clocks(&self) -> bool {
         self.lease_ms(0).is_some()
     }
 
-    /// Whether a node whose patience ends may stand: not while a lease may run that it vouched for, however early
-    /// somebody ends its timer.
+    /// Whether a node may start an election. It may not while a lease that it granted could be valid, even if its
+    /// election timer is forced.
     pub fn lease_lets_stand(&self, is_sticky: bool) -> bool {
         !(self.lease_read && is_sticky)
     }
 
-    /// Whether a node that starts again takes no part in an election until any lease that it vouched for has ended.
+    /// Whether a restarted node ignores elections until any lease that it granted has expired.
     pub fn begins_sticky(&self, has_a_term: bool) -> bool {
         self.lease_read && self.remembers_leader() && has_a_term
     }

@@ -8,8 +8,8 @@ use crate::numbers::Index;
 pub const CARD: RuleCard = RuleCard {
     id: "log_length_vote",
     title: "No vote for a candidate with a shorter log",
-    source: "The talk, A6",
-    breaks_without: "A node that fell behind wins and erases what it missed.",
+    source: "raft-conference, step A6",
+    breaks_without: "A node that fell behind wins the election and erases the entries that it missed.",
     default: true,
 };
 

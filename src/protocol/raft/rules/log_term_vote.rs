@@ -1,4 +1,5 @@
-//! The later last term wins, then the longer log.
+//! The election restriction: the log with the later last term is more up to date; if the terms are equal, the longer
+//! one is.
 
 use crate::node::RuleCard;
 
@@ -7,14 +8,14 @@ use crate::numbers::{Index, Term};
 
 pub const CARD: RuleCard = RuleCard {
     id: "log_term_vote",
-    title: "The later last term wins, then the longer log",
-    source: "Raft §5.4.1; the talk, A10",
-    breaks_without: "A log that is longer but older wins, and erases what a majority had.",
+    title: "Vote only for an up-to-date log",
+    source: "Raft §5.4.1; raft-conference, step A10",
+    breaks_without: "A node with a longer log but an earlier last term wins and erases entries that a majority had.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a candidate's log is at least as good as a voter's: (last term, last index) of each.
+    /// Whether a candidate's log is at least as up to date as the voter's. Each is given as (last term, last index).
     pub fn is_up_to_date(&self, own: (Term, Index), theirs: (Term, Index)) -> bool {
         if self.log_term_vote { theirs >= own } else { self.is_as_long(own.1, theirs.1) }
     }

@@ -1,5 +1,6 @@
-//! The rules: the cards of the talk, one by one, and what the paper and the thesis add. One file each, with what it
-//! decides; only these files can read a switch. Rules that are off by default are what the talk does otherwise.
+//! Raft's rules: the steps of raft-conference, and the additions of the paper and the thesis. Each rule has one file,
+//! and only these files can read its switch. Most rules that are off by default reproduce deviations in
+//! raft-conference.
 
 mod ladder;
 
@@ -11,18 +12,18 @@ const fn group(title: &'static str, from: &'static str) -> RuleGroup {
 }
 
 const GROUPS: &[RuleGroup] = &[
-    group("One leader stores and sends", "start_as_followers"),
+    group("Basic replication", "start_as_followers"),
     group("Elections", "timeout"),
-    group("Terms and old leaders", "term"),
-    group("Votes look at logs", "log_length_vote"),
+    group("Terms and stale leaders", "term"),
+    group("Election restriction", "log_length_vote"),
     group("Commitment", "commit"),
-    group("What is sent of a log", "incremental"),
-    group("What a crash must leave", "durable_vote"),
+    group("Log replication", "incremental"),
+    group("Crash recovery", "durable_vote"),
     group("Clients", "no_op"),
-    group("Calm leadership", "pre_vote"),
+    group("Stable leadership", "pre_vote"),
     group("Snapshots", "compaction"),
-    group("Members", "one_change_at_a_time"),
-    group("As the talk has it instead", "commit_guard"),
+    group("Membership changes", "one_change_at_a_time"),
+    group("Variants from raft-conference", "commit_guard"),
 ];
 
 pub use consistency_check::Truncation;

@@ -1,4 +1,4 @@
-//! A follower keeps its vote for ever.
+//! A follower never resets its vote.
 
 use crate::node::RuleCard;
 
@@ -7,9 +7,9 @@ use crate::state::Role;
 
 pub const CARD: RuleCard = RuleCard {
     id: "never_reset_vote",
-    title: "A follower keeps its vote for ever",
-    source: "The talk, the code of track B",
-    breaks_without: "This is what the talk’s code does. A follower votes once in its life.",
+    title: "A follower never resets its vote",
+    source: "raft-conference, the code of track B",
+    breaks_without: "This is what the code of raft-conference does. With it, a follower only ever votes once.",
     default: false,
 };
 
@@ -19,7 +19,7 @@ impl Rules {
         !self.never_reset_vote || was != Role::Follower
     }
 
-    /// Whether a follower looks at the term of a candidate.
+    /// Whether a follower checks a candidate's term.
     pub fn follower_heeds_candidates(&self) -> bool {
         !self.never_reset_vote
     }

@@ -1,4 +1,4 @@
-//! A leader begins its term with an empty entry.
+//! No-op entry at the start of a term.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "no_op",
-    title: "A leader begins its term with an empty entry",
+    title: "No-op entry at the start of a term",
     source: "Thesis §6.4; Raft §8",
-    breaks_without: "What earlier terms left is committed only when somebody writes.",
+    breaks_without: "Entries from earlier terms are not committed until a client writes.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a new leader appends an entry that asks for nothing.
+    /// Whether a new leader appends a no-op entry.
     pub fn begins_with_noop(&self) -> bool {
         self.no_op && self.commit && self.entry_term
     }

@@ -1,4 +1,4 @@
-//! The next change of members waits until the last one is committed.
+//! A membership change waits until the previous one is committed.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "one_change_at_a_time",
-    title: "One change of members at a time",
+    title: "One membership change at a time",
     source: "Thesis §4.1",
-    breaks_without: "Two changes at once make two majorities that do not overlap.",
+    breaks_without: "Two concurrent changes create two disjoint majorities.",
     default: true,
 };
 
 impl Rules {
-    /// Whether members may change now. `is_changing`: an earlier change is not done yet.
+    /// Whether a membership change may start. `is_changing` is true while an earlier one is in progress.
     pub fn may_change_again(&self, is_changing: bool) -> bool {
         !self.one_change_at_a_time || !is_changing
     }

@@ -1,4 +1,4 @@
-//! One node is the leader, the others follow.
+//! One node is the leader, and the others are followers.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "one_leader",
-    title: "One node is the leader, the others follow",
-    source: "The talk, B4",
-    breaks_without: "Every node takes writes for itself and no two logs are the same.",
+    title: "Single leader",
+    source: "raft-conference, step B4",
+    breaks_without: "Every node accepts writes on its own, and the logs diverge.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node is named leader before the start, where anybody is. Nodes are placed from 1.
+    /// Whether the node at this position (from 1) is a designated leader, if leaders are designated at startup.
     pub fn is_named(&self, place: usize) -> bool {
         !self.one_leader || place == 1
     }

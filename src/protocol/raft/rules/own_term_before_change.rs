@@ -1,4 +1,4 @@
-//! A leader commits an entry of its term before it changes the members.
+//! Commit in the current term before a membership change.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,10 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "own_term_before_change",
-    title: "A leader commits an entry of its term before it changes the members",
+    title: "Commit in the current term before a membership change",
     source: "Ongaro on raft-dev, July 2015: bug in single-server membership changes",
-    breaks_without: "Changes of two leaders in different terms make two majorities that do not overlap: what was committed is lost.",
+    breaks_without: "Changes by leaders of different terms create two disjoint majorities, and committed entries are \
+                     lost.",
     default: true,
 };
 

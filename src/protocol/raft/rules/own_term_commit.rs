@@ -1,4 +1,4 @@
-//! A leader counts only for entries of its own term.
+//! Only commit entries from the current term.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,15 @@ use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "own_term_commit",
-    title: "A leader counts only for entries of its own term",
+    title: "Only commit entries from the current term",
     source: "Raft §5.4.2, Figure 8",
-    breaks_without: "An old entry that a majority has is taken for committed, and is overwritten all the same.",
+    breaks_without: "An entry from an earlier term is considered committed because a majority has it, but is later \
+                     overwritten.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a leader may commit all up to an entry of this term.
+    /// Whether a leader may advance its commit index to an entry of this term.
     pub fn may_commit(&self, term: Option<Term>, current: Term) -> bool {
         !self.own_term_commit || term == Some(self.entry_term(current))
     }

@@ -1,4 +1,4 @@
-//! A leader stores what a client writes.
+//! The leader appends writes to its log.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "persist",
-    title: "A leader stores what a client writes",
-    source: "The talk, A1 and B2",
-    breaks_without: "A write vanishes: no log has it.",
+    title: "The leader appends writes to its log",
+    source: "raft-conference, steps A1 and B2",
+    breaks_without: "Writes are lost: no log contains them.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! A leader sends on without waiting for answers.
+//! Pipelining: the leader sends further entries without waiting for replies.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "pipelining",
-    title: "A leader sends on without waiting for answers",
+    title: "Pipelining",
     source: "Thesis §10.2.2",
-    breaks_without: "One message a round trip to each follower: throughput hangs on latency.",
+    breaks_without: "Each follower gets one message per round trip, so latency limits throughput.",
     default: true,
 };
 
 impl Rules {
-    /// The most messages with entries that are under way to a follower at a time.
+    /// Maximum number of messages with entries in flight to one follower.
     pub fn in_flight_max(&self, window: u32, is_probing: bool) -> usize {
         if self.pipelining && !is_probing { usize::try_from(window).unwrap_or(usize::MAX) } else { 1 }
     }

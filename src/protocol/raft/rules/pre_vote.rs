@@ -1,4 +1,4 @@
-//! Ask first whether one would be elected.
+//! PreVote: a node checks that it could win before it starts an election.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "pre_vote",
-    title: "Ask for support before running (PreVote)",
+    title: "PreVote",
     source: "Thesis §9.6 (PreVote)",
-    breaks_without: "A node that was cut off comes back with a high term and topples a leader that works.",
+    breaks_without: "A node that was isolated rejoins with a higher term and deposes a healthy leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node stands only after a majority said that it would vote for it.
+    /// Whether a node starts an election only after a majority has granted its pre-vote.
     pub fn asks_first(&self) -> bool {
         self.pre_vote && self.term
     }

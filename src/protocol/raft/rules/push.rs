@@ -1,4 +1,4 @@
-//! A leader sends a write on at once.
+//! Replicate writes immediately.
 
 use crate::node::RuleCard;
 
@@ -6,8 +6,8 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "push",
-    title: "A leader sends a write on at once",
-    source: "Raft §5.3; the talk, B5",
+    title: "Replicate writes immediately",
+    source: "Raft §5.3; raft-conference, step B5",
     breaks_without: "A write waits for the next heartbeat.",
     default: true,
 };

@@ -1,4 +1,4 @@
-//! Waiting times are random.
+//! Randomized election timeouts.
 
 use crate::node::{Delay, RuleCard};
 
@@ -7,14 +7,14 @@ use crate::params::Params;
 
 pub const CARD: RuleCard = RuleCard {
     id: "random_timers",
-    title: "Waiting times are random",
-    source: "Raft §5.2; the talk, A4 and B19",
-    breaks_without: "Times that are equal end together: two nodes stand at once, again and again.",
+    title: "Randomized election timeouts",
+    source: "Raft §5.2; raft-conference, steps A4 and B19",
+    breaks_without: "Equal timeouts expire together, so two nodes repeatedly start elections at the same time.",
     default: true,
 };
 
 impl Rules {
-    /// How long to wait: at least so long, and more by chance; or by the node's place, from 1.
+    /// The timeout: the minimum plus a random amount or, without the rule, an offset by the node's position (from 1).
     pub fn waiting_time(&self, least_ms: u32, params: &Params, place: usize) -> Delay {
         if self.random_timers {
             return Delay::between(least_ms, least_ms.saturating_add(params.spread_ms));

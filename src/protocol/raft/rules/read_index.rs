@@ -1,4 +1,4 @@
-//! A leader makes sure that it leads before it answers a read.
+//! ReadIndex: a leader confirms its leadership before it serves a read.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "read_index",
-    title: "Check that you still lead before answering a read (ReadIndex)",
+    title: "ReadIndex",
     source: "Thesis §6.4 (ReadIndex); Raft §8",
-    breaks_without: "A leader that was replaced answers with old values.",
+    breaks_without: "A deposed leader serves stale reads.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! A leader that is removed steps down once that is committed.
+//! A leader steps down once its removal is committed.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "removed_leader_steps_down",
-    title: "A leader that is removed steps down once that is committed",
+    title: "A leader steps down once its removal is committed",
     source: "Raft §6; thesis §4.2.2",
-    breaks_without: "A leader that is no member any more goes on leading.",
+    breaks_without: "A leader that is no longer a member stays leader.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a leader stops leading. `is_member`: the committed members still have it.
+    /// Whether a leader steps down. `is_member` is true if the committed configuration includes it.
     pub fn leads_on(&self, is_member: bool) -> bool {
         is_member || !self.removed_leader_steps_down
     }

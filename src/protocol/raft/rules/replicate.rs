@@ -1,4 +1,4 @@
-//! A leader sends to its followers again and again.
+//! The leader sends AppendEntries to its followers periodically.
 
 use crate::node::{Delay, RuleCard};
 
@@ -6,14 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "replicate",
-    title: "A leader sends to its followers again and again",
-    source: "Raft §5.2; the talk, A2 and B6",
-    breaks_without: "A follower that misses a message never gets it; without any sending it gets nothing.",
+    title: "Periodic heartbeats",
+    source: "Raft §5.2; raft-conference, steps A2 and B6",
+    breaks_without: "A follower never receives a message that it missed. If writes are not sent immediately either, it \
+                     receives nothing.",
     default: true,
 };
 
 impl Rules {
-    /// After how long a leader sends again, entries or not; `None`: it does not send by its clock.
+    /// The delay until the next heartbeat; `None` if the leader sends none.
     pub fn next_heartbeat(&self, heartbeat_ms: u32) -> Option<Delay> {
         self.replicate.then(|| Delay::exactly(heartbeat_ms))
     }

@@ -1,4 +1,4 @@
-//! Whoever becomes a follower forgets its vote.
+//! Reset the vote on becoming a follower.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "reset_vote_as_follower",
-    title: "A node that becomes a follower forgets its vote",
-    source: "The talk, the first code",
-    breaks_without: "This is what the talk’s first code does. A node may vote twice in a term.",
+    title: "Reset the vote on becoming a follower",
+    source: "raft-conference, the first version of the code",
+    breaks_without: "This is what the first version of raft-conference does. With it, a node can vote twice in a term.",
     default: false,
 };
 

@@ -1,4 +1,4 @@
-//! Who gives its vote waits anew.
+//! Granting a vote resets the election timer.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "rest_after_vote",
-    title: "Voting restarts a node’s own countdown",
+    title: "Granting a vote resets the election timer",
     source: "Raft §5.2, Rules for Servers",
-    breaks_without: "A voter stands against the candidate that it has just voted for.",
+    breaks_without: "A voter starts an election against the candidate that it has just voted for.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a vote restarts a follower's patience.
+    /// Whether granting a vote resets the follower's election timer.
     pub fn rests_after_vote(&self) -> bool {
         self.rest_after_vote
     }

@@ -1,4 +1,4 @@
-//! What is too old is ignored without an answer.
+//! No reply to stale messages.
 
 use crate::node::RuleCard;
 
@@ -7,19 +7,20 @@ use crate::numbers::Term;
 
 pub const CARD: RuleCard = RuleCard {
     id: "silent_refusal",
-    title: "Outdated messages get no reply",
-    source: "The talk, A8",
-    breaks_without: "This is the talk’s wording. An old leader learns of its end only when the new one reaches it.",
+    title: "No reply to stale messages",
+    source: "raft-conference, step A8",
+    breaks_without: "This is how raft-conference describes it. With it, a stale leader steps down only when the new \
+                     leader reaches it.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a leader that is not followed is told of the later term.
+    /// Whether a rejected leader is sent the later term.
     pub fn answers_old_leader(&self, own: Term, theirs: Term) -> bool {
         self.answers_stale() && theirs < own
     }
 
-    /// Whether a stale message is answered with the own term.
+    /// Whether a stale message gets a reply with the current term.
     pub fn answers_stale(&self) -> bool {
         !self.silent_refusal
     }

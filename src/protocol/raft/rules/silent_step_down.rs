@@ -1,4 +1,4 @@
-//! A candidate that yields does not answer the request that made it yield.
+//! A candidate steps down without replying.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "silent_step_down",
-    title: "A candidate that yields does not answer the request that made it yield",
-    source: "The talk, B14",
-    breaks_without: "This is what the talk’s code does. The vote is given one election later.",
+    title: "A candidate steps down without replying",
+    source: "raft-conference, step B14",
+    breaks_without: "This is what the code of raft-conference does. With it, the vote is granted one election later.",
     default: false,
 };
 

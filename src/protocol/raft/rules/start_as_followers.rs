@@ -8,13 +8,13 @@ use crate::state::Role;
 pub const CARD: RuleCard = RuleCard {
     id: "start_as_followers",
     title: "All nodes start as followers",
-    source: "Raft §5.2; the talk, B18",
-    breaks_without: "Somebody must be named leader before the start, and again after each restart.",
+    source: "Raft §5.2; raft-conference, step B18",
+    breaks_without: "A leader must be designated before startup, and again after every restart.",
     default: true,
 };
 
 impl Rules {
-    /// What a node is when it starts. Nodes are placed from 1.
+    /// The initial role of the node at this position (from 1).
     pub fn initial_role(&self, place: usize) -> Role {
         if self.start_as_followers || !self.is_named(place) { Role::Follower } else { Role::Leader }
     }

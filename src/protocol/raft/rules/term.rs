@@ -1,4 +1,4 @@
-//! Elections are counted: each has its term.
+//! Each election starts a new, numbered term.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,15 @@ use crate::numbers::{TERM_MAX, Term};
 
 pub const CARD: RuleCard = RuleCard {
     id: "term",
-    title: "Elections are counted: each has its term",
-    source: "Raft §5.1; the talk, A7 and B11",
-    breaks_without: "Nobody can tell an old leader from a new one: logs flip with every heartbeat.",
+    title: "Terms",
+    source: "Raft §5.1; raft-conference, steps A7 and B11",
+    breaks_without: "Nodes cannot distinguish a stale leader from the current one, so their logs flip with every \
+                     heartbeat.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a term comes after another. Where terms are not counted none does.
+    /// Whether one term is later than another. Always false without terms.
     pub fn is_later_term(&self, term: Term, than: Term) -> bool {
         self.term && term > than
     }
@@ -24,17 +25,17 @@ impl Rules {
         if self.term { current } else { 0 }
     }
 
-    /// Whether something belongs to another term than the own one.
+    /// Whether a term differs from the node's current term.
     pub fn is_of_other_term(&self, own: Term, theirs: Term) -> bool {
         self.term && theirs != own
     }
 
-    /// Whether nobody can stand for election in this term: the first election begins term 1.
+    /// Whether this term can have no candidates. The first election starts term 1.
     pub fn is_no_election(&self, term: Term) -> bool {
         self.term && term == 0
     }
 
-    /// The term of a new election; `None` where no more can be counted.
+    /// The term of a new election; `None` on overflow.
     pub fn next_term(&self, current: Term) -> Option<Term> {
         if !self.term {
             return Some(current);

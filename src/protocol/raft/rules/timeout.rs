@@ -1,4 +1,4 @@
-//! A follower that hears no leader acts.
+//! A follower that does not hear from a leader tries to replace it.
 
 use crate::node::{Delay, RuleCard};
 use crate::params::Params;
@@ -7,19 +7,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "timeout",
-    title: "A follower that hears no leader acts",
-    source: "Raft §5.2; the talk, A4 and B7",
-    breaks_without: "When the leader is gone the service is dead.",
+    title: "Election timeout",
+    source: "Raft §5.2; raft-conference, steps A4 and B7",
+    breaks_without: "The service is unavailable once the leader fails.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a follower acts when its wait ends: the timer may be from before the rule was switched off.
+    /// Whether a follower acts on its election timeout. The timer may have been set before the rule was turned off.
     pub fn watches_leader(&self) -> bool {
         self.timeout
     }
 
-    /// How long the follower at this place waits for a leader; `None` if it waits for ever.
+    /// The election timeout of the follower at this position; `None` if it waits forever.
     pub fn election_timeout(&self, params: &Params, place: usize) -> Option<Delay> {
         self.timeout.then(|| self.waiting_time(params.no_leader_ms, params, place))
     }

@@ -1,4 +1,4 @@
-//! A node votes once in a term.
+//! One vote per term.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "vote_once",
-    title: "A node votes once in a term",
-    source: "Raft §5.2; the talk, A5",
-    breaks_without: "Two candidates of one term may both win.",
+    title: "One vote per term",
+    source: "Raft §5.2; raft-conference, step A5",
+    breaks_without: "Two candidates can win in the same term.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node that voted like this may vote for this candidate.
+    /// Whether a node may vote for this candidate, given its earlier vote.
     pub fn may_vote_for(&self, voted_for: Option<NodeId>, candidate: NodeId) -> bool {
         !self.vote_once || voted_for.is_none_or(|voted_for| voted_for == candidate && !self.never_reset_vote)
     }

@@ -1,4 +1,4 @@
-//! A member that becomes host broadcasts its list.
+//! A new host broadcasts its peer list.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "announce_take_over",
-    title: "A member that becomes host broadcasts its list",
+    title: "A new host broadcasts its peer list",
     source: "WaterCraft README, rule 12",
-    breaks_without: "Peers that missed an earlier list are not told of each other by the new host.",
+    breaks_without: "The new host does not introduce peers that missed an earlier list to each other.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Members answer the pings of their host.
+//! Members answer the host's pings.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::{MemberAnswer, Rules};
 
 pub const CARD: RuleCard = RuleCard {
     id: "answer_pings",
-    title: "Members answer the pings of their host",
+    title: "Members answer the host's pings",
     source: "WaterCraft README, rule 5",
-    breaks_without: "The host hears nothing of its living members, and removes them.",
+    breaks_without: "The host hears nothing from live members and removes them.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! Who is no host of the pinging node answers with its list.
+//! Answer a ping from a non-host with the peer list.
 
 use crate::node::RuleCard;
 
@@ -6,15 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "answer_with_list",
-    title: "Pings that are not the host's are answered with a list",
+    title: "Answer a ping from a non-host with the peer list",
     source: "WaterCraft README, rules 5, 9 and 13",
-    breaks_without: "An old host, or a node that still follows it, is not told that there is another.",
+    breaks_without: "A former host, or a node that still follows it, does not learn that there is a new host.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a member sends its list to a node that pings it and is not its host: a host elsewhere, which learns of
-    /// this node's; or one that still takes this node for its host.
+    /// Whether a member sends its list in reply to a ping from a node other than its host: either another host, which
+    /// then learns of this node's host, or a node that still follows this one.
     pub fn answers_with_list(&self) -> bool {
         self.answer_with_list
     }

@@ -1,4 +1,4 @@
-//! A member and its host compare whom they know.
+//! Resend the peer list when a member's differs.
 
 use std::sync::Arc;
 
@@ -9,25 +9,25 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "compare_lists",
-    title: "A host tells its list again to a member that knows others",
-    source: "An addition",
-    breaks_without: "A member that missed a list keeps a dead node until the host sends the next one.",
+    title: "Resend the peer list when a member's differs",
+    source: "Added to the original design",
+    breaks_without: "A member that missed a list keeps a dead node until the host sends the next list.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a member sends its list to its host: to one that it takes newly, or when it cannot reach a peer.
+    /// Whether a member sends its list to its host, on adopting a new host or failing to reach a peer.
     pub fn shows_list(&self) -> bool {
         self.compare_lists
     }
 
-    /// Whether a host sends its list to a member whose ping names another digest than its own.
+    /// Whether a host sends its list to a member whose ping carries a different digest.
     pub fn repeats_list(&self, mine: u64, theirs: u64) -> bool {
         self.compare_lists && mine != theirs
     }
 
-    /// Whether a host answers a list with its own: it does if the sender takes it for its host and knows others than
-    /// the host does. Hosts do not answer hosts, so there is no end to fear for.
+    /// Whether a host replies to a list with its own: it does if the sender follows it and their lists differ. Hosts do
+    /// not reply to hosts, so the exchange terminates.
     pub fn answers_list(&self, me: NodeId, mine: &Arc<[NodeId]>, theirs: &List) -> bool {
         self.compare_lists && theirs.host == Some(me) && *mine != theirs.peers
     }

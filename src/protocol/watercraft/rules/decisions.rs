@@ -1,8 +1,8 @@
-//! What rules decide, where it is more than yes or no.
+//! Result types of rules that decide more than yes or no.
 
 use crate::node::Connection;
 
-/// How a node stands with a peer when a connection with it opens.
+/// A node's state with respect to a peer when a connection to it opens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ends {
     /// The connection that it uses.
@@ -20,11 +20,11 @@ pub enum Choice {
     Known,
     /// It is the only one: use it.
     Use,
-    /// Attend to the other one only.
+    /// Listen only to the other connection.
     StayDeaf,
     /// Use it in place of an older one of the same dialler.
     Renew { old: Connection },
-    /// Two crossed connections: use one, perhaps still hear the other, perhaps close it.
+    /// Crossed connections: use one, and optionally listen to or close the other.
     Settle { used: Connection, second: Option<Connection>, close: Option<Connection> },
 }
 

@@ -1,4 +1,4 @@
-//! Members drop whom their host does not list.
+//! Members drop peers that the host does not list.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,15 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "drop_unlisted",
-    title: "Members drop whom their host does not list",
-    source: "WaterCraft README, rule 7; gone from the first implementation",
-    breaks_without: "Members keep the dead as ghosts, and may one day take one for their host.",
+    title: "Members drop peers that the host does not list",
+    source: "WaterCraft README, rule 7; missing from the first implementation",
+    breaks_without: "Members keep dead nodes as ghosts, and may later choose one as their host.",
     default: true,
 };
 
 impl Rules {
-    /// Which of the ids that a member knows its host does not list; itself and the host left out. Both lists are in
-    /// ascending order.
+    /// The ids that a member knows but its host does not list, excluding itself and the host. Both lists are sorted.
     pub fn unlisted(&self, known: &[NodeId], listed: &[NodeId], me: NodeId, host: NodeId) -> Vec<NodeId> {
         if !self.drop_unlisted || known == listed {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! A node that stays alone for a STEP is its own host.
+//! A node that is alone for one STEP becomes host.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "found_alone",
-    title: "A node that stays alone for a STEP is its own host",
-    source: "A fault of the first implementation",
-    breaks_without: "The first node of a network stays new until somebody joins.",
+    title: "A node that is alone for one STEP becomes host",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "The first node of a network stays a newcomer until another node joins.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a newcomer that nobody answers becomes host of itself at its tick.
+    /// Whether a newcomer that gets no reply becomes its own host at its next tick.
     pub fn founds_alone(&self) -> bool {
         self.found_alone
     }

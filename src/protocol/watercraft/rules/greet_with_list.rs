@@ -1,4 +1,4 @@
-//! A host sends its list on first contact.
+//! The host sends its peer list on first contact.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "greet_with_list",
-    title: "A host sends its list on first contact",
+    title: "The host sends its peer list on first contact",
     source: "WaterCraft README, rule 10",
-    breaks_without: "A peer that comes to a new host is not told who else is there.",
+    breaks_without: "A peer that connects to a new host does not learn of the other members.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! A ping is a sign of life to the host.
+//! The host treats a ping as a heartbeat.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::{HostAnswer, Rules};
 
 pub const CARD: RuleCard = RuleCard {
     id: "hear_pings",
-    title: "A ping is a sign of life to the host",
+    title: "The host treats a ping as a heartbeat",
     source: "WaterCraft README, rule 4",
-    breaks_without: "The host removes peers that are alive, and does not take them back.",
+    breaks_without: "The host removes live peers and does not add them back.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! A list from somebody removed by mistake is heard.
+//! Accept peer lists from wrongly removed nodes.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "hear_strangers",
-    title: "A list from somebody removed by mistake is heard",
-    source: "A fault of the first implementation",
-    breaks_without: "A list from a node that was just removed is lost, and with it what it would tell.",
+    title: "Accept peer lists from wrongly removed nodes",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "A list from a node that was just removed is discarded, and its information is lost.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node hears the list of somebody that it does not know.
+    /// Whether a node accepts a list from an unknown sender.
     pub fn hears_strangers(&self) -> bool {
         self.hear_strangers
     }

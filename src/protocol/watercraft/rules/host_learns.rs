@@ -1,4 +1,4 @@
-//! A host learns from lists, too.
+//! The host also learns from peer lists.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "host_learns",
-    title: "A host learns from lists, too",
-    source: "A fault of the first implementation",
-    breaks_without: "A host that meets another network through a member never hears of its host: there are two for ever.",
+    title: "The host also learns from peer lists",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "A host that reaches another network through a member never learns of its host, so two hosts \
+                     remain forever.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a host dials those of a list that it does not know. It counts them once they answer.
+    /// Whether a host dials the unknown nodes in a list. They become members once they reply.
     pub fn host_learns(&self) -> bool {
         self.host_learns
     }

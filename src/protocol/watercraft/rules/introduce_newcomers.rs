@@ -1,4 +1,4 @@
-//! A newcomer takes part in nothing before it is introduced.
+//! A newcomer waits until it is introduced.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "introduce_newcomers",
-    title: "A newcomer takes part in nothing before it is introduced",
+    title: "A newcomer waits until it is introduced",
     source: "WaterCraft README, history",
-    breaks_without: "A newcomer with a small id becomes host before it knows the others. Its list makes them drop each other.",
+    breaks_without: "A newcomer with a small id becomes host before it knows the others, and its list makes them drop \
+                     each other.",
     default: true,
 };
 
 impl Rules {
-    /// How a node begins that is told whom to join.
+    /// The initial state of a node that is given a peer to join.
     pub fn begins(&self, has_contact: bool) -> Phase {
         match (has_contact, self.introduce_newcomers) {
             (false, _) => Phase::Founding,

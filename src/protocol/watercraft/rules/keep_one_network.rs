@@ -1,4 +1,4 @@
-//! A node keeps its first host and drops the other network.
+//! Keep the first host and drop the other network.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -7,15 +7,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "keep_one_network",
-    title: "A node keeps its first host and drops the other network",
+    title: "Keep the first host and drop the other network",
     source: "WaterCraft README, rule 11",
-    breaks_without: "With the policy keep-first, a node between two networks counts both as its own.",
+    breaks_without: "Under the keep-first policy, a node between two networks treats both as its own.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a stranger with this list belongs to a network to be dropped: both sides know others, and nobody is
-    /// known to both. Hosts are not compared: for a while after a host is gone one network may name two.
+    /// Whether an unknown node with this list belongs to another network that must be dropped: both sides have peers,
+    /// and none in common. Hosts are not compared, because one network may briefly have two after its host fails.
     pub fn keeps_apart(
         &self,
         policy: HostPolicy,

@@ -1,4 +1,4 @@
-//! Members learn from lists.
+//! Members learn from peer lists.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "learn_lists",
-    title: "Members learn from lists",
+    title: "Members learn from peer lists",
     source: "WaterCraft README, rule 6",
-    breaks_without: "Two nodes that join at the same moment never hear of each other.",
+    breaks_without: "Two nodes that join at the same time never learn of each other.",
     default: true,
 };
 

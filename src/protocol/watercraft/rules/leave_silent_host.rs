@@ -8,7 +8,7 @@ pub const CARD: RuleCard = RuleCard {
     id: "leave_silent_host",
     title: "Members leave a silent host",
     source: "WaterCraft README, rule 3",
-    breaks_without: "The network waits for a dead host for ever.",
+    breaks_without: "The network waits forever for a dead host.",
     default: true,
 };
 

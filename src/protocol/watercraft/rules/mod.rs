@@ -1,5 +1,5 @@
-//! The rules: the fourteen of the README, and the repairs of what the first implementation got wrong. One file each,
-//! with what it decides; only these files can read a switch.
+//! WaterCraft's rules: the fourteen of its README, and fixes for bugs in the first implementation. Each rule has one
+//! file, and only these files can read its switch.
 
 mod decisions;
 
@@ -10,7 +10,7 @@ pub use decisions::{Choice, Ends, HostAnswer, MemberAnswer};
 
 const GROUPS: &[RuleGroup] = &[
     RuleGroup { title: "The fourteen rules", from: "remove_silent" },
-    RuleGroup { title: "Repairs and additions", from: "introduce_newcomers" },
+    RuleGroup { title: "Fixes and additions", from: "introduce_newcomers" },
 ];
 
 rule_book! {

@@ -1,4 +1,4 @@
-//! A closed connection is as good as silence.
+//! Treat a closed connection as a timeout.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "notice_closed",
-    title: "A closed connection is as good as silence",
-    source: "An addition",
-    breaks_without: "Nothing breaks: the dead are found by their silence, a little later.",
+    title: "Treat a closed connection as a timeout",
+    source: "Added to the original design",
+    breaks_without: "Nothing fails: dead nodes are detected slightly later, by timeout.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a watched peer whose connection closes counts as silent at once.
+    /// Whether a monitored peer times out immediately when its connection closes.
     pub fn notices_closed(&self) -> bool {
         self.notice_closed
     }

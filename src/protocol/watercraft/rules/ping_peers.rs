@@ -1,4 +1,4 @@
-//! The host pings its peers each STEP.
+//! The host pings its peers every STEP.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "ping_peers",
-    title: "The host pings its peers each STEP",
+    title: "The host pings its peers every STEP",
     source: "WaterCraft README, rule 2",
-    breaks_without: "Members take their living host for dead, one after the other, until each is alone.",
+    breaks_without: "One by one, members conclude that their live host is dead, until every node is alone.",
     default: true,
 };
 

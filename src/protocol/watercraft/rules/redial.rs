@@ -1,4 +1,4 @@
-//! Nodes dial again those that they remember.
+//! Redial known addresses.
 
 use crate::node::{NodeId, RuleCard};
 
@@ -6,19 +6,19 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "redial",
-    title: "Nodes dial again those that they remember",
-    source: "A fault of the first implementation",
-    breaks_without: "A healed partition stays apart, and a node that starts again stays alone.",
+    title: "Redial known addresses",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "The network stays split after a partition heals, and a restarted node stays isolated.",
     default: true,
 };
 
 impl Rules {
-    /// Whether rounds of redialling go on at a node that wants so many connections and has so many.
+    /// Whether a node keeps redialling, given its wanted and actual numbers of connections.
     pub fn redials(&self, wanted: usize, open: usize) -> bool {
         self.redial && open < wanted
     }
 
-    /// Whom of those that it remembers a node dials when it starts again.
+    /// The remembered nodes that a node dials after a restart.
     pub fn dialled_at_start(&self, remembered: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
         if self.redial { remembered.collect() } else { Vec::new() }
     }

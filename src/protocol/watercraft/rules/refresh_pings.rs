@@ -1,4 +1,4 @@
-//! When the host changes, everybody gets a fresh start.
+//! A host change resets all ping timeouts.
 
 use crate::node::RuleCard;
 
@@ -7,15 +7,15 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "refresh_pings",
-    title: "A new host resets everyone’s silence timer",
+    title: "A host change resets all ping timeouts",
     source: "WaterCraft README, history",
-    breaks_without: "The new host removes living peers, and they leave it, because nobody had pinged anybody.",
+    breaks_without: "The new host removes live peers, and they leave it, because they had not been pinging each other.",
     default: true,
 };
 
 impl Rules {
-    /// Whether the patience begins anew when a host comes into office: with its members as the host sees them, and
-    /// with the host as they see it. One that was only just met has its fresh start in any case.
+    /// Whether the ping timeouts restart on a host change, both the host's for its members and theirs for the host. The
+    /// timeout of a newly met peer always starts fresh.
     pub fn gives_new_host_time(&self, acquaintance: Acquaintance) -> bool {
         self.refresh_pings || acquaintance == Acquaintance::Fresh
     }

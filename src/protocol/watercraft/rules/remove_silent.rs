@@ -1,4 +1,4 @@
-//! The host removes whoever is silent.
+//! The host removes silent peers.
 
 use crate::collections::SortedSet;
 use crate::node::{NodeId, RuleCard};
@@ -7,14 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "remove_silent",
-    title: "The host removes whoever is silent",
+    title: "The host removes silent peers",
     source: "WaterCraft README, rule 1",
-    breaks_without: "Dead nodes stay in every table for good.",
+    breaks_without: "Dead nodes stay in every peer list permanently.",
     default: true,
 };
 
 impl Rules {
-    /// Whom a host removes at its tick, of those that were silent for longer than the patience.
+    /// The peers that a host removes at its tick, among those whose ping timeout has expired.
     pub fn removes(&self, silent: &SortedSet<NodeId>) -> Vec<NodeId> {
         if self.remove_silent { silent.iter().copied().collect() } else { Vec::new() }
     }

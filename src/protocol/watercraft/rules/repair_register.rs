@@ -1,4 +1,4 @@
-//! A host tells its register again to a member that has another.
+//! Resend the register when a member's differs.
 
 use crate::node::RuleCard;
 
@@ -6,14 +6,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "repair_register",
-    title: "A host tells its register again to a member that has another",
-    source: "An addition",
-    breaks_without: "A member that missed the register keeps an old value until somebody sets the next one.",
+    title: "Resend the register when a member's differs",
+    source: "Added to the original design",
+    breaks_without: "A member that missed an update keeps the stale value until the next write.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a host sends its register to a member whose ping names another digest than its own.
+    /// Whether a host sends its register to a member whose ping carries a different digest.
     pub fn repeats_register(&self, mine: u64, theirs: u64) -> bool {
         self.repair_register && mine != theirs
     }

@@ -1,22 +1,23 @@
-//! A host that too many cannot reach is replaced.
+//! Replace a host that a third of the nodes cannot reach.
 
 use crate::node::RuleCard;
 
 use super::Rules;
 
-/// A host has to go if one in so many cannot reach it.
+/// A host is replaced if one in this many nodes cannot reach it.
 const SHARE: usize = 3;
 
 pub const CARD: RuleCard = RuleCard {
     id: "replace_unreached_host",
-    title: "A host that a third of the nodes cannot reach is replaced",
-    source: "An addition; accusations are counted as in Aguilera et al., PODC 2003",
-    breaks_without: "Members whose links to the host are cut change their host for ever, while the others keep it.",
+    title: "Replace a host that a third of the nodes cannot reach",
+    source: "Added; accusations are counted as in Aguilera et al., PODC 2003",
+    breaks_without: "Members whose links to the host are cut keep changing hosts forever, while the others keep that \
+                     host.",
     default: false,
 };
 
 impl Rules {
-    /// Whether a member replaces its host: so many of all that it knows of cannot reach it.
+    /// Whether a member replaces its host, given how many of the nodes that it knows cannot reach it.
     pub fn replaces_host(&self, missed_by: usize, all: usize) -> bool {
         self.replace_unreached_host && missed_by > 0 && missed_by * SHARE >= all
     }

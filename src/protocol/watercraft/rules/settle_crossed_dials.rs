@@ -1,4 +1,4 @@
-//! Two that dial each other agree on one connection.
+//! Resolve crossed dials to one connection.
 
 use crate::node::{Connection, NodeId, RuleCard};
 
@@ -6,16 +6,17 @@ use super::{Choice, Ends, Rules};
 
 pub const CARD: RuleCard = RuleCard {
     id: "settle_crossed_dials",
-    title: "Two that dial each other agree on one connection",
-    source: "A fault of the first implementation",
-    breaks_without: "Both keep their own dial and are deaf to each other; it shows when the host leaves.",
+    title: "Resolve crossed dials to one connection",
+    source: "Fixes a bug in the first implementation",
+    breaks_without: "Each node uses its own connection and ignores the other's. The fault appears when the host \
+                     leaves.",
     default: true,
 };
 
 impl Rules {
-    /// What a node does with a connection that opens. Of two crossed ones both ends use the one that the smaller id
-    /// dialled, even if the other was open before. The larger id closes its own; the smaller one does not close the
-    /// peer's, for the peer may have lost the other one and then speaks over this one.
+    /// What a node does with a new connection. Of two crossed connections, both ends use the one that the smaller id
+    /// dialled, even if the other opened first. The larger id closes its own. The smaller id leaves the peer's open,
+    /// because the peer may have lost the other one and still be using it.
     pub fn chooses(&self, me: NodeId, ends: &Ends, opened: Connection) -> Choice {
         let is_mine = opened.dialler == me;
         match ends.used {
@@ -35,12 +36,12 @@ impl Rules {
         }
     }
 
-    /// Whether a peer is heard over either of two crossed connections.
+    /// Whether messages are accepted on both of two crossed connections.
     pub fn hears_both(&self) -> bool {
         self.settle_crossed_dials
     }
 
-    /// Over which connections a node speaks at a tick to show them to a peer, in this order: both, where it has two.
+    /// The connections on which a node sends at a tick so that the peer sees them, in order: both, if it has two.
     pub fn connections_to_show(&self, used: Connection, second: Option<Connection>) -> Option<[Connection; 2]> {
         self.settle_crossed_dials.then_some([second?, used])
     }

@@ -1,4 +1,4 @@
-//! A host tells everybody of a new contact.
+//! The host announces each new contact.
 
 use crate::node::RuleCard;
 
@@ -6,9 +6,9 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "spread_contacts",
-    title: "A host tells everybody of a new contact",
+    title: "The host announces each new contact",
     source: "WaterCraft README, rule 14",
-    breaks_without: "When a host meets another network, its members never hear of it.",
+    breaks_without: "When a host connects to another network, its members never learn of that network.",
     default: true,
 };
 

@@ -1,4 +1,4 @@
-//! The next host takes over and pings.
+//! The next host takes over and sends pings.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "take_over",
-    title: "The next host takes over and pings",
+    title: "The next host takes over and sends pings",
     source: "WaterCraft README, rule 8",
-    breaks_without: "After the host is gone nobody pings, and the members leave one another.",
+    breaks_without: "After the host fails, no node sends pings, and the members drop each other.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a node that finds itself host acts as one. A newcomer does in any case: it takes over from nobody.
+    /// Whether a node that ranks first acts as host. A newcomer always does, because it has no predecessor.
     pub fn takes_over(&self, previously: Previously) -> bool {
         self.take_over || previously != Previously::Member
     }

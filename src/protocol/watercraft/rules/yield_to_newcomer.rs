@@ -1,4 +1,4 @@
-//! An old host learns of a new one.
+//! The host yields to a higher-ranked newcomer.
 
 use crate::node::RuleCard;
 
@@ -8,17 +8,16 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "yield_to_newcomer",
-    title: "An old host learns of a new one",
+    title: "The host yields to a higher-ranked newcomer",
     source: "WaterCraft README, rule 9",
-    breaks_without: "When a node that ranks higher joins, the old host stays host for itself: there are two.",
+    breaks_without: "When a higher-ranked node joins, the old host still considers itself host, so there are two.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a host that meets a better placed peer stays host for the time being. If the peer came to it, that
-    /// is this rule's matter; if it went to the peer, it waits for the peer's ping ([`Rules::yields_to_ping`]), and
-    /// while it waits nobody else who comes changes that.
-    /// With the policy `keep-first` nobody is better placed than the host.
+    /// Whether a host that meets a higher-ranked peer remains host for now. This rule decides if the peer dialled. If
+    /// the host dialled, it waits for the peer's ping ([`Rules::yields_to_ping`]), whichever other nodes connect
+    /// meanwhile. Under the `keep-first` policy no peer outranks the host.
     pub fn passes_over(&self, policy: HostPolicy, meeting: Meeting, waits_for_ping: bool) -> bool {
         match meeting {
             _ if policy == HostPolicy::KeepFirst => false,

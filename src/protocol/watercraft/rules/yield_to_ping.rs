@@ -1,4 +1,4 @@
-//! A host yields when a better host pings it.
+//! The host yields to a higher-ranked host's ping.
 
 use crate::node::RuleCard;
 
@@ -7,14 +7,14 @@ use super::Rules;
 
 pub const CARD: RuleCard = RuleCard {
     id: "yield_to_ping",
-    title: "A host yields when a better host pings it",
+    title: "The host yields to a higher-ranked host's ping",
     source: "WaterCraft README, rule 13",
-    breaks_without: "A host that joins another network never learns that it is no host there.",
+    breaks_without: "A host that joins another network never learns that it is not the host there.",
     default: true,
 };
 
 impl Rules {
-    /// Whether a host that is pinged by a better placed peer, which it passed over until now, yields to it.
+    /// Whether a host yields when it is pinged by a higher-ranked peer that it has ignored so far.
     pub fn yields_to_ping(&self, meeting: Meeting) -> bool {
         match meeting {
             Meeting::Dialled => self.yield_to_ping,
