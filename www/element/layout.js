@@ -91,12 +91,23 @@ function mainOf() {
   const about = h('section', { class: 'about', 'aria-label': 'About this run' });
   const story = h('section', { class: 'story', 'aria-label': 'What happened' });
   const inCard = TABS.filter(({ id }) => id !== 'picture').map(({ id }) => framed(id));
-  const card = h('div', { class: 'card table-card' }, ...inCard, story);
+  const tableFoot = h('div', { class: 'foot-room' });
+  const card = h('div', { class: 'card table-card' }, ...inCard, tableFoot, story);
   const diagrams = h('div', { class: 'diagrams' });
   const history = h('section', { class: 'card history', 'aria-label': 'History', hidden: true });
   const side = h('div', { class: 'stack side-column' }, framed('picture'));
   const column = h('div', { class: 'stack main-column' }, guide, about, card, diagrams, history);
-  return { panes, guide, about, story, diagrams, history, side, main: h('div', { class: 'main' }, column, side) };
+  return {
+    panes,
+    guide,
+    about,
+    tableFoot,
+    story,
+    diagrams,
+    history,
+    side,
+    main: h('div', { class: 'main' }, column, side),
+  };
 }
 
 /** @param {Send} send */

@@ -35,7 +35,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   function openColumnMenu() {
     layout.columnMenu.showPopover();
     drawing.draw();
-    const anchor = /** @type {HTMLElement | null} */ (layout.panes.state.querySelector('.more-columns button'));
+    const anchor = /** @type {HTMLElement | null} */ (layout.tableFoot.querySelector('.more-columns button'));
     if (anchor) placeBeside(layout.columnMenu, anchor);
     /** @type {HTMLElement | null} */ (layout.columnMenu.querySelector('.column-choices input'))?.focus();
   }

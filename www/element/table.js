@@ -33,6 +33,7 @@ export function drawTable(scene) {
     isNarrow: shown.isNarrow,
     isInteractive: isInteractive(scene),
     hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
+    footHost: layout.tableFoot,
     isPlaying,
     isSkimmed: shown.isSkimmed,
     aheadMs: nowMs - frame.timeMs,

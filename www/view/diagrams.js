@@ -68,7 +68,7 @@ function blocks(body, prefix, fresh) {
         'div',
         { class: `block t${Math.min(index, 1)} ${state}` },
         h('p', {}, h('b', { text: `${prefix}${index}` }), ' ', h('code', { text: label })),
-        h('dl', {}, ...fields.flatMap(([name, value]) => [h('dt', { text: name }), h('dd', { text: value })])),
+        h('dl', {}, ...fields.map(([name, value]) => h('div', {}, h('dt', { text: name }), h('dd', { text: value })))),
         error !== '' && h('strong', { text: error }),
       ),
     );

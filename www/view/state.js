@@ -36,6 +36,7 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {() => Frame[]} [samples] - frames of the whole run, to find the widths of columns before they are needed
  * @property {boolean} [isInteractive] - a node's name opens its menu
  * @property {boolean} [hasColumnMenu]
+ * @property {HTMLElement} [footHost] - where the legend goes, if not below the table in its host
  * @property {boolean} [isPlaying]
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so timers are not updated
  * @property {number} [aheadMs] - how far the clock is past the frame
@@ -109,7 +110,9 @@ function build(host, data, send) {
     h('span', { class: 'entry-pager' }),
     h('span', { class: 'entry-key' }),
   );
-  host.replaceChildren(ruler, table, foot);
+  host.replaceChildren(ruler, table);
+  if (data.footHost) data.footHost.replaceChildren(foot);
+  else host.append(foot);
   /** @type {Table} */
   const state = {
     table,

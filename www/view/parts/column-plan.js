@@ -51,8 +51,8 @@ export const TEXT_MAX = 24;
 
 const CHIP = 1.68;
 const ARROW = 1.55;
-/** The widths of a sequence: in a tight table, at least, preferably (four indices), and at most. */
-const SEQUENCE = { tight: 9.2, least: 17.2, preferred: 20.4, most: 62 };
+/** The widths of a sequence: in a tight table, beside several tallies, otherwise at least, preferably, and at most. */
+const SEQUENCE = { tight: 9.2, crowded: 13.4, least: 17.2, preferred: 20.4, most: 62 };
 /** The part of a sequence's width that its indices cannot use. */
 export const SEQUENCE_PADDING = 0.4;
 /** The order in which kinds of columns get their roomy widths. */
@@ -146,7 +146,7 @@ function measure({ widths }, kind, index, cell) {
 export function planColumns(setup, survey, wishes, rows, room) {
   const { isCompact = false, isNarrow = false } = wishes;
   const isTight = isCompact || isNarrow;
-  const longestName = Math.min(TEXT_MAX / 2, Math.max(isCompact ? 0 : 2.3, ...survey.names.map(textWidth)));
+  const longestName = Math.min(TEXT_MAX / 2, Math.max(isCompact ? 0 : 2.6, ...survey.names.map(textWidth)));
   const nameWidth = longestName * survey.scale + (isTight ? 1.15 : 1.6);
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
@@ -164,6 +164,11 @@ export function planColumns(setup, survey, wishes, rows, room) {
     chosen.push(slot);
   }
   free -= pinned;
+  // Long texts wrap more before the table scrolls.
+  const slack = chosen.reduce((sum, slot) => sum + slot.width - slot.wrapped, 0);
+  const squeeze = free < 0 && slack > 0 ? Math.min(1, -free / slack) : 0;
+  for (const slot of chosen) slot.width -= squeeze * (slot.width - slot.wrapped);
+  free += squeeze * slack;
 
   const sequence = chosen.find(({ kind }) => kind === 'sequence');
   /** @param {Slot | undefined} slot @param {number} width */
@@ -273,12 +278,12 @@ function inOrder({ columns }, { columns: named, isNamed }, slots) {
 }
 
 /**
- * A column at its least width, and its `roomy` width.
+ * A column at its usual width, with its `roomy` width and the least one at which its text can be `wrapped`.
  * @param {Setup} setup
  * @param {Survey} survey
  * @param {number} index
  * @param {boolean} isTight
- * @returns {Slot & {roomy: number}}
+ * @returns {Slot & {roomy: number, wrapped: number}}
  */
 function sizeOf(setup, { names, widths, scale }, index, isTight) {
   const { kind, title, chars } = setup.columns[index] ?? {
@@ -294,6 +299,7 @@ function sizeOf(setup, { names, widths, scale }, index, isTight) {
   const number = chars > 0 ? Math.min(5.1, 1.2 * chars * scale + ARROW) : 4.3;
   const longestName = scale * Math.min(TEXT_MAX / 3, Math.max(0, ...names.map(textWidth)));
   const tally = names.length * CHIP + 0.4;
+  const isCrowded = setup.columns.filter((column) => column.kind === 'tally').length > 1;
   /** The least and the roomy width of the content. @type {Record<Slot['kind'], [number, number]>} */
   const contents = {
     text: [Math.max(usual, number), chars > 3 && usual <= 8 ? 2 * usual + ARROW : 0],
@@ -304,11 +310,13 @@ function sizeOf(setup, { names, widths, scale }, index, isTight) {
     tally: hasSlots ? [tally, tally + 3.2 * scale] : [8, 0],
     timer: [(isTight ? 1.7 : 2.3) + 2.6 * scale, 8.2],
     bytes: [(isTight ? 5 : 8) + 7 * scale, 23],
-    sequence: [(isTight ? SEQUENCE.tight : SEQUENCE.least) - padding, 0],
+    sequence: [(isTight ? SEQUENCE.tight : isCrowded ? SEQUENCE.crowded : SEQUENCE.least) - padding, 0],
   };
   const [least, roomy] = contents[kind];
   // A heading may wrap once.
   const heading = 0.86 * scale * Math.max(textWidth(title) / 1.7, ...title.split(' ').map(textWidth));
   const width = Math.max(least, kind === 'sequence' ? 0 : heading) + padding;
-  return { index, kind, title, width, roomy: Math.max(width, roomy + padding), isRoomy: false };
+  const longestWord = word > TEXT_MAX ? 0 : word;
+  const wrapped = kind === 'text' ? Math.min(width, Math.max(TEXT_MAX / 2, longestWord, heading) + padding) : width;
+  return { index, kind, title, width, wrapped, roomy: Math.max(width, roomy + padding), isRoomy: false };
 }

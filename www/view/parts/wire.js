@@ -14,7 +14,7 @@ import { h } from '../dom.js';
 /** How many boxes the fields of a record's body share. */
 const BODY_BOXES = 13;
 /** How many boxes a piece in flight has at most. */
-const FLYING_BOXES = 7;
+const FLYING_BOXES = 20;
 
 /** @param {Span} span @param {number} most @returns {Box[]} */
 function boxesOf({ start, length, bytes, isBody }, most) {
@@ -53,8 +53,15 @@ export function wireDiagram({ from, to, received, fields, pieces }) {
   const place = pieces.findIndex(({ start }) => start >= received);
   const flying = pieces[place];
   const bodyStart = fields.find(({ isBody }) => isBody)?.start ?? Infinity;
+  const byteAt = (/** @type {number} */ at) => {
+    const field = fields.findLast(({ start }) => start <= at);
+    return field?.bytes[at - field.start];
+  };
   const onWire = (flying ? boxesOf(flying, FLYING_BOXES) : []).map((box) =>
-    byteBox({ ...box, isBody: box.start >= bodyStart }, 'flying'),
+    byteBox(
+      { ...box, byte: box.length > 1 ? undefined : (box.byte ?? byteAt(box.start)), isBody: box.start >= bodyStart },
+      'flying',
+    ),
   );
   const words = flying
     ? `piece ${place + 1} · ${flying.length} ${flying.length === 1 ? 'byte' : 'bytes'} in flight`
