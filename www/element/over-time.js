@@ -18,6 +18,8 @@ import { renderViolation } from '../view/violation.js';
 
 /** The messages that a card's picture draws are among this many of the latest. */
 const MESSAGES = 40;
+/** Between more nodes than this, a card's picture has no room for messages. */
+const MESSAGE_NODES_MAX = 3;
 
 /** The frame that was last explained, by layout. @type {WeakMap<object, {key: string, frame: Frame}>} */
 const explainedFrames = new WeakMap();
@@ -96,7 +98,7 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures }, host
   const columns = shownColumns({ lab, shown, model: { frame } });
   renderState(hosts.table, { ...still, columns, isNamed: shown.named.length > 0, choice: shown.columnChoice }, send);
   if (hasPictures) {
-    const messages = frame.inFlight > 0 ? lab.messages(MESSAGES, { frame: at }) : [];
+    const messages = frame.inFlight > 0 && frame.rows.length <= MESSAGE_NODES_MAX ? lab.messages(MESSAGES, { frame: at }) : [];
     const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
     renderCluster(hosts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
   }

@@ -47,6 +47,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::CountsVote { .. }
         | Note::VoteIsLate { .. }
         | Note::HearsLeader { entries: 0, .. }
+        | Note::HasEntries(_)
         | Note::Acknowledged { .. }
         | Note::AnswerIsLate(_)
         | Note::BringsAnswer { .. }
@@ -159,6 +160,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::WaitsForTransfer(to) => say("@ ~accept no writes: ~it ~be transferring leadership to $0", &[to]),
 
         Note::Replicates(_) => say("@ ~send heartbeats", &[]),
+        Note::HasEntries(leader) => say("@ already ~have the entries from $0", &[leader]),
         Note::HearsLeader { leader, entries: 0, .. } => say("@ ~receive a heartbeat from $0", &[leader]),
         Note::HearsLeader { leader, entries, last } => {
             let count = *entries as u64;

@@ -96,6 +96,9 @@ pub enum Note {
     WaitsForTransfer(NodeId),
     // Replication.
     Replicates(usize),
+    /// It holds every entry of this leader's message already.
+    HasEntries(NodeId),
+    /// `entries` counts the new ones, which end at index `last`.
     HearsLeader {
         leader: NodeId,
         entries: usize,

@@ -36,7 +36,7 @@ export function proseParts(text, names) {
 export function prose(text, names) {
   /** @type {(string | HTMLElement)[]} */
   const nodes = [];
-  for (const part of proseParts(text, names)) {
+  for (const part of proseParts(text.replace(/(\d) (m?s)\b/g, '$1\u00a0$2'), names)) {
     const look = part.kind === 'term' ? `term-in-text ${termClass(Number(part.text.slice(5)))}` : 'name-in-text';
     if (part.kind !== '') nodes.push(h('span', { class: look, text: part.text }));
     else if (typeof nodes.at(-1) === 'string') nodes.push(nodes.pop() + part.text);

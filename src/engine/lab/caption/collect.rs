@@ -86,6 +86,7 @@ impl Found {
             first: place,
             last: place,
             at_ms,
+            is_spread: false,
             count: 1,
             has_remark: true,
         });

@@ -13,9 +13,12 @@ use crate::network::Cause;
 use crate::node::{Importance, NodeId, Roster};
 use crate::view::{Tense, Voice, count_of};
 
-/// The most events that the text tells besides the headline, and the characters that they may take together.
+/// The most events that the text tells besides the headline, and the characters that they may take together with the
+/// headline's explanation.
 const TOLD_MAX: usize = 5;
-const TOLD_CHARS_MAX: usize = 240;
+const TOLD_CHARS_MAX: usize = 260;
+/// A text that is longer than this already mentions routine traffic only if that fills a long gap.
+const ROUTINE_UNTIL_CHARS: usize = 170;
 /// The most kinds of routine traffic that are named.
 const ROUTINE_MAX: usize = 2;
 
@@ -32,7 +35,8 @@ pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, 
     let writer = Writer { roster, is_complete: found.is_complete };
     let mut sentences = writer.explain(lead);
     let has_trigger = found.events.iter().any(|event| event.phrase.is_trigger);
-    let (told, untold) = writer.select(others, steps == 1 && !has_trigger && lead.origin != Origin::Failure);
+    let tells_input = steps == 1 && !has_trigger && lead.origin != Origin::Failure;
+    let (told, untold) = writer.select(others, length_of(&sentences), tells_input);
     let is_part_of_lead = |event: &Event| {
         event.first.0 == lead.first.0
             && event.first > lead.first
@@ -51,18 +55,24 @@ pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, 
     }
     writer.tell(&along, Tense::Present, "", &mut sentences);
     let opening = earlier.first().filter(|first| clock(first.at_ms) != clock(lead.at_ms));
-    let opening = opening.map_or_else(|| "Just before, ".to_owned(), |first| format!("At {}, ", clock(first.at_ms)));
+    let opening = opening.map_or_else(|| "Just before, ".to_owned(), |first| date(first));
     writer.tell(&earlier, Tense::Past, &opening, &mut sentences);
     let is_after = later.first().is_some_and(|first| first.first.0 >= lead.last.0);
     writer.tell(&later, Tense::Past, if is_after { "Then " } else { "In between, " }, &mut sentences);
     if untold > 0 {
         sentences.push(format!("This leaves out {}.", count_of(untold as u64, "other key event")));
     }
-    sentences.extend(writer.routine(others, &found.lost));
+    if length_of(&sentences) <= ROUTINE_UNTIL_CHARS || !found.is_complete {
+        sentences.extend(writer.routine(others, &found.lost));
+    }
     if lead.importance <= Importance::Routine && steps > 1 && sentences.is_empty() {
         sentences.push("Only routine messages were exchanged.".to_owned());
     }
     (writer.event(lead, Tense::Present, Start::Sentence), sentences, label_of(&lead.phrase, &lead.subjects, roster))
+}
+
+fn length_of(sentences: &[String]) -> usize {
+    sentences.iter().map(String::len).sum()
 }
 
 /// How a clause begins.
@@ -142,9 +152,10 @@ impl Writer<'_> {
         sentences
     }
 
-    /// The events that fit into the text, in their order, and the number of key events that do not.
-    fn select<'e>(&self, ranked: &[&'e Event], tells_input: bool) -> (Vec<&'e Event>, usize) {
-        let (mut told, mut chars, mut untold) = (Vec::new(), 0, 0);
+    /// The events that fit into the text, in their order, and the number of key events that do not. The text has
+    /// `chars` characters so far.
+    fn select<'e>(&self, ranked: &[&'e Event], mut chars: usize, tells_input: bool) -> (Vec<&'e Event>, usize) {
+        let (mut told, mut untold) = (Vec::new(), 0);
         for &event in ranked {
             if event.importance < Importance::Detail && !(tells_input && event.origin == Origin::Input) {
                 continue;
@@ -175,7 +186,7 @@ impl Writer<'_> {
                 [opening, &self.clause(event, tense, Start::Clause)].concat()
             } else if event.origin == Origin::Outside && clock(event.at_ms) != clock(dated_ms) {
                 dated_ms = event.at_ms;
-                format!("At {}, {}", clock(dated_ms), self.clause(event, tense, Start::Clause))
+                date(event) + &self.clause(event, tense, Start::Clause)
             } else if named.len() > 1 && is_same_set(named, &event.subjects) {
                 self.clause(event, tense, Start::Pronoun)
             } else {
@@ -222,6 +233,11 @@ impl Writer<'_> {
             [others @ .., last] => Some(format!("Meanwhile, {}, and {last}.", others.join(", "))),
         }
     }
+}
+
+/// The words that give an event its time, at the start of a sentence.
+fn date(event: &Event) -> String {
+    format!("{} {}, ", if event.is_spread { "From" } else { "At" }, clock(event.at_ms))
 }
 
 /// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s".

@@ -63,6 +63,7 @@ fn fold(events: &mut Vec<Event>, join: fn(&mut Event, &Event) -> bool) {
 fn absorb(event: &mut Event, other: &Event) {
     event.has_remark &= other.has_remark && event.phrase.args == other.phrase.args;
     event.importance = event.importance.max(other.importance);
+    event.is_spread |= other.is_spread || other.at_ms != event.at_ms;
     event.last = event.last.max(other.last);
     for node in &other.subjects {
         if !event.subjects.contains(node) {

@@ -78,6 +78,8 @@ struct Event {
     last: (usize, usize),
     /// The time of its first occurrence.
     at_ms: u64,
+    /// Whether some occurrence was later than that.
+    is_spread: bool,
     /// How often it occurred, at all its subjects together.
     count: usize,
     /// Whether the phrase's remark is true of all occurrences.

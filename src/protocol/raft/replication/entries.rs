@@ -58,6 +58,9 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
     }
     let could_stand = state.may_stand(ctx.me);
     let match_index = prev_log_index + entries.len() as u64;
+    let is_held =
+        |(entry, index): &(&Entry, Index)| state.log.get(*index).is_some_and(|own| ctx.rules.is_same(own, entry));
+    let fresh = entries.iter().zip(prev_log_index + 1..).skip_while(is_held).count();
     let removal = take_entries(ctx, state, prev_log_index, entries, out);
     if !could_stand {
         // The entries may say that it votes from here on.
@@ -67,7 +70,10 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
         out.note(note);
     }
     follow_commit(ctx, state, message.leader_commit, match_index, out);
-    out.note(Note::HearsLeader { leader: from, entries: entries.len(), last: match_index });
+    out.note(match fresh {
+        0 if !entries.is_empty() => Note::HasEntries(from),
+        _ => Note::HearsLeader { leader: from, entries: fresh, last: match_index },
+    });
     let term = state.current_term;
     let response = AppendEntriesResponse {
         term,
