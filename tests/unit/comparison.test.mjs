@@ -16,7 +16,7 @@ test('two branches are walked from where they part, by what happens in only one 
   const [first, second, ...later] = contrastsOf(lab, [0, 1], conduct);
   assert.deepEqual(lab.status(), before, 'the shown moment stays');
   assert.deepEqual([first?.timeMs, first?.frames], [10_010, conduct]);
-  assert.match(first?.sentences.join(' | ') ?? '', /votes for Aïcha.* \| .*refuses Aïcha/);
+  assert.match(first?.sentences.join(' | ') ?? '', /votes for Aïcha.* \| .*refuses to vote for Aïcha/);
   assert.match(second?.sentences[0]?.join() ?? '', /^Aïcha .*lead/);
   assert.equal(later.at(-1)?.timeMs, Math.min(...before.branches.map(({ endMs }) => endMs)));
   const alike = contrastsOf(lab, [0, 0], [1, 1]);

@@ -27,7 +27,7 @@ test('a line of the script leads to a frame, or to none', async () => {
       [6, /^Jean restarts/],
       [4, /^Jean crashes/],
       [5, /^Michel crashes/],
-      [2, /^Jean starts/],
+      [2, /^Jean comes online/],
     ])) {
       assert.ok(await toLine(lab, line, alive), `line ${line}`);
       assert.match(lab.frame().sentence, sentence);

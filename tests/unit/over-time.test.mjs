@@ -44,9 +44,9 @@ test('cuts at one instant share a mark, which keeps every action', async () => {
   const marksAt = createMarks(lab);
   const before = marksAt(lab.status());
   assert.equal(marksAt(lab.status()), before, 'unchanged marks are the same array');
-  lab.act('cut a b');
+  await lab.act('cut a - b');
   marksAt(lab.status());
-  lab.act('cut a c');
+  await lab.act('cut a - c');
   const added = marksAt(lab.status()).slice(before.length);
   assert.deepEqual([added.length, added[0].frame, eachAction(added).length], [1, lab.status().frame, 2]);
   const { headline, label } = lab.caption({ since: added[0].frame - 2, frame: added[0].frame });

@@ -39,7 +39,7 @@ test('whatever frame is looked at, what is narrated is among what is marked', as
         assert.deepEqual([status.frame, status.timeMs, frame.frame], [at, frame.timeMs, at], where);
         assert.ok(frame.since < narrated.frame && narrated.frame <= frame.frame, where);
         assert.equal(id, `${status.branch}.${at}.${frame.since}.${narrated.frame}`);
-        assert.equal(caption.steps, at - frame.since, where);
+        assert.equal(caption.steps, narrated.frame - frame.since, where);
         assert.deepEqual(
           frame.rows.filter((row) => row.acted).map((row) => row.name),
           narrated.rows.filter((row) => row.acted).map((row) => row.name),
