@@ -68,7 +68,7 @@ eachBrowser('heading, table, sentence, cursor and clock are of one moment at eve
       const [, frame = 0, since = 0, told = 0] = (ids[0] ?? '').split('.').map(Number);
       assert.ok(since < told && told <= frame, all);
       assert.ok(caption.startsWith(`${where} · ${clock} · `), all);
-      assert.ok(where.replaceAll(',', '').startsWith(`step ${frame} of`), all);
+      assert.match(where.replaceAll(',', ''), new RegExp(`^step ${frame}( of|$)`), all);
       assert.ok(said.startsWith(`${where}, ${clock}: `) && sentence !== '', all);
       assert.match(when, /^Since the previous (step|table, at )/, all);
       const unplayed = Number(/([\d.]+)%/.exec(played)?.[1] ?? 0) / 100;

@@ -98,7 +98,8 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures }, host
   const columns = shownColumns({ lab, shown, model: { frame } });
   renderState(hosts.table, { ...still, columns, isNamed: shown.named.length > 0, choice: shown.columnChoice }, send);
   if (hasPictures) {
-    const messages = frame.inFlight > 0 && frame.rows.length <= MESSAGE_NODES_MAX ? lab.messages(MESSAGES, { frame: at }) : [];
+    const messages =
+      frame.inFlight > 0 && frame.rows.length <= MESSAGE_NODES_MAX ? lab.messages(MESSAGES, { frame: at }) : [];
     const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
     renderCluster(hosts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
   }
