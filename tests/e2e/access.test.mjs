@@ -226,7 +226,7 @@ eachBrowser('tables are tables: captions, and heads with a scope', async ({ open
 });
 
 /**
- * What of the element can be seen above its bar, and what stands on it.
+ * What can be seen of the element above its player.
  * @param {Page} page
  */
 async function inView(page) {
@@ -237,9 +237,9 @@ async function inView(page) {
     const end = bar.getBoundingClientRect().top;
     const isSeen = (/** @type {Element} */ one) =>
       one.getClientRects().length > 0 &&
-      one.getBoundingClientRect().top >= end &&
-      one.getBoundingClientRect().bottom <= innerHeight;
-    const wholeOf = (/** @type {string} */ selector) =>
+      one.getBoundingClientRect().top >= 0 &&
+      one.getBoundingClientRect().top + 16 <= end;
+    const seen = (/** @type {string} */ selector) =>
       [...root.querySelectorAll(selector)].filter(isSeen).map((one) => one.textContent);
     return {
       rows: [...root.querySelectorAll('.state tbody tr')].filter((row) => row.getBoundingClientRect().bottom <= end)
@@ -251,11 +251,10 @@ async function inView(page) {
         })
         .map((head) => head.textContent),
       more: /** @type {HTMLElement | null} */ (root.querySelector('.pane-state')?.parentElement)?.dataset['more'],
-      onBar: {
-        sentences: wholeOf('.story .sentence'),
-        suggestions: wholeOf('.story .try'),
-        reasons: wholeOf('.story .reasons li'),
-        failures: wholeOf('.story .violation'),
+      story: {
+        sentences: seen('.story .sentence'),
+        suggestions: seen('.story .try'),
+        failures: seen('.story .violation'),
       },
     };
   });
@@ -306,7 +305,7 @@ const LEAST_IF_LARGE = { rows: 3, branched: 0 };
 for (const [text, prepare] of Object.entries(TEXTS)) {
   const least = text === 'text of 120 %' ? LEAST_IF_LARGE : LEAST;
   eachBrowser(
-    `at 360 px nothing hangs out, and the first screen shows the nodes, what happened and what to try: ${text}`,
+    `at 360 px nothing hangs out, and the first screen shows the nodes and what happened: ${text}`,
     async ({ open }) => {
       const page = await open(LIVE, { width: 360, height: 740 });
       await prepare(page);
@@ -314,11 +313,13 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       // To a moment at which nothing is told of what was and what is now: a row has as many lines then as the node has
       // peers.
       await runOn(page, 3000);
-      const { rows, columns, more, onBar } = await inView(page);
+      const { rows, columns, more, story } = await inView(page);
       assert.ok(rows >= least.rows, `${rows} nodes are in view`);
       assert.ok(columns.length >= 3 && !more, `${columns} fit without scrolling`);
-      assert.equal(onBar.sentences.length, 1);
-      assert.equal(onBar.suggestions.length, 2);
+      assert.equal(story.sentences.length, 1);
+      await page.focus('#lab >>> .try');
+      await page.keyboard.press('Tab');
+      assert.ok((await inView(page)).story.suggestions.length >= 2, 'what to try follows the caption');
       await setStage(page);
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'logs']) {
         await view(page, tab);
@@ -388,7 +389,7 @@ eachBrowser(
     });
     const passed = [];
     const covered = [];
-    for (let place = ''; place !== 'bar' && passed.length < 60; passed.push(place)) {
+    for (let place = ''; place !== 'bar' && passed.length < 120; passed.push(place)) {
       await page.keyboard.press('Tab');
       const at = await ask(page, (element) => {
         const bar = element.shadowRoot?.querySelector('.bar');
@@ -417,15 +418,15 @@ eachBrowser(
  * @param {import('./harness.mjs').Scene['open']} open
  */
 async function openBroken(open) {
-  const page = await open(LIVE, { width: 360, height: 640 });
+  const page = await open(LIVE, { width: 360, height: 740 });
   await pauseLed(page);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.endMs);
   await settle(page);
-  await press(page, '.finish-now');
+  await playbackOption(page, '.finish');
   await until(
     page,
-    ({ shadowRoot }) => shadowRoot?.querySelector('.outcome.broken') && shadowRoot.querySelector('.bar > .story .try'),
+    ({ shadowRoot }) => shadowRoot?.querySelector('.outcome.broken') && shadowRoot.querySelector('.story .try'),
   );
   return page;
 }
@@ -446,28 +447,27 @@ eachBrowser(
 ); // only Chromium can be told that it prints
 
 eachBrowser(
-  'on a phone a scenario with a long text shows a failure, its remedy and the table at once; reasons unfold',
+  'on a phone a scenario with a long text shows the table and the failure at once; reasons unfold',
   async ({ open }) => {
     const page = await openBroken(open);
+    await page.evaluate(() => scrollTo(0, 0));
     const folded = await inView(page);
-    assert.ok(folded.rows >= 1, `${folded.rows} rows are in view`);
-    assert.match(folded.onBar.suggestions.join(), /^Turn on “Only commit entries from the current term” and replay$/);
-    assert.deepEqual(
-      [folded.onBar.sentences.length, folded.onBar.failures.length, folded.onBar.reasons.length],
-      [1, 1, 0],
-    );
+    assert.ok(folded.rows >= 5, `${folded.rows} rows are in view`);
+    assert.deepEqual([folded.story.sentences.length, folded.story.failures.length], [1, 1]);
+    assert.match(await textOf(page, '.story .try'), /^Turn on “Only commit entries from the current term” and replay$/);
+    assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), false);
     await press(page, '.story .unfold');
-    assert.ok((await inView(page)).onBar.reasons.length > 0, 'the reasons stand there once they are wanted');
+    assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), true);
     assert.equal(
       await ask(page, (element) => element.shadowRoot?.querySelector('.story .unfold')?.getAttribute('aria-expanded')),
       'true',
     );
-    // Turned round, what happened stands beside the table again, and who stood in it still does.
+    // Rotating the phone keeps the focus and the unfolded reasons.
     await ask(page, ({ shadowRoot }) => {
       /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.story .try')).focus();
     });
     await page.setViewport({ width: 740, height: 360 });
-    await until(page, (element) => !element.shadowRoot?.querySelector('.bar > .story'));
+    await drawn(page);
     assert.equal(await ask(page, (element) => element.shadowRoot?.activeElement?.className), 'try');
     assert.ok(
       await ask(

@@ -72,5 +72,5 @@ export function reserveHeader(start, end) {
 export function placeSheet(sheet, opener) {
   const { left, bottom } = opener.getBoundingClientRect();
   sheet.style.setProperty('--beside', `${left}px`);
-  sheet.style.setProperty('--below', `${bottom + 4}px`);
+  sheet.style.setProperty('--below', `${Math.max(0, bottom) + 4}px`);
 }

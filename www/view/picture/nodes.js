@@ -99,12 +99,15 @@ export function drawNodes(list, data, layout, send) {
       const toneClass = tone === '' ? [] : [`tone-${tone}`];
       setAttribute(node, 'class', ['cluster-node', row.status, colourOf(term), ...toneClass, ...classes].join(' '));
       const words = [row.name, word, termText, row.acted && 'just acted', isFailed && 'violates an invariant'];
-      for (const attribute of ['aria-label', 'title']) setAttribute(node, attribute, words.filter(Boolean).join(', '));
+      setAttribute(node, 'title', words.filter(Boolean).join(', '));
       const inDisc = fitName(row.name, labels.get(row.name) ?? row.name, layout.radius);
       setText(name, inDisc.text);
       /** @type {HTMLElement} */ (name).style.fontSize = `${inDisc.size.toFixed(2)}em`;
       setText(sub, layout.radius >= TWO_LINES_RADIUS ? termText : '');
       setText(role, layout.hasLabels ? word : '');
+      // For voice control, the accessible name begins with the visible text.
+      const label = new Set([inDisc.text, sub.textContent, role.textContent, ...words]);
+      setAttribute(node, 'aria-label', [...label].filter(Boolean).join(', '));
       const sign = BADGES[row.status] ?? BADGES[tone];
       once(badge, sign ?? '', () => badge.replaceChildren(sign ? icon(sign) : ''));
     },
