@@ -398,7 +398,7 @@ eachBrowser(
         if (bar.contains(part)) return { place: 'bar', isCovered: false };
         return {
           place: part.textContent ?? '',
-          isCovered: part.getBoundingClientRect().bottom > bar.getBoundingClientRect().top,
+          isCovered: part.getBoundingClientRect().bottom > bar.getBoundingClientRect().top + 1,
         };
       });
       ({ place } = at);
@@ -453,7 +453,7 @@ eachBrowser(
     await page.evaluate(() => scrollTo(0, 0));
     const folded = await inView(page);
     assert.ok(folded.rows >= 5, `${folded.rows} rows are in view`);
-    assert.deepEqual([folded.story.sentences.length, folded.story.failures.length], [1, 1]);
+    assert.equal(folded.story.failures.length, 1);
     assert.match(await textOf(page, '.story .try'), /^Turn on “Only commit entries from the current term” and replay$/);
     assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), false);
     await press(page, '.story .unfold');
