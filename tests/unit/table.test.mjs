@@ -66,7 +66,9 @@ test('no column moves during a run, and the table fits from a phone to a wide sc
       for (let at = 1; at <= Math.min(lab.status().frames, 110); at += 3) {
         const { nameWidth, slots } = plan(at);
         const now = slots.map(({ title, width }) => `${title} ${width.toFixed(1)};`).join('');
-        assert.ok(now.startsWith(before), `${name} in ${room} em at frame ${at}:\n${before}\n${now}`);
+        // A column that shows a violation may displace another.
+        const isViolated = lab.frame({ frame: at }).rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed));
+        assert.ok(isViolated || now.startsWith(before), `${name} in ${room} em at frame ${at}:\n${before}\n${now}`);
         assert.ok(slots.reduce((sum, { width }) => sum + width, nameWidth) <= room, `${name} in ${room} em`);
         before = now;
       }

@@ -33,7 +33,7 @@ const KINDS_BY_ID = [
 /**
  * A core's setup with the style of each column.
  * @param {Core} core
- * @returns {Omit<import('./messages.js').Setup, 'protocols'>}
+ * @returns {Omit<import('./messages.js').Setup, 'protocols' | 'roles'>}
  */
 export function styledSetup(core) {
   /** @type {import('./shapes.js').Setup} */
