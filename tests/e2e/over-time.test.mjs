@@ -35,7 +35,7 @@ eachBrowser('the first failing table is marked and explained, and its rule can b
   await until(page, (element) => element.lab?.frame().mark === 'failure');
 
   await view(page, 'state');
-  assert.match(await textOf(page, '.story .violation'), /^No deaf pair is violated\. c and d/);
+  assert.match(await textOf(page, '.story .violation'), /^“No deaf pair” is violated\. c and d/);
   await view(page, 'over-time');
   await press(page, '.explanation .button');
   await until(page, ({ lab, shadowRoot }) => lab?.status().branch === 1 && !shadowRoot?.querySelector('.is-failing'));

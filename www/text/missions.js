@@ -49,7 +49,7 @@ export function hintsOf({ hints, show }) {
  */
 export function foundWords({ allowed, after }, property, off) {
   const means = Object.entries(allowed).map(([verb, times]) => `${times}\u00a0×\u00a0“${verb}”`);
-  const where = after === undefined ? '' : ' You decide under “Next events”; each event counts.';
+  const where = after === undefined ? '' : ' You decide under “What can happen next”; each event counts.';
   return {
     title: `Break “${property}”`,
     text: `Break “${property}”. Allowed: ${[...means, 'any deliveries'].join(', ')}.${where}`,

@@ -24,7 +24,7 @@ export { hasNewLeader } from './picture/nodes.js';
  * @property {number} rate - times real time; 0 when nothing moves
  * @property {string} caption - for screen readers: "frame 37 of 112 · 4.12 s"
  * @property {boolean} isInteractive
- * @property {Pick<import('../engine/messages.js').Setup, 'columns'>} [setup]
+ * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'appearance'>} [setup]
  * @property {import('../engine/messages.js').Grid | null} [links] - the relation whose pairs are connections
  * @property {boolean} [isCompact] - a still image without legend, for a small card
  */
@@ -167,11 +167,11 @@ function describeCuts(cuts, sides, names) {
 
 /** @param {HTMLElement} legend @param {ClusterData | null} data */
 function drawLegend(legend, data) {
-  const timeout = data?.frame.rows.map(timeoutOf).find(Boolean)?.title.toLowerCase();
+  const timeout = data?.frame.rows.some(timeoutOf) && data.setup?.appearance.timeoutTitle.toLowerCase();
   const keys = { ring: timeout, request: 'request', reply: 'reply', connection: data?.links && 'connection' };
   const shown = data ? Object.entries(keys).filter(([, words]) => words) : [];
   once(legend, shown.join(), () =>
-    legend.replaceChildren(...shown.map(([key, words]) => h('span', { class: `t1 key-${key}`, text: words }))),
+    legend.replaceChildren(...shown.map(([key, words]) => h('span', { class: `t1 key-${key}`, text: words || '' }))),
   );
 }
 

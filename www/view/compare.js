@@ -140,7 +140,7 @@ function drawSide(parts, data, differs, send) {
   if (caption) renderCaption(parts.caption, { caption, names: frame.rows.map((row) => row.name) });
   parts.outcome.classList.toggle('is-violated', violation !== null);
   const isPast = violation !== null && violation.frame <= frame.frame;
-  const verdict = violation ? `${violation.title} is violated${isPast ? '' : ' later'}.` : 'No invariant is violated.';
+  const verdict = violation ? `“${violation.title}” is violated${isPast ? '' : ' later'}.` : 'No invariant is violated.';
   parts.outcome.replaceChildren(icon(violation ? 'alert' : 'tick'), h('b', { text: verdict }), violation?.words ?? '');
 }
 
@@ -195,7 +195,7 @@ function drawMoments(list, data, send) {
       const cut = unlistedFromMs === undefined ? '' : ` Differences from ${clock(unlistedFromMs)} on are not listed.`;
       const first = index === firstDifference(data) ? 'The two runs first differ here.' : '';
       const texts = isStepwise
-        ? [String(index + 1), here, violation ? `${violation.title} is violated.` : first]
+        ? [String(index + 1), here, violation ? `“${violation.title}” is violated.` : first]
         : here === '' && there === ''
           ? [clock(timeMs), `The last moment that both runs reach.${cut}`, '']
           : [clock(timeMs), here || '–', `${sides[1]?.name}: ${there || '–'}`];

@@ -50,7 +50,7 @@ export function renderViolation(host, { violation, names, place = '', isLine = f
 
 /** @param {Violation} violation @param {readonly string[]} names @param {import('./dom.js').Send} send */
 function lineOf({ kind, title, words, others, frame, when }, names, send) {
-  const verdict = kind === 'assertion' ? `The assertion “${title}” fails.` : `${title} is violated.`;
+  const verdict = kind === 'assertion' ? `The assertion “${title}” fails.` : `“${title}” is violated.`;
   const more = others.length > 0 && ` Also violated: ${others.join(', ')}.`;
   return [
     icon('alert'),

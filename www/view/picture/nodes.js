@@ -132,8 +132,8 @@ export function drawRings(list, { rows, timeMs }, atMs) {
  * @param {string} name @param {string} short @param {number} radius
  */
 function fitName(name, short, radius) {
-  const largest = Math.min(1.15, radius * 0.75);
-  const sizeOf = (/** @type {string} */ text) => Math.min(largest, (radius * 2.5) / text.length);
+  const largest = Math.min(1.15, radius * 0.6 + 0.1);
+  const sizeOf = (/** @type {string} */ text) => Math.min(largest, (radius * 2.35) / text.length);
   // A large disc breaks a name at its hyphen.
   const lines = radius >= TWO_LINES_RADIUS ? name.split(/(?<=-)/) : [name];
   const size = lines.length > 2 ? 0 : Math.min(lines.length > 1 ? radius * 0.35 : largest, ...lines.map(sizeOf));
