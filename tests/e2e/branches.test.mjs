@@ -55,6 +55,8 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
   await press(page, '.compare-head button');
   // A slider sets the network, and shows the value of the shown branch.
   const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
+  await page.keyboard.press('Escape');
+  await page.waitForSelector('consensus-lab >>> .range input', { visible: true });
   const before = await latency();
   await page.focus('consensus-lab >>> .range [name="latency"]');
   await page.keyboard.press('End');

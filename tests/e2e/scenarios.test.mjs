@@ -44,10 +44,10 @@ eachBrowser.main('a scenario that breaks is marked where it breaks, and one pres
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
   await settle(page);
-  assert.match(await textOf(page, '.outcome'), /fails at step \d+, as intended/);
+  assert.match(await textOf(page, '.outcome-room .outcome'), /fails at step \d+, as intended/);
   assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
-  const first = Number(/\d+/.exec(await textOf(page, '.outcome'))?.[0]);
-  await press(page, '.outcome');
+  const first = Number(/\d+/.exec(await textOf(page, '.outcome-room .outcome'))?.[0]);
+  await press(page, '.outcome-room .outcome');
   assert.equal(
     await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame)),
     first,
@@ -63,7 +63,7 @@ eachBrowser.main('a scenario that breaks is marked where it breaks, and one pres
   await press(page, '.try');
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await settle(page);
-  assert.equal(await textOf(page, '.outcome'), 'works now; the original script fails');
+  assert.equal(await textOf(page, '.outcome-room .outcome'), 'works now; the original script fails');
   assert.match(await textOf(page, '.try'), /^Crash /, 'at its end the cluster is the reader’s');
   await ask(page, (element) => element.seek(5));
   assert.equal(await textOf(page, '.try'), '');
