@@ -60,7 +60,7 @@ eachBrowser('what differs right after a branch is told: links, rules and paramet
   const before = await latency();
   await page.focus('consensus-lab >>> .range [name="latency"]');
   await page.keyboard.press('End');
-  await until(page, (element) => element.script.includes('latency=2s'));
+  await until(page, (element) => /latency=(2s|2000ms)/.test(element.script));
   await settle(page);
   assert.equal(await latency(), '2 s');
   await ask(page, (element) => element.show(0));
