@@ -32,7 +32,11 @@ fn first_violated(asked: &Asked) -> &'static str {
     let found = run_until(asked, |known| known.found.is_some()).0.found.expect("there is a counterexample");
     let scenario = read(&found.script).expect("the script is valid");
     assert_eq!(scenario.fix().map(|fix| &fix.by), Some(&asked.off), "{}", found.script);
-    assert!(measure(&scenario, 1).is_ok_and(|measured| measured.is_as_declared), "{}", found.script);
+    assert!(
+        measure(&scenario, scenario.seed.unwrap_or(1)).is_ok_and(|measured| measured.is_as_declared),
+        "{}",
+        found.script
+    );
     found.property.expect("it violates a property")
 }
 

@@ -79,8 +79,8 @@ fn each_scenario_breaks_as_its_table_says() {
             let Some((lines, _)) = found else { continue };
             let done = text.lines().filter(|line| line.starts_with("at ")).count();
             assert!(done >= *lines, "{}: {done} lines are fewer than {lines}", file.display());
-            let measured =
-                measure(&scenario, 1).unwrap_or_else(|diagnostic| panic!("{}: {diagnostic}", file.display()));
+            let measured = measure(&scenario, scenario.seed.unwrap_or(1))
+                .unwrap_or_else(|diagnostic| panic!("{}: {diagnostic}", file.display()));
             assert!(measured.is_as_declared, "{}: {}", file.display(), measured.words);
         }
     }

@@ -30,6 +30,8 @@ const VARIATIONS_AFTER: u64 = 16;
 const FAILING_VARIATIONS_MIN: usize = 4;
 /// The most that a variation delays a line relative to the one before.
 const SHIFT_MS_MAX: u64 = 300;
+/// The check for races tries waits of up to this many message delays.
+const RACE_HOPS_MAX: u64 = 4;
 /// An outage has to outlast this many times the usual wait, so that slow recovery is not reported as none.
 const OUTAGE_FACTOR: u64 = 3;
 
@@ -149,7 +151,7 @@ impl Judge {
         self.failing_variations(&trial, property, VARIATIONS_BEFORE)?;
         let (harm, lines) = self.blame(&trial.origin, &trial.lines, property)?;
         let site = self.site(&trial.origin)?;
-        if !self.is_lasting(&site, &lines, property) {
+        if !self.is_lasting(&site, &lines, property) || self.is_race(&site, &lines, property) {
             return None;
         }
         let counterexample = site.counterexample(&lines, harm);
@@ -246,6 +248,24 @@ impl Judge {
             failing += usize::from(self.violation(&site, &variation.lines, &[property]).is_some());
         }
         Some(failing)
+    }
+
+    /// Whether the fix merely wins a race: the property fails with it too if one line comes a few messages earlier or
+    /// later. An invariant has to hold at any speed, so there a race counts as a counterexample.
+    fn is_race(&mut self, site: &Site<Erased>, lines: &[Timed], property: &'static str) -> bool {
+        if self.info.properties.iter().any(|it| it.id == property && it.kind == PropertyKind::Safety) {
+            return false;
+        }
+        let latency_ms = site.timeline.world().network().options.latency_ms;
+        (1..lines.len()).any(|index| {
+            let wait_ms = lines[index].0 - lines[index - 1].0;
+            (0..=RACE_HOPS_MAX).any(|hops| {
+                let mut lines = lines.to_vec();
+                let new_wait_ms = hops * latency_ms + hops.min(1);
+                lines[index..].iter_mut().for_each(|(at_ms, _)| *at_ms = *at_ms - wait_ms + new_wait_ms);
+                self.fails_with_fix(site, &lines, &[property])
+            })
+        })
     }
 
     /// Whether an availability property still fails after a much longer wait. True for other properties.

@@ -148,7 +148,8 @@ impl<'a> Player<'a> {
     fn must_converge(&self) -> bool {
         let (world, network) = (self.world(), self.world().network());
         let nodes_min = self.site.scenario.info().map_or(0, |info| info.proof.nodes_min);
-        self.site.mended.is_some()
+        // Properties see the stale state of a paused node, so a comparison would only show how far it had got.
+        (self.site.mended.is_some() && world.machines().all(|(_, machine)| machine.status() != Status::Paused))
             || (world.machines().all(|(_, machine)| machine.status() == Status::Running)
                 && world.roster().len() >= nodes_min.into()
                 && world.chaos().is_none()
