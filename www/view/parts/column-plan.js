@@ -235,8 +235,10 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
     const recency = 1 - (expected.lastIndexOf(id) + 1) / (expected.length + 1);
     // A detail that the protocol styles repeats what a log or a role shows.
     const isRepeated = isAboutLog && isDetail && place < appearance.columns.length;
+    // Any other detail is asserted only by a script that is about it, so it outranks the timer.
+    const assertedRank = isDetail ? Math.max(2, appearance.timeoutRank - 1) : 5;
     if (recency < 1 && isDeclared && !isCompact && !isRepeated)
-      own = Math.min(own, (isAboutLog ? 5 - Number(isDetail) : 2) + recency);
+      own = Math.min(own, (isAboutLog ? assertedRank : 2) + recency);
     if (isNamed || !isDeclared) own = isListed ? Math.min(own, 9) : Infinity;
     if (isCompact) {
       const isChanged = rows.some(
@@ -294,7 +296,9 @@ function sizeOf(setup, { names, widths, scale }, index, isTight) {
   const [word, text] = [scale * (widths.get(index)?.word ?? 0), scale * (widths.get(index)?.text ?? 0)];
   const padding = isTight ? 0.85 : 1.2;
   const hasSlots = names.length <= SLOTS_MAX;
-  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.6 * scale : text));
+  // Beside declared columns, a text of unknown length gets one of two widths and wraps.
+  const guessed = setup.appearance.columns.length > 0 && kind === 'text' ? (text > 4.3 ? 9 : 0) : text;
+  const usual = Math.min(TEXT_MAX, Math.max(word, chars > 0 ? chars * 0.6 * scale : guessed));
   const term = Math.max(word + 0.5, 1.65 + 0.62 * scale + (isTight ? 1 : 1.35));
   const number = chars > 0 ? Math.min(5.1, 1.2 * chars * scale + ARROW) : 4.3;
   const longestName = scale * Math.min(TEXT_MAX / 3, Math.max(0, ...names.map(textWidth)));
