@@ -74,7 +74,7 @@ eachBrowser('chosen frames are walked like slides, and all are printed', async (
   assert.deepEqual(await textsOf(page, '.place > *'), ['0.00 s', 'slide 1 of 3']);
   await press(page, '.play');
   await until(page, (element) => element.frame > 5 && element.hasAttribute('paused'));
-  assert.match(await textOf(page, '.state caption'), /^step 13 .*\(frame 5\)$/);
+  assert.match(await textOf(page, '.state caption'), /^step 13 .*\(step 5\)$/);
   await page.keyboard.press('PageDown');
   await until(page, (element) => element.frame !== 13);
   assert.equal(await ask(page, (element) => element.frame), 39);

@@ -126,6 +126,8 @@ function measure({ widths }, kind, index, cell) {
   if (cell.drawing?.kind === 'sequence') {
     for (const { label, term } of cell.drawing.entries) {
       const termWidth = term === null ? 0 : 0.75 + 0.45 * String(term).length;
+      // Most labels are too short to matter, and fifty logs have a thousand of them.
+      if (0.6 * label.length + termWidth < seen.word) continue;
       seen.word = Math.max(seen.word, 0.88 * textWidth(label.slice(0, LABEL_CHARS_MAX)) + termWidth);
     }
   } else if (kind !== 'sequence') {
