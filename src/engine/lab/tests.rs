@@ -159,12 +159,12 @@ fn a_worker_that_dies_is_a_fault_and_the_run_goes_on() {
     hosts.dying = Some(NodeId(2));
     hosts.run(&mut *lab, 12_000);
     let status = lab.status();
-    assert!(status.notices[0].contains("The worker of d fails: it ran out of memory"), "{:?}", status.notices);
+    assert!(status.notices[0].contains("The worker of d has failed: it ran out of memory"), "{:?}", status.notices);
     assert!(status.end_ms > 11_000.0);
     let frames = frames(&mut *lab);
     let fault = frames.iter().find(|frame| frame.line == "crash d").expect("the crash is in the history");
     assert_eq!((fault.mark, fault.rows[2].status), ("fault", "crashed"));
-    assert!(fault.sentence.contains("The worker of d has failed"));
+    assert!(fault.sentence.contains("The worker of d fails"));
     hosts.act(&mut *lab, "restart d");
     assert_eq!(lab.frame(None).rows[2].status, "running");
 }
@@ -400,7 +400,7 @@ fn faults_of_every_kind_change_nothing_for_remote_nodes() {
     assert!(one.status().outcome.standing != "broken" && one.status().frames > 300);
     assert!(frames(&mut *one) == frames(&mut *other), "the same frames, whoever takes the steps");
     let told = one.story(1, 10_000);
-    assert!(told.iter().any(|told| told.sentence.contains("crashes in the middle of a step")));
+    assert!(told.iter().any(|told| told.sentence.contains("crashes in the middle of this step")));
     assert!(told.iter().any(|told| told.sentence.contains("finishes writing to disk")));
     // Whatever chance did is told by its own line.
     let frame = told.iter().filter(|told| told.mark == "fault").map(|told| told.frame).collect::<Vec<_>>();

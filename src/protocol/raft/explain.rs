@@ -91,6 +91,8 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
 mod tests {
     use super::*;
     use crate::message::AppendEntriesResponse;
+    use crate::view::{Exhibit, Pace};
+    use crate::{Params, Raft, Rules};
     use consensus_lab_testing::bench::{roster, rules_without};
 
     const OTHER: NodeId = NodeId(1);
@@ -141,7 +143,7 @@ mod tests {
         let params = Params { no_leader_ms: 1_000, election_ms: 500, spread_ms: 100, ..Params::default() };
         let count = |rules: &Rules, answer_ms, heartbeat_ms| {
             let params = Params { heartbeat_ms, ..params.clone() };
-            hindrances(rules, &params, Pace { answer_ms, nodes: 3 }).len()
+            Raft::hindrances(rules, &params, Pace { answer_ms, nodes: 3 }).len()
         };
         let rules = Rules::default();
         assert_eq!([count(&rules, 600, 1_100), count(&rules, 601, 1_100), count(&rules, 600, 1_101)], [0, 1, 1]);

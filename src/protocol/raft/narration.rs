@@ -102,7 +102,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             2..=VOTERS_NAMED_MAX => say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes]),
             count => say("@ ~become leader of term $0: ~it ~have $1 votes", &[term, &count]),
         }
-        .label("@ ~lead"),
+        .label("@ ~lead")
+        .cumulative(),
         Note::HeedsNoCandidate { candidate, leader: Some(leader) } => {
             refusal(say("@ ~ignore the vote request from $0: ~it ~have recently heard from $1", &[candidate, leader]))
         }

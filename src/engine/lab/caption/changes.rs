@@ -20,7 +20,7 @@ pub(super) fn between(timeline: &mut Timeline<Erased>, since: usize, frame: usiz
     describe(&rows(world, &contents(world), &was, &[], None), &Erased::info(world.rules()).columns)
 }
 
-/// One sentence per change, with all the rows that have it: "At a and b, Term changed from 0 to 1."
+/// Each change with all the rows that have it: "At a and b, Term changed from 0 to 1."
 pub(super) fn describe(rows: &[Row], columns: &[ColumnCard]) -> Vec<String> {
     let mut changes: Vec<(&str, &Cell, Vec<String>)> = Vec::new();
     let mut more = 0;
@@ -37,7 +37,7 @@ pub(super) fn describe(rows: &[Row], columns: &[ColumnCard]) -> Vec<String> {
             }
         }
     }
-    let sentence = |(title, cell, names): &(&str, &Cell, Vec<String>)| {
+    let clause = |(title, cell, _): &(&str, &Cell, Vec<String>)| {
         let is_short = |text: &str| !text.is_empty() && text.chars().count() <= VALUE_CHARS_MAX;
         let values = match cell.was.as_deref() {
             _ if cell.text.is_empty() => "was cleared".to_owned(),
@@ -45,9 +45,13 @@ pub(super) fn describe(rows: &[Row], columns: &[ColumnCard]) -> Vec<String> {
             _ if is_short(&cell.text) => format!("became {}", cell.text),
             _ => "changed".to_owned(),
         };
-        if rows.len() == 1 { format!("{title} {values}.") } else { format!("At {}, {title} {values}.", list_of(names)) }
+        format!("{title} {values}")
     };
-    let mut sentences: Vec<String> = changes.iter().map(sentence).collect();
+    let sentence = |group: &[(&str, &Cell, Vec<String>)]| {
+        let clauses = list_of(&group.iter().map(clause).collect::<Vec<_>>());
+        if rows.len() == 1 { format!("{clauses}.") } else { format!("At {}, {clauses}.", list_of(&group[0].2)) }
+    };
+    let mut sentences: Vec<String> = changes.chunk_by(|one, next| one.2 == next.2).map(sentence).collect();
     if more > 0 {
         sentences.push(format!("{} changed too.", count_of(more, "other cell")));
     }

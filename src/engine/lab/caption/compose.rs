@@ -59,7 +59,9 @@ pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, 
     writer.tell(&earlier, Tense::Past, &opening, &mut sentences);
     let is_after = later.first().is_some_and(|first| first.first.0 >= lead.last.0);
     writer.tell(&later, Tense::Past, if is_after { "Then " } else { "In between, " }, &mut sentences);
-    if untold > 0 {
+    if untold > 0 && !found.is_complete {
+        sentences.push("This leaves out many other key events.".to_owned());
+    } else if untold > 0 {
         sentences.push(format!("This leaves out {}.", count_of(untold as u64, "other key event")));
     }
     if length_of(&sentences) <= ROUTINE_UNTIL_CHARS || !found.is_complete {

@@ -10,7 +10,7 @@ fn checkpoints_are_as_many_as_there_is_room_for_and_equally_far_apart() {
         timeline.push(0, spawn, None).expect("the name is free");
     }
     let observed = timeline.here.observed.clone();
-    let mut branch = Branch::new("main".to_owned(), None, Vec::new(), observed.clone());
+    let mut branch = Branch::new("main".to_owned(), None, observed.clone());
     // With many machines a checkpoint holds as many copies as frames have passed since the one before, or all.
     let after = [11_967, 11_968, 20_479, 20_480].map(|last| {
         let kept = branch.checkpoints.keys().last().copied().unwrap_or_default();
