@@ -222,7 +222,7 @@ function popups({ host, layout, menus, send }) {
 function tools({ root, signal, lab, alone, shown, layout, playback, walk, actions, drawing, send }) {
   const run = { lab, alone, shown, layout, playback, walk };
   const search = lazily(({ createSearch }) => createSearch({ ...run, drawing, signal }));
-  const comparison = lazily(({ createComparison }) => createComparison({ ...run, root, send }));
+  const comparison = lazily(({ createComparison }) => createComparison({ ...run, root, signal, send }));
   return /** @satisfies {Partial<Handlers>} */ ({
     find: async () => (await search()).toggle(),
     hit: async ({ by }) => (await search()).toHit(by),

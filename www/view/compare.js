@@ -140,7 +140,9 @@ function drawSide(parts, data, differs, send) {
   if (caption) renderCaption(parts.caption, { caption, names: frame.rows.map((row) => row.name) });
   parts.outcome.classList.toggle('is-violated', violation !== null);
   const isPast = violation !== null && violation.frame <= frame.frame;
-  const verdict = violation ? `“${violation.title}” is violated${isPast ? '' : ' later'}.` : 'No invariant is violated.';
+  const verdict = violation
+    ? `“${violation.title}” is violated${isPast ? '' : ' later'}.`
+    : 'No invariant is violated.';
   parts.outcome.replaceChildren(icon(violation ? 'alert' : 'tick'), h('b', { text: verdict }), violation?.words ?? '');
 }
 
