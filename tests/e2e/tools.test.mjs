@@ -459,7 +459,7 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
   });
-  assert.match(history, /What changed\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
+  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
   assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Key moments from frame 1 to 13.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/fixture/blank.html');
@@ -488,12 +488,12 @@ eachBrowser(
     const page = await open(`${PAGE}#raft/story-first-minute`);
     await standAt(page, 13);
     // Only Chromium can be told that it prints.
-    for (const columns of browserName === 'chromium' ? ['role,term', ''] : []) {
+    for (const columns of browserName === 'chromium' ? ['role,term', 'role,term,log,commit,leader,votes,store'] : []) {
       await ask(page, (element, words) => element.setAttribute('columns', words), columns);
       await drawn(page);
       const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
       const [, width, height] = /\/MediaBox \[0 0 ([\d.]+) ([\d.]+)/.exec(pdf) ?? [];
-      assert.equal(Number(width) > Number(height), columns === '', `${width} × ${height}`);
+      assert.equal(Number(width) > Number(height), columns !== 'role,term', `${width} × ${height}`);
     }
     await page.locator('#present').click();
     await page.waitForSelector('html[data-present]');
