@@ -460,7 +460,7 @@ eachBrowser('key moments are saved as slides that walk with keys and need no net
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
   });
   assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
-  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Key moments from frame 1 to 13.*#raft\/r-vote-once$/);
+  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Tables 1 to \d+, up to step 13.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/fixture/blank.html');
   await slides.setContent(text);
