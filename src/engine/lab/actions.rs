@@ -129,7 +129,7 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             );
             (node, phrase.label(if node.is_some() { "@ reconnected" } else { "link healed" }))
         }
-        Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned")),
+        Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned").cumulative()),
         Action::Merge => (None, say("the network ^heal. all links *work again", &[]).label("network heals")),
         Action::Link { links, settings } => {
             let settings: Vec<String> = settings.iter().map(|(id, value)| format!("{id} {value}")).collect();

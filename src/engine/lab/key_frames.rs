@@ -16,6 +16,7 @@ use crate::node::{Finding, Importance, NodeId};
 use crate::scenario::{Claim, Expectation, Scenario, offending_cells};
 use crate::timeline::{Key, KeyKind, Standing, Timeline};
 use crate::view::{Mark, Outcome, Row, Tense, Voice};
+use crate::world::Action;
 
 /// What a [`Mark`] leaves out.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -165,6 +166,8 @@ impl<'a> KeyFrames<'a> {
         let earlier = (first..key.frame).map(|frame| self.mark(&Key { frame, kind, ..*key }, scenario)).collect();
         let note = timeline.branch().key_note(key.frame).zip(key.node);
         let is_outside = matches!(key.kind, KeyKind::Fault | KeyKind::Repair | KeyKind::Action);
+        // The timeline does not record which fault was drawn.
+        let is_drawn = timeline.entry(key.frame).is_some_and(|entry| entry.action == Action::Befall);
         let label = match (key.kind, note) {
             (KeyKind::Failure(usize::MAX), _) => "Assertion fails".to_owned(),
             (KeyKind::Failure(_), _) => "Invariant violated".to_owned(),
@@ -172,6 +175,8 @@ impl<'a> KeyFrames<'a> {
             (_, Some((note, node))) if !is_outside || Erased::importance(note) >= Some(Importance::Key) => {
                 label_of(&caption::phrase_of(note, node, None, roster), &[node], roster)
             }
+            (KeyKind::Fault, _) if is_drawn => "Random fault".to_owned(),
+            (KeyKind::Repair, _) if is_drawn => "Random repair".to_owned(),
             (_, None) if !is_outside => format!("{} changes", key.node.map_or("State", |node| roster.name(node))),
             _ => {
                 let entries = (first..=key.frame).filter_map(|frame| timeline.entry(frame));

@@ -110,9 +110,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::HeedsNoCandidate { candidate, leader: None } => {
             refusal(say("@ ~ignore the vote request from $0: ~it ~have recently heard from a leader", &[candidate]))
         }
-        Note::Would { vote_for, is_granted: true } => say("@ ~grant $0 a PreVote", &[vote_for]),
+        Note::Would { vote_for, is_granted: true } => say("@ ~grant a PreVote to $0", &[vote_for]),
         Note::Would { vote_for, is_granted: false } => {
-            say("@ ~refuse $0 a PreVote: the candidate’s term or log ^be behind", &[vote_for]).label("PreVote refused")
+            say("@ ~refuse a PreVote to $0: the candidate’s term or log ^be behind", &[vote_for])
+                .label("PreVote refused")
         }
         Note::VotesFor(candidate) => say("@ ~vote for $0", &[candidate]).cumulative(),
         Note::AlreadyVoted { candidate, voted_for: Some(other) } => {
