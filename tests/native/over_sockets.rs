@@ -143,6 +143,7 @@ const RAFT: &[&str] = &[
     "fig-8e",
     "r-check-vote-term",
     "story-first-minute",
+    "story-first-steps",
     "v-follow-any-leader",
     "v-leader-grants-vote",
     "v-reset-vote",
@@ -157,6 +158,7 @@ const WATERCRAFT: &[&str] =
 /// Over sockets a cut link is noticed in time, so who comes back is told.
 const IT_CHAIN: &[&str] = &[
     "c-34-behind-on-a-slow-network",
+    "c-61-liar-and-one-cut-link",
     "r-rotate-leader",
     "i-29c-news-lost",
     "i-29d-tables-shrink",
