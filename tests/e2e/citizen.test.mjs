@@ -169,7 +169,7 @@ eachBrowser('a strict policy is enough, and a dark page has a dark element', asy
     const body = document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.lab');
     return { refused: /** @type {any} */ (window).refused, background: body && getComputedStyle(body).backgroundColor };
   });
-  assert.deepEqual({ engine, ...found }, { engine: 'workers', refused: [], background: 'rgb(22, 23, 26)' });
+  assert.deepEqual({ engine, ...found }, { engine: 'workers', refused: [], background: 'rgb(26, 29, 36)' });
 });
 
 eachBrowser(
