@@ -681,7 +681,8 @@ mod tests {
                 assert!(!BEFORE_COLUMNS.contains(column), "{}: {column}", card.module.key);
             }
             for form in vocabulary.requests {
-                assert!(!is_verb(form.verb) && form.verb != "at", "{}: {}", card.module.key, form.verb);
+                let is_reserved = is_verb(form.verb) && !super::super::parsed_action::UNRESERVED.contains(&form.verb);
+                assert!(!is_reserved && form.verb != "at", "{}: {}", card.module.key, form.verb);
             }
             for kind in vocabulary.kinds {
                 let is_one_word = !kind.contains(char::is_whitespace);

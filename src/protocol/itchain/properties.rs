@@ -168,7 +168,9 @@ fn same_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             let differs = |other: &&(NodeId, &State)| knows(other) && other.1.leader() != state.leader();
             for &(other, theirs) in states[place + 1..].iter().filter(differs) {
                 let cut_off = out_of_reach(cluster, (one, state), theirs);
-                let Some(why) = cut_off.or_else(|| out_of_reach(cluster, (other, theirs), state)) else {
+                let cut_off = cut_off.or_else(|| out_of_reach(cluster, (other, theirs), state));
+                let unaware = |node| follows_lost_leader(cluster, node, group.len());
+                let Some(why) = cut_off.or_else(|| unaware((one, state))).or_else(|| unaware((other, theirs))) else {
                     let why =
                         Note::LeadersDiffer { one, one_leader: state.leader(), other, other_leader: theirs.leader() };
                     return Finding::Broken { why, cells: vec![(one, "leader"), (other, "leader")] };
@@ -186,6 +188,18 @@ fn out_of_reach(cluster: &ClusterView<'_, ItChain>, (node, state): (NodeId, &Sta
     let leader = ahead.peers.leader.filter(|leader| state.peers.leader.is_none_or(|own| own.term <= leader.term))?.node;
     let is_linked = (cluster.reaches)(leader, node) && (cluster.reaches)(node, leader);
     (!is_linked && cluster.state(leader).is_some()).then_some(Note::LeaderOutOfReach { leader, node })
+}
+
+/// The reason, if `node` still follows a leader that is down and its group is too small to elect another. A cut link
+/// hides the leader's crash, and only a new leader would tell the node of it.
+fn follows_lost_leader(
+    cluster: &ClusterView<'_, ItChain>,
+    (node, state): (NodeId, &State),
+    group_size: usize,
+) -> Option<Note> {
+    let leader = state.leader().filter(|leader| cluster.state(*leader).is_none())?;
+    let has_quorum = group_size >= cluster.rules.quorum(state.peers.table().len()) as usize;
+    (!has_quorum).then_some(Note::LeaderOutOfReach { leader, node })
 }
 
 fn available(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {

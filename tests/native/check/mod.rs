@@ -124,7 +124,7 @@ fn one_intervention_shows_what_a_rule_is_for() {
     let inquiry = Inquiry { fix, ..Inquiry::default() };
     let mut disturber = disturb(&scenario, 1, &inquiry, 2_000).expect("it can be disturbed");
     while !disturber.advance(10_000) {}
-    assert!(disturber.finds().others > 0, "a cut that lasts breaks it whatever the rule");
+    assert_eq!(disturber.finds().others, 0, "no single intervention violates anything with the rule on");
     assert_eq!(disturber.tried().complete, Some(0), "by itself it holds");
     let found = disturber.finds().found.as_ref().expect("something was found");
     assert_eq!(found.lines.len(), 1, "{found:?}");

@@ -62,7 +62,7 @@ pub(super) const VERBS: [(&str, &str); 33] = [
 ];
 
 /// Verbs that were not reserved in the first releases. A protocol's own request of the same name takes precedence.
-const UNRESERVED: [&str; 3] = ["isolate", "every", "cancel"];
+pub(super) const UNRESERVED: [&str; 3] = ["isolate", "every", "cancel"];
 
 /// Stands for the number of a request in a workload, counted from 1.
 pub(super) const COUNTER: &str = "{n}";
