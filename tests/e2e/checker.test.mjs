@@ -84,6 +84,9 @@ eachBrowser('what was found is compared with the same run with the rule on, and 
   // The player moves both sides.
   await ask(page, (element) => element.step(1));
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts .is-violated[aria-current]'));
+  // The comparison hides the tool panel.
+  await page.focus('#lab >>> .play');
+  await page.keyboard.press('Escape');
   await openChecker(page);
   await page.locator('.checker-buttons ::-p-text(Make it a mission)').click();
   await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
