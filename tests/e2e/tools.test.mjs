@@ -122,7 +122,9 @@ eachBrowser('a mission counts what is done, gives hints, and compares with par',
   await untilScore(page, '8 actions · par 8');
   await page.locator('#scenario').click();
   await page.waitForFunction(() =>
-    [...document.querySelectorAll('[role="option"]')].some((one) => one.textContent?.startsWith('★★★ Make two nodes')),
+    [...document.querySelectorAll('[role="option"]')].some((one) =>
+      one.textContent?.startsWith('★★★ Elect two leaders in one term'),
+    ),
   );
   const stars = await page.$$eval('[role="option"]', (all) => all.filter((one) => one.textContent?.startsWith('★')));
   assert.equal(stars.length, 1);
