@@ -64,7 +64,8 @@ pub fn diagnose(text: &str, over: Option<Transport>) -> Vec<Diagnostic> {
 /// use consensus_lab::scenario::complete;
 ///
 /// let offers = complete("protocol raft\nnodes Jean Michel\nat 4s crash M", 3, 14);
-/// assert_eq!(offers.iter().map(|offer| offer.insert.as_str()).collect::<Vec<_>>(), ["Jean", "Michel"]);
+/// let words: Vec<_> = offers.iter().map(|offer| offer.insert.as_str()).collect();
+/// assert!(words.starts_with(&["Jean", "Michel", "leader"]));
 /// ```
 pub fn complete(text: &str, line: u32, column: u32) -> Vec<Completion> {
     complete_with(registry(), text, line, column)

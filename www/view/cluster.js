@@ -190,6 +190,7 @@ function drawFlights(picture, layout, atMs) {
       const dart = /** @type {HTMLElement} */ (item.firstElementChild);
       const words = describeFlight(flight, data.atMs);
       item.style.translate = `${flight.x.toFixed(2)}em ${flight.y.toFixed(2)}em`;
+      item.classList.toggle('is-labelled', flight.text !== '');
       setAttribute(dart, 'class', `dart ${classOf(flight)}`);
       setAttribute(dart, 'aria-label', flight.text === '' ? words : `${words}, shown as ${flight.text}`);
       setAttribute(dart, 'title', words);

@@ -109,7 +109,7 @@ export function drawNodes(list, data, layout, send) {
       const label = new Set([inDisc.text, sub.textContent, role.textContent, ...words]);
       setAttribute(node, 'aria-label', [...label].filter(Boolean).join(', '));
       const sign = BADGES[row.status] ?? BADGES[tone];
-      once(badge, sign ?? '', () => badge.replaceChildren(sign ? icon(sign) : ''));
+      once(badge, sign ?? '', () => badge.replaceChildren(...(sign ? [icon(sign)] : [])));
     },
   );
   drawRings(list, frame, data.atMs);
