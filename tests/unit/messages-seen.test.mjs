@@ -19,7 +19,7 @@ test('the arrows of an election say what is asked and answered', async () => {
   const lab = await openLab(script, { seed: '1' });
   await lab.advance({ untilMs: 1000, eventsMax: 100 });
   const labels = lab.messages(80).map(({ label }) => label);
-  assert.deepEqual(labels.slice(0, 4), ['vote?', 'yes', 'entry 1', 'ok']);
+  assert.deepEqual(labels.slice(0, 4), ['vote?', '✓ yes', 'no-op', '✓ ok']);
   lab.dispose();
 });
 
