@@ -106,6 +106,7 @@ async function compareWith(element, rules) {
   await element.seek(0);
   for (const rule of rules) await element.act(`rule ${rule} on`);
   const { branch } = await lab.finish();
-  const difference = await element.compare(0, branch);
-  if (difference?.conduct) await element.show(0, difference.conduct[0]);
+  const { conduct } = await lab.compare(0, branch);
+  await element.show(0, conduct?.[0]);
+  await element.compare(0, branch);
 }
