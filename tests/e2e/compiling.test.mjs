@@ -5,7 +5,7 @@ import { workQueue } from '../../xtask/build/queue.mjs';
 import { Stop } from '../../xtask/shell.mjs';
 import { whileCompiling } from '../../xtask/start/compiling.mjs';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, until, untilHead } from './lab.mjs';
+import { ask, explore, until, untilHead } from './lab.mjs';
 
 /** The harness takes the status of the build for a missing file. */
 const STATUS = /404: \/compiling\.json/;
@@ -67,6 +67,7 @@ eachBrowser(
   'a module that fails to compile is reported',
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'editor');
+    await explore(page);
     await page.locator('#edit').click();
     assert.match(await noticeOf(page), /still compiling/);
     build.fail();

@@ -13,7 +13,7 @@ params hartbeat=1s
 at 4 s crash Jean
 at 5s crahs Jean
 run 9s
-expect role some is leadr
+expect role some is leader
 expect rol some is leader
 `;
 

@@ -86,6 +86,6 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
   await ask(page, (element) => element.seek(2));
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   for (const part of ['.story', '.pane-state']) assert.doesNotMatch(await textOf(page, part), /\d\.\d\d s/, part);
-  assert.match(await textOf(page, '.story'), /step 2/);
+  assert.match(await textOf(page, '.story'), /^Since step 1/);
   assert.match(await textOf(page, '.outcome:not(.holds)'), /nothing to check/i);
 });
