@@ -34,7 +34,10 @@ function shownIn(table, sentence) {
   };
   const rows = [...table.querySelectorAll('tr:not(.side-heading)')].map((row) => [...row.children].map(wordsOf));
   const shared = (rows[0] ?? []).flatMap((head, at) => (['Node', 'Role', 'Term'].includes(head) ? [at] : []));
-  return { rows: rows.map((row) => shared.map((at) => row[at]).join(' | ')).sort(), sentence: sentence?.textContent };
+  return {
+    rows: rows.map((row) => shared.map((at) => row[at]).join(' | ')).sort(),
+    sentence: sentence?.textContent.replace(/\s/g, ' '),
+  };
 }
 
 eachBrowser(
@@ -93,7 +96,7 @@ eachBrowser(
           'consensus-lab',
           (labs, one) => {
             const part = (/** @type {string} */ selector) => labs[one]?.shadowRoot?.querySelector(selector);
-            return shownIn(/** @type {Element} */ (part('table.state')), part('.story .sentence'));
+            return shownIn(/** @type {Element} */ (part('table.state')), part('.story .caption > p'));
           },
           place,
         );

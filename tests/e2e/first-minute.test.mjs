@@ -115,7 +115,7 @@ eachBrowser('one button tells the story: an election, a write, a crash, another 
   await page.click('#explore');
   assert.equal(await page.$('[slot="guide"]'), null);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try:last-child')?.checkVisibility());
-  assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Aïcha', 'Split 3 | 2']);
+  assert.deepEqual(await textsOf(page, '.try'), ['Write x=3 through Aïcha', 'Split 3 | 2']);
 });
 
 for (const [width, height] of [
@@ -141,6 +141,8 @@ for (const [width, height] of [
         const places = () => darts().map((dart) => dart.getAttribute('style'));
         element.view = 'picture';
         await element.seek(6);
+        // The picture adapts to its new box when that has been laid out.
+        await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
         const before = places();
         const detail = { command: { do: 'play-until', until: '6.1s' } };
         element.dispatchEvent(new CustomEvent('lab-command', { detail }));
@@ -210,7 +212,7 @@ eachBrowser('the story is not told of a run that the reader has changed', async 
   });
   assert.match((await guide(page)).text, /^The script still writes/);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
-  assert.match(verdict ?? '', /^the script expected something else at frame \d+$/);
+  assert.match(verdict ?? '', /^the script expected something else at step \d+$/);
 });
 
 eachBrowser(

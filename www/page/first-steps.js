@@ -12,7 +12,7 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce } from '../view/g
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
 /** While a message is in flight, time runs slowly enough to follow it; while nothing is, it need not be waited for. */
-const SPEED = { inFlight: 0.5, quiet: 4 };
+const SPEED = { inFlight: 1, quiet: 4 };
 /** So many events are run at once where the reader wants no motion. */
 const EVENTS_MAX = 10_000;
 
