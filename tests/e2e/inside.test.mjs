@@ -63,7 +63,7 @@ eachBrowser('a block that is stored is a new row of its node, and an old one a s
   await ask(page, (element) => element.step(1, { key: false }));
   const fresh = await textsOf(page, '.sheet tr.is-new');
   assert.equal(fresh.filter((row) => row.startsWith('B2 new')).length, 1, fresh.join('\n'));
-  assert.match(await textOf(page, '.sheet caption'), /^Blocks · frame \d+ of \d+.* row/);
+  assert.match(await textOf(page, '.sheet caption'), /^Blocks · step \d+ of \d+.* row/);
   await goTo(page, 'E stores block 2', 40);
   assert.ok((await rows(page)).some((row) => row.startsWith('B2') && !row.includes('new')));
 });

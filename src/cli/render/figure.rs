@@ -99,17 +99,13 @@ impl Figure {
         let mut seen: Vec<Seen> = Vec::new();
         for frame in frames.iter().copied() {
             lab.seek(frame, None)?;
-            // As the page does: of several moments each is compared with the one before it, and a key frame that
-            // stands alone with the key frame before it.
-            let since = match seen.last() {
-                Some(before) => Some(before.frame.frame),
-                None => (frames.len() == 1 && lab.frame(None).is_key).then(|| lab.neighbour(-1, Unit::Key)),
-            };
+            // As in the page, a moment is compared with the one before it, and the first with the previous key frame.
+            let since = seen.last().map_or_else(|| lab.neighbour(-1, Unit::Key), |before| before.frame.frame);
             let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
             seen.push(Seen {
-                frame: lab.frame(since),
-                caption: lab.caption(since.unwrap_or(frame), frame),
-                drawings: lab.drawings(since.unwrap_or(frame.saturating_sub(1))),
+                frame: lab.frame(Some(since)),
+                caption: lab.caption(since, frame),
+                drawings: lab.drawings(since),
                 messages: lab.messages(MESSAGES_MAX),
                 story: lab.story(from, frame + 1 - from.min(frame + 1)),
             });
