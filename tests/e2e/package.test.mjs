@@ -44,7 +44,8 @@ eachBrowser('a page with only out-of-sight elements loads the shell alone', asyn
   // What it has in common with the rest of the lab stands in files that it imports at once; all else waits.
   const shell = readFileSync(new URL('../../pkg/element.js', import.meta.url), 'utf8');
   const shared = [...shell.matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)].map(([, name]) => `/pkg/${name}`);
-  assert.ok(shared.length <= 1, shared.join(' '));
+  const sharedBytes = shared.map((file) => readFileSync(new URL(`../..${file}`, import.meta.url)).length);
+  assert.ok(shared.length <= 2 && sharedBytes.every((bytes) => bytes < 1000), `${shared}: ${sharedBytes}`);
   assert.deepEqual(asked.filter((path) => path.startsWith('/pkg/')).sort(), ['/pkg/element.js', ...shared].sort());
 });
 

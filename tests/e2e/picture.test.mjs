@@ -38,17 +38,17 @@ async function showAt(page, tab, frame) {
   await page.waitForFunction(
     (wanted) => {
       const pane = document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.pane:not([hidden])');
-      return pane?.querySelector('caption, .cluster-caption')?.textContent?.startsWith(`frame ${wanted} of`);
+      return pane?.querySelector('caption, .cluster-caption')?.textContent?.startsWith(`step ${wanted} of`);
     },
     {},
     frame.toLocaleString('en'),
   );
 }
 
-/** What the table says of each node: name, status, role, whether it took the step. @param {Page} page */
+/** What the table says of each node: name, status and role. @param {Page} page */
 function tableOf(page) {
   return ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.state tbody tr') ?? [])].map((row) => {
+    [...(element.shadowRoot?.querySelectorAll('.state tbody tr:not(.side-heading)') ?? [])].map((row) => {
       const role = row.querySelector('.tone-leader, .tone-follower, .tone-candidate, .tone-joining');
       const status = ['crashed', 'paused', 'left'].find((one) => row.classList.contains(one)) ?? '';
       const word =
@@ -56,7 +56,6 @@ function tableOf(page) {
       return {
         name: row.querySelector('.node-name')?.textContent ?? '',
         role: [status, word].filter(Boolean).join(', '),
-        acted: row.classList.contains('acted'),
       };
     }),
   );
@@ -68,7 +67,6 @@ function pictureOf(page) {
     [...(element.shadowRoot?.querySelectorAll('.cluster-node') ?? [])].map((node) => ({
       name: node.getAttribute('aria-label')?.split(',')[0],
       role: node.querySelector('.node-role')?.textContent ?? '',
-      acted: node.classList.contains('acted'),
     })),
   );
 }

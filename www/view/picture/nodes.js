@@ -94,7 +94,7 @@ export function drawNodes(list, data, layout, send) {
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
       const isFailed = row.cells.some((cell) => cell.isFailed);
-      const flags = { acted: row.acted, failed: isFailed, timed: timeoutOf(row), above: isLabelAbove };
+      const flags = { failed: isFailed, timed: timeoutOf(row), above: isLabelAbove };
       const classes = Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? flag : []));
       const toneClass = tone === '' ? [] : [`tone-${tone}`];
       setAttribute(node, 'class', ['cluster-node', row.status, colourOf(term), ...toneClass, ...classes].join(' '));
