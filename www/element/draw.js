@@ -39,10 +39,15 @@ export function drawScene(scene) {
   drawStory(scene);
   drawTabs(scene);
   PANES[shown.tab](scene);
-  if (isSplit(shown)) PANES.picture(scene);
+  if (isSplit(shown) && !isPictureHeld(scene)) PANES.picture(scene);
   drawBar(scene);
   drawColumnMenu(scene);
   if (shown.controls === 'full') loadedWorkbench()?.draw(scene);
+}
+
+/** A picture of many nodes is costly, so beside the table it waits until a fast drag rests. @param {Pick<Scene, 'shown'>} scene */
+function isPictureHeld({ shown }) {
+  return shown.isSkimmed && isSplit(shown) && shown.rowsMax > FEW_ROWS;
 }
 
 /** Sets the attributes by which the style arranges the frame. @param {Scene} scene */
@@ -54,6 +59,7 @@ function drawFrame({ layout, shown, model }) {
   setAttribute(body, 'data-few', shown.rowsMax <= FEW_ROWS);
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
+  setAttribute(body, 'data-picture-held', isPictureHeld({ shown }));
   setAttribute(body, 'data-opening', model.isOpening);
   arrange(layout, { hasTabsOnBar: shown.controls !== 'full' || !shown.isWide, hasTools: hasTools(shown) });
 }
