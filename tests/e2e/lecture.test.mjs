@@ -40,7 +40,9 @@ eachBrowser('an element leads through a tour and on to the next, on a phone too'
   await untilAt('Michel and Jean-Pierre start');
   await assertAccessible(page, 'consensus-lab');
   const isApart = await ask(page, ({ shadowRoot }) => {
-    const [walks, tabs] = ['.walks', '.view-tabs'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect());
+    const [walks, tabs] = ['.walks', '.view-tabs'].map((part) =>
+      shadowRoot?.querySelector(part)?.getBoundingClientRect(),
+    );
     return walks && tabs && walks.right <= tabs.left + 1;
   });
   assert.ok(isApart, 'the views cover no button of the player');

@@ -102,7 +102,10 @@ test('a storm in the past is tried as it will be shown, whatever was done by han
 });
 
 test('a run that breaks by itself is said to, and a storm that another ends is over', async () => {
-  const script = `${TWO_HOSTS}\nat 5.5s rule redial off\nat 6s partition a b | c d e\nat 15s merge`.replace('run 5s', 'run 90s');
+  const script = `${TWO_HOSTS}\nat 5.5s rule redial off\nat 6s partition a b | c d e\nat 15s merge`.replace(
+    'run 5s',
+    'run 90s',
+  );
   const { lab, start } = await played(script);
   const found = await findSeed(open, { record: recordOf(lab), start }, { ...STORM, forMs: 90_000 }, signal, nothing);
   assert.deepEqual(found, { seed: null, isAnyway: true });
