@@ -69,7 +69,10 @@ export function raftLogChecks({ cli, read, withCore }) {
 /** @param {ReturnType<Context['cli']>} result */
 function checkTables({ status, output }) {
   const election = output.split('\n\n').find((table) => /^state \d+ +leader\n/.test(table)) ?? '';
-  assert.match(election, new RegExp(`^state ${ELECTED} +leader\nNode 2 leads term 2\\.\n`));
+  assert.match(
+    election,
+    new RegExp(`^state ${ELECTED} +leader\nNode 2 leads term 2\\. Line ${ELECTED}: BecomeLeader\\.\n`),
+  );
   assert.match(election, /^ +2 +◑ candidate → ♛ leader +2 +2 +5 /m);
   assert.equal(output.match(/^✓ /gm)?.length, 6, 'all six invariants hold');
   assert.equal(status, 0);
