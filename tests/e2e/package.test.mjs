@@ -70,3 +70,18 @@ eachBrowser('the bundled page shows a live cluster in workers, and needs few fil
   assert.equal(found.asked.filter((path) => path.endsWith('.wasm')).length, 1);
   assert.ok(new Set(found.asked).size < 20, found.asked.join(' '));
 });
+
+eachBrowser('an embed downloads the other views only when one is shown', async ({ open, asked }) => {
+  const page = await open('/tests/fixture/package.html');
+  const paneText = (name) =>
+    page.$eval('consensus-lab', ({ shadowRoot }, name) => shadowRoot.querySelector(`.pane-${name}`).textContent, name);
+  const askedForViews = () => asked.some((path) => path.startsWith('/pkg/panes-'));
+  await page.waitForSelector('consensus-lab[ready]');
+  assert.notEqual(await paneText('state'), '');
+  assert.equal(askedForViews(), false);
+
+  await page.$eval('consensus-lab', (element) => element.setAttribute('view', 'over-time'));
+  const table = await page.waitForFunction(() => document.querySelector('#seen').shadowRoot.querySelector('.moment'));
+  assert.equal(askedForViews(), true);
+  assert.equal(await table.evaluate((element) => getComputedStyle(element).display), 'grid');
+});

@@ -4,6 +4,7 @@
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
 import { drawHelp } from './draw.js';
+import { loadPanes, needsPanes } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
@@ -144,8 +145,9 @@ function viewing({ lab, exclusive, shown, layout }) {
   return /** @satisfies {Partial<Handlers>} */ ({
     unit: ({ unit }) => set({ unit }),
     'switch-unit': () => set({ unit: shown.unit === 'key' ? 'all' : 'key' }),
-    tab: ({ tab }) => {
+    tab: async ({ tab }) => {
       layout.viewMenu.hidePopover();
+      if (needsPanes(tab)) await loadPanes();
       shown.tab = tab;
     },
     // Every command is followed by a draw.
@@ -245,7 +247,8 @@ function lazily(create) {
   /** @type {T | undefined} */
   let created;
   return async () => {
-    const extras = await import('./extras.js');
+    // The comparison's style comes with the other views.
+    const [extras] = await Promise.all([import('./extras.js'), loadPanes()]);
     return (created ??= create(extras));
   };
 }

@@ -5,10 +5,11 @@
 import { drawBar } from './bar.js';
 import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
-import { loadedWorkbench } from './load-workbench.js';
-import { PANES } from './panes.js';
+import { loadedPanes, loadedWorkbench } from './load-parts.js';
+import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
+import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { isScriptsRun } from '../run/marks.js';
 import { verdictOf } from '../run/verdict.js';
@@ -38,8 +39,8 @@ export function drawScene(scene) {
   drawNotice(scene);
   drawStory(scene);
   drawTabs(scene);
-  PANES[shown.tab](scene);
-  if (isSplit(shown) && !isPictureHeld(scene)) PANES.picture(scene);
+  ({ state: drawTable, picture: drawPicture, ...loadedPanes() })[shown.tab]?.(scene);
+  if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   drawBar(scene);
   drawColumnMenu(scene);
   if (shown.controls === 'full') loadedWorkbench()?.draw(scene);

@@ -3,7 +3,7 @@
  * available.
  */
 
-import { loadDiagrams, loadWorkbench } from './load-workbench.js';
+import { loadDiagrams, loadPanes, loadWorkbench, needsPanes } from './load-parts.js';
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadPrerendered } from '../engine/catalogue.js';
@@ -31,9 +31,11 @@ const PAINT_MAX_MS = 1000;
  * @param {AbortSignal} signal
  */
 export async function openRun(host, given, show, signal) {
-  const workbench = host.getAttribute('controls') === 'full' ? loadWorkbench() : null;
+  const isFull = host.getAttribute('controls') === 'full';
+  const loadFor = (/** @type {string} */ tab) => (needsPanes(tab) ? loadPanes() : null);
+  const parts = isFull ? loadWorkbench() : loadFor(host.getAttribute('view') ?? '');
   // A failure is reported below, where it is awaited.
-  workbench?.catch(() => {});
+  parts?.catch(() => {});
   const extras = given.tour ? await withTimeout(import('./extras.js'), 'The tour could not be loaded.') : null;
   const chapter = await extras?.openChapter(host, given, signal);
   const { wanted, frames: chosen } = chapter?.options ?? given;
@@ -52,10 +54,12 @@ export async function openRun(host, given, show, signal) {
         .split('/')
         .pop(),
   );
-  if (workbench) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
+  if (isFull) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
   const stops = await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
-  await workbench?.catch((error) => {
+  // A link names its own view, and a history of client requests opens in theirs.
+  const isHistory = opened.lab.setup.protocol.key === 'history';
+  await Promise.all([parts, loadFor(isHistory ? 'clients' : opened.tab)]).catch((error) => {
     opened.lab.dispose();
     throw error;
   });

@@ -1,14 +1,14 @@
 /**
- * The render function of each view tab.
+ * The render function of each view besides the table and the picture. load-parts.js loads this on first use.
  */
 
 import { drawOverTime } from './over-time.js';
-import { clockOf, isInteractive, showsHistory, isStill, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
-import { drawTable } from './table.js';
+import { clockOf, isInteractive, showsHistory, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { insertStyle } from './style.js';
 import { keysUpTo } from '../run/marks.js';
 import { count } from '../text/format.js';
 import { renderClients } from '../view/clients.js';
-import { NODES_MAX, renderCluster } from '../view/cluster.js';
+import { fetchCss } from '../view/css.js';
 import { renderLogs } from '../view/logs.js';
 import { renderMessages } from '../view/messages.js';
 import { renderRelations } from '../view/relations.js';
@@ -25,15 +25,25 @@ const COSTLY_EVERY_MS = 200;
 /** How many frames and messages the space-time diagram shows. */
 const DIAGRAM_FRAMES = 40;
 const DIAGRAM_MESSAGES = 160;
-/** How many recent messages to fetch for the cluster picture. */
-const PICTURE_MESSAGES = 80;
 /** How many thumbnails of earlier grids are shown beside the current one. */
 const SMALL_GRIDS = 5;
 const SMALL_GRID_NODES_MAX = 16;
 
-/** @type {Record<import('../view/dom.js').Tab, (scene: Scene) => void>} */
+export const loadPaneStyle = () =>
+  insertStyle(
+    fetchCss(
+      import.meta.url,
+      'style/over-time.css',
+      'style/relations.css',
+      'style/lists.css',
+      'style/clients.css',
+      'style/space-time.css',
+      'style/compare.css',
+    ),
+  );
+
+/** @type {Partial<Record<import('../view/dom.js').Tab, (scene: Scene) => void>>} */
 export const PANES = {
-  state: drawTable,
   'over-time': drawOverTime,
   relations: (scene) => {
     const { lab, layout, shown, model, send } = scene;
@@ -92,28 +102,6 @@ export const PANES = {
         clock: clockOf(scene.lab),
       },
       scene.send,
-    );
-  },
-  picture: (scene) => {
-    const { lab, layout, model, send } = scene;
-    const { frame, nowMs } = model;
-    const { linkRelation } = lab.setup;
-    const hasLinks = linkRelation && frame.rows.length <= NODES_MAX && !scene.shown.isSkimmed;
-    renderCluster(
-      layout.panes.picture,
-      {
-        frame,
-        messages: picturedMessages(scene),
-        rate: model.isPlaying && !isStill() ? model.rate : 0,
-        // With reduced motion, messages move only when the frame changes.
-        atMs: isStill() ? frame.timeMs : nowMs,
-        caption: `${placeOf(scene)} · ${clockOf(scene.lab)(nowMs)}`,
-        setup: lab.setup,
-        links: hasLinks ? lab.grid(linkRelation) : null,
-        isInteractive: isInteractive(scene),
-        isSkimmed: scene.shown.isSkimmed,
-      },
-      send,
     );
   },
   'space-time': (scene) => {
@@ -195,21 +183,6 @@ export const PANES = {
     if (shown.logFrom === null) keepInView(pane, 'tr.is-shown');
   },
 };
-
-/**
- * Fetches recent messages, including all that the picture draws. A long lookback costs more than the rest of the
- * render.
- * @param {Scene} scene
- */
-function picturedMessages({ lab, shown, model: { frame, isPlaying, isLive, speed } }) {
-  if (shown.isSkimmed || frame.rows.length > NODES_MAX || (isLive && speed === Infinity)) return [];
-  // A message that was just lost may be old, and playback also draws delivered ones; both need the full lookback.
-  if (!isPlaying && !frame.isKey && frame.rows.some((row) => row.acted)) {
-    const few = lab.messages(Math.min(PICTURE_MESSAGES, frame.inFlight + 2 * frame.rows.length));
-    if (few.filter(({ fateFrame }) => fateFrame === null).length === frame.inFlight) return few;
-  }
-  return lab.messages(PICTURE_MESSAGES);
-}
 
 /**
  * Throttles a pane during playback. If this returns false, the caller is expected to draw it.

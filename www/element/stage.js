@@ -10,7 +10,7 @@ import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
-import { loadDiagrams, loadWorkbench, loadedWorkbench } from './load-workbench.js';
+import { loadDiagrams, loadPanes, loadWorkbench, loadedWorkbench, needsPanes } from './load-parts.js';
 import { readLook, readPart } from './settings.js';
 import { createMenus } from './menus.js';
 import { createPlayer } from './player.js';
@@ -97,6 +97,7 @@ export function createStage(host, root, given, opened, signal) {
     loadWorkbench().then(adoptWorkbench).then(drawing.request, showError);
     if (lab.setup.appearance.hasDiagrams) loadDiagrams(lab.setup).then(drawing.request, showError);
   };
+  const needPanes = () => needsPanes(shown.tab) && loadPanes().then(drawing.request, showError);
   adoptWorkbench();
   const from = ownPlugin(lab.setup)?.from;
   if (from) layout.bar.append(h('strong', { class: 'badge off foreign-code', text: `code from this ${from}` }));
@@ -110,8 +111,9 @@ export function createStage(host, root, given, opened, signal) {
   listen({ host, root, signal, lab, shown, layout, playback, drawing, send });
   followMoment({ layout, playback, showError, signal }, link);
   if (options.hasPageKeys) listenToPage({ host, root, signal, shown, send });
-  // `controls` may have been set while the run was opening.
+  // `controls` or `view` may have been set while the run was opening.
   if (!loadedWorkbench()) needWorkbench();
+  needPanes();
   if (host.autoplay && !opened.isPlaced && !isStill()) player.play();
   return {
     lab,
@@ -123,6 +125,7 @@ export function createStage(host, root, given, opened, signal) {
     configure: (attribute) => {
       apply(readPart(host, attribute));
       if (attribute === 'controls') needWorkbench();
+      needPanes();
       drawing.request();
     },
     shownView: () => ({ tab: shown.tab, unit: shown.unit, removed: [...shown.removed] }),

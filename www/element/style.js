@@ -5,7 +5,7 @@
 import { fetchCss, lazySheet } from '../view/css.js';
 
 /** The order matters: at equal specificity a later file overrides an earlier one. */
-export const loadStyle = lazySheet(() =>
+const loadEarly = () =>
   fetchCss(
     import.meta.url,
     'style/theme.css',
@@ -14,19 +14,32 @@ export const loadStyle = lazySheet(() =>
     'style/story.css',
     'style/state.css',
     'style/cells.css',
-    'style/over-time.css',
-    'style/relations.css',
-    'style/lists.css',
     'style/cluster.css',
-    'style/clients.css',
-    'style/space-time.css',
+  );
+const loadLate = () =>
+  fetchCss(
+    import.meta.url,
     'style/player.css',
     'style/menus.css',
-    'style/compare.css',
     'style/embed.css',
     'style/responsive.css',
     'style/accessibility.css',
     'style/present.css',
     'style/print.css',
-  ),
-);
+  );
+
+let [early, late] = ['', ''];
+
+export const loadStyle = lazySheet(async () => {
+  [early, late] = await Promise.all([loadEarly(), loadLate()]);
+  return early + late;
+});
+
+/**
+ * Adds the style of views that are loaded on demand, before the files that adapt all views to their setting.
+ * @param {Promise<string>} loading
+ */
+export async function insertStyle(loading) {
+  const [sheet, css] = await Promise.all([loadStyle(), loading]);
+  sheet.replaceSync(early + css + late);
+}

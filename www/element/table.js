@@ -3,7 +3,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { loadedDiagrams } from './load-workbench.js';
+import { loadedDiagrams } from './load-parts.js';
 import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
 import { count } from '../text/format.js';
 import { renderState } from '../view/state.js';

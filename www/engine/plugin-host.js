@@ -78,6 +78,39 @@ export async function openPlugin(files, { js, wasm, shipped }, read = download) 
   return { glue, module, program: { glue: files.glue, module, engine, code }, card: cardOf(glue) };
 }
 
+/**
+ * As `openPlugin`, with the page's error classes, and a title that tells a user's plug-in from a shipped protocol.
+ * @param {Files & {host: string}} files
+ * @param {Plugin} source
+ * @param {{cards: {key: string}[], EngineError: typeof import('./engine-error.js').EngineError,
+ *   LabError: typeof import('./error.js').LabError, forget: () => void}} page
+ * @returns {Promise<import('./plugins.js').LoadedPlugin>}
+ */
+export async function openForPage(files, source, { cards, EngineError, LabError, forget }) {
+  try {
+    const core = await openPlugin(files, source);
+    const { key, title } = core.card;
+    if (!source.shipped) {
+      if (cards.some((card) => card.key === key.toLowerCase().replace(/-sockets$/, '')))
+        throw { message: `there is already a protocol “${key}”: choose another name`, line: null };
+      core.card.title = source.from ? `${key} (code from this ${source.from})` : `${title} (plug-in)`;
+    }
+    return { ...core, url: files.host, source, forget };
+  } catch (thrown) {
+    if (thrown instanceof Error) throw new EngineError('The engine for plug-ins could not be loaded.', thrown);
+    // The line is the plug-in's, so it must not pass for the script's.
+    const { message, line } = /** @type {{message: string, line: number | null}} */ (thrown);
+    const place = { line: null, column: null, to: null, nearest: null, isWarning: false };
+    throw Object.assign(new LabError({ message: `The plug-in cannot be loaded: ${message}`, ...place }), { line });
+  }
+}
+
+/** The source of a shipped plug-in, or else that of the template. @param {Files} files @param {string} [name] */
+export async function sourceOf(files, name) {
+  const { glue } = await openEmpty(files);
+  return (name && glue.shippedSource(name)) || glue.starterSource();
+}
+
 /** Starts a plug-in in a node's worker. @param {Program} program */
 export async function startProgram({ glue: url, module, engine, code }) {
   const glue = await instantiate(url, module);

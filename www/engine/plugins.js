@@ -5,7 +5,7 @@
 
 import { plugins } from '../../pkg/wasm/protocols.js';
 import { cards, isTrace } from './cores.js';
-import { EngineError } from './engine-error.js';
+import { EngineError, withTimeout } from './engine-error.js';
 import { LabError } from './error.js';
 import { pluginFiles } from './plugin-files.js';
 import { whatRuns } from './script-head.js';
@@ -19,7 +19,7 @@ const loaded = new WeakMap();
 const SHIPPED = plugins.map(({ key }) => ({ shipped: key }));
 
 /** @returns {Promise<typeof import('./plugin-host.js')>} */
-const loadHost = (url = pluginFiles().host) => import(url);
+const loadHost = (url = pluginFiles().host) => withTimeout(import(url), 'The lab could not be loaded.');
 
 /**
  * Loads the plug-in that runs a script: a shipped one, or else the given one unless the protocol is built in.
@@ -35,34 +35,13 @@ export async function pluginFor(script, given) {
   // A failure belongs to the runs that have met it, and may have stopped their instance for good.
   const earlier = await loaded.get(source)?.catch(() => null);
   if (earlier && !earlier.glue.pluginFailure()) return earlier;
-  const loading = load(source);
+  const page = { cards, EngineError, LabError, forget: () => loaded.delete(source) };
+  const loading = loadHost().then((host) => host.openForPage(pluginFiles(), source, page));
   loaded.set(source, loading);
   return loading;
 }
 
-/** @param {Plugin} source @returns {Promise<LoadedPlugin>} */
-async function load(source) {
-  const files = pluginFiles();
-  try {
-    const core = await (await loadHost()).openPlugin(files, source);
-    const { key, title } = core.card;
-    if (!source.shipped) {
-      if (cards.some((card) => card.key === key.toLowerCase().replace(/-sockets$/, '')))
-        throw { message: `there is already a protocol “${key}”: choose another name`, line: null };
-      core.card.title = source.from ? `${key} (code from this ${source.from})` : `${title} (plug-in)`;
-    }
-    return { ...core, url: files.host, source, forget: () => loaded.delete(source) };
-  } catch (thrown) {
-    if (thrown instanceof Error) throw new EngineError('The engine for plug-ins could not be loaded.', thrown);
-    // The line is the plug-in's, so it must not pass for the script's.
-    const { message, line } = /** @type {{message: string, line: number | null}} */ (thrown);
-    const place = { line: null, column: null, to: null, nearest: null, isWarning: false };
-    throw Object.assign(new LabError({ message: `The plug-in cannot be loaded: ${message}`, ...place }), { line });
-  }
-}
-
 /** The source of a shipped plug-in, or without a name that of the template. @param {string} [name] */
 export async function pluginSource(name) {
-  const { glue } = await (await loadHost()).openEmpty(pluginFiles());
-  return (name && glue.shippedSource(name)) || glue.starterSource();
+  return (await loadHost()).sourceOf(pluginFiles(), name);
 }

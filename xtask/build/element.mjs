@@ -9,8 +9,9 @@ import { bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } 
 import { moduleKeys } from './cargo.mjs';
 import { writeCores, writeTypes } from './extras.mjs';
 import { LIST, MODULES, PKG, WWW, isUpToDate } from './files.mjs';
+import { gathered } from './gathered.mjs';
 import { TRACE } from './module-list.mjs';
-import { moduleOf } from './modules.mjs';
+import { ALL, moduleOf } from './modules.mjs';
 import { PLUGIN } from './plugins.mjs';
 import { PREVIEWS, writePreviews } from './previews.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
@@ -20,6 +21,17 @@ import { filesInside } from './single.mjs';
 export const SINGLE = path.join(PKG, 'consensus-lab.js');
 /** Written last. */
 const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
+
+/** What the element loads on demand: `open` shows the first table, and `stage` is the live lab. */
+const CHUNKS = {
+  open: ['element/open-run.js', 'engine/lab.js'],
+  stage: ['element/stage.js'],
+  panes: ['element/panes.js'],
+  workbench: ['element/workbench.js'],
+  diagrams: ['element/diagrams.js'],
+  extras: ['element/extras.js'],
+};
+const BASES = { stage: 'open', panes: 'stage', workbench: 'panes', diagrams: 'stage', extras: 'stage' };
 
 /** The code that decides what a preview shows. */
 const PREVIEW_SOURCES = [
@@ -39,7 +51,7 @@ export async function buildElement() {
   }
   const others = ['CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json'].map(inRoot);
   const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), SINGLE, CHANGELOG];
-  if (isUpToDate(outputs, [...bundleInputs(), ...played, LIST, moduleOf(TRACE), ...others])) return;
+  if (isUpToDate(outputs, [...bundleInputs(), ...played, LIST, moduleOf(TRACE), moduleOf(ALL), ...others])) return;
   await ensureNodeModules();
   await announced('Bundling the package', () => bundleElement(keys));
 }
@@ -56,7 +68,12 @@ async function bundleElement(keys) {
     outdir: PKG,
     splitting: true,
     chunkNames: '[name]-[hash]',
-    plugins: [listInside(), withAddresses([...keys, TRACE]), moduleBesideIt({ glue: 'inside', pkg: './' })],
+    plugins: [
+      gathered(CHUNKS, BASES),
+      listInside(),
+      withAddresses([...keys, TRACE]),
+      moduleBesideIt({ glue: 'inside', pkg: './' }),
+    ],
   });
   importAtOnce(metafile, 'pkg/element.js');
   writeSingleProtocolEntries(keys);
@@ -66,7 +83,7 @@ async function bundleElement(keys) {
     format: 'iife',
     entryPoints,
     outfile: SINGLE,
-    plugins: [filesInside({ pkg: PKG, modules: [...keys, TRACE] }), moduleBesideIt({ glue: 'inside', pkg: './' })],
+    plugins: [filesInside(), moduleBesideIt({ glue: 'inside', pkg: './' })],
   });
   // A local page may declare no encoding, and esbuild does not escape non-ASCII characters in regular expressions.
   const escaped = (/** @type {string} */ sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -8,7 +8,7 @@ import { targetFolder } from './cargo.mjs';
 import { SINGLE, buildElement } from './element.mjs';
 import { compress } from './extras.mjs';
 import { PKG, filesUnder, sizeOf } from './files.mjs';
-import { buildWasm } from './modules.mjs';
+import { ALL, buildWasm, folderOf } from './modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
 import { buildPage } from './page.mjs';
 import { PREVIEWS } from './previews.mjs';
@@ -33,7 +33,8 @@ export async function buildPackage({ isQuick = false } = {}) {
   await buildElement();
   await buildPage();
   // The single-file bundle's payload is already compressed, and a preview is only a packet or two.
-  const served = filesUnder(PKG).filter((file) => ![SINGLE, PREVIEWS, BIN].some((start) => file.startsWith(start)));
+  const skipped = [SINGLE, folderOf(ALL), PREVIEWS, BIN];
+  const served = filesUnder(PKG).filter((file) => !skipped.some((start) => file.startsWith(start)));
   await announced('Compressing what is served', () => compress(served, { isQuick, marker: path.join(PKG, '.quick') }));
 }
 

@@ -33,6 +33,8 @@ import { shrink } from './shrink.mjs';
 /** The module that plays the page's opening story. It is built first. */
 export const OPENING = 'raft';
 const EDITOR = 'editor';
+/** One core for all protocols. It goes into the single file, which would otherwise have the engine once for each. */
+export const ALL = 'all-protocols';
 /**
  * The checker's modules, with the protocols of each; www/engine/checker.js chooses among them. One module for all would
  * be a large download, and one for each protocol would repeat the engine four times in the package.
@@ -46,13 +48,14 @@ const SHRINKERS = ['shrink', 'wasm-layout', 'wasm-binary'].map((name) => `xtask/
 
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
 function buildOrder({ modules }) {
-  return [...new Set([OPENING, ...modules, TRACE, PLUGIN, EDITOR, ...Object.keys(CHECKERS)])];
+  return [...new Set([OPENING, ...modules, TRACE, PLUGIN, EDITOR, ...Object.keys(CHECKERS), ALL])];
 }
 
 /** @param {string} key @param {Workspace} workspace */
 function featuresOf(key, { modules }) {
   if (key === PLUGIN) return ['plugin-host'];
   if (key === EDITOR) return [key, ...modules];
+  if (key === ALL) return modules;
   const checked = CHECKERS[key];
   return checked ? ['check', ...checked] : [key];
 }
@@ -60,7 +63,7 @@ function featuresOf(key, { modules }) {
 /** @param {string} key */
 export function folderOf(key) {
   if (key === PLUGIN) return PLUGIN_FOLDER;
-  return path.join(key === EDITOR || key in CHECKERS ? PKG : MODULES, key);
+  return path.join(key === EDITOR || key === ALL || key in CHECKERS ? PKG : MODULES, key);
 }
 
 /** @param {string} key */

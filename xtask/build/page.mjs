@@ -3,10 +3,11 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
-import { ROOT, Stop, announced } from '../shell.mjs';
+import { ROOT, announced } from '../shell.mjs';
 import { TO_PKG, bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } from './bundler.mjs';
 import { PKG, WWW, isUpToDate } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
+import { gathered } from './gathered.mjs';
 import { OPENING, folderOf, moduleOf } from './modules.mjs';
 import { firstTour, openingHtml } from './opening.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
@@ -26,17 +27,16 @@ const LIBRARIES = {
 const LIB = path.join(PKG, 'lib');
 
 /**
- * Groups of dynamically imported modules that are bundled into one chunk each. Otherwise esbuild would emit a chunk per
- * module, and another for the code that any two of them share.
- * esbuild forms chunks from modules with the same set of importers. The last entry of each list is there only so that
- * every group imports it, which puts it into a chunk that exists anyway.
- * @type {Record<string, string[]>}  `run`: needed by every run; `extras`: loaded on demand
+ * The page's chunks: `run` is needed by every run, and the others are loaded on demand. The last three of `run` are
+ * there only so that every group imports them, which puts them into a chunk that exists anyway.
+ * @type {Record<string, string[]>}
  */
-const GATHERED = {
+const CHUNKS = {
   run: [
     'engine/lab.js',
     'element/open-run.js',
     'element/stage.js',
+    'element/panes.js',
     'element/workbench.js',
     'view/guide.js',
     'text/missions.js',
@@ -52,12 +52,11 @@ const GATHERED = {
     'page/progress.js',
     'page/share.js',
     'run/tour.js',
-    'engine/script-head.js',
   ],
+  diagrams: ['element/diagrams.js'],
+  editor: ['engine/editor.js'],
 };
-
-/** Matches the names that a module exports. */
-const EXPORT = /(?<=^export (?:async )?(?:function|const|class) )\w+/gm;
+const BASES = { extras: 'run', diagrams: 'run', editor: 'run' };
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));
@@ -101,7 +100,7 @@ async function bundlePage() {
     entryNames: '[name]',
     splitting: true,
     chunkNames: '[name]-[hash]',
-    plugins: [gathered(), moduleBesideIt({ glue: 'outside', pkg: '../' })],
+    plugins: [gathered(CHUNKS, BASES), moduleBesideIt({ glue: 'outside', pkg: '../' })],
   });
   // Preload everything that startup needs, but nothing that is loaded on demand.
   const preloads = ['../wasm/protocols.js', '../wasm/glue.js', ...wantedAtOnce(metafile).sort()];
@@ -139,32 +138,4 @@ async function bundlePage() {
       .replace(/<!-- opening -->[\s\S]*<!-- \/opening -->/, () => opening)
       .replace('id="first-tour">', (start) => start + JSON.stringify(firstTour()).replaceAll('<', '\\u003c')),
   );
-}
-
-/**
- * Bundles each group of `GATHERED` into one chunk.
- * @returns {import('esbuild').Plugin}
- */
-function gathered() {
-  const membersOf = (/** @type {string} */ group) => (GATHERED[group] ?? []).map((name) => path.join(WWW, name));
-  return {
-    name: 'gathered',
-    setup(plugin) {
-      plugin.onResolve({ filter: /^\./ }, ({ kind, path: specifier, resolveDir }) => {
-        if (kind !== 'dynamic-import') return undefined;
-        const file = path.join(resolveDir, specifier);
-        const group = Object.keys(GATHERED).find((one) => membersOf(one).includes(file));
-        return group ? { path: group, namespace: 'gathered' } : undefined;
-      });
-      plugin.onLoad({ filter: /./, namespace: 'gathered' }, ({ path: group }) => {
-        const members = membersOf(group);
-        const exported = members.flatMap((file) => readFileSync(file, 'utf8').match(EXPORT) ?? []);
-        // `export *` silently drops a name that two modules export.
-        const twice = exported.find((name, at) => exported.indexOf(name) !== at);
-        if (twice) throw new Stop(`Two modules in the chunk ${group}.js export the same name: ${twice}`);
-        const contents = members.map((file) => `export * from ${JSON.stringify(file)};`).join('\n');
-        return { contents, resolveDir: WWW };
-      });
-    },
-  };
 }

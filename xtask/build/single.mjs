@@ -1,22 +1,24 @@
-// Builds the lab as a single file with the element, the workers, all cores and all scenarios. That file works from
+// Builds the lab as a single file with the element, the workers, a core for all protocols and all scenarios. That file works from
 // file: URLs, from any origin, and with bundlers that do not copy assets.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { PKG } from './files.mjs';
+import { TRACE } from './module-list.mjs';
+import { ALL, moduleOf } from './modules.mjs';
 
 /**
  * Replaces the modules that hold the URLs of the lab's assets with versions that embed the assets.
- * @param {{pkg: string, modules: string[]}} from - the package's folder, and the keys of the cores
  * @returns {import('esbuild').Plugin}
  */
-export function filesInside({ pkg, modules }) {
-  const read = (/** @type {string[]} */ ...name) => readFileSync(path.join(pkg, ...name));
+export function filesInside() {
+  const read = (/** @type {string[]} */ ...name) => readFileSync(path.join(PKG, ...name));
   return {
     name: 'files-inside',
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, () => {
-        const cores = modules.map((key) => [`${key}.wasm`, read('wasm', key, 'core_bg.wasm')]);
+        const cores = [ALL, TRACE].map((key) => [`${key}.wasm`, readFileSync(moduleOf(key))]);
         const files = [
           ...cores,
           ['list.json', read('scenarios.json')],
@@ -34,7 +36,7 @@ export function filesInside({ pkg, modules }) {
       plugin.onLoad({ filter: /[\\/]wasm[\\/]protocols\.js$/ }, ({ path: file }) => ({
         contents: readFileSync(file, 'utf8').replace(
           /new URL\('\.\/([\w-]+)\/core_bg\.wasm', import\.meta\.url\)/g,
-          "new URL('inside:$1.wasm')",
+          (_, key) => `new URL('inside:${key === TRACE ? key : ALL}.wasm')`,
         ),
         loader: 'js',
       }));

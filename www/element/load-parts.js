@@ -1,9 +1,31 @@
 /**
- * Loads the code and style of the tool panel, the history and the protocol diagrams. Only `controls="full"` shows them,
- * so an ordinary embed never downloads them.
+ * Loads the code and style of the parts that an ordinary embed does not show, and so need not download: the views
+ * besides the table and the picture, and for `controls="full"` the tool panel, the history and the protocol diagrams.
  */
 
 import { withTimeout } from '../engine/engine-error.js';
+
+/** @type {typeof import('./panes.js').PANES | null} */
+let panes = null;
+
+/** The render functions of the other views, or null before they have loaded. */
+export function loadedPanes() {
+  return panes;
+}
+
+export async function loadPanes() {
+  const load = async () => {
+    const { PANES, loadPaneStyle } = await import('./panes.js');
+    await loadPaneStyle();
+    return PANES;
+  };
+  panes ??= await withTimeout(load(), 'The lab could not be loaded.');
+}
+
+/** @param {string} tab - or a value of the `view` attribute */
+export function needsPanes(tab) {
+  return !panes && !['', 'state', 'table', 'picture'].includes(tab);
+}
 
 /** @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet} | null} */
 let workbench = null;
@@ -15,7 +37,7 @@ export function loadedWorkbench() {
 
 export async function loadWorkbench() {
   const load = async () => {
-    const { drawWorkbench, loadWorkbenchStyle } = await import('./workbench.js');
+    const [{ drawWorkbench, loadWorkbenchStyle }] = await Promise.all([import('./workbench.js'), loadPanes()]);
     return { draw: drawWorkbench, sheet: await loadWorkbenchStyle() };
   };
   workbench ??= await withTimeout(load(), 'The lab could not be loaded.');
