@@ -5,6 +5,8 @@
 
 use std::borrow::Cow;
 
+use consensus_lab_api::view::list_of;
+
 use super::document::{Document, IndexedState, Status};
 use super::expression::Expression;
 use super::json::{Reader, Value};
@@ -17,10 +19,10 @@ use crate::collections::SortedSet;
 const ACTIONS: [&str; 4] = ["mbt::actionTaken", "action_taken", "actionTaken", "action"];
 /// The variable in which Quint records its nondeterministic choices.
 const PICKS: &str = "mbt::nondetPicks";
-/// Maximum number of changes that the description of a step without an action mentions.
-const CHANGES_NAMED_MAX: usize = 2;
+/// The description of a step without an action gives a second value only if it stays this short, in bytes.
+const DESCRIPTION_MAX: usize = 80;
 /// Maximum length of a value in such a description, in characters. The table shows the whole value.
-const VALUE_CHARS_MAX: usize = 60;
+const VALUE_CHARS_MAX: usize = 40;
 
 /// The variables of a state.
 type State<'t> = Vec<(Cow<'t, str>, Expression<'t>)>;
@@ -141,26 +143,33 @@ fn describe_step(trace: &Trace, action: Option<String>, reasons: Vec<String>) ->
         Some(action) => format!("{}.", action.trim_end_matches('.')),
         None if number == 0 => "The trace begins here.".to_owned(),
         None if changed.is_empty() => "Nothing changes.".to_owned(),
-        None => {
-            let empty = CellValue::default();
-            let describe = |&(row, column): &(usize, usize)| {
-                let [before, now] = [number - 1, number].map(|at| trace.cell(at, row, column).unwrap_or(&empty));
-                let (variable, change) = (&trace.columns[column].title, describe_change(before, now));
-                match &*trace.rows[row] {
-                    crate::layout::REST => format!("{variable} {change}"),
-                    node => format!("{variable} of {node} {change}"),
-                }
-            };
-            let mut parts: Vec<String> = changed.iter().take(CHANGES_NAMED_MAX).map(describe).collect();
-            if changed.len() > CHANGES_NAMED_MAX {
-                parts.push(format!("{} more", changed.len() - CHANGES_NAMED_MAX));
-            }
-            format!("{}.", parts.join("; "))
-        }
+        None => describe_changes(trace, number, &changed),
     };
     // If only one row has changed, that node acted.
     let row = changed.first().map(|(row, _)| *row).filter(|first| changed.iter().all(|(row, _)| row == first));
     TraceState { sentence, reasons, row: row.filter(|_| number > 0).map(|row| row as u16), mark: "" }
+}
+
+/// Gives the first one or two new values of a state, and names the other cells that changed.
+fn describe_changes(trace: &Trace, number: usize, changed: &[(usize, usize)]) -> String {
+    let empty = CellValue::default();
+    let name = |&(row, column): &(usize, usize)| match (&trace.columns[column].title, &*trace.rows[row]) {
+        (variable, crate::layout::REST) => variable.to_string(),
+        (variable, node) => format!("{variable} of {node}"),
+    };
+    let describe = |cell @ &(row, column): &(usize, usize)| {
+        let [before, now] = [number - 1, number].map(|at| trace.cell(at, row, column).unwrap_or(&empty));
+        format!("{} {}", name(cell), describe_change(before, now))
+    };
+    let mut parts: Vec<String> = changed.iter().take(2).map(describe).collect();
+    if changed.len() > 2 || parts.concat().len() > DESCRIPTION_MAX {
+        parts.truncate(1);
+    }
+    let others: Vec<String> = changed[parts.len()..].iter().map(name).collect();
+    if !others.is_empty() {
+        parts.push(format!("{} change{} too", list_of(&others), if others.len() == 1 { "s" } else { "" }));
+    }
+    format!("{}.", parts.join("; "))
 }
 
 /// A short value is quoted. Of a long collection, the parts that changed are named.

@@ -40,6 +40,15 @@ fn the_keys_that_variables_share_are_rows() {
 }
 
 #[test]
+fn a_step_with_many_changes_gives_one_value_and_names_the_rest() {
+    let trace =
+        itf(r#""x", "y", "z""#, r#"{"x": 0, "y": 0, "z": 0}, {"x": 1, "y": 1, "z": 1}, {"x": 2, "y": 2, "z": 1}"#);
+    let moments = trace.expect("it is a trace").moments;
+    assert_eq!(moments[1].sentence, "x becomes 1; y and z change too.");
+    assert_eq!(moments[2].sentence, "x becomes 2; y becomes 2.");
+}
+
+#[test]
 fn fields_of_a_nested_map_of_records_become_columns() {
     let state = |height| {
         format!(
