@@ -17,7 +17,10 @@ async function rowsOf(script) {
 
 test('a missed expectation is marked', async () => {
   const rows = await rowsOf('nodes a b c\nat 1s crash b\nrun 2s\nexpect at 1.5s role a is leader');
-  assert.match(rows, /^1.00\ss ✗\|The assertion .* fails.*b crashed.*\|follower\|crashed\|follower$/m);
+  assert.match(
+    rows,
+    /^1.00\ss ✗\|a shows “○ follower” in Role instead of “leader”.*b crashed.*\|follower\|crashed\|follower$/m,
+  );
 });
 
 test('a commit that fifty nodes learn leaves room for their election', async () => {

@@ -168,12 +168,14 @@ impl<'a> KeyFrames<'a> {
         let is_outside = matches!(key.kind, KeyKind::Fault | KeyKind::Repair | KeyKind::Action);
         // The timeline does not record which fault was drawn.
         let is_drawn = timeline.entry(key.frame).is_some_and(|entry| entry.action == Action::Befall);
-        let label = match (key.kind, note) {
+        let phrase = note.map(|(note, node)| (caption::phrase_of(note, node, None, roster), node));
+        let is_major = note.is_some_and(|(note, _)| Erased::importance(note) >= Some(Importance::Key));
+        let label = match (key.kind, phrase) {
             (KeyKind::Failure(usize::MAX), _) => "Assertion fails".to_owned(),
             (KeyKind::Failure(_), _) => "Invariant violated".to_owned(),
             (KeyKind::Recovered(_), _) => "Invariant restored".to_owned(),
-            (_, Some((note, node))) if !is_outside || Erased::importance(note) >= Some(Importance::Key) => {
-                label_of(&caption::phrase_of(note, node, None, roster), &[node], roster)
+            (_, Some((phrase, node))) if !is_outside || is_major || !phrase.label.is_empty() => {
+                label_of(&phrase, &[node], roster)
             }
             (KeyKind::Fault, _) if is_drawn => "Random fault".to_owned(),
             (KeyKind::Repair, _) if is_drawn => "Random repair".to_owned(),

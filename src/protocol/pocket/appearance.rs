@@ -17,10 +17,10 @@ const HISTORY_FRAMES: u16 = 1_536;
 const READING: ColumnStyle = ColumnStyle::new("reading", CellKind::Bytes);
 
 const COLUMNS: &[ColumnStyle] = &[
-    ColumnStyle::new("sockets", CellKind::Text).rank(1).chars(18),
+    ColumnStyle::new("sockets", CellKind::Text).rank(1).chars(21),
     READING.rank(2),
-    ColumnStyle::new("bytes_out", CellKind::Text).rank(3).chars(12),
-    ColumnStyle::new("bytes_in", CellKind::Text).rank(4).chars(12),
+    ColumnStyle::new("bytes_out", CellKind::Text).rank(3).chars(14),
+    ColumnStyle::new("bytes_in", CellKind::Text).rank(4).chars(14),
     ColumnStyle::new("heard", CellKind::Text).chars(16),
     ColumnStyle::new("consensus", CellKind::Text).chars(16),
     ColumnStyle::new("answers", CellKind::Text).chars(16),

@@ -10,6 +10,8 @@ use crate::socket::{CloseCause, Fault};
 use crate::view::{Phrase, count_of, say};
 use crate::wire::domain_message::BroadcastId;
 
+const WRITES: &str = "$1 sent";
+
 /// How much a note matters when the sockets themselves are the subject.
 pub fn importance(note: &NetNote) -> Importance {
     match note {
@@ -73,26 +75,28 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
     match note {
         NetNote::Socket { peer, note, .. } => socket_note(note, peer),
         NetNote::NotConfigured(field) => say("@ ~fail to start: the configuration ^have no $0", &[&field.word()]),
-        NetNote::Stops { sockets } => say("@ ~stop listening and ~close $0", &[&count_of(*sockets as u64, "socket")]),
+        NetNote::Stops { sockets } => {
+            say("@ ~stop listening and ~close $0", &[&count_of(*sockets as u64, "socket")]).label("@ ~stop")
+        }
         NetNote::DropsSink { packets } => say("@ ~discard $0 from the sink", &[&counted(packets, "packet")]),
-        NetNote::WillFail { peer, what } => say(fault_template(*what), &[peer]),
-        NetNote::Stalls => say("@ ~stop consuming ~its sink~s", &[]),
-        NetNote::Drains => say("@ ~resume consuming ~its sink~s", &[]),
+        NetNote::WillFail { peer, what } => say(fault_template(*what), &[peer]).label("fault planned"),
+        NetNote::Stalls => say("@ ~stop consuming ~its sink~s", &[]).label("@ ~stall"),
+        NetNote::Drains => say("@ ~resume consuming ~its sink~s", &[]).label("@ ~resume"),
         NetNote::CallsTwice => say("@ reported a socket as closed that was not open, or reported one twice", &[]),
         NetNote::Overflows => say("@ ~hold more than ~its limits allow", &[]).label("limit exceeded"),
         NetNote::MixesUp { asked } => {
             say("@ mistook another packet for $0’s response", &[asked]).label("wrong response")
         }
-        NetNote::Pings(to) => say("@ ~ping $0", &[to]),
+        NetNote::Pings(to) => say("@ ~ping $0", &[to]).label("@ ~ping $0"),
         NetNote::PingEnds { peer, is_alive: true } => {
             say("@ ~find $0 alive: it ^have answered PONG", &[peer]).label("$0 is alive")
         }
         NetNote::PingEnds { peer, is_alive: false } => {
             say("@ ~consider $0 dead: no PONG ^have arrived", &[peer]).label("no PONG")
         }
-        NetNote::Dials { peer } => say("@ ~dial $0", &[peer]),
+        NetNote::Dials { peer } => say("@ ~dial $0", &[peer]).label("@ ~dial $0"),
         NetNote::Accepts { peer } => say("@ ~accept a connection from $0", &[peer]),
-        NetNote::Floods { to, count } => say("@ ~write $1 to $0", &[to, &counted(count, "packet")]),
+        NetNote::Floods { to, count } => say("@ ~write $1 to $0", &[to, &counted(count, "packet")]).label(WRITES),
         NetNote::PeerConnected { peer, .. } => {
             say("@ ~open a socket to $0. the handshake ^be complete", &[peer]).label("socket open")
         }
@@ -229,12 +233,12 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         }
         SocketNote::Grants { upto } => say("@ ~allow $0 to send up to byte $1", &[peer, upto]),
         SocketNote::HearsEnd => say("@ ~reach the end of the stream from $0", &[peer]),
-        SocketNote::Writes { nonce: 0, bytes } => say("@ ~write $1 to $0", &[peer, &size(bytes)]),
+        SocketNote::Writes { nonce: 0, bytes } => say("@ ~write $1 to $0", &[peer, &size(bytes)]).label(WRITES),
         SocketNote::Writes { nonce, bytes } => say("@ ~write $1 to $0. the nonce ^be $2", &[peer, &size(bytes), nonce]),
         SocketNote::WriterWaits { bytes, .. } => {
             say("@ ~wait to write $1 to $0: the peer ^have to read first", &[peer, &size(bytes)])
         }
-        SocketNote::EndsStream => say("@ ~end the stream to $0", &[peer]),
+        SocketNote::EndsStream => say("@ ~end the stream to $0", &[peer]).label("stream ends"),
         SocketNote::ReleasesWriters(count) => say("@ ~release $1 for $0", &[peer, &counted(count, "blocked writer")]),
         SocketNote::CloseIsStuck { writers } => {
             say("@ ~fail to close the socket to $0: the buffer ^be held by $1", &[peer, &counted(writers, "writer")])
@@ -244,7 +248,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         SocketNote::DropsQueued { bytes } => {
             say("@ ~discard $1 queued for $0", &[peer, &size(bytes)]).label("bytes discarded")
         }
-        SocketNote::Asks { nonce } => say("@ ~send $0 a request. its nonce ^be $1", &[peer, nonce]),
+        SocketNote::Asks { nonce } => say("@ ~send $0 a request. its nonce ^be $1", &[peer, nonce]).label("@ ~ask $0"),
         SocketNote::HasAnswer { nonce } => say("@ ~match $0’s response to request $1", &[peer, nonce]),
         SocketNote::TimesOut { nonce } => {
             say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce]).label("request times out")

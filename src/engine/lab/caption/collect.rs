@@ -6,10 +6,11 @@ use super::super::words::beginning;
 use super::{Event, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, phrase_of};
 use crate::erased::Erased;
 use crate::model::{Model, Presentation};
-use crate::network::Cause;
-use crate::node::{AnswerKind, Finding, Importance, NodeId};
+use crate::network::{Cause, Payload};
+use crate::node::{AnswerKind, Finding, Importance, NodeId, Roster};
+use crate::scenario::{Claim, Operator, Who};
 use crate::timeline::{Key, KeyKind, Timeline};
-use crate::view::say;
+use crate::view::{MessageShape, Phrase, say};
 use crate::world::{Action, Machine, Step};
 
 /// The maximum number of key frames to report from the range that is not replayed. The latest ones are used.
@@ -73,6 +74,39 @@ fn importance_of(action: &Action<Erased>) -> Option<Importance> {
     }
 }
 
+/// The index and phrase of a minor note that has a label, which therefore stands for the request that caused it.
+fn in_place_of_request(step: &Step<Erased>, roster: &Roster) -> Option<(usize, Phrase)> {
+    let index = step.main_note().filter(|_| matches!(step.action, Action::Request { .. }))?;
+    let note =
+        Some(&step.notes[index]).filter(|note| Erased::importance(note).is_some_and(|it| it < Importance::Key))?;
+    Some((index, phrase_of(note, step.node?, None, roster))).filter(|(_, phrase)| !phrase.label.is_empty())
+}
+
+/// The arrival of a payload that its receiver has no note about, such as a part of a longer message.
+fn silent_payload(step: &Step<Erased>) -> Option<Phrase> {
+    let envelope = step.envelope.as_ref().filter(|_| step.node.is_some() && step.notes.is_empty())?;
+    let Payload::Message(message) = &envelope.content else { return None };
+    let is_payload = Erased::message_style(message).shape == MessageShape::Payload;
+    is_payload.then(|| say("@ ~receive $0 from $1", &[&Erased::label(message), &envelope.from]))
+}
+
+/// What was found instead of what an assertion expects.
+fn failure_of(FailedAssertion { expectation, found, .. }: &FailedAssertion) -> Phrase {
+    let (template, expected) = match &expectation.claim {
+        Claim::Cell { who, relation: Operator::Is, values, .. }
+            if !expectation.is_negated
+                && !matches!(who, Who::Nobody(_))
+                && !values.is_empty()
+                && found.contains(" shows ") =>
+        {
+            ("$0 instead of “$2”. the script ^expect “$1”", values.join(" "))
+        }
+        Claim::Cell { .. } => ("$0$2. the script ^expect “$1”", String::new()),
+        _ => ("an assertion ^fail. the script ^expect “$1”. Found: $0", String::new()),
+    };
+    say(template, &[&found.trim_end_matches('.'), &expectation.text, &expected]).label("assertion fails")
+}
+
 impl Found {
     fn add(&mut self, (node, phrase): Description, importance: Importance, origin: Origin) -> &mut Event {
         let (frame, at_ms) = self.at;
@@ -120,30 +154,39 @@ impl Found {
     fn add_step(&mut self, timeline: &Timeline<Erased>, step: &Step<Erased>, is_last: bool) {
         let (world, roster) = (timeline.world(), &**timeline.world().roster());
         let before = self.events.len();
-        match importance_of(&step.action) {
-            Some(importance) => {
-                self.add(describe_step(step, world), importance, Origin::Outside);
+        let (told, deed) = in_place_of_request(step, roster).unzip();
+        match (importance_of(&step.action), silent_payload(step)) {
+            (Some(importance), _) => {
+                let importance = if deed.is_some() && !is_last { Importance::Detail } else { importance };
+                let description = deed.map_or_else(|| describe_step(step, world), |deed| (step.node, deed));
+                self.add(description, importance, Origin::Outside);
                 // The cells that a fault changes need no description.
                 self.has_phrases |= step.node.is_none();
             }
-            None if is_last => _ = self.add(describe_step(step, world), Importance::Trivial, Origin::Input),
-            None => {}
+            (None, Some(arrival)) => _ = self.add((step.node, arrival), Importance::Detail, Origin::Input),
+            _ if is_last => _ = self.add(describe_step(step, world), Importance::Trivial, Origin::Input),
+            _ => {}
         }
-        let is_key = timeline.branch().keys().binary_search_by_key(&self.at.0, |key| key.frame).is_ok();
+        let keys = timeline.branch().keys();
+        let key = keys.binary_search_by_key(&self.at.0, |key| key.frame).ok().map(|index| keys[index].kind);
         if let Some(node) = step.node {
-            self.add_notes(timeline, step, node, is_key, is_last);
+            self.add_notes(timeline, (step, node), told, key.is_some(), is_last);
             for (request, answer) in &step.replies {
                 let (asked, is_read) = (request_text::<Erased>(request, roster), Erased::is_read(request));
                 let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
                 let is_acknowledgement = matches!(step.action, Action::Request { .. }) && !is_read;
                 let template = match answer.kind() {
-                    AnswerKind::Failed => "@ ~refuse “$0” with the reply “$1”",
-                    AnswerKind::Unknown => "@ ~leave the outcome of “$0” open, replying “$1”",
+                    AnswerKind::Failed => "@ ~refuse $0: “$1”",
+                    AnswerKind::Unknown => "@ ~leave the outcome of $0 open: “$1”",
                     AnswerKind::Done if is_acknowledgement && !step.notes.is_empty() => continue,
-                    AnswerKind::Done if !is_read && asked.ends_with(&text) => "@ ~confirm “$0” to the client",
-                    AnswerKind::Done => "@ ~answer “$0” with “$1”",
+                    AnswerKind::Done if !is_read && asked.ends_with(&text) => "@ ~confirm $0",
+                    AnswerKind::Done => "@ ~answer $0 with “$1”",
                 };
-                self.add((Some(node), say(template, &[&asked, &text])), Importance::Detail, Origin::Reply);
+                self.add(
+                    (Some(node), say(template, &[&format!("“{asked}”"), &text])),
+                    Importance::Detail,
+                    Origin::Reply,
+                );
             }
             if step.is_cut_short {
                 let template = "@ ~crash in the middle of a step. ~its writes *be on disk; the rest ^be not done";
@@ -151,7 +194,7 @@ impl Found {
             }
         }
         // A key frame gets its own headline, even if it is a key frame only because a script or the user forced it.
-        if is_key
+        if key.is_some_and(|kind| !matches!(kind, KeyKind::Failure(_)))
             && is_last
             && let Some(main) =
                 self.events[before..].iter_mut().rev().max_by_key(|event| (event.importance, event.origin))
@@ -160,11 +203,12 @@ impl Found {
         }
     }
 
+    /// Adds a step's notes, except the one with the index `told`.
     fn add_notes(
         &mut self,
         timeline: &Timeline<Erased>,
-        step: &Step<Erased>,
-        node: NodeId,
+        (step, node): (&Step<Erased>, NodeId),
+        told: Option<usize>,
         is_key: bool,
         is_last: bool,
     ) {
@@ -176,7 +220,7 @@ impl Found {
             let declared = Erased::importance(note);
             let importance = declared.unwrap_or(fallback);
             self.has_phrases |= declared.is_some();
-            if importance > Importance::Trivial || is_last {
+            if (importance > Importance::Trivial || is_last) && told != Some(index) {
                 let phrase = phrase_of(note, node, state, world.roster());
                 self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
                 narrated.insert(if phrase.is_trigger { 0 } else { narrated.len() }, (phrase, importance));
@@ -184,6 +228,7 @@ impl Found {
         }
         // A caption that ends with a request says what the node did about it, even if that is only bookkeeping.
         if matches!(step.action, Action::Request { .. })
+            && told.is_none()
             && narrated.iter().all(|(_, importance)| *importance == Importance::Trivial)
             && let Some((_, first)) = narrated.first_mut()
         {
@@ -221,9 +266,8 @@ impl Found {
                 _ => {}
             }
         }
-        if let Some(FailedAssertion { expectation, found, .. }) = omitted {
-            let phrase = say("the assertion “$0” ^fail. found: $1", &[&expectation.text, &found.trim_end_matches('.')]);
-            self.add((None, phrase.label("assertion fails")), Importance::Major, Origin::Failure);
+        if let Some(assertion) = omitted {
+            self.add((None, failure_of(assertion)), Importance::Major, Origin::Failure);
         }
     }
 }

@@ -1,42 +1,85 @@
 //! Writes a caption from merged events.
 //!
 //! The most important event is the headline, in the present tense. The text gives its cause, then the other events in
-//! their order and in the past tense, as many as fit, and last the routine traffic.
+//! their order and in the past tense, and last the routine traffic. If that exceeds about two lines, it is written again
+//! tersely: without the remark and minor causes, and with as many events as fit.
 
 use std::cmp::Reverse;
 
 use super::collect::Found;
-use super::merge::is_same_set;
+use super::merge::{is_same_set, merge};
 use super::{Event, Origin, QUOTED_OF_NODE, label_of};
 use crate::collections::sort_by_key;
 use crate::network::Cause;
 use crate::node::{Importance, NodeId, Roster};
-use crate::view::{Tense, Voice, count_of};
+use crate::view::{Arg, Tense, Voice, count_of};
 
-/// The maximum number of events in the text besides the headline, and their character budget, which includes the
-/// headline's explanation.
-const NARRATED_MAX: usize = 5;
-const NARRATED_CHARS_MAX: usize = 260;
-/// A text longer than this mentions routine traffic only if it spans more steps than were replayed.
-const ROUTINE_UNTIL_CHARS: usize = 170;
+/// The maximum number of events in the text besides the headline.
+const NARRATED_MAX: usize = 6;
+/// A longer caption, including its headline, is written tersely.
+const USUAL_CHARS: usize = 180;
+/// A terse caption adds details, and key events, up to these lengths.
+const DETAILS_UNTIL_CHARS: usize = 195;
+const KEY_EVENTS_UNTIL_CHARS: usize = 240;
+/// A longer terse caption mentions routine traffic only if it spans more steps than were replayed.
+const ROUTINE_UNTIL_CHARS: usize = 145;
+/// With fewer nodes, their names are no longer than "all nodes".
+const ALL_FROM: usize = 4;
 /// The maximum number of kinds of routine traffic to name.
 const ROUTINE_MAX: usize = 2;
 
 /// The headline, the sentences of the text, and the label.
 pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, Vec<String>, String) {
-    let mut ranked: Vec<&Event> = found.events.iter().collect();
+    let ranked = rank(&found.events);
+    let Some((&lead, others)) = ranked.split_first() else {
+        return ("Nothing has happened yet".to_owned(), Vec::new(), "Initial state".to_owned());
+    };
+    let mut writer = Writer { roster, is_complete: found.is_complete, lead, is_terse: false };
+    let headline = writer.event(lead, Tense::Present, Start::Sentence);
+    let mut sentences = write_text(&writer, found, others, steps, headline.len());
+    if headline.len() + length_of(&sentences) > USUAL_CHARS {
+        writer.is_terse = true;
+        let events = without_causes(&found.events, lead);
+        sentences = write_text(&writer, found, &rank(&events), steps, headline.len());
+    }
+    (headline, sentences, label_of(&lead.phrase, &lead.subjects, roster))
+}
+
+/// The events, most important first.
+fn rank(events: &[Event]) -> Vec<&Event> {
+    let mut ranked: Vec<&Event> = events.iter().collect();
     sort_by_key(&mut ranked, |event| {
         let is_failure = event.origin == Origin::Failure;
         Reverse((is_failure, event.importance, event.last.0, event.origin, Reverse(event.last.1)))
     });
-    let Some((&lead, others)) = ranked.split_first() else {
-        return ("Nothing has happened yet".to_owned(), Vec::new(), "Initial state".to_owned());
-    };
-    let writer = Writer { roster, is_complete: found.is_complete };
-    let mut sentences = writer.explain(lead);
-    let has_trigger = found.events.iter().any(|event| event.phrase.is_trigger);
-    let includes_input = steps == 1 && !has_trigger && lead.origin != Origin::Failure;
-    let (narrated, omitted) = writer.select(others, length_of(&sentences), includes_input);
+    ranked
+}
+
+/// The events other than `lead`, merged regardless of their causes. Only key events that lead to a failure keep theirs.
+fn without_causes(events: &[Event], lead: &Event) -> Vec<Event> {
+    let mut others = events.to_vec();
+    others.retain(|event| event.first != lead.first);
+    for event in &mut others {
+        if lead.origin != Origin::Failure || event.importance != Importance::Key {
+            event.phrase.template = event.phrase.parts()[0];
+        }
+    }
+    merge(&mut others);
+    others
+}
+
+/// The sentences after a headline of `chars` characters. `others` are ranked by importance.
+fn write_text(writer: &Writer<'_>, found: &Found, others: &[&Event], steps: usize, chars: usize) -> Vec<String> {
+    let lead = writer.lead;
+    let mut sentences = writer.explain();
+    // The message or timer is named only if nothing else says what set off the step.
+    let has_trigger = found.events.iter().any(|event| event.phrase.is_trigger)
+        || lead.phrase.args.iter().any(|arg| matches!(arg, Arg::Nodes(_)));
+    let includes_input =
+        steps == 1 && !has_trigger && lead.origin != Origin::Failure && lead.importance != Importance::Routine;
+    // A failure's explanation does not displace the events that led to it.
+    let explained = if lead.origin == Origin::Failure { length_of(&sentences) / 2 } else { length_of(&sentences) };
+    let (narrated, omitted) = writer.select(others, chars + explained, includes_input);
     let is_part_of_lead = |event: &Event| {
         event.first.0 == lead.first.0
             && event.first > lead.first
@@ -64,13 +107,13 @@ pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, 
     } else if omitted > 0 {
         sentences.push(format!("This leaves out {}.", count_of(omitted as u64, "other key event")));
     }
-    if length_of(&sentences) <= ROUTINE_UNTIL_CHARS || !found.is_complete {
+    if !writer.is_terse || !found.is_complete || chars + length_of(&sentences) <= ROUTINE_UNTIL_CHARS {
         sentences.extend(writer.routine(others, &found.lost));
     }
     if lead.importance <= Importance::Routine && steps > 1 && sentences.is_empty() {
         sentences.push("Only routine messages were exchanged.".to_owned());
     }
-    (writer.event(lead, Tense::Present, Start::Sentence), sentences, label_of(&lead.phrase, &lead.subjects, roster))
+    sentences
 }
 
 fn length_of(sentences: &[String]) -> usize {
@@ -92,6 +135,9 @@ enum Start {
 struct Writer<'a> {
     roster: &'a Roster,
     is_complete: bool,
+    /// The event of the headline.
+    lead: &'a Event,
+    is_terse: bool,
 }
 
 impl Writer<'_> {
@@ -112,6 +158,9 @@ impl Writer<'_> {
         match (start, template.strip_prefix("@ ")) {
             (Start::Verb, Some(rest)) => phrase.fill(rest, voice),
             (Start::Pronoun, Some(rest)) => phrase.start(&["~it ", rest].concat(), voice),
+            (_, Some(rest)) if event.subjects.len() >= self.roster.len().max(ALL_FROM) => {
+                [if start == Start::Clause { "all" } else { "All" }, " nodes ", &phrase.fill(rest, voice)].concat()
+            }
             (Start::Clause, _) => phrase.fill(template, voice),
             _ => phrase.start(template, voice),
         }
@@ -122,6 +171,7 @@ impl Writer<'_> {
         let subjects = event.subjects.len().max(1);
         match event.count / subjects {
             0 | 1 => String::new(),
+            _ if event.phrase.parts()[0].contains(" not ") => String::new(),
             _ if !self.is_complete || !event.count.is_multiple_of(subjects) => " repeatedly".to_owned(),
             2 => " twice".to_owned(),
             times => format!(" {times} times"),
@@ -139,15 +189,16 @@ impl Writer<'_> {
     }
 
     /// The sentences that follow the headline: its cause, its remark, and the property that it violates.
-    fn explain(&self, lead: &Event) -> Vec<String> {
+    fn explain(&self) -> Vec<String> {
+        let (lead, frequency) = (self.lead, self.frequency(self.lead));
         let [_, cause, remark] = lead.phrase.parts();
-        let parts = [cause, if lead.has_remark { remark } else { "" }];
+        let has_room = lead.origin == Origin::Failure || (!self.is_terse && frequency.is_empty());
+        let parts = [cause, if lead.has_remark && has_room { remark } else { "" }];
         let sentence = |part: &str| lead.phrase.start(part, self.voice(lead, Tense::Present)) + ".";
         let mut sentences: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).map(sentence).collect();
         if !lead.violates.is_empty() {
             sentences.push(format!("This violates “{}”.", lead.violates));
         }
-        let frequency = self.frequency(lead);
         if !frequency.is_empty() {
             sentences.push(format!("This happened{frequency}."));
         }
@@ -157,25 +208,29 @@ impl Writer<'_> {
     /// The events that fit into the text, in their order, and the number of key events that do not. The text has
     /// `chars` characters so far.
     fn select<'e>(&self, ranked: &[&'e Event], mut chars: usize, includes_input: bool) -> (Vec<&'e Event>, usize) {
-        let (mut narrated, mut omitted) = (Vec::new(), 0);
+        let (mut narrated, mut omitted) = (Vec::new(), Vec::new());
         for &event in ranked {
             if event.importance < Importance::Detail && !(includes_input && event.origin == Origin::Input) {
                 continue;
             }
-            let length = if narrated.len() < NARRATED_MAX {
-                self.clause(event, Tense::Past, Start::Clause).len()
-            } else {
-                usize::MAX
-            };
-            if narrated.is_empty() || length <= NARRATED_CHARS_MAX.saturating_sub(chars) {
+            let is_key = event.importance >= Importance::Key;
+            let has_room = narrated.len() < NARRATED_MAX;
+            let length = if has_room { self.clause(event, Tense::Past, Start::Clause).len() } else { 0 };
+            let fits =
+                !self.is_terse || chars + length <= if is_key { KEY_EVENTS_UNTIL_CHARS } else { DETAILS_UNTIL_CHARS };
+            if narrated.is_empty() || (has_room && fits) {
                 narrated.push(event);
                 chars += length;
-            } else {
-                omitted += usize::from(event.importance >= Importance::Key);
+            } else if is_key {
+                omitted.push(event);
             }
         }
+        // Counting a single event would take as many words as telling it.
+        if omitted.len() == 1 {
+            narrated.append(&mut omitted);
+        }
         sort_by_key(&mut narrated, |event| event.first);
-        (narrated, omitted)
+        (narrated, omitted.len())
     }
 
     /// Narrates events in order. Two consecutive events with the same subjects share a sentence, and faults and
@@ -198,15 +253,18 @@ impl Writer<'_> {
                 self.clause(event, tense, Start::Sentence)
             };
             (rest, named) = (others, &event.subjects);
-            let [what, cause, _] = event.phrase.parts();
             if let [next, others @ ..] = rest
                 && is_same_set(&next.subjects, &event.subjects)
-                && [what, next.phrase.template].iter().all(|template| template.starts_with("@ "))
-                && cause.is_empty()
+                && [event.phrase.template, next.phrase.template].iter().all(|template| template.starts_with("@ "))
+                && event.phrase.parts()[1].is_empty()
                 && !self.event(event, tense, Start::Verb).contains(" and ")
                 && (next.origin != Origin::Outside || next.at_ms == event.at_ms)
             {
-                text = format!("{text} and {}", self.clause(next, tense, Start::Verb));
+                let second = self.clause(next, tense, Start::Verb);
+                // Words that only repeat the first clause are left out: "reached a quorum of Prevotes and PreCommits".
+                let shared = text.rsplit_once(' ').zip(second.rsplit_once(' '));
+                let last = shared.filter(|((one, _), (other, _))| other.contains(' ') && one.ends_with(other));
+                text = format!("{text} and {}", last.map_or(&*second, |(_, (_, word))| word));
                 rest = others;
             }
             sentences.push(text + ".");
@@ -215,7 +273,8 @@ impl Writer<'_> {
 
     /// One sentence about periodic traffic and lost messages.
     fn routine(&self, ranked: &[&Event], lost: &[Cause]) -> Option<String> {
-        let routine = ranked.iter().filter(|event| event.importance == Importance::Routine).take(ROUTINE_MAX);
+        let kinds = if self.is_terse { usize::from(lost.is_empty() || !self.is_complete) } else { ROUTINE_MAX };
+        let routine = ranked.iter().filter(|event| event.importance == Importance::Routine).take(kinds);
         let mut clauses: Vec<String> = routine.map(|event| self.clause(event, Tense::Past, Start::Clause)).collect();
         if let Some(first) = lost.first() {
             let place = match first {

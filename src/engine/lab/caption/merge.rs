@@ -89,7 +89,7 @@ fn join_objects(event: &mut Event, other: &Event) -> bool {
         _ => true,
     };
     let is_listed = is_same_set(&event.subjects, &other.subjects)
-        && !matches!(event.origin, Origin::Failure | Origin::Reply)
+        && event.origin != Origin::Failure
         && ![QUOTED, QUOTED_OF_NODE].contains(&event.phrase.template)
         && differences.iter().all(can_be_listed)
         && (differences.len() <= 1

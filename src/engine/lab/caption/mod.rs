@@ -147,8 +147,10 @@ pub(super) fn label_of(phrase: &Phrase, subjects: &[NodeId], roster: &Roster) ->
 
 /// The first words of a text, as a label.
 pub(super) fn shorten(text: &str) -> String {
-    const DANGLING: [&str; 11] = ["a", "an", "the", "to", "of", "for", "from", "and", "in", "at", "with"];
-    let mut words: Vec<&str> = text.split(' ').take(LABEL_WORDS_MAX + 1).collect();
+    const DANGLING: [&str; 13] =
+        ["a", "an", "the", "to", "of", "for", "from", "and", "in", "at", "with", "now", "becomes"];
+    let clause = text.split_once("; ").map_or(text, |(first, _)| first);
+    let mut words: Vec<&str> = clause.split(' ').take(LABEL_WORDS_MAX + 1).collect();
     if words.len() > LABEL_WORDS_MAX {
         words.pop();
         while words.len() > 2 && words.last().is_some_and(|word| DANGLING.contains(word)) {

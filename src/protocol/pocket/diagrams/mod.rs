@@ -12,6 +12,19 @@ use crate::view::{Diagram, DiagramBody, DiagramPhase, Exhibit, RunView, TreeNode
 use crate::wire::decoded::{Decoded, decode};
 use crate::wire::domain_message::{DomainMessage, Payload};
 
+/// What each of the [`STATES`] means.
+const MEANINGS: [&str; STATES.len()] = [
+    "Its buffers are allocated.",
+    "One dials, one accepts.",
+    "Both send a signed hello.",
+    "The peer’s hello is valid.",
+    "The application is told.",
+    "Chunks flow both ways.",
+    "Something has failed.",
+    "The rest is flushed.",
+    "The connection is gone.",
+];
+
 type Run<'a, P> = RunView<'a, Socketed<P>>;
 
 /// The states of a socket in the order in which it usually enters them.
@@ -66,7 +79,7 @@ fn life_cycle<P: Exhibit>(run: &Run<'_, P>, one: NodeId, other: NodeId) -> Diagr
         let entered_ms: Vec<_> = entered.iter().map(|times| times[place]).collect();
         // The handshake of an old socket is no longer in the history.
         let is_reached = !here.is_empty() || entered_ms.iter().any(Option::is_some) || (is_open && state.is_opening());
-        DiagramPhase { title: state.word(), help: String::new(), here, is_reached, entered_ms }
+        DiagramPhase { title: state.word(), help: MEANINGS[place].to_owned(), here, is_reached, entered_ms }
     });
     Diagram {
         title: "Socket life cycle".to_owned(),
