@@ -82,6 +82,8 @@ eachBrowser('a counterexample can be compared with the fixed run and turned into
   assert.match(await textOf(page, '.differences'), /Searched[\d,]+ states.*Search limitstimers: \d/);
   const [off, on] = await textsOf(page, '.compare .caption .sentence');
   assert.ok(/^b votes for c/.test(off) && /^b refuses/.test(on), `${off} | ${on}`);
+  assert.deepEqual(await textsOf(page, '.compare .darts .is-labelled'), ['✓ yes', '✕ no']);
+  assert.deepEqual(await textsOf(page, '.compare-later .role'), ['leader', 'leader', 'leader', 'candidate']);
   await assertAccessible(page);
   // The player moves both sides.
   await ask(page, (element) => element.step(1));

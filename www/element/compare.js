@@ -90,8 +90,9 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
 
 /** @param {Needs<'root' | 'lab' | 'shown' | 'layout' | 'send'>} needs @param {Compared} compared */
 function draw({ root, lab, shown, layout, send }, compared) {
-  const { branches, moments, at, violations } = compared;
+  const { branches, moments, at, violations, isStepwise } = compared;
   const { setup } = lab;
+  const failing = isStepwise ? moments.findIndex(({ frames }) => frames[0] === violations[0]?.frame) : -1;
   const sides = inEach(lab, branches, (side, status) => {
     const { frame } = lab.seek(moments[at]?.frames[side] ?? 0);
     const since = Math.max(0, Math.min(frame, moments[at - 1]?.frames[side] ?? frame - 1));
@@ -99,7 +100,16 @@ function draw({ root, lab, shown, layout, send }, compared) {
       name: nameOf(status, status.branch),
       frame: lab.frame({ since }),
       caption: since < frame ? lab.caption({ since, frame }) : null,
-      messages: lab.messages(MESSAGES),
+      // In a counterexample, the messages of earlier steps are in the background, like heartbeats.
+      messages: lab
+        .messages(MESSAGES)
+        .map((one) =>
+          isStepwise && one.sentFrame <= since ? { ...one, shape: /** @type {const} */ ('heartbeat') } : one,
+        ),
+      later:
+        failing > at
+          ? { step: failing + 1, frame: lab.frame({ since: frame, frame: moments[failing]?.frames[side] ?? frame }) }
+          : null,
       links: setup.linkRelation ? lab.grid(setup.linkRelation) : null,
       violation: violations[side] ?? null,
     };

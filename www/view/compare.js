@@ -17,6 +17,7 @@ import { renderState } from './state.js';
  * @property {string} name
  * @property {Frame} frame
  * @property {ReturnType<import('../engine/messages.js').Lab['caption']> | null} caption - null if it took no step
+ * @property {{step: number, frame: Frame} | null} later - the step at which a counterexample fails, if it is still ahead
  * @property {import('./cluster.js').ClusterData['messages']} messages
  * @property {import('../engine/messages.js').Grid | null} links
  * @property {{title: string, words: string, frame: number} | null} violation
@@ -117,6 +118,7 @@ function buildSide() {
     caption: h('div'),
     idle: h('p', { class: 'compare-idle', text: 'This run takes no step here.' }),
     outcome: h('p', { class: 'compare-outcome' }),
+    later: h('div', { class: 'compare-later' }),
   };
   const bar = h('div', { class: 'compare-bar' }, badge, place);
   return { card: h('div', { class: 'card compare-side' }, bar, ...Object.values(parts)), badge, place, ...parts };
@@ -130,7 +132,7 @@ function buildSide() {
  */
 function drawSide(parts, data, differs, send) {
   const { setup, columns, at, isStepwise, clock } = data;
-  const [{ name, frame, caption, messages, links, violation }, other] = /** @type {[Side, Side]} */ (data.sides);
+  const [{ name, frame, caption, messages, links, violation, later }, other] = /** @type {[Side, Side]} */ (data.sides);
   const switched = setup.rules.findIndex((_, index) => frame.rules[index] !== other.frame.rules[index]);
   const rule = isStepwise || data.search ? setup.rules[switched]?.title : undefined;
   const isOff = rule !== undefined && frame.rules[switched] === false;
@@ -142,17 +144,33 @@ function drawSide(parts, data, differs, send) {
   onPress(parts.place, send, { do: 'seek', branch: frame.branch, frame: frame.frame });
   const still = { setup, frame, caption: `${name}, ${when}`, isInteractive: false, isCompact: true };
   renderCluster(parts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
-  const samples = () => [frame, other.frame];
-  renderState(parts.table, { ...still, columns, differs, samples, choice: pinnedColumns(setup, differs) }, send);
+  const ahead = [later, other.later].flatMap((one) => one?.frame ?? []);
+  const table = {
+    ...still,
+    columns,
+    samples: () => [frame, other.frame, ...ahead],
+    choice: pinnedColumns(setup, differs),
+  };
+  renderState(parts.table, { ...table, differs }, send);
+  const failed = ahead.flatMap(({ rows }) => rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)));
+  const rows = later?.frame.rows.filter(({ node }) => failed.some((row) => row.node === node)) ?? [];
+  show(parts.later, rows.length > 0);
+  if (later)
+    renderState(
+      parts.later,
+      { ...table, frame: { ...later.frame, rows }, caption: `${name}, step ${later.step}` },
+      send,
+    );
   show(parts.caption, caption !== null);
   show(parts.idle, caption === null);
   if (caption) renderCaption(parts.caption, { caption, names: frame.rows.map((row) => row.name) });
   parts.outcome.classList.toggle('is-violated', violation !== null);
   const isPast = violation !== null && violation.frame <= frame.frame;
   const verdict = violation
-    ? `“${violation.title}” is violated${isPast ? '' : ' later'}.`
+    ? `“${violation.title}” is violated${isPast || later ? '' : ' later'}.`
     : 'No invariant is violated.';
   parts.outcome.replaceChildren(icon(violation ? 'alert' : 'tick'), h('b', { text: verdict }), violation?.words ?? '');
+  if (later) parts.outcome.prepend(h('span', { class: 'label', text: `Then, at step ${later.step}` }));
 }
 
 /** @param {Side} one @param {Side} other @param {CompareData['setup']} setup */
