@@ -95,6 +95,7 @@ eachBrowser('one button drives the story: an election, a write, a crash and a br
   await assertAccessible(page);
   await follow(page, 'Watch an election');
   assert.match((await row(page, 'Aïcha')).join(), /candidate/);
+  assert.ok((await textsOf(page, '.marks .tick')).includes('Aïcha crashes'), 'the timeline shows what is to come');
   await follow(page, 'Finish the election');
   assert.match((await row(page, 'Aïcha')).join(), /leader.*x=1/);
   await page.click('.guide-back');

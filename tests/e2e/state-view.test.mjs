@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, textOf, textsOf, untilHead } from './lab.mjs';
+import { ask, choose, drawn, settle, textOf, textsOf, untilHead } from './lab.mjs';
 
 /** @typedef {typeof import('../fixture/state-view.js').stage} Stage */
 
@@ -171,6 +171,12 @@ eachBrowser('it-chain and the sockets have diagrams, and Raft does not load thei
 
   const tree = await at('pocket/p-30-09-nodes', Number.MAX_SAFE_INTEGER);
   assert.equal((await textsOf(tree, '.tree .reached')).length, 8);
+
+  await choose(tree, 'Telling everybody');
+  await tree.waitForSelector('#lab[ready] > .guide .guide-go:not([aria-disabled="true"])');
+  await settle(tree);
+  assert.deepEqual(await textsOf(tree, '.diagram figcaption b'), ['Broadcast n01#1'], 'a tour shows only the tree');
+  assert.match(await textOf(tree, '.story .sentence'), /receive broadcast/, 'its caption is about the last key moment');
 
   const raft = await at('raft/fig-8', 9);
   const loaded = await raft.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));

@@ -69,7 +69,8 @@ export function createTourCard(element, tour, { at, focus }, owner) {
   const begin = (/** @type {Lab} */ lab) => {
     const [before, chapter] = [tour.chapters[at - 1], tour.chapters[at]];
     const sinceMs = before?.say === '' && before.scenario === chapter?.scenario ? stopTimeMs(lab, before.at) : null;
-    if (sinceMs !== null) void compareWith(element, lab.frameAt(sinceMs, 'all'));
+    const since = sinceMs === null ? beforeLatestTable(lab) : lab.frameAt(sinceMs, 'all');
+    if (since !== undefined) void compareWith(element, since);
     // Any command ends the opening state, in which no change is marked.
     else if (lab.status().timeMs > 0) void sendCommand(element, { do: 'redraw' });
     void showColumns(element, chapter?.columns ?? '');
@@ -80,6 +81,16 @@ export function createTourCard(element, tour, { at, focus }, owner) {
   // The element reports its own load errors.
   element.ready.then(begin, () => {});
   return card.container;
+}
+
+/**
+ * The frame to compare with between key moments, so that the caption includes the latest table and is not about trivia.
+ * @param {Lab} lab
+ */
+function beforeLatestTable(lab) {
+  const { frame, isKey } = lab.frame({ isTextOnly: true });
+  const tables = isKey ? [] : lab.tables().filter((table) => table <= frame);
+  return tables.at(-2);
 }
 
 /** Opens a chapter. @param {Card} card @param {number} at @param {string} [tour] */
@@ -149,9 +160,11 @@ async function press(card) {
   card.isBusy = true;
   draw(card);
   try {
-    const { branch, frame } = (await card.element.ready).status();
+    const lab = await card.element.ready;
+    const { branch, frame } = lab.status();
     if (!(await tryIt(card, chapter))) return;
-    if (card.element.branch === branch) await compareWith(card.element, frame);
+    const since = card.element.branch === branch ? frame : beforeLatestTable(lab);
+    if (since !== undefined) await compareWith(card.element, since);
     card.tried = 0;
     owner.done?.(at);
     // A chapter without a result text leads directly into the next one.

@@ -139,6 +139,8 @@ async function next(guide) {
   const goal = guide.steps[at + 1]?.fromMs ?? step.see;
   guide.goal = goal;
   guide.onDone(at);
+  // From here on, the timeline shows the rest of the story, and the slider reaches it.
+  if (at === 0) await sendCommand(element, { do: 'record' });
   if (typeof goal === 'string') {
     await element.seek(/** @type {Lab} */ (element.lab).frameAt(guide.change.atMs, 'all'));
     await element.act(guide.change.line);

@@ -114,7 +114,8 @@ function phases({ nodes, phases: all }, labels) {
     : [h('span', { class: 'visually-hidden', text: 'Nodes' })];
   const corner = h('span', { class: 'visually-hidden', text: 'Phase' });
   const head = h('tr', {}, ...[corner, ...heads].map((content) => h('th', { scope: 'col' }, content)));
-  return h('table', { class: hasTimes ? 'phases timed' : 'phases' }, h('thead', {}, head), h('tbody', {}, ...rows));
+  const look = { class: hasTimes ? 'phases timed' : 'phases', 'data-is-all': nodes.length === labels.size };
+  return h('table', look, h('thead', {}, head), h('tbody', {}, ...rows));
 }
 
 /**
