@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, explore, press, settle, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, explore, press, resize, settle, textOf, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -29,6 +29,18 @@ eachBrowser('the first failing table is marked and explained, and its rule can b
   await assertAccessible(page, 'consensus-lab');
   const pin = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.timeline-pin.now')?.dataset.number);
   assert.equal(pin, await textOf(page, '.moment.is-failing .moment-number'));
+
+  await resize(page, { width: 1366, height: 700 });
+  const [captionEnd, top, bottom, bar] = await ask(page, ({ shadowRoot }) => {
+    const box = (selector) => shadowRoot.querySelector(selector).getBoundingClientRect();
+    return [
+      box('.moment.is-failing .caption').bottom,
+      box('.explanation').top,
+      box('.explanation').bottom,
+      box('.bar').top,
+    ];
+  });
+  assert.ok(captionEnd <= top && bottom <= bar, 'the captions and their explanation fit a laptop’s window');
 
   await press(page, '.table-back');
   await settle(page);
@@ -77,4 +89,25 @@ eachBrowser('a step between key moments has a row in the history while it is sho
   await until(page, ({ shadowRoot }) =>
     /c rejects entries/.test(shadowRoot.querySelector('.history [aria-current]').title),
   );
+});
+
+eachBrowser('a failed assertion is said once, in plain words; a late violation names its start', async ({ open }) => {
+  const storyAtFailure = async (scenario) => {
+    const page = await open(`${PAGE}#${scenario}`);
+    await explore(page);
+    return ask(page, async (element) => {
+      await element.pause();
+      await element.lab.finish();
+      await element.seek(element.lab.marks(0).find(({ kind }) => kind === 'failure').frame);
+      await new Promise(requestAnimationFrame);
+      const parts = element.shadowRoot.querySelectorAll('.story .caption > p, .story .violation > p');
+      const hidden = [...element.shadowRoot.querySelectorAll('.what-failed')].filter((one) => !one.checkVisibility());
+      for (const one of hidden) one.remove();
+      return [...parts].map(({ textContent }) => textContent.replace(/\s+/g, ' ')).join(' ');
+    });
+  };
+  const story = await storyAtFailure('watercraft/w-08-take-over');
+  assert.match(story, /d shows “e” in Knows instead of “c e”\..*An assertion fails\. Expected: Knows of d is c e,/);
+  assert.doesNotMatch(story, /knows d is|shows.*shows/);
+  assert.match(await storyAtFailure('pocket/p-31a-eight-who'), /stopped holding at step 9 and did not recover/);
 });

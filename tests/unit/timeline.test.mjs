@@ -65,6 +65,14 @@ test('labels never overlap, and the more important moment keeps its own', () => 
   assert.ok(pins.find(({ weight }) => weight === 9)?.box);
 });
 
+test('a label is repeated only among a few marks', () => {
+  const labelled = (length) => {
+    const marks = Array.from({ length }, (_, index) => ({ x: 50 + 100 * index, weight: 1, label: 'a writes' }));
+    return placePins(marks, 2000).filter(({ box }) => box).length;
+  };
+  assert.deepEqual([labelled(4), labelled(15)], [4, 1]);
+});
+
 test('terms and partitions are found without looking at every key moment', () => {
   const marks = marksAt(Array.from({ length: 60 }, (_, index) => index * 100)).map((mark) => ({
     ...mark,

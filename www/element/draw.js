@@ -125,12 +125,13 @@ function drawStory(scene) {
     send,
   );
   const names = frame.rows.map(({ name }) => name);
-  const violation = violationAt(scene, frame);
+  const violation = violationAt(scene, frame, loadedWorkbench()?.plainly);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation, false) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: captionLabel(scene) });
   renderViolation(hosts.violation, { violation, names, isLine: true }, send);
-  setAttribute(hosts.violation, 'data-narrated', violation?.words.startsWith(`${caption.headline}.`));
+  const headline = caption.headline.replace(/ instead of “.*”$/, '');
+  setAttribute(hosts.violation, 'data-narrated', violation?.words.startsWith(`${headline}.`));
 }
 
 /** The line above the caption, which says what it and the table's marks are compared with. @param {Scene} scene */

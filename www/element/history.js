@@ -8,6 +8,7 @@ import { keysUpTo } from '../run/marks.js';
 import { clock } from '../text/format.js';
 import { show } from '../view/dom.js';
 import { renderHistory } from '../view/history.js';
+import { roleOf } from '../view/picture/nodes.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../view/history.js').Entry} Entry */
@@ -69,13 +70,15 @@ export function drawHistory(scene) {
     const between = { frame: status.frame, timeMs: frame.timeMs, sentence, mark: /** @type {const} */ ('') };
     entries.splice(entries.indexOf(before) + 1, 0, entryOf(scene, between));
   }
+  // Without roles, all lanes would look the same.
+  const hasRoles = lab.setup.columns.some(({ kind }) => kind === 'role') || frame.rows.some((row) => roleOf(row).tone);
   renderHistory(
     layout.history,
     {
       branch: status.branch,
       entries,
       frame: status.frame,
-      nodes: frame.rows.length > LANES_MAX ? [] : frame.rows.map(({ node, name }) => ({ node, name })),
+      nodes: frame.rows.length > LANES_MAX || !hasRoles ? [] : frame.rows.map(({ node, name }) => ({ node, name })),
       hasTerms: termColumn(lab.setup) >= 0,
       earlier: from > 0 ? (marks[from - 1]?.frame ?? null) : null,
       later: from + WINDOW < status.keys ? (marks[from + WINDOW]?.frame ?? null) : null,

@@ -27,7 +27,10 @@ export function needsPanes(tab) {
   return !panes && !['', 'state', 'table', 'picture'].includes(tab);
 }
 
-/** @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet} | null} */
+/**
+ * @type {{draw: (scene: import('./scene.js').Scene) => void, plainly: typeof import('./workbench.js').plainly,
+ *   sheet: CSSStyleSheet} | null}
+ */
 let workbench = null;
 
 /** The workbench, or null before it has loaded. */
@@ -37,8 +40,8 @@ export function loadedWorkbench() {
 
 export async function loadWorkbench() {
   const load = async () => {
-    const [{ drawWorkbench, loadWorkbenchStyle }] = await Promise.all([import('./workbench.js'), loadPanes()]);
-    return { draw: drawWorkbench, sheet: await loadWorkbenchStyle() };
+    const [{ drawWorkbench, loadWorkbenchStyle, plainly }] = await Promise.all([import('./workbench.js'), loadPanes()]);
+    return { draw: drawWorkbench, plainly, sheet: await loadWorkbenchStyle() };
   };
   workbench ??= await withTimeout(load(), 'The lab could not be loaded.');
 }

@@ -6,6 +6,7 @@ import { noteUsedColumns, shownColumns } from './columns.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
 import { remedyAt, violationAt, withoutRepeats } from './violation.js';
 import { tablesOf } from '../run/tables.js';
+import { plainly } from '../text/expectations.js';
 import { count, grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
 import { NODES_MAX, renderCluster } from '../view/cluster.js';
@@ -79,7 +80,7 @@ export function drawOverTime(scene) {
     send,
   );
   const frame = failure === undefined ? null : frameToExplain(scene, failure);
-  const violation = frame && violationAt(scene, frame);
+  const violation = frame && violationAt(scene, frame, plainly);
   renderViolation(
     explanation,
     {

@@ -35,10 +35,11 @@ export function violatedAt({ properties: cards }, { properties }) {
  * @param {Violation} violation
  * @param {boolean} isExplained - what went wrong is said there too, and not only which invariant is violated
  */
-export function withoutRepeats(caption, { title, words }, isExplained) {
+export function withoutRepeats(caption, { title, words, line }, isExplained) {
   const lead = `${caption.headline}. `;
   const remark = isExplained && words.startsWith(lead) ? words.slice(lead.length) : '';
-  const text = caption.text.replace(remark, '').replace(`This violates “${title}”.`, '');
+  const repeats = [remark, `This violates “${title}”.`, `The script expects “${line}”.`, `Found: ${words}`];
+  const text = repeats.reduce((rest, repeat) => rest.replace(repeat, ''), caption.text);
   return { ...caption, text: text.replace('  ', ' ').trim() };
 }
 
@@ -46,9 +47,10 @@ export function withoutRepeats(caption, { title, words }, isExplained) {
  * The latest violation that is active at a frame. A failed assertion counts only at its own frame.
  * @param {Scene} scene
  * @param {Frame} frame - a frame of the current branch
+ * @param {typeof import('../text/expectations.js').plainly} [plainly] - rewords an assertion; an embed need not load it
  * @returns {Violation | null} without a remedy
  */
-export function violationAt(scene, frame) {
+export function violationAt(scene, frame, plainly) {
   const { lab, model } = scene;
   const broken = violatedAt(lab.setup, frame);
   const [latest, ...others] = broken;
@@ -59,7 +61,8 @@ export function violationAt(scene, frame) {
   );
   const isAssertion = assertion && marks.at(-1)?.isAssertion && latest?.frame !== frame.frame;
   // A property that has time to recover stops holding before it counts as violated.
-  const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= (latest.frame ?? 0)) ?? frame);
+  const since = latest?.frame ?? 0;
+  const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= since) ?? frame);
   const step = `step ${grouped(start.frame)}`;
   const common = {
     cells: failedCells(lab.setup, frame),
@@ -73,7 +76,8 @@ export function violationAt(scene, frame) {
     return {
       ...common,
       kind: 'assertion',
-      title: assertion.text,
+      title: plainly?.(assertion.text, lab.setup) ?? assertion.text,
+      line: assertion.text,
       help,
       words: assertion.words,
       others: titles(broken),
@@ -84,7 +88,9 @@ export function violationAt(scene, frame) {
     return { ...common, kind: 'invariant', title: 'The checked invariant', help, words: frame.sentence, others: [] };
   }
   const { title, help } = latest;
-  return { ...common, kind: 'invariant', title, help, words: latest.words, others: titles(others) };
+  const overdue =
+    start !== frame && start.frame > since ? `It stopped holding at step ${since} and did not recover in time.` : '';
+  return { ...common, kind: 'invariant', title, help, words: latest.words, overdue, others: titles(others) };
 }
 
 /** @param {Scene['lab']['setup']} setup @param {Frame} frame */

@@ -14,6 +14,8 @@ import { fetchCss, lazySheet } from '../view/css.js';
 import { h, icon, once, show } from '../view/dom.js';
 import { renderNodeMenu } from '../view/node-menu.js';
 
+export { plainly } from '../text/expectations.js';
+
 /** @typedef {import('./scene.js').Scene} Scene */
 
 export const loadWorkbenchStyle = lazySheet(() => fetchCss(import.meta.url, 'style/panels.css', 'style/history.css'));
@@ -56,6 +58,7 @@ function drawAbout({ lab, layout, shown, model, send }) {
   renderAbout(
     layout.about,
     {
+      title: lab.setup.title,
       description: isScript ? about.description : ofOriginal(about.description),
       claim: about.claim,
       rules: ruleWords.get(lab)?.words ?? '',

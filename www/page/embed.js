@@ -52,7 +52,12 @@ function keyFramesOf(lab) {
  */
 function openingsOf(lab) {
   const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab)];
-  return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${lab.frame({ frame }).sentence}`, `${frame}`]));
+  const marks = lab.marks(0);
+  const labelOf = (/** @type {number} */ frame) => {
+    const since = marks.findLast((mark) => mark.frame < frame)?.frame ?? 0;
+    return `Step ${frame}: ${lab.caption({ since, frame }).headline}.`;
+  };
+  return Object.fromEntries(frames.map((frame) => [labelOf(frame), `${frame}`]));
 }
 
 /** The form's fields, by label. @param {Offer} offer */

@@ -73,7 +73,7 @@ function drawChecks(list, checks, statuses, send) {
             class: standing === 'holds' ? 'standing visually-hidden' : 'standing',
             text: ` (${statuses[standing]})`,
           }),
-          words === '' ? null : h('span', { class: 'words', text: ` ${words} ` }),
+          words === '' ? ' ' : h('span', { class: 'words', text: ` ${words} ` }),
           failedAt === null
             ? null
             : button(send, { do: 'seek', frame: failedAt }, { class: 'link', text: `Go to step ${failedAt}` }),

@@ -9,9 +9,11 @@ import { prose } from './parts/prose.js';
 /**
  * @typedef {object} Violation
  * @property {'invariant' | 'assertion'} kind
- * @property {string} title - the invariant's name, or the assertion's line
+ * @property {string} title - the invariant's name, or what the assertion expects
+ * @property {string} [line] - the assertion as the script has it
  * @property {string} help - what it requires
  * @property {string} words - what went wrong
+ * @property {string} [overdue] - says since when a property that had time to recover has not held
  * @property {string[]} cells - the cells that show it, a column each: "Log of s2 and s5"
  * @property {string[]} others - the titles of the other invariants that are violated at the same time
  * @property {number} frame - the frame at which it began
@@ -49,14 +51,26 @@ export function renderViolation(host, { violation, names, place = '', isLine = f
 }
 
 /** @param {Violation} violation @param {readonly string[]} names @param {import('./dom.js').Send} send */
-function lineOf({ kind, title, words, others, frame, when }, names, send) {
-  const verdict = kind === 'assertion' ? `The assertion “${title}” fails.` : `“${title}” is violated.`;
-  const more = others.length > 0 && ` Also violated: ${others.join(', ')}.`;
+function lineOf(violation, names, send) {
+  const { kind, title, words, frame, when } = violation;
+  const verdict = kind === 'assertion' ? 'An assertion fails.' : `“${title}” is violated.`;
+  const more = `${kind === 'assertion' ? ` Expected: ${title}.` : ''}${addendumOf(violation)}`;
   return [
     icon('alert'),
-    h('p', {}, h('b', { text: verdict }), h('span', { class: 'what-failed' }, ' ', ...prose(words, names)), more),
+    h(
+      'p',
+      {},
+      h('b', { text: verdict }),
+      h('span', { class: 'what-failed' }, ' ', ...prose(words, names)),
+      ...prose(more, names),
+    ),
     button(send, { do: 'seek', frame }, { class: 'link', text: when, title: 'Go to where it began' }),
   ];
+}
+
+/** @param {Violation} violation */
+function addendumOf({ overdue, others }) {
+  return `${overdue ? ` ${overdue}` : ''}${others.length > 0 ? ` Also violated: ${others.join(', ')}.` : ''}`;
 }
 
 /**
@@ -65,14 +79,14 @@ function lineOf({ kind, title, words, others, frame, when }, names, send) {
  * @param {string} place
  * @param {import('./dom.js').Send} send
  */
-function sectionsOf({ kind, title, help, words, cells, others, frame, remedy }, names, place, send) {
+function sectionsOf(violation, names, place, send) {
+  const { kind, title, help, words, cells, frame, remedy } = violation;
   const section = (/** @type {string} */ label, /** @type {string} */ text) =>
     h('div', {}, h('div', { class: 'label', text: label }), h('p', {}, ...prose(text, names)));
   const verdict = `${kind === 'assertion' ? 'Assertion fails' : 'Invariant violated'} ${place}`.trim();
   const go = button(send, { do: 'seek', frame }, { class: 'status bad', title: 'Go there' }, icon('alert'), verdict);
-  const also = others.length > 0 ? ` Also violated: ${others.join(', ')}.` : '';
   const sections = [h('div', {}, go, h('h3', { text: title }), h('p', { text: help }))];
-  if (words !== '') sections.push(section('What went wrong', words + also));
+  if (words !== '') sections.push(section('What went wrong', words + addendumOf(violation)));
   if (cells.length > 0) sections.push(section('The cells that show it', `${cells.join('; ')}.`));
   if (remedy) {
     const { action } = remedy;

@@ -1,6 +1,6 @@
 /**
  * Chooses the marks that the timeline draws and labels, so that neither pins nor labels overlap. The more important
- * mark wins; on a tie, the earlier one. A label is not repeated.
+ * mark wins; on a tie, the earlier one. Among many marks, a label is not repeated.
  */
 
 /** The minimum distance between two pins, in px. */
@@ -10,6 +10,7 @@ const LABEL_GAP = 12;
 /** A generous estimate of a character's width, in px. The style clips a label that is wider. */
 const CHARACTER = 6.5;
 const LABEL_MAX = 30;
+const FEW_MARKS = 10;
 /** A label may overhang the ends of the timeline by this many px. */
 const OVERHANG = 8;
 
@@ -29,7 +30,7 @@ export function placePins(marks, width) {
     const isTaken = pins.some(
       ({ box }) => box && left < box.left + box.width + LABEL_GAP && box.left < left + size + LABEL_GAP,
     );
-    const isRepeated = pins.some(({ box, label }) => box && label === mark.label);
+    const isRepeated = marks.length > FEW_MARKS && pins.some(({ box, label }) => box && label === mark.label);
     pins.push({
       ...mark,
       box: isTaken || isRepeated || mark.label === '' || size > width ? null : { left, width: size },

@@ -26,7 +26,7 @@ const LABEL_CHARACTERS_MAX = 18;
 /** The area per label. Where there are more, only the first message with each label shows it. */
 const LABEL_AREA = 110;
 const LABELS_MIN = 4;
-/** With more messages than this, those without a label are faint, and stay on their paths. */
+/** With more messages than this, all stay on their paths, and those without a label are faint. */
 export const DOTS_MAX = 12;
 /** The offsets to try if a position is taken: along the path, then sideways. */
 const DODGES = /** @type {const} */ ([
@@ -68,6 +68,7 @@ export function placeFlights({ messages, atMs, frame }, layout) {
   const labelsMax = Math.max(LABELS_MIN, (layout.width * layout.height) / LABEL_AREA);
   const isCrowded = drawn.filter(({ shape }) => shape !== 'heartbeat').length > labelsMax;
   const texts = new Set();
+  const dodges = DODGES.filter(([, aside]) => drawn.length <= DOTS_MAX || aside === 0);
 
   return drawn.slice(-FLIGHTS_MAX).flatMap((message) => {
     const [from, receiver] = [placeOf.get(message.from), placeOf.get(message.to)];
@@ -82,7 +83,7 @@ export function placeFlights({ messages, atMs, frame }, layout) {
     const edge = Math.min(radius + 0.3, way / 2);
     const boxesFor = (/** @type {number} */ width) => {
       const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * HEIGHT) / 2, way / 2);
-      return DODGES.map(([further, aside]) => {
+      return dodges.map(([further, aside]) => {
         const share = Math.min(1, Math.max(0, shareOf(message, atMs) + further));
         const { x, y } = at(first + share * (way - 2 * first), aside);
         return { x: x - width / 2, y: y - HEIGHT / 2, width, height: HEIGHT };
@@ -92,7 +93,7 @@ export function placeFlights({ messages, atMs, frame }, layout) {
     const text = lost > 1 ? `${lost} lost` : lost === 1 ? 'lost' : message.shape === 'heartbeat' ? '' : message.label;
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
     const labelled = canShow ? boxesFor(text.length * CHARACTER + 1.2).find(isClear) : undefined;
-    const dots = boxesFor(HEIGHT).filter((_, at) => drawn.length <= DOTS_MAX || DODGES[at]?.[1] === 0);
+    const dots = boxesFor(HEIGHT);
     const box = labelled ?? dots.find(isFree) ?? /** @type {Box} */ (dots[0]);
     taken.push(box);
     if (labelled) texts.add(text);

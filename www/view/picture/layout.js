@@ -28,7 +28,7 @@ const RADIUS_MAX = 3.4;
 const RADIUS_MIN = 0.3;
 const LABELLED_MAX = 10;
 /** Nodes give up their labels before they get smaller than this. */
-const LABELLED_RADIUS_MIN = 1;
+const LABELLED_RADIUS_MIN = 1.15;
 const LABEL_HEIGHT = 1.35;
 const LABEL_HALF_WIDTH = 2.4;
 /** A partition with more sides is drawn as cut links. */
@@ -90,7 +90,7 @@ export function layOut(sides, { width, height }, mayLabel = true) {
   const rings = areas.map((area) => ({ area, points: ringOf(area.members.length, area.width / area.height) }));
   /** @type {Place[]} */
   const places = [];
-  let radius = Math.min(RADIUS_MAX, Math.min(width, height) / 6.5);
+  let radius = Math.min(RADIUS_MAX, Math.min(width, height) / (hasLabels ? 6.5 : 5));
   for (; ; radius *= 0.95) {
     const spread = rings.map(({ area, points }) => spreadOver(area, points, radius, hasLabels));
     const gap = hasLabels ? Math.max(LABEL_HEIGHT + 0.3, radius * (count > 6 ? 0.6 : 1.1)) : radius * 0.2;
@@ -172,7 +172,7 @@ function spreadOver(area, points, radius, hasLabels) {
   const [freeX, freeY] = [Math.max(0, area.width - 2 * marginX), Math.max(0, area.height - 2 * marginY)];
   // A few nodes keep a recognisable shape instead of following a long box to its ends.
   const isFew = points.length > 2 && points.length <= 6;
-  const spanX = Math.min(freeX, isFew ? Math.max(freeY * 3.6, 16) : points.length === 2 ? 30 : Infinity);
+  const spanX = Math.min(freeX, isFew ? Math.max(freeY * 3.6, 6 * points.length) : points.length === 2 ? 30 : Infinity);
   const spanY = Math.min(freeY, isFew ? Math.max(freeX * 1.25, 12) : Infinity);
   return points.map(({ x, y }) => ({
     x: area.x + area.width / 2 + (x - 0.5) * spanX,
