@@ -14,13 +14,13 @@ import { minorMarks } from './slides.js';
 import { h, setAttribute, setText } from '../view/dom.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
-/** @typedef {Pick<Embedded, 'frame' | 'sentence' | 'table' | 'link'>} Figure */
+/** @typedef {Pick<Embedded, 'frame' | 'table' | 'link'>} Figure */
 
 /**
  * @typedef {object} Offer
  * @property {import('../engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
- * @property {Omit<Embedded, keyof Figure>} run
+ * @property {Omit<Embedded, keyof Figure | 'sentence'>} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
  * @property {(element: import('../element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
  * @property {(text: string) => Promise<boolean>} copy
@@ -52,12 +52,13 @@ function keyFramesOf(lab) {
  */
 function openingsOf(lab) {
   const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab)];
-  const marks = lab.marks(0);
-  const labelOf = (/** @type {number} */ frame) => {
-    const since = marks.findLast((mark) => mark.frame < frame)?.frame ?? 0;
-    return `Step ${frame}: ${lab.caption({ since, frame }).headline}.`;
-  };
-  return Object.fromEntries(frames.map((frame) => [labelOf(frame), `${frame}`]));
+  return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${headlineAt(lab, frame)}`, `${frame}`]));
+}
+
+/** The headline that an embed shows at a frame. @param {Offer['lab']} lab @param {number} frame */
+function headlineAt(lab, frame) {
+  const since = lab.marks(0).findLast((mark) => mark.frame < frame)?.frame ?? 0;
+  return `${lab.caption({ since, frame }).headline}.`;
 }
 
 /** The form's fields, by label. @param {Offer} offer */
@@ -149,7 +150,7 @@ export async function openEmbed(offer) {
       const source = isAhead ? await recordAhead(preview) : lab;
       const { frame, style, look } = choiceOf(fields, source.status());
       snippet.value = toEmbed(
-        { ...run, js: own?.js, ...(await figureOf(source, frame)) },
+        { ...run, js: own?.js, sentence: headlineAt(source, frame), ...(await figureOf(source, frame)) },
         { core, plugin, ...look, style },
       );
       for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);

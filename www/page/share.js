@@ -132,7 +132,7 @@ async function embed({ shown, scenario, copy }) {
     const frame = from.frame({ frame: at });
     const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
     const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
-    return { frame: at, sentence: frame.sentence, table, link: await linkAt(link, { frame: at, fingerprint }) };
+    return { frame: at, table, link: await linkAt(link, { frame: at, fingerprint }) };
   };
   await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, recordAhead, copy });
 }
