@@ -68,6 +68,11 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     /// by it.
     fn step_cost(&self) -> u64;
 
+    /// Whether different inputs can lead a node to the same state. If not, an exhaustive search does not get far.
+    fn merges_states(&self) -> bool {
+        true
+    }
+
     /// A sentence for a search's report: when two states of a node count as the same.
     fn state_identity(&self) -> &'static str;
 }

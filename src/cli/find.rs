@@ -14,7 +14,7 @@ use super::files::{find_files, read_file, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions, duration_ms};
 use super::supervisor::{Stop, Supervisor};
-use super::{CallError, Context, SEED, Status};
+use super::{CallError, Context, SEED, Status, args};
 
 /// The width at which the text of a report is wrapped.
 const COLUMNS: usize = 116;
@@ -30,6 +30,9 @@ pub struct Find {
     /// Print the result as a JSON object
     #[arg(long = "json")]
     is_json: bool,
+    /// The seed of the random timed runs
+    #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = 1)]
+    seed: u64,
     #[command(flatten)]
     options: SearchOptions,
 }
@@ -77,6 +80,7 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
     let supervisor = Supervisor::new(find.options.time_limit_ms)?;
     let mut search = Search::with(&cx.registry, &config).map_err(|error| CallError::Usage(error.to_string()))?;
     search.tune(find.options.tuning.get());
+    search.set_seed(find.seed);
     let stopped = supervisor.finish_search("Searching", &mut search);
     let (known, mut report) = (search.known(), search.report());
     report.details.extend(stopped.map(Stop::describe));

@@ -223,6 +223,10 @@ impl Loaded for Registered {
         }
     }
 
+    fn merges_states(&self) -> bool {
+        self.code.description().state == StateKind::Value
+    }
+
     fn state_identity(&self) -> &'static str {
         match self.code.description().state {
             StateKind::Value => "of the kind “value”, so two are the same if their JSON is.",

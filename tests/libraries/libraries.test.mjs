@@ -38,6 +38,38 @@ test('raft-rs answers the read correctly if the duplicate never arrives', () => 
   assert.equal(status, 0, stdout + stderr);
 });
 
+/** The counterexample that `find` prints, given only the plug-in. Its limit is on events, and not on time. */
+function find(plugin, protocol, ...more) {
+  const limits = ['--states', '100', '--moves', '100', '--events', '100000', '--threads', '1'];
+  const found = lab(['find', '--plugin', `${plugin}.wasm`, '--protocol', protocol, ...limits, ...more]);
+  assert.equal(found.status, 0, found.stdout + found.stderr);
+  assert.equal(lab(['run', '--plugin', `${plugin}.wasm`, '-'], { input: found.stdout }).status, 0);
+  return found.stdout;
+}
+
+/** Whether a counterexample's steps violate nothing. */
+function holds(plugin, script) {
+  const input = script.replace(/^expect +broken/m, 'expect from 0s').replace(/^verdict.*/m, 'verdict holds');
+  return lab(['run', '--plugin', `${plugin}.wasm`, '-'], { input }).status === 0;
+}
+
+test('the search finds the stale read of raft-rs, which needs its duplicate', () => {
+  const scripts = ['1', '4'].map((seed) => find('raft-rs-0.7.0', 'raft-rs', '--seed', seed));
+  assert.notEqual(scripts[0], scripts[1]);
+  for (const script of scripts) {
+    assert.match(script, /^# fresh_reads is violated/);
+    assert.match(script, /duplicate MsgReadIndex /);
+    assert.ok(holds('raft-rs-0.7.0', script.replace(/^at .*(duplicate|delay) MsgReadIndex .*\n/gm, '')), script);
+  }
+});
+
+test('the search finds the fault that omnipaxos 0.2.1 corrects, and another in that version', () => {
+  const script = find('omnipaxos-0.2.0', 'omnipaxos');
+  assert.match(script, /^# agreement is violated/);
+  assert.ok(holds('omnipaxos-0.2.1', script), script);
+  assert.match(find('omnipaxos-0.2.1', 'omnipaxos'), /^# agreement is violated/);
+});
+
 test('the Rust starter builds, has a counterexample, and is not overwritten', async (t) => {
   const cwd = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));
   t.after(() => rmSync(cwd, { recursive: true }));

@@ -55,6 +55,10 @@ const WALKS_DELAY_STATES: u64 = 5_000;
 const PLUGIN_STATES_MAX: u64 = 20_000_000;
 /// The states in a slice of a plug-in's search.
 const PLUGIN_SLICE_STATES: u64 = 100;
+/// The work of one slice where states do not merge, and the events that the explorer plays after it. A systematic
+/// strategy then replays a node for most of its steps, and gets only a few steps deep.
+const UNMERGED_SLICE: Effort = Effort { states: 10, moves: 100, events: 100 };
+const UNMERGED_EXPLORER_EVENTS: u64 = 3_000;
 /// With steps of this cost, the explorer has a turn after every slice; with twice the cost, after every second.
 const STEP_COST_PER_TURN: u64 = 5;
 
@@ -139,13 +143,18 @@ impl Search {
         self.searches.iter_mut().filter_map(|it| it.searcher.as_mut()).for_each(|searcher| searcher.tune(tuning));
     }
 
+    /// Sets the seed of the random search over timed runs; the default is 1. Call it before the first `advance`.
+    pub fn set_seed(&mut self, seed: u64) {
+        self.explorer.iter_mut().for_each(|explorer| explorer.set_seed(seed));
+    }
+
     /// Works for a fraction of a second. Returns `true` once there is nothing more to find or to prove.
     pub fn advance(&mut self) -> bool {
         let (index, left) = self.turn;
         let slices = self.searches.iter().fold(1, |sum, search| search.slices.saturating_add(sum));
         let is_exploring = self.explorer.as_ref().is_some_and(|it| it.found().is_none() && !it.is_over());
         let search = &mut self.searches[index];
-        let cost = step_cost(&search.point.scenario);
+        let (cost, is_unmerged) = (step_cost(&search.point.scenario), !merges_states(&search.point.scenario));
         // A plug-in's slices are already small.
         search.advance(self.effort, index > 0, is_exploring && cost == 1);
         if search.has_result() {
@@ -160,7 +169,11 @@ impl Search {
             && (slices >= EXPLORER_DELAY_SLICES || self.searches[0].is_over)
             && (is_explorer_turn(slices, cost) || self.searches.iter().all(|search| search.is_over))
         {
-            let events = if slices < SYSTEMATIC_SLICES { EXPLORER_EARLY_EVENTS } else { EXPLORER_LATE_EVENTS };
+            let events = match slices {
+                _ if is_unmerged => UNMERGED_EXPLORER_EVENTS,
+                ..SYSTEMATIC_SLICES => EXPLORER_EARLY_EVENTS,
+                _ => EXPLORER_LATE_EVENTS,
+            };
             explorer.advance(events.div_ceil(cost));
             if explorer.found().is_some() {
                 self.searches.iter_mut().for_each(|search| search.is_over |= search.slices >= SLICES_MIN);
@@ -224,6 +237,10 @@ impl Search {
 /// How many steps of a compiled protocol take as long as one of this protocol.
 fn step_cost(scenario: &Scenario) -> u64 {
     scenario.info().ok().and_then(|info| info.loaded.as_ref()).map_or(1, |loaded| loaded.step_cost())
+}
+
+fn merges_states(scenario: &Scenario) -> bool {
+    scenario.info().ok().and_then(|info| info.loaded.as_ref()).is_none_or(|loaded| loaded.merges_states())
 }
 
 /// A random run cannot be split, and few of its steps repeat, so with costly steps it would take all the time.
@@ -300,6 +317,7 @@ impl StartSearch {
         }
         let has_liveness = self.injector.as_ref().is_some_and(|(injector, _)| injector.is_patient());
         let slice = match step_cost(&self.point.scenario) {
+            1 if !merges_states(&self.point.scenario) => UNMERGED_SLICE,
             1 if has_liveness => LIVENESS_SLICE,
             1 => SLICE,
             cost => Effort {

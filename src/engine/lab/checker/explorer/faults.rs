@@ -87,6 +87,8 @@ pub struct Faults {
     has_fix: bool,
     /// The node that the last step was about. Steps that interact usually share a node.
     focus: NodeId,
+    /// Stands in for the leader if no node says that it is one, as in a plug-in.
+    pub busiest: Option<NodeId>,
 }
 
 impl Faults {
@@ -120,7 +122,11 @@ impl Faults {
             Use::WithFix => has_fix,
         });
         let allowed = allowed.map(|(fault, weight, _)| (*fault, *weight)).collect();
-        Self { allowed, requests, commands, has_fix, focus: NodeId(0) }
+        Self { allowed, requests, commands, has_fix, focus: NodeId(0), busiest: None }
+    }
+
+    pub fn allows(&self, fault: Fault) -> bool {
+        self.allowed.iter().any(|(allowed, _)| *allowed == fault)
     }
 
     /// A random subset of the faults, each repeated by its weight. A fault that is rare among all kinds is common among
@@ -142,7 +148,7 @@ impl Faults {
         let leaders: Vec<NodeId> = all.iter().copied().filter(|node| leads(world, *node)).collect();
         let is_request = matches!(fault, Fault::Request | Fault::Command);
         let preferred = match rng.between(0, 9) {
-            0..=3 => pick(rng, &leaders),
+            0..=3 => pick(rng, &leaders).or(self.busiest.as_ref()),
             4..=6 if !is_request => all.get(self.focus.index()),
             _ => None,
         };

@@ -4,9 +4,11 @@
 //! Each run picks a cluster and a few kinds of faults, and places its steps right after messages and state changes as
 //! well as at random times. A state with a new combination of roles, terms and commit progress (the first leader, the
 //! first commit, logs that diverge) becomes a start state for later runs. When a rule is under test, runs also switch
-//! other rules, because a second mechanism often masks the loss of the first.
+//! other rules, because a second mechanism often masks the loss of the first. When none is, a plug-in also
+//! gets runs in [`epochs`].
 
 mod cluster;
+mod epochs;
 mod faults;
 mod player;
 mod verifier;
@@ -42,6 +44,9 @@ const SIGNATURES_MAX: usize = 8_192;
 const PLAIN_RUNS: u64 = 300;
 /// Clusters stay within what the protocol's workload supports for this many runs.
 const SUPPORTED_RUNS: u64 = 100;
+/// If a plug-in's states merge, its runs in epochs begin after this many: the exhaustive search finds shorter
+/// counterexamples.
+const EPOCHS_DELAY_RUNS: u64 = 100;
 /// The earliest ladder steps with a rule need it most, because later ones add mechanisms that mask its loss.
 const EARLIEST_STEPS: usize = 3;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
@@ -117,6 +122,10 @@ impl Explorer {
         Ok(explorer)
     }
 
+    pub fn set_seed(&mut self, seed: u64) {
+        self.rng = Dice::new(seed);
+    }
+
     /// Plays runs for about this many events.
     pub fn advance(&mut self, events: u64) {
         let until = self.verifier.events + events;
@@ -124,7 +133,7 @@ impl Explorer {
             // A slice ends even if no run can be played.
             self.verifier.events += 1;
             self.runs += 1;
-            if let Some(found) = self.try_run() {
+            if let Some(found) = if self.is_epochs_turn() { self.try_epochs() } else { self.try_run() } {
                 self.runs_max = self.runs + if found.altered.is_some() { PLAIN_RUNS } else { 0 };
                 self.found = Some(found);
             }
@@ -142,6 +151,32 @@ impl Explorer {
     pub fn sampling(&self) -> Sampling {
         let (runs, start_states) = (self.runs, self.corpus.len());
         Sampling { runs, start_states, varies_cluster: self.may_generate, properties: self.properties.clone() }
+    }
+
+    /// Three runs in four. The first run has no faults.
+    fn is_epochs_turn(&self) -> bool {
+        let plugin = self.verifier.info.loaded.as_ref().filter(|_| !self.has_fix && self.runs % 4 != 1);
+        plugin.is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS)
+    }
+
+    /// Checks only invariants, because a late message excuses any delay.
+    fn try_epochs(&mut self) -> Option<Found> {
+        let info = &self.verifier.info;
+        let invariants = info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
+        let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
+        if invariants.is_empty() {
+            return self.try_run();
+        }
+        let origin = match self.may_generate {
+            true => Origin::Generated(Cluster::supported(info, &mut self.rng)),
+            false => Origin::Given(0),
+        };
+        let point = self.verifier.point(&origin)?;
+        let mut player = Player::new(&point, point.timeline.here(), &invariants);
+        epochs::play(&mut player, &mut self.faults, &mut self.rng);
+        self.verifier.events += player.events;
+        let Violation { property, .. } = player.violation?;
+        self.verifier.confirm_long(Trial { origin, lines: player.lines }, property)
     }
 
     fn try_run(&mut self) -> Option<Found> {

@@ -19,6 +19,8 @@ use crate::timeline::Cursor;
 
 /// The most replays in one pass of shrinking.
 const SHRINK_TRIES_MAX: usize = 150;
+/// The same for the first pass over a run with hundreds of lines.
+const LONG_SHRINK_TRIES_MAX: usize = 600;
 /// The waits that shrinking tries between two lines.
 const WAITS_MS: [u64; 4] = [100, 1_000, 5_000, 10_000];
 /// The most other rules that a counterexample may switch, unless they are a step of a ladder.
@@ -189,6 +191,12 @@ impl Verifier {
         }
         let names_fix = point.fix.is_empty() || scenario.fix().is_some();
         (is_as_declared && names_fix).then_some(Found { counterexample, start, other_rules, altered })
+    }
+
+    /// As [`confirm`](Self::confirm), for a run with hundreds of lines.
+    pub fn confirm_long(&mut self, Trial { origin, lines }: Trial, property: &'static str) -> Option<Found> {
+        let lines = shrink(lines, LONG_SHRINK_TRIES_MAX, |lines| self.blame(&origin, lines, property).is_some());
+        self.confirm(Trial { origin, lines }, property)
     }
 
     fn shrink_lines(&mut self, trial: &mut Trial, property: &'static str) {
