@@ -15,10 +15,16 @@ export const PLUGIN_FOLDER = path.join(PKG, PLUGIN);
 const CARDS = path.join(PLUGIN_FOLDER, 'cards.json');
 const QUICKJS = path.join(ROOT, 'node_modules', 'quickjs-wasi');
 
-const NOTICE = `quickjs.wasm is that file of the npm package quickjs-wasi, unchanged. It contains QuickJS-NG, copyright Fabrice Bellard,
-Charlie Gordon, Ben Noordhuis and Saúl Ibarra Corretgé, under the same MIT licence as the package, which follows. It also
-contains tables derived from the Unicode Character Database (copyright Unicode, Inc., Unicode License v3), and parts of
-wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR MIT).
+const NOTICE = `quickjs.wasm is that file of the npm package quickjs-wasi, unchanged. It contains QuickJS-NG:
+
+Copyright (c) 2017-2026 Fabrice Bellard
+Copyright (c) 2017-2024 Charlie Gordon
+Copyright (c) 2023-2026 Ben Noordhuis
+Copyright (c) 2023-2026 Saúl Ibarra Corretgé
+
+QuickJS-NG is under the MIT licence, with the same permission notice as the package, whose licence follows. The file also
+contains tables derived from the Unicode Character Database (Copyright © 1991-2026 Unicode, Inc., Unicode License v3), and
+parts of wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR MIT).
 
 `;
 
