@@ -143,7 +143,8 @@ impl Report {
             && !(fix.is_empty() || is_reach)
         {
             details.push(format!(
-                "Verdict: no fix is named; with {restored}, a step is impossible or the check does not apply."
+                "Verdict: the script says “broken” without “fixed by”. With {restored} nothing is violated, but one of \
+                 the steps cannot happen or the property is not checked, so the two runs cannot be compared."
             ));
         }
         if let Some(other) = &known.other {
