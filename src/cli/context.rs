@@ -5,7 +5,7 @@ use consensus_lab_api::registry::Registry;
 use consensus_lab_api::view::Setup;
 use consensus_lab_engine::lab::stored::{self, RestoredScript};
 use consensus_lab_engine::lab::{self, Lab, itf};
-use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario};
+use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario, nearest_word};
 
 use super::{CallError, SEED};
 
@@ -36,7 +36,9 @@ impl Context {
         let named: Vec<_> = named.filter(|module| self.registry.info(module.key).is_some()).collect();
         if let Some(name) = protocol.filter(|_| named.is_empty()) {
             let names: Vec<&str> = self.registry.keys().filter(|key| *key != name).collect();
-            return Err(CallError::Usage(format!("There is no protocol “{name}”: expected {}.", names.join(", "))));
+            let message = format!("There is no protocol “{name}”: expected {}.", names.join(", "));
+            let error = Diagnostic { nearest: nearest_word(name, &names), ..Diagnostic::plain(message) };
+            return Err(CallError::Usage(error.to_string()));
         }
         let modules = if protocol.is_some() { named } else { self.modules().collect() };
         Ok(modules.into_iter().filter(|module| transport.is_none_or(|it| it == module.transport)).collect())

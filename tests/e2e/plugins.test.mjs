@@ -112,6 +112,21 @@ eachBrowser.main('a shipped plug-in is loaded when it is chosen, and runs in wor
   assert.match(run[2], /#v2\./);
 });
 
+eachBrowser('a misspelled name of a shipped plug-in gets a suggestion', async ({ open }) => {
+  const page = await open('/tests/fixture/blank.html');
+  const diagnostics = await page.evaluate(async (script) => {
+    const [{ openLab }, { diagnose }] = await Promise.all([
+      import('/www/engine/lab.js'),
+      import('/www/engine/editor.js'),
+    ]);
+    return [await openLab(script, { engine: 'in-page' }).catch(({ detail }) => detail), (await diagnose(script))[0]];
+  }, 'protocol paxso\nnodes a b c\n');
+  for (const { message, nearest } of diagnostics) {
+    assert.match(message, /expected watercraft, raft, itchain, pocket, paxos, 2pc or vr\.$/);
+    assert.equal(nearest, 'paxos');
+  }
+});
+
 eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', async ({ open }) => {
   const page = await open();
   await choose(page, 'New protocol');

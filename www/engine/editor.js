@@ -51,9 +51,12 @@ async function askAbout(script, url, question) {
  * @param {string} script
  * @param {Custom} [url]
  */
-export function diagnose(script, url = '') {
+export async function diagnose(script, url = '') {
   // Normalize so that an accented letter counts as one column, however it was typed.
-  return askAbout(script, url, (editor) => /** @type {Diagnostic[]} */ (editor.diagnose(script.normalize('NFC'))));
+  /** @type {Diagnostic[]} */
+  const all = await askAbout(script, url, (editor) => editor.diagnose(script.normalize('NFC')));
+  const { withShipped } = await import('./lab.js');
+  return Promise.all(all.map((diagnostic) => withShipped(diagnostic, script)));
 }
 
 /**

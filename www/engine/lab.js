@@ -9,6 +9,7 @@ import {
   cards,
   cardsWith,
   isForCustomCore,
+  isShipped,
   isTrace,
   loadCore,
   loadCustomCore,
@@ -17,15 +18,15 @@ import {
   resetCore,
 } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, runJob, rest, run, sameTurn, takeTurn } from './drive.js';
-import { guarded } from './error.js';
+import { LabError, guarded } from './error.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { captionOf, labelledMarks, tablesOf } from './narration.js';
 import { pluginFor } from './plugins.js';
-import { nodesOf } from './script-head.js';
+import { nodesOf, whatRuns } from './script-head.js';
 import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
 
-export { LabError } from './error.js';
+export { LabError };
 export { pluginSource } from './plugins.js';
 
 /** @typedef {import('./messages.js').Lab} Lab */
@@ -75,6 +76,19 @@ export async function listTours() {
  */
 export async function nearestWord(word, words) {
   return (await loadCore('')).glue.nearestWord(word, words);
+}
+
+/**
+ * Adds the shipped plug-ins, which no module lists, to a diagnostic about an unknown protocol.
+ * @param {import('./messages.js').Diagnostic} diagnostic
+ * @param {string} script
+ */
+export async function withShipped(diagnostic, script) {
+  if (!diagnostic.message.startsWith('There is no protocol')) return diagnostic;
+  const keys = cards.map(({ key }) => key).filter(isShipped);
+  const message = diagnostic.message.replace(/ or (\S+)\.$/, `, ${['$1', ...keys].join(', ')}.`);
+  const nearest = diagnostic.nearest ?? (await nearestWord(whatRuns(script).protocol ?? '', keys).catch(() => null));
+  return { ...diagnostic, message: message.replace(/, (\S+)$/, ' or $1'), nearest: nearest ?? null };
 }
 
 /**
@@ -144,7 +158,9 @@ async function openWith(script, options) {
   const isTrusted = !own && !plugin?.source.from;
   const isRemote = !isTrusted || (options.engine !== 'in-page' && nodesOf(text).length <= WORKERS_MAX);
   const create = () => new loaded.glue.Core(restored.script, options.seed, isRemote);
-  const core = guarded(() => withCrashGuard(create, onBreak));
+  const core = await (async () => guarded(() => withCrashGuard(create, onBreak)))().catch(async (error) => {
+    throw error instanceof LabError ? new LabError(await withShipped(error.detail, text)) : error;
+  });
   if (isTrusted) core.runAhead?.();
   const protocols = custom ? cardsWith(custom) : cards;
   // A trace has no roles, and neither has a module that was built with an earlier version.

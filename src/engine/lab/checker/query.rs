@@ -9,7 +9,7 @@ use crate::model::Model;
 use crate::module::{Module, Transport};
 use crate::node::Roster;
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, Fix, Scenario, TIME_MS_MAX, read_with};
+use crate::scenario::{Diagnostic, Fix, Scenario, TIME_MS_MAX, nearest_word, read_with};
 use crate::view::Opening;
 
 /// The seed for a script that sets none.
@@ -191,8 +191,9 @@ impl Query {
         };
         let is_meant = |module: &&Module| module.protocol == self.protocol && module.transport == transport;
         registry.modules().find(is_meant).ok_or_else(|| {
-            let keys = registry.keys().collect::<Vec<_>>().join(", ");
-            Diagnostic::plain(format!("There is no protocol “{}”: expected {keys}.", self.protocol))
+            let keys: Vec<&str> = registry.keys().collect();
+            let message = format!("There is no protocol “{}”: expected {}.", self.protocol, keys.join(", "));
+            Diagnostic { nearest: nearest_word(&self.protocol, &keys), ..Diagnostic::plain(message) }
         })
     }
 }
