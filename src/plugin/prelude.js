@@ -9,6 +9,7 @@
   const { entries, keys, freeze, isFrozen, hasOwn } = Object;
   const TONES = ['leader', 'follower', 'candidate', 'joining'];
   const COLUMNS_MAX = 32;
+  const TUPLE_PARTS_MAX = 5;
   const CONTEXTS_MAX = 256;
 
   /** The module's default export, and its requests in the order of the description. */
@@ -50,7 +51,9 @@
 
   /** An entry that may be written as its main field alone. */
   const full = (entry, main) => (typeof entry === 'object' && entry !== null ? entry : { [main]: entry });
-  const titled = (id) => id[0].toUpperCase() + id.slice(1).replaceAll('_', ' ');
+  const spaced = (id) =>
+    id.replaceAll('_', ' ').replaceAll(/(?<=[a-z])[A-Z](?=[a-z])/g, (it) => ` ${it.toLowerCase()}`);
+  const titled = (id) => id[0].toUpperCase() + spaced(id).slice(1);
   const handlerOf = (entry) => entry.run ?? entry;
 
   /** What a handler gets as `ctx`. Effects become JSON at once, so a later change of the state does not reach them. */
@@ -157,6 +160,32 @@
     return Array.isArray(value) ? value.map(textOf).join(':') : Object.values(value).map(textOf).join(':');
   };
 
+  /** A short array of mixed types, such as `[3, 'a']`, is one value and not a list. */
+  const isTuple = (array) =>
+    array.length <= TUPLE_PARTS_MAX && array.some((part) => part === null || typeof part !== typeof array[0]);
+  /** So is a field that starts as several numbers, such as a vector clock. These are the ids of those fields. */
+  let vectors = [];
+
+  /** A nested value for readers. It adds no spaces, at which a table would split it into items. */
+  function shortly(value) {
+    if (typeof value !== 'object' || value === null) return String(value ?? '–');
+    const parts = Object.values(value).map(shortly).join();
+    return Array.isArray(value) && !isTuple(value) ? `[${parts}]` : `(${parts})`;
+  }
+
+  /** The cell of an array or an object. Scripts compare its `values`, and readers see its `text`. */
+  function compound(id, value, { nodes }) {
+    const isArray = Array.isArray(value);
+    const items = (write) => (isArray ? value.map(write) : entries(value).map(([key, it]) => `${key}:${write(it)}`));
+    const values = items(textOf);
+    const isVector = isArray && vectors.includes(id) && value.length > 0 && value.length <= TUPLE_PARTS_MAX;
+    if (isVector || (isArray && isTuple(value))) return { values, text: `(${items(shortly)})` };
+    // A table draws these from the values, each beside its node.
+    if (!isArray && keys(value).every((key) => nodes.includes(key))) return { values };
+    const texts = items(shortly);
+    return { values, text: texts.join(texts.some((text) => text.includes(' ')) ? ', ' : ' ') };
+  }
+
   function toneOf({ tone }, value, state, ctx) {
     if (typeof tone === 'function') return tone(state, ctx);
     return typeof tone === 'object' ? (hasOwn(tone, value) ? tone[value] : undefined) : tone;
@@ -179,9 +208,7 @@
       const drawn = all.map(({ label, term, committed }) => ({ label: String(label), term, committed }));
       return { values: drawn.map((entry) => entry.label), tone, sequence: { entries: drawn } };
     }
-    if (Array.isArray(value)) return { values: value.map(textOf), tone };
-    if (typeof value !== 'object') return { values: [String(value)], tone };
-    return { values: entries(value).map(([key, field]) => `${key}:${textOf(field)}`), tone };
+    return typeof value === 'object' ? { ...compound(id, value, ctx), tone } : { values: [String(value)], tone };
   }
 
   /** Each column's id with its options; without a declaration, the fields of a fresh node's state. */
@@ -235,7 +262,9 @@
     const rules = defaults(plugin.rules, (rule) => rule.default ?? true);
     const params = defaults(plugin.params, (param) => full(param, 'default').default);
     const ctx = new Context({ me: 'a', nodes: ['a', 'b', 'c'], rules, params, diskGeneration: 0 }, []);
-    const ids = keys(view(init(ctx, {}))).filter((id) => /^\w+$/.test(id));
+    const fresh = view(init(ctx, {}));
+    const ids = keys(fresh).filter((id) => /^\w+$/.test(id));
+    vectors = ids.filter((id) => Array.isArray(fresh[id]) && fresh[id].length > 1 && fresh[id].every(Number.isFinite));
     const kinds = { role: 'role', term: 'term', leader: 'node' };
     columns = ids.slice(0, COLUMNS_MAX).map((id) => [id, { kind: kinds[id] }]);
   }

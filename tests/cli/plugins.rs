@@ -97,6 +97,26 @@ fn a_node_knows_the_names_of_those_that_start_after_it() {
 }
 
 #[test]
+fn default_cells_show_tuples_and_nested_values() {
+    let state = "{ lastSeen: [1, 'a'], queue: [[1, 'a'], [2, 'b']], store: { x: { at: 1, by: ['a', 'b'] } }, \
+                 asked: { 1: 'write x', 2: 'read' }, clock: [0, 7] }";
+    let script = "protocol toy\nnodes a\nrun 1s\nexpect lastSeen a is (1,a)\nexpect lastSeen a is 1 a\n\
+                  expect queue a has 2:b\nverdict holds";
+    let output = with_plugin("cells", toy("", "", "").replace("{ n: 0 }", state), &["run", "--tables", "-"], script);
+    assert_passes(&output);
+    for text in ["Last seen", "(1,a) (2,b)", "x:(1,[a,b])", "1:write x, 2:read", "(0,7)"] {
+        assert!(out(&output).contains(text), "{text} in {}", out(&output));
+    }
+}
+
+#[test]
+fn a_misspelled_protocol_gets_a_suggestion() {
+    for command in ["find", "swarm"] {
+        assert_fails_with(&call(&[command, "--protocol", "paxso"]), "Did you mean “paxos”?");
+    }
+}
+
+#[test]
 fn paxos_has_at_most_150_lines() {
     assert!(include_str!("../../src/plugin/protocols/paxos.js").lines().count() <= 150);
 }

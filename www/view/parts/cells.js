@@ -190,7 +190,9 @@ function text(cell, { labels, fold, isRoomy }) {
     const was = isOnly(peers, name) && isOnly(before, name) ? before.find(([other]) => other === name)?.[1] : undefined;
     return { name, value, was: was === value ? undefined : was, isNew: cell.isChanged && was !== value };
   });
-  const latest = new Set([...all.filter(({ isNew }) => !isNew), ...all.filter(({ isNew }) => isNew)].slice(-PEERS_MAX));
+  // A cell that has a value for each of three nodes is not folded, since “+1” would take the third one's place.
+  const most = all.length === labels.size && all.length === PEERS_MAX + 1 ? all.length : PEERS_MAX;
+  const latest = new Set([...all.filter(({ isNew }) => !isNew), ...all.filter(({ isNew }) => isNew)].slice(-most));
   const shown = fold.isUnfolded ? all : all.filter((one) => latest.has(one));
   const parts = shown.map(({ name, value, was }) =>
     h(
@@ -201,7 +203,7 @@ function text(cell, { labels, fold, isRoomy }) {
       h('span', { text: value }),
     ),
   );
-  if (all.length <= PEERS_MAX) return parts;
+  if (all.length <= most) return parts;
   const more = fold.isUnfolded ? 'fewer' : `+${all.length - PEERS_MAX}`;
   if (!fold.onUnfold) return [...parts, more];
   const toggle = h('button', {
