@@ -17,7 +17,7 @@ const HISTORY_FRAMES: u16 = 1_536;
 const READING: ColumnStyle = ColumnStyle::new("reading", CellKind::Bytes);
 
 const COLUMNS: &[ColumnStyle] = &[
-    ColumnStyle::new("sockets", CellKind::Text).rank(1).chars(21),
+    ColumnStyle::new("sockets", CellKind::Text).rank(1).chars(20),
     READING.rank(2),
     ColumnStyle::new("bytes_out", CellKind::Text).rank(3).chars(14),
     ColumnStyle::new("bytes_in", CellKind::Text).rank(4).chars(14),

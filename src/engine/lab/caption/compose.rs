@@ -23,6 +23,8 @@ const DETAILS_UNTIL_CHARS: usize = 195;
 const KEY_EVENTS_UNTIL_CHARS: usize = 240;
 /// A longer terse caption mentions routine traffic only if it spans more steps than were replayed.
 const ROUTINE_UNTIL_CHARS: usize = 145;
+/// Up to this many events keep their causes even in a terse caption.
+const FEW_EVENTS: usize = 3;
 /// With fewer nodes, their names are no longer than "all nodes".
 const ALL_FROM: usize = 4;
 /// The maximum number of kinds of routine traffic to name.
@@ -55,12 +57,12 @@ fn rank(events: &[Event]) -> Vec<&Event> {
     ranked
 }
 
-/// The events other than `lead`, merged regardless of their causes. Only key events that lead to a failure keep theirs.
+/// The events other than `lead`, merged regardless of their causes. Key events that lead to a failure keep theirs.
 fn without_causes(events: &[Event], lead: &Event) -> Vec<Event> {
     let mut others = events.to_vec();
     others.retain(|event| event.first != lead.first);
     for event in &mut others {
-        if lead.origin != Origin::Failure || event.importance != Importance::Key {
+        if events.len() > FEW_EVENTS && (lead.origin != Origin::Failure || event.importance != Importance::Key) {
             event.phrase.template = event.phrase.parts()[0];
         }
     }
