@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, explore, press, resize, settle, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, drawn, explore, press, resize, settle, textOf, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -110,4 +110,25 @@ eachBrowser('a failed assertion is said once, in plain words; a late violation n
   assert.match(story, /d shows “e” in Knows instead of “c e”\..*An assertion fails\. Expected: Knows of d is c e,/);
   assert.doesNotMatch(story, /knows d is|shows.*shows/);
   assert.match(await storyAtFailure('pocket/p-31a-eight-who'), /stopped holding at step 9 and did not recover/);
+});
+
+eachBrowser('an embed’s verdict covers no node, and its violation is not clipped', async ({ open }) => {
+  const page = await open('/tests/fixture/blank.html', { width: 600 });
+  await page.evaluate(async () => {
+    await import('/pkg/element.js');
+    document.body.append(Object.assign(document.createElement('consensus-lab'), { scenario: 'raft/fig-8' }));
+  });
+  await ask(page, async (element) => {
+    await element.pause();
+    await element.lab.finish();
+    await element.seek(121);
+  });
+  await drawn(page);
+  const [verdict, picture, violation, story] = await ask(page, ({ shadowRoot }) =>
+    ['.outcome.broken', '.cluster', '.violation', '.story'].map((part) =>
+      shadowRoot.querySelector(part).getBoundingClientRect().toJSON(),
+    ),
+  );
+  assert.ok(verdict.top + verdict.height / 2 <= picture.top, 'the verdict is above the picture');
+  assert.ok(violation.bottom <= story.bottom);
 });

@@ -172,7 +172,10 @@ function spreadOver(area, points, radius, hasLabels) {
   const [freeX, freeY] = [Math.max(0, area.width - 2 * marginX), Math.max(0, area.height - 2 * marginY)];
   // A few nodes keep a recognisable shape instead of following a long box to its ends.
   const isFew = points.length > 2 && points.length <= 6;
-  const spanX = Math.min(freeX, isFew ? Math.max(freeY * 3.6, 6 * points.length) : points.length === 2 ? 30 : Infinity);
+  const spanX = Math.min(
+    freeX,
+    isFew ? Math.max(freeY * 3.6, points.length > 4 ? 30 : 16) : points.length === 2 ? 30 : Infinity,
+  );
   const spanY = Math.min(freeY, isFew ? Math.max(freeX * 1.25, 12) : Infinity);
   return points.map(({ x, y }) => ({
     x: area.x + area.width / 2 + (x - 0.5) * spanX,
