@@ -13,7 +13,7 @@ const PREFIX = 'consensus-lab-';
 const SCENARIO_FOLDERS = { sockets: 'pocket' };
 
 /** Each crate is recompiled for its unit tests, which take less time to run than to optimise. */
-const UNOPTIMISED = ['--config', 'profile.dev.opt-level=0'];
+const UNOPTIMISED = ['--config', 'profile.dev.opt-level=0', '--config', 'profile.dev.debug-assertions=true'];
 
 let hasRun = false;
 
