@@ -18,7 +18,7 @@ const RAFT = 'protocol raft\nnodes a b c\nseed 1\n';
 function open(given) {
   const nothing = { text: null, scenario: null, src: null, seed: null, transport: null, frame: null, opener: null };
   return openWanted(
-    { ...nothing, engine: 'in-page', rules: '', startAt: '', fragment: '', past: null, ...given },
+    { ...nothing, engine: 'in-page', rules: '', startAt: '', fragment: '', past: null, allowsLinkCode: true, ...given },
     alive(),
   );
 }

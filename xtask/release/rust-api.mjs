@@ -80,21 +80,32 @@ class Items {
     return { inner: {} };
   }
 
-  /** @param {Json} module @param {string} prefix */
-  #walk(module, prefix) {
+  /** @param {Json} module @param {string} prefix @param {string[]} [shadowed] - names that a glob import does not bring */
+  #walk(module, prefix, shadowed = []) {
+    const [globs, names] = [/** @type {Json[]} */ ([]), [...shadowed]];
     for (const id of module.inner.module.items) {
       const entry = this.get(module, id);
       const { use } = entry.inner;
       const item = use ? (this.get(module, use.id) ?? this.#undocumented(module, use)) : entry;
       if (use?.is_glob) {
-        this.#walk(item, prefix);
+        globs.push(item);
         continue;
       }
       const path = prefix + (use?.name ?? item.name);
+      const name = `${namespaceOf(item)} ${path}`;
+      if (shadowed.includes(name)) continue;
+      names.push(name);
       this.paths.set(item, [...(this.paths.get(item) ?? []), path]);
       if (item.inner.module) this.#walk(item, `${path}::`);
     }
+    for (const glob of globs) this.#walk(glob, prefix, names);
   }
+}
+
+/** @param {Json} item */
+function namespaceOf({ inner }) {
+  if (inner.function || inner.constant || inner.static) return 'value';
+  return 'macro' in inner ? 'macro' : 'type';
 }
 
 /** @param {Json} summary  an entry of rustdoc's `paths` */
@@ -272,7 +283,9 @@ class ItemChecks {
     this.#add(`${this.path}: ${name}`, () => {
       const self = this.types.type(impl.for);
       const types = this.types.within(self);
-      const trait = types.path(impl.trait);
+      const written = types.path(impl.trait);
+      // Unlike the header of an `impl`, a bound cannot elide a lifetime.
+      const trait = /&(?!')/.test(written) ? `for<'r_> ${written.replace(/&(?!')/g, "&'r_ ")}` : written;
       if (impl.generics.params.length === 0) return `fn f() where ${self}: ${trait} {}`;
       const { declared, where } = types.generics([impl.generics]);
       const bound = types.generics([impl.generics], [`T_: ${trait}`]).declared;

@@ -9,6 +9,19 @@ import { ROOT } from '../shell.mjs';
 /** A minimal ITF trace. */
 const TRACE = JSON.stringify({ vars: ['phase'], states: [{ phase: 'idle' }, { phase: 'ready' }, { phase: 'done' }] });
 
+/** A plug-in whose state has each kind of value that gets a default cell. */
+const PLUGIN = `export default {
+  name: 'gossip',
+  init: (ctx) => ({ count: 0, last: [0, ctx.me], heard: {}, log: [], latest: { value: null, by: [] } }),
+  requests: { tell: (ctx, s) => ctx.broadcast('Told', { count: (s.count += 1) }) },
+  on: {
+    Told(ctx, s, { count }, from) {
+      s.log.push({ from, count });
+      Object.assign(s, { last: [count, from], latest: { value: count, by: [from, ctx.me] } }).heard[from] = count;
+    },
+  },
+};`;
+
 /** @param {string} protocol @param {string} [lines] */
 const live = (protocol, lines = '') => `title A live cluster\nprotocol ${protocol}\nnodes Aïcha b c d e\n${lines}`;
 /** @param {string} id */
@@ -19,8 +32,8 @@ const BRANCHES = ['go 60', 'crash b', 'go 40', 'show 70', 'cut Aïcha - c', 'go 
 
 /**
  * Each run is a script and what is done in it: `go N` plays N frames, `finish` plays to the end, `show N` and
- * `strike N` take a frame, and anything else is an action.
- * @returns {Record<string, [string, string[]]>}
+ * `strike N` take a frame, and anything else is an action. A third item is the source of its plug-in.
+ * @returns {Record<string, [string, string[], string?]>}
  */
 const runs = () => ({
   'raft-fig-8': [scenario('raft/fig-8'), ['finish', 'show 144']],
@@ -39,6 +52,10 @@ const runs = () => ({
   'itchain-sockets': [scenario('itchain/t-block-over-sockets'), ['finish', 'show 120']],
   'pocket-broadcast': [live('pocket'), ['go 5', 'broadcast hello at b', 'go 60']],
   trace: [TRACE, ['show 2']],
+  'paxos-one-value': [scenario('paxos/a-one-value'), ['finish']],
+  '2pc-takes-over': [scenario('2pc/p-takes-over'), ['finish']],
+  'vr-view-change': [scenario('vr/a-view-change'), ['finish']],
+  'own-plugin': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
 });
 
 /**
@@ -84,8 +101,8 @@ export async function writeStoredRuns(folder) {
   );
   mkdirSync(path.join(folder, 'records'), { recursive: true });
   const links = [];
-  for (const [name, [script, made]] of Object.entries(runs())) {
-    const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7' }));
+  for (const [name, [script, made, js]] of Object.entries(runs())) {
+    const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7', core: js && { js } }));
     for (const step of made) await take(lab, step);
     const view = { unit: 'key', tab: 'state', isFree: lab.setup.endMs === null };
     const fragment = await captureLink(lab, { ...view, hasActions: lab.actions().length > 0 });
