@@ -73,6 +73,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         true
     }
 
+    /// What the fingerprints of links cover in place of the text of a cell with these values, if that is only a way of
+    /// writing them.
+    fn stored_text(&self, _column: usize, _values: &[String]) -> Option<String> {
+        None
+    }
+
     /// A sentence for a search's report: when two states of a node count as the same.
     fn state_identity(&self) -> &'static str;
 }

@@ -7,7 +7,7 @@ use super::injection::Intervention;
 use super::shrink::shrink;
 use crate::node::{Answer, NodeId, Property, Protocol};
 use crate::timeline::Cursor;
-use crate::world::{Action, Chaos, Faults, Machine, Status, World, mending};
+use crate::world::{Action, Chaos, Faults, Machine, Status, World, next_repair};
 
 /// The most replays for shrinking a run.
 const TRIES_MAX: usize = 300;
@@ -169,7 +169,7 @@ impl<P: Protocol> RandomRun<'_, P> {
         repairs.extend([("loss", "0%"), ("jitter", "5ms")].map(network));
         let mut repairs = repairs.into_iter().chain(self.repairs.iter().cloned());
         let (at_ms, mut done) = (run.world().now_ms(), Vec::new());
-        while let Some(action) = repairs.next().or_else(|| mending(run.world())) {
+        while let Some(action) = repairs.next().or_else(|| next_repair(run.world())) {
             run.take(at_ms, action.clone()).expect("every fault can be healed");
             deliver_replies(run, clients);
             done.push(Intervention { at_ms, action });

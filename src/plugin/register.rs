@@ -213,6 +213,12 @@ impl Loaded for Registered {
         }
     }
 
+    fn stored_text(&self, column: usize, values: &[String]) -> Option<String> {
+        // The prelude chooses the text of a JavaScript value, and may come to write it better.
+        let is_own = self.code.0.as_ref().is_some_and(|it| it.is_script && column < it.description.columns.len());
+        Some(crate::text::plain(&values.join(" "))).filter(|text| is_own && !text.is_empty())
+    }
+
     fn step_cost(&self) -> u64 {
         let is_script = self.code.0.as_ref().is_some_and(|plugin| plugin.is_script);
         // Only the native program interprets the JavaScript engine. A wasm plug-in counts as compiled.

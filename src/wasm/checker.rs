@@ -14,9 +14,9 @@ macro_rules! export_checker {
         pub struct Checker(Work);
 
         enum Work {
-            Hunt(Hunt),
-            Roads(Box<Roads>),
-            Knowledge(Box<dyn Knowers>),
+            Search(Search),
+            Alternatives(Box<Alternatives>),
+            Knowledge(Box<dyn KnowledgeSearch>),
         }
 
         /// Exports the first `frames` frames of a script's run in the Informal Trace Format.
@@ -35,9 +35,9 @@ macro_rules! export_checker {
                 let asked = asked
                     .map_err(|error| diagnostic(&Diagnostic::plain(format!("Invalid search request: {error}."))))?;
                 let work = match kind {
-                    "hunt" => Hunt::with($registry, &asked).map(Work::Hunt),
-                    "roads" => Roads::with($registry, &asked).map(|roads| Work::Roads(Box::new(roads))),
-                    "knowledge" => knowers_with($registry, &asked).map(Work::Knowledge),
+                    "hunt" => Search::with($registry, &asked).map(Work::Search),
+                    "roads" => Alternatives::with($registry, &asked).map(|it| Work::Alternatives(Box::new(it))),
+                    "knowledge" => search_knowledge_with($registry, &asked).map(Work::Knowledge),
                     _ => Err(Diagnostic::plain(format!(
                         "There is no search “{kind}”: expected hunt, roads or knowledge."
                     ))),
@@ -48,9 +48,9 @@ macro_rules! export_checker {
             /// Runs the search for a few milliseconds. Returns `true` once it has finished.
             pub fn advance(&mut self) -> bool {
                 match &mut self.0 {
-                    Work::Hunt(hunt) => hunt.advance(),
-                    Work::Roads(roads) => roads.advance(),
-                    Work::Knowledge(knowers) => knowers.advance(),
+                    Work::Search(search) => search.advance(),
+                    Work::Alternatives(it) => it.advance(),
+                    Work::Knowledge(it) => it.advance(),
                 }
             }
 
@@ -58,18 +58,18 @@ macro_rules! export_checker {
             /// `KnowledgeTable`.
             pub fn known(&self) -> Result<JsValue, JsValue> {
                 match &self.0 {
-                    Work::Hunt(hunt) => {
-                        let (object, report) = (shown(&hunt.known())?, hunt.report());
+                    Work::Search(search) => {
+                        let (object, report) = (shown(&search.known())?, search.report());
                         Reflect::set(&object, &"summary".into(), &report.summary.as_str().into())?;
                         Reflect::set(&object, &"report".into(), &shown(&report)?)?;
                         Ok(object)
                     }
-                    Work::Roads(roads) => {
-                        let object = shown(&roads.known())?;
-                        Reflect::set(&object, &"requests".into(), &shown(&roads.requests())?)?;
+                    Work::Alternatives(it) => {
+                        let object = shown(&it.known())?;
+                        Reflect::set(&object, &"requests".into(), &shown(&it.requests())?)?;
                         Ok(object)
                     }
-                    Work::Knowledge(knowers) => shown(knowers.known()),
+                    Work::Knowledge(it) => shown(knowers.known()),
                 }
             }
         }

@@ -21,7 +21,7 @@ mod run;
 pub mod support {
     pub use std::task::Poll;
 
-    pub use consensus_lab_engine::lab::checker::{Hunt, Knowers, Roads, knowers_with};
+    pub use consensus_lab_engine::lab::checker::{Alternatives, KnowledgeSearch, Search, search_knowledge_with};
     pub use consensus_lab_engine::lab::slice::Slice;
     pub use consensus_lab_engine::lab::{self, Diagnostic, Found, Job, Lab, Limits, Progress};
     pub use consensus_lab_engine::scenario;

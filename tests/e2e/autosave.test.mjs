@@ -152,17 +152,14 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
   });
 }
 
-eachBrowser.main(
-  'the page as it stands in www/, not bundled, is live and goes on with its run too',
-  async ({ open }) => {
-    const page = await open('/www/#live');
-    await actByHand(page);
-    const before = await standing(page);
-    await untilStored(page);
-    await page.reload();
-    assert.deepEqual(await standing(page), before);
-  },
-);
+eachBrowser('the page as it stands in www/, not bundled, is live and goes on with its run too', async ({ open }) => {
+  const page = await open('/www/#live');
+  await actByHand(page);
+  const before = await standing(page);
+  await untilStored(page);
+  await page.reload();
+  assert.deepEqual(await standing(page), before);
+});
 
 eachBrowser('a corrupt saved run is rejected with an error, and can be downloaded', async ({ open, url }) => {
   const page = await open();

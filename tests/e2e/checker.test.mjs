@@ -107,7 +107,7 @@ eachBrowser.main('a run in which something happens is found from the moment that
   assert.match(await search(page), /None/);
 });
 
-eachBrowser.main('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
+eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
   const page = await open(PAGE);
   await explore(page);
   await tool(page, 'rules');

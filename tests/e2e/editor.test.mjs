@@ -64,7 +64,7 @@ eachBrowser('five errors are shown at once, and each has a one-click fix', async
   await until(page, (element) => element.lab?.setup.title === 'Five mistakes');
 });
 
-eachBrowser.main('F8 goes from problem to problem, and Tab leaves the field', async ({ open }) => {
+eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async ({ open }) => {
   const page = await open();
   await openEditor(page);
   await write(page, FIVE);

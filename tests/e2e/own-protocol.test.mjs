@@ -122,7 +122,7 @@ eachBrowser('the editor checks and runs scripts of a custom core', async ({ open
   await untilLed(page);
 });
 
-eachBrowser.main('the lab page refuses a core from another origin', async ({ open, url, asked }) => {
+eachBrowser('the lab page refuses a core from another origin', async ({ open, url, asked }) => {
   const elsewhere = url.replace('127.0.0.1', 'localhost') + CORE;
   const page = await open(`${PAGE}?core=${elsewhere}`);
   await page.waitForSelector('#diagnostic:not([hidden])');
@@ -152,7 +152,7 @@ eachBrowser('the lab page does not follow a redirect to a core on another origin
   }
 });
 
-eachBrowser.main(
+eachBrowser(
   'a core that cannot be used is reported with its URL',
   async (scene) => {
     const glue = readFileSync(new URL(`../..${CORE}`, import.meta.url), 'utf8');

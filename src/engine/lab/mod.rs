@@ -233,6 +233,12 @@ pub trait Lab {
         Err(Diagnostic::plain("A trace has only the state table."))
     }
 
+    /// What a [view fingerprint](stored::view_fingerprints) covers in place of the text of a cell with these values.
+    #[doc(hidden)]
+    fn stored_text(&self, _column: usize, _values: &[String]) -> Option<String> {
+        None
+    }
+
     // ---- Drawing (optional) ----
 
     /// How the protocol is drawn.

@@ -328,6 +328,10 @@ impl Lab for SimulatedLab {
         messages::messages(&mut self.session.timeline, count.min(ROWS_MAX))
     }
 
+    fn stored_text(&self, column: usize, values: &[String]) -> Option<String> {
+        self.info.loaded.as_ref()?.stored_text(column, values)
+    }
+
     fn appearance(&self) -> Appearance {
         self.info.appearance.clone()
     }

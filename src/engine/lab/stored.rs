@@ -39,14 +39,14 @@ pub fn view_fingerprints(
         if frame.frame != number {
             return Err(Diagnostic::plain(format!("The run ends before frame {number}.")));
         }
-        Ok(fingerprint(&frame, &indices))
+        Ok(fingerprint(lab, &frame, &indices))
     };
     let fingerprints = frames.iter().map(at).collect();
     lab.seek(shown.frame, Some(shown.branch))?;
     fingerprints
 }
 
-fn fingerprint(frame: &Frame, columns: &[usize]) -> u32 {
+fn fingerprint(lab: &dyn Lab, frame: &Frame, columns: &[usize]) -> u32 {
     let mut hasher = SipHasher13::new();
     let mut add = |text: &str| {
         hasher.write(text.as_bytes());
@@ -57,7 +57,9 @@ fn fingerprint(frame: &Frame, columns: &[usize]) -> u32 {
         add(&row.name);
         add(row.status);
         for column in columns {
-            add(row.cells.get(*column).map_or("", |cell| &cell.text));
+            let cell = row.cells.get(*column);
+            let stored = cell.and_then(|cell| lab.stored_text(*column, &cell.values));
+            add(stored.as_deref().or(cell.map(|cell| &*cell.text)).unwrap_or_default());
         }
     }
     hasher.finish() as u32
