@@ -69,7 +69,7 @@ macro_rules! export_checker {
                         Reflect::set(&object, &"requests".into(), &shown(&it.requests())?)?;
                         Ok(object)
                     }
-                    Work::Knowledge(it) => shown(knowers.known()),
+                    Work::Knowledge(it) => shown(it.known()),
                 }
             }
         }
