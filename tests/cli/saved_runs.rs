@@ -18,8 +18,16 @@ fn call(args: &[&str], input: &str) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8(output.stdout).expect("the output is UTF-8"))
 }
 
+/// Plays a saved run. The terminal runs no code from such a file, so its plug-in is passed as a file of its own.
 fn report(text: &str) -> (Option<i32>, Value) {
-    let (status, output) = call(&["run", "--json", "-"], text);
+    const PLUGIN: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/saved-plugin.js");
+    let run: Option<Value> = text.split_once('\n').and_then(|(_, body)| serde_json::from_str(body).ok());
+    let mut args = vec!["run", "--json", "-"];
+    if let Some(code) = run.as_ref().and_then(|run| run["plugin"]["js"].as_str()) {
+        fs::write(PLUGIN, code).expect("cargo created the folder");
+        args.extend(["--plugin", PLUGIN]);
+    }
+    let (status, output) = call(&args, text);
     (status, serde_json::from_str(output.lines().next().expect("it prints a line")).expect("it prints JSON"))
 }
 
