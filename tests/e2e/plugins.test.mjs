@@ -18,15 +18,19 @@ const POKE = 'protocol toy\nnodes a b\nseed 1\nat 1s poke at a\nrun 3s\n';
 
 /** @param {Page} page @param {string} selector @param {RegExp} pattern */
 async function untilText(page, selector, pattern) {
-  const found = await page.waitForFunction(
-    (part, source) => {
-      const text = document.querySelector(part)?.textContent ?? '';
-      return new RegExp(source).test(text) && text;
-    },
-    { polling: 50 },
-    selector,
-    pattern.source,
-  );
+  const found = await page
+    .waitForFunction(
+      (part, source) => {
+        const text = document.querySelector(part)?.textContent ?? '';
+        return new RegExp(source).test(text) && text;
+      },
+      { polling: 50 },
+      selector,
+      pattern.source,
+    )
+    .catch(async (error) =>
+      assert.fail(`${selector} reads “${await page.$eval(selector, (part) => part.textContent)}”: ${error}`),
+    );
   return found.jsonValue();
 }
 
@@ -143,13 +147,18 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   const shown = () => ask(page, ({ lab }) => [lab.status().frame, lab.frame().rows[0].status, lab.setup.core.js]);
   assert.deepEqual(await shown(), [frame, 'crashed', good]);
 
-  const bad = good.replace('s.voters.push(from)', 's.votes.push(from)');
+  // The seed is random, and a split vote has no Vote message. Every run has a RequestVote.
+  const bad = good.replace('if (s.vote &&', 'if (s.votes.length &&');
   const line = bad.split('\n').findIndex((one) => one.includes('s.votes')) + 1;
   await edit(page, bad);
-  await untilText(page, '#plugin-status', new RegExp(`^line ${line}: TypeError.*when . handles Vote from .*kept`));
+  await untilText(
+    page,
+    '#plugin-status',
+    new RegExp(`^line ${line}: TypeError.*when . handles RequestVote from .*kept`),
+  );
   await page.click('#plugin-line');
   const marked = await page.waitForSelector('#plugin-code >>> .cm-line .error');
-  assert.equal(await marked.evaluate((one) => one.textContent), 's.votes.push(from);');
+  assert.equal(await marked.evaluate((one) => one.textContent), bad.split('\n')[line - 1].trim());
   await edit(page, `${good}\n}`);
   await untilText(page, '#plugin-status', /line \d+: SyntaxError/);
   assert.deepEqual(await shown(), [frame, 'crashed', good]);
