@@ -87,7 +87,9 @@ async function bundleElement(keys) {
   });
   // A local page may declare no encoding, and esbuild does not escape non-ASCII characters in regular expressions.
   const escaped = (/** @type {string} */ sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  writeFileSync(SINGLE, readFileSync(SINGLE, 'utf8').replace(/[\x80-\uffff]/g, escaped));
+  const ascii = readFileSync(SINGLE, 'utf8').replace(/[\x80-\uffff]/g, escaped);
+  // This is how esbuild writes an inlined `import()`. Parcel would replace it with the preceding `import(variable)`.
+  writeFileSync(SINGLE, ascii.replaceAll('Promise.resolve().then(', 'Promise.resolve(0).then('));
   await writeTypes(PKG);
   writeCores(PKG, [...keys, TRACE]);
   for (const name of ['LICENSE-MIT', 'LICENSE-APACHE']) copyFileSync(path.join(ROOT, name), path.join(PKG, name));
