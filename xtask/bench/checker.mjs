@@ -79,7 +79,9 @@ async function withChecker(work) {
  */
 async function inWorker({ asked, until }) {
   const { sourceOf } = await import(/** @type {string} */ ('/www/engine/checker.js'));
-  const source = sourceOf(asked);
+  const { isShipped } = await import(/** @type {string} */ ('/www/engine/cores.js'));
+  const { protocol } = /** @type {{protocol: string}} */ (asked);
+  const source = sourceOf({ ...asked, ...(isShipped(protocol) && { core: { shipped: protocol } }) });
   const [began, worker] = [performance.now(), new Worker('/pkg/page/checker-worker.js', { type: 'module' })];
   return new Promise((resolve, reject) => {
     worker.onmessage = ({ data: { type, known, message } }) => {
