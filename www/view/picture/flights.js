@@ -22,6 +22,8 @@ const FLIGHTS_MAX = 40;
 const ASIDE = 0.5;
 const HEIGHT = 1.6;
 const CHARACTER = 0.5;
+/** How much wider a capital is, in a wide font such as DejaVu Sans. */
+const CAPITAL_EXTRA = 0.15;
 const LABEL_CHARACTERS_MAX = 18;
 /** The area per label. Where there are more, only the first message with each label shows it. */
 const LABEL_AREA = 110;
@@ -92,7 +94,7 @@ export function placeFlights({ messages, atMs, frame }, layout) {
     const lost = lostCounts.get(message) ?? 0;
     const text = lost > 1 ? `${lost} lost` : lost === 1 ? 'lost' : message.shape === 'heartbeat' ? '' : message.label;
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
-    const labelled = canShow ? boxesFor(text.length * CHARACTER + 1.2).find(isClear) : undefined;
+    const labelled = canShow ? boxesFor(widthOf(text)).find(isClear) : undefined;
     const dots = boxesFor(HEIGHT);
     const box = labelled ?? dots.find(isFree) ?? /** @type {Box} */ (dots[0]);
     taken.push(box);
@@ -176,4 +178,9 @@ function groupBy(items, keyOf) {
   const groups = new Map();
   for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
   return groups;
+}
+
+/** The estimated width of a label with its padding. @param {string} text */
+function widthOf(text) {
+  return text.length * CHARACTER + (text.match(/\p{Lu}/gu)?.length ?? 0) * CAPITAL_EXTRA + 1.2;
 }
