@@ -3,7 +3,7 @@
 use crate::info::ProtocolInfo;
 use crate::lab::swarm::template::{chance, expand, pick};
 use crate::module::{Module, Transport};
-use crate::network::Dice;
+use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::Fix;
 
@@ -34,7 +34,7 @@ impl Cluster {
     }
 
     /// A cluster that the protocol's workload declares as supported.
-    pub fn supported(info: &ProtocolInfo, rng: &mut Dice) -> Self {
+    pub fn supported(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
         let (least, most) = info.workload.nodes.unwrap_or((0, 5));
         let least = least.max(info.proof.nodes_min).clamp(1, NODES_MAX).into();
         let most = u64::from(most.min(NODES_MAX)).max(least);
@@ -51,7 +51,7 @@ impl Cluster {
     }
 
     /// Any cluster, including tiny, slow and oddly configured ones. Only a comparison with the fix can judge those.
-    pub fn any(info: &ProtocolInfo, may_split: bool, rng: &mut Dice) -> Self {
+    pub fn any(info: &ProtocolInfo, may_split: bool, rng: &mut SimRng) -> Self {
         let mut cluster = Self { skips_first_name: chance(rng, 25), ..Self::supported(info, rng) };
         if chance(rng, 15) {
             cluster.nodes = rng.between(1, 3) as usize;

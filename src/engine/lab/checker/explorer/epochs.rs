@@ -7,7 +7,7 @@
 use super::faults::{Fault, Faults};
 use super::player::Player;
 use crate::lab::swarm::template::{chance, pick};
-use crate::network::{Dice, EnvelopeId};
+use crate::network::{EnvelopeId, SimRng};
 use crate::scenario::write_action;
 use crate::world::Action;
 
@@ -40,7 +40,7 @@ struct Late {
 struct Run<'r, 'p> {
     player: &'r mut Player<'p>,
     faults: &'r mut Faults,
-    rng: &'r mut Dice,
+    rng: &'r mut SimRng,
     late: Late,
     /// The newest message for which it is decided whether it is late.
     newest: Option<EnvelopeId>,
@@ -49,7 +49,7 @@ struct Run<'r, 'p> {
 }
 
 /// Plays the epochs of one run. At the end all faults are healed and all late messages have arrived.
-pub fn play(player: &mut Player<'_>, faults: &mut Faults, rng: &mut Dice) {
+pub fn play(player: &mut Player<'_>, faults: &mut Faults, rng: &mut SimRng) {
     let (world, start_ms) = (player.world(), player.next_line_ms());
     let hop_ms = world.network().options.latency_ms.max(1);
     let timer_ms = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(start_ms)).max().unwrap_or(0);
@@ -160,7 +160,7 @@ mod tests {
         let mut outlasting = 0;
         for seed in 0..10 {
             let mut player = Player::new(&point, point.timeline.here(), &[]);
-            play(&mut player, &mut Faults::new(scenario.info().unwrap(), &[], false), &mut Dice::new(seed));
+            play(&mut player, &mut Faults::new(scenario.info().unwrap(), &[], false), &mut SimRng::new(seed));
             let (world, network) = (player.world(), player.world().network());
             assert!(network.cuts().next().is_none(), "seed {seed}");
             assert!(world.machines().all(|(_, machine)| machine.status() == Status::Running), "seed {seed}");

@@ -5,7 +5,7 @@ use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::lab::swarm::template::{chance, expand, pick};
 use crate::model::{Model, Presentation};
-use crate::network::Dice;
+use crate::network::SimRng;
 use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{envelope_kind, write_envelope};
 use crate::world::{Status, World};
@@ -131,7 +131,7 @@ impl Faults {
 
     /// A random subset of the faults, each repeated by its weight. A fault that is rare among all kinds is common among
     /// a few (swarm testing, Groce et al. 2012). Early runs have no filters, which make counterexamples hard to read.
-    pub fn subset(&self, is_early: bool, rng: &mut Dice) -> Vec<Fault> {
+    pub fn subset(&self, is_early: bool, rng: &mut SimRng) -> Vec<Fault> {
         let percent = |fault| match fault {
             Fault::Request => 75,
             Fault::Filter if is_early => 0,
@@ -142,7 +142,7 @@ impl Faults {
     }
 
     /// The lines of one fault, all for the present moment. There are none if it does not apply.
-    pub fn lines(&mut self, fault: Fault, player: &Player<'_>, rng: &mut Dice) -> Vec<String> {
+    pub fn lines(&mut self, fault: Fault, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
         let world = player.world();
         let all: Vec<NodeId> = world.roster().ids().collect();
         let leaders: Vec<NodeId> = all.iter().copied().filter(|node| leads(world, *node)).collect();
@@ -211,7 +211,7 @@ impl Faults {
         fault: Fault,
         (node, other, others): (&str, &str, &[&str]),
         player: &Player<'_>,
-        rng: &mut Dice,
+        rng: &mut SimRng,
     ) -> Vec<String> {
         let templates = if fault == Fault::Request { &self.requests } else { &self.commands };
         let Some(template) = pick(rng, templates) else { return Vec::new() };
@@ -241,7 +241,7 @@ impl Faults {
 }
 
 /// Picks a kind of message first and then one in flight, so that frequent kinds do not crowd out rare ones.
-fn message_fault(fault: Fault, player: &Player<'_>, rng: &mut Dice) -> Vec<String> {
+fn message_fault(fault: Fault, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
     let world = player.world();
     let mut kinds = Vec::new();
     for kind in world.network().envelopes().map(envelope_kind::<Erased>) {

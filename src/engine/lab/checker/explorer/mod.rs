@@ -23,7 +23,7 @@ use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::lab::swarm::template::{chance, pick};
 use crate::model::Model;
-use crate::network::Dice;
+use crate::network::SimRng;
 use crate::node::{KeyFields, fingerprint_of};
 use crate::scenario::Diagnostic;
 use crate::world::World;
@@ -63,7 +63,7 @@ type Prefix = (Trial, u64);
 pub(super) struct Explorer {
     verifier: Verifier,
     faults: Faults,
-    rng: Dice,
+    rng: SimRng,
     properties: Vec<&'static str>,
     has_fix: bool,
     may_generate: bool,
@@ -98,7 +98,7 @@ impl Explorer {
         }
         let mut explorer = Self {
             faults: Faults::new(&info, &query.requests, has_fix),
-            rng: Dice::new(SEED),
+            rng: SimRng::new(SEED),
             properties,
             has_fix,
             may_generate: query.is_start_free(),
@@ -123,7 +123,7 @@ impl Explorer {
     }
 
     pub fn set_seed(&mut self, seed: u64) {
-        self.rng = Dice::new(seed);
+        self.rng = SimRng::new(seed);
     }
 
     /// Plays runs for about this many events.

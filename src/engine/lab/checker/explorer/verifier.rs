@@ -13,7 +13,7 @@ use super::player::Player;
 use crate::check::shrink;
 use crate::erased::Erased;
 use crate::info::{PropertyKind, ProtocolInfo};
-use crate::network::Dice;
+use crate::network::SimRng;
 use crate::scenario::{measure, read_with};
 use crate::timeline::Cursor;
 
@@ -260,7 +260,7 @@ impl Verifier {
             let point = self.point(&variation.origin)?;
             if seed % 2 == 1 {
                 // Shorter waits expose a fix that merely wins a race against a fault.
-                let (mut rng, mut old_ms, mut new_ms) = (Dice::new(seed), point.scenario.end_ms() + 1, None);
+                let (mut rng, mut old_ms, mut new_ms) = (SimRng::new(seed), point.scenario.end_ms() + 1, None);
                 for (at_ms, _) in &mut variation.lines {
                     let (before_ms, wait_ms) = (new_ms.unwrap_or(old_ms), at_ms.saturating_sub(old_ms));
                     let (least_ms, most_ms) =
