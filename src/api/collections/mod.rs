@@ -4,6 +4,9 @@
 //! Raft's module measured 664 kB (259 kB compressed) with `std` and 520 kB (215 kB) with these. A map is a list of
 //! short sorted chunks, so an update moves only a few entries, however large the map is.
 
+#[cfg(not(target_family = "wasm"))]
+mod chunks;
+
 use std::borrow::Borrow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -13,6 +16,12 @@ use std::vec;
 use serde::ser::SerializeSeq;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+#[cfg(not(target_family = "wasm"))]
+use chunks::Chunks;
+
+#[cfg(target_family = "wasm")]
+type Chunks<T> = Vec<Vec<T>>;
+
 /// Maximum number of entries in a chunk.
 const CHUNK_MAX: usize = 128;
 /// Up to this length a linear search beats a binary search. Most maps are this small.
@@ -21,8 +30,8 @@ const LINEAR_SEARCH_MAX: usize = 8;
 /// A map that iterates in key order.
 #[derive(Clone)]
 pub struct SortedMap<K, V> {
-    /// No chunk is empty, except that an emptied map keeps its last chunk to reuse the allocation.
-    chunks: Vec<Vec<(K, V)>>,
+    /// No chunk is empty, except that an empty map may have one.
+    chunks: Chunks<(K, V)>,
     len: usize,
 }
 
@@ -35,7 +44,7 @@ impl<K, V> Default for SortedMap<K, V> {
 impl<K, V> SortedMap<K, V> {
     /// Creates an empty map.
     pub const fn new() -> Self {
-        Self { chunks: Vec::new(), len: 0 }
+        Self { chunks: Chunks::new(), len: 0 }
     }
 
     /// The number of entries.
@@ -95,6 +104,7 @@ impl<K, V> SortedMap<K, V> {
 
 impl<K: Ord, V> SortedMap<K, V> {
     /// The value of a key.
+    #[inline]
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -105,6 +115,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     }
 
     /// A mutable reference to the value of a key.
+    #[inline]
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
@@ -203,7 +214,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     /// Inserts an entry, splitting a full chunk, and returns its final position.
     fn insert_at(&mut self, mut chunk: usize, mut place: usize, key: K, value: V) -> (usize, usize) {
         if self.chunks.is_empty() {
-            self.chunks.push(Vec::new());
+            self.chunks.insert(0, Vec::new());
         }
         if self.chunks[chunk].len() == CHUNK_MAX {
             // When appending, leave the old chunk full instead of splitting it in half.
@@ -495,7 +506,8 @@ mod tests {
             std.retain(|key, _| key % 3 != 0);
             prop_assert!(map.iter().eq(&std) && map.len() == std.len());
             prop_assert_eq!(hash_of(&map), hash_of(&std));
-            prop_assert!(map.chunks.iter().all(|chunk| !chunk.is_empty() && chunk.len() <= CHUNK_MAX));
+            prop_assert!(map.chunks.iter().all(|chunk| chunk.len() <= CHUNK_MAX));
+            prop_assert!(map.chunks.iter().all(|chunk| !chunk.is_empty()) || (map.is_empty() && map.chunks.len() == 1));
             let bytes = postcard::to_stdvec(&map).expect("a map can be written");
             prop_assert_eq!(&bytes, &postcard::to_stdvec(&std).expect("a map can be written"));
             prop_assert_eq!(postcard::from_bytes::<SortedMap<u16, usize>>(&bytes).expect("the bytes are a serialized map"), map);

@@ -28,6 +28,11 @@ impl Buggify {
     /// Whether the point named `place` takes its rare branch, which must be as correct as the usual one. A step has no
     /// RNG, so the decision is a hash, and `turn` should differ from one call to the next.
     pub fn takes(self, place: &str, turn: impl Hash) -> bool {
-        self.percent > 0 && fingerprint_of(&(self.seed, place, turn)) % 100 < u64::from(self.percent)
+        self.percent > 0 && self.draw(place, turn) < u64::from(self.percent)
+    }
+
+    #[cold]
+    fn draw(self, place: &str, turn: impl Hash) -> u64 {
+        fingerprint_of(&(self.seed, place, turn)) % 100
     }
 }

@@ -103,10 +103,9 @@ impl<P: Protocol> Driver<P> {
 
     /// Delivers the next queued event. Returns `false` if the queue is empty.
     pub fn deliver(&mut self) -> bool {
-        let next = self.in_flight.pop_front();
-        let has_event = next.is_some();
-        next.into_iter().for_each(|(to, event)| self.handle(to, event));
-        has_event
+        let Some((to, event)) = self.in_flight.pop_front() else { return false };
+        self.handle(to, event);
+        true
     }
 
     /// Delivers events until the queue is empty.
@@ -125,8 +124,11 @@ impl<P: Protocol> Driver<P> {
     }
 
     fn carry_out(&mut self, me: NodeId) {
-        for effect in self.effects.drain() {
-            match effect {
+        let is_ignored =
+            |effect: &Effect<P>| matches!(effect, Effect::SetTimer { .. } | Effect::CancelTimer(_) | Effect::Note(_));
+        // Most effects are ignored, and an effect is large, so only the others are moved out.
+        for effect in self.effects.0.iter_mut().filter(|effect| !is_ignored(effect)) {
+            match std::mem::replace(effect, Effect::Connect { to: me }) {
                 Effect::Send { to, over, message } => {
                     self.in_flight.push_back((to, Event::Message { from: me, over, message }));
                 }
@@ -146,5 +148,6 @@ impl<P: Protocol> Driver<P> {
                 Effect::SetTimer { .. } | Effect::CancelTimer(_) | Effect::Note(_) => {}
             }
         }
+        self.effects.0.clear();
     }
 }

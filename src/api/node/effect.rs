@@ -162,7 +162,7 @@ const USUAL_COUNT: usize = 8;
 /// The effects of one step, in the order in which they were emitted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound(serialize = "Effect<P>: Serialize", deserialize = "Effect<P>: Deserialize<'de>"))]
-pub struct Effects<P: Model>(Vec<Effect<P>>);
+pub struct Effects<P: Model>(pub(super) Vec<Effect<P>>);
 
 impl<P: Model> Default for Effects<P> {
     fn default() -> Self {

@@ -81,9 +81,14 @@ pub fn expire_lease(state: &mut State, round: u64, out: &mut Effects<Raft>) {
 /// Answers the reads whose round a majority has acknowledged and whose read index is applied.
 pub fn answer_confirmed(ctx: &Context<Raft>, state: &mut State, out: &mut Effects<Raft>) {
     // Only a leader has pending reads.
-    if state.reads.is_empty() {
-        return;
+    if !state.reads.is_empty() {
+        answer_pending(ctx, state, out);
     }
+}
+
+// Most steps have no reads, and should not pay for this function's stack frame.
+#[inline(never)]
+fn answer_pending(ctx: &Context<Raft>, state: &mut State, out: &mut Effects<Raft>) {
     let (me, progress) = (ctx.me, &state.progress);
     let has_answered =
         |round| move |node| node == me || progress.get(&node).is_some_and(|progress| progress.round >= round);

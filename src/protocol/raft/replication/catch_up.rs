@@ -46,6 +46,9 @@ pub fn installed(state: &mut State, node: NodeId) {
 
 /// Releases what a follower no longer needs now that its log matches up to `match_index`.
 pub fn matched(state: &mut State, node: NodeId, match_index: Index) {
+    if state.catching_up.is_empty() {
+        return;
+    }
     if match_index >= state.commit_index {
         state.catching_up.remove(&node);
     } else if let Some(follower) = state.catching_up.get_mut(&node) {

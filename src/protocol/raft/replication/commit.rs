@@ -65,6 +65,10 @@ pub fn handle_log_persisted(ctx: &Ctx, state: &mut State, index: Index, out: &mu
 /// The new commit index if the leader has persisted its log up to `own`; `None` if it does not advance.
 fn new_commit_index(ctx: &Ctx, state: &State, own: Index) -> Option<Index> {
     let (me, progress) = (ctx.me, &state.progress);
+    // The usual case after a proposal: the leader cannot commit alone, and no follower has anything new.
+    if state.membership().voters.len() > 1 && progress.values().all(|it| it.match_index <= state.commit_index) {
+        return None;
+    }
     let reached = |node| if node == me { own } else { progress.get(&node).map_or(0, |progress| progress.match_index) };
     let last = state.log.last_index();
     let majority = state.membership().majority_index((state.commit_index.min(last), last), reached);
@@ -87,7 +91,9 @@ pub fn apply(ctx: &Ctx, state: &mut State, out: &mut Out) {
     }
     reads::answer_confirmed(ctx, state, out);
     snapshot::take_if_due(ctx, state, out);
-    advance_change(ctx, state, out);
+    if state.role == Role::Leader {
+        advance_change(ctx, state, out);
+    }
 }
 
 fn apply_committed(state: &mut State, out: &mut Out) {

@@ -60,8 +60,9 @@ pub fn handle_append_entries(ctx: &Ctx, state: &mut State, from: NodeId, message
     let match_index = prev_log_index + entries.len() as u64;
     let is_held =
         |(entry, index): &(&Entry, Index)| state.log.get(*index).is_some_and(|own| ctx.rules.is_same(own, entry));
-    let fresh = entries.iter().zip(prev_log_index + 1..).skip_while(is_held).count();
-    let removal = append_entries(ctx, state, prev_log_index, entries, out);
+    let held = entries.iter().zip(prev_log_index + 1..).take_while(is_held).count();
+    let fresh = entries.len() - held;
+    let removal = append_entries(ctx, state, prev_log_index + held as u64, &entries[held..], out);
     if !could_campaign {
         // The new entries may have made this node a voter.
         reset_election_timer(ctx, state, out);
@@ -125,26 +126,19 @@ fn conflict(state: &State, index: Index) -> Option<(Term, Index)> {
     Some((term, low))
 }
 
-/// Appends entries after `prev`, truncating the log first if necessary. Returns a note if entries were removed.
-fn append_entries(ctx: &Ctx, state: &mut State, prev: Index, entries: &[Entry], out: &mut Out) -> Option<Note> {
-    let mut prev = prev;
-    let mut rest = entries;
-    while let Some((entry, others)) = rest.split_first() {
-        if !state.log.get(prev + 1).is_some_and(|own| ctx.rules.is_same(own, entry)) {
-            break;
-        }
-        (prev, rest) = (prev + 1, others);
-    }
+/// Appends the entries that the log lacks after `prev`, truncating it first if necessary. Returns a note if entries were
+/// removed.
+fn append_entries(ctx: &Ctx, state: &mut State, prev: Index, fresh: &[Entry], out: &mut Out) -> Option<Note> {
     let before = state.log.last_index();
-    let truncation = ctx.rules.truncation(!rest.is_empty());
+    let truncation = ctx.rules.truncation(!fresh.is_empty());
     if truncation.is_some() {
-        if let Some((old, new)) = state.log.get(prev + 1).zip(rest.first()).filter(|(old, new)| old != new) {
+        if let Some((old, new)) = state.log.get(prev + 1).zip(fresh.first()).filter(|(old, new)| old != new) {
             out.note(Note::Overwrites { index: prev + 1, old: old.command.clone(), new: new.command.clone() });
         }
         state.truncate(ctx, prev, out);
     }
     let behind = state.log.last_index();
-    for entry in rest {
+    for entry in fresh {
         state.append(ctx, entry.clone(), out);
     }
     let is_conflict = truncation == Some(Truncation::Conflict);

@@ -63,6 +63,10 @@ pub fn push(ctx: &Ctx, state: &mut State, out: &mut Out) {
 
 /// Sends one follower its missing entries.
 pub fn push_to(ctx: &Ctx, state: &mut State, node: NodeId, out: &mut Out) {
+    let is_up_to_date = |progress: &Progress| progress.next_index > state.log.last_index();
+    if ctx.rules.keeps_prefix() && state.progress.get(&node).is_some_and(is_up_to_date) {
+        return;
+    }
     for_follower(state, node, |state, progress| {
         send_entries(ctx, state, (node, progress), &mut SliceCache::default(), out);
     });

@@ -1,4 +1,4 @@
-//! The replicated log, as a persistent data structure: clones share their entries. It stores a digest of every prefix,
+//! The replicated log, as a persistent data structure: clones share most of their entries. It stores a digest of every prefix,
 //! so logs are compared and hashed in constant time.
 
 use std::hash::{Hash, Hasher};
@@ -6,12 +6,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::chunked::{CHUNK, Chunked};
 use super::entry::Entry;
 use crate::node::fingerprint_of;
 use crate::numbers::{Index, Term};
 
-/// Number of entries per chunk. Writing to a clone copies at most one chunk.
-const CHUNK: usize = 64;
 /// Maximum number of entries in a log.
 pub const LOG_ENTRIES_MAX: u64 = 1 << 22;
 
@@ -45,7 +44,7 @@ pub struct Sealed {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Log {
     base: Base,
-    chunks: Vec<Arc<Vec<Kept>>>,
+    chunks: Chunked<Kept>,
     /// The number of compacted entries at the start of the first chunk.
     skipped: usize,
     len: usize,
@@ -160,15 +159,7 @@ impl Log {
     /// Appends a sealed entry. The log must not have changed since it sealed the entry.
     pub fn push(&mut self, Sealed { entry, digest, before }: Sealed) {
         debug_assert_eq!(before, self.last_digest(), "the log changed after sealing the entry");
-        let kept = Kept { entry, digest };
-        match self.chunks.last_mut() {
-            Some(chunk) if chunk.len() < CHUNK => Arc::make_mut(chunk).push(kept),
-            _ => {
-                let mut chunk = Vec::with_capacity(CHUNK);
-                chunk.push(kept);
-                self.chunks.push(Arc::new(chunk));
-            }
-        }
+        self.chunks.push(Kept { entry, digest });
         self.len += 1;
     }
 
@@ -178,11 +169,7 @@ impl Log {
         if keep >= self.len {
             return;
         }
-        let end = self.skipped + keep;
-        self.chunks.truncate(end.div_ceil(CHUNK));
-        if let Some(chunk) = self.chunks.last_mut().filter(|_| !end.is_multiple_of(CHUNK)) {
-            Arc::make_mut(chunk).truncate(end % CHUNK);
-        }
+        self.chunks.truncate(self.skipped + keep);
         self.len = keep;
     }
 
@@ -194,7 +181,7 @@ impl Log {
         self.base = base;
         self.len -= gone;
         self.skipped += gone;
-        self.chunks.drain(..self.skipped / CHUNK);
+        self.chunks.drop_first(self.skipped / CHUNK);
         self.skipped %= CHUNK;
         if self.len == 0 {
             self.restart(base);
@@ -211,8 +198,7 @@ impl Log {
         if offset >= self.len {
             return None;
         }
-        let offset = offset + self.skipped;
-        self.chunks.get(offset / CHUNK)?.get(offset % CHUNK)
+        self.chunks.get(offset + self.skipped)
     }
 }
 
