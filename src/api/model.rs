@@ -79,6 +79,7 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn has_observer(rules: &Self::Rules) -> bool;
     fn observe(seen: &mut Self::Observer, observation: Observation<'_, Self>);
     fn forget(seen: &mut Self::Observer, is_asked: &dyn Fn(&str) -> bool);
+    fn observed_fingerprint(state: &Self::State) -> Option<u64>;
 
     /// The properties, in the order of their indices.
     fn properties(rules: &Self::Rules) -> impl Iterator<Item = PropertyInfo>;
@@ -167,6 +168,9 @@ impl<P: Protocol> Model for P {
     }
     fn forget(seen: &mut P::Observer, is_asked: &dyn Fn(&str) -> bool) {
         P::forget(seen, is_asked);
+    }
+    fn observed_fingerprint(state: &P::State) -> Option<u64> {
+        P::observed_fingerprint(state)
     }
     fn properties(_: &P::Rules) -> impl Iterator<Item = PropertyInfo> {
         P::properties().iter().map(PropertyInfo::from)

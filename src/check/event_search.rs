@@ -3,22 +3,22 @@
 //! Time stands still, so any running timer may fire next and any message may arrive next. A message that is never
 //! delivered is as good as lost.
 //!
-//! The frontier is processed in chunks. Expanding a chunk only reads tables, and any thread can do it. Merging the
-//! successors into the visited set calls the protocol where needed, and happens on the calling thread, chunk by chunk.
+//! The frontier is processed in chunks. Each is [expanded](super::expand) from the tables, completed by calls to the
+//! protocol ([`Slice`]), admitted to the [`Store`], and checked.
 
-use std::hint::black_box;
-use std::ops::ControlFlow;
 use std::rc::Rc;
 
-use super::expand::{Batch, Bounds, Candidate, Enabled, Level, Successor};
+use super::expand::{Batch, Bounds, Level};
 use super::hash::FingerprintSet;
 #[cfg(not(target_family = "wasm"))]
 use super::parallel::Pipeline;
 use super::question::Question;
 use super::replay::{Witness, replay};
 use super::scope::Scope;
+use super::slice::Slice;
 use super::space::Space;
 use super::state::State;
+use super::store::{Counts, Store};
 use super::tables::{Cause, Id};
 use super::tuning::{Reduction, Tuning};
 use super::{CheckError, SearchEnd, SearchProgress};
@@ -27,7 +27,7 @@ use crate::timeline::Cursor;
 
 /// The states in a chunk. The cache lines that their successors touch should fit into the CPU's second-level cache.
 const CHUNK_STATES: usize = 64;
-/// The most chunks in progress at a time.
+/// The most chunks in a [`Slice`].
 const CHUNKS_MAX: usize = 256;
 
 /// A callback that gets each state and its number before its successors are visited.
@@ -42,17 +42,10 @@ pub struct EventSearch<P: Model> {
     tuning: Tuning,
     /// Whether the stored states are in canonical form.
     is_symmetric: bool,
-    visited: FingerprintSet,
-    /// For each stored state, in the order of discovery: the number of its parent and the low half of its fingerprint.
-    /// A start state has its own number and its frame instead.
-    parents: Vec<(u32, u32)>,
+    store: Store,
     /// The rows of the states at the present depth, and the offset of the first that has not been expanded.
     frontier: Rc<Vec<Id>>,
     offset: usize,
-    /// The number of the next state to expand.
-    expanded: u32,
-    /// The rows of the states at the next depth.
-    next: Vec<Id>,
     batch: Batch,
     #[cfg(not(target_family = "wasm"))]
     pipeline: Option<Box<Pipeline>>,
@@ -74,12 +67,9 @@ impl<P: Model> EventSearch<P> {
             depth_max: lines_max,
             tuning: Tuning::new(1, Reduction::Off),
             is_symmetric: false,
-            visited: FingerprintSet::default(),
-            parents: Vec::new(),
+            store: Store::default(),
             frontier: Rc::default(),
             offset: 0,
-            expanded: 0,
-            next: Vec::new(),
             batch: Batch::default(),
             #[cfg(not(target_family = "wasm"))]
             pipeline: None,
@@ -116,8 +106,9 @@ impl<P: Model> EventSearch<P> {
         if self.has_lost_symmetry() {
             self.clear_caches();
         }
-        (self.offset, self.expanded, self.witness) = (0, 0, None);
-        (self.frontier, self.next, self.parents, self.visited) = Default::default();
+        (self.frontier, self.offset, self.store, self.witness) = Default::default();
+        #[cfg(not(target_family = "wasm"))]
+        self.pipeline.iter_mut().for_each(|pipeline| pipeline.next_state = None);
         self.is_symmetric = self.space.interner.tables.symmetry.is_some();
         self.add_start(&self.space.start.clone());
         let ending = (self.depth_max == 0).then_some(SearchEnd::LinesMax);
@@ -127,9 +118,10 @@ impl<P: Model> EventSearch<P> {
     /// Adds a start state before the first slice. It must have the same nodes, rules and parameters as the first.
     pub(super) fn add_start(&mut self, frame: &Cursor<P>) {
         let row = self.space.row_of(frame);
-        if self.visited.add(self.space.interner.tables.fingerprint(self.space.state(&row))) {
-            self.parents.push((self.parents.len() as u32, frame.position().frame as u32));
+        if self.store.visited.add(self.space.interner.tables.fingerprint(self.space.state(&row))) {
+            self.store.parents.push((self.store.parents.len() as u32, frame.position().frame as u32));
             Rc::make_mut(&mut self.frontier).extend(row);
+            self.store.counts.states += 1;
             self.progress.states += 1;
         }
     }
@@ -143,14 +135,26 @@ impl<P: Model> EventSearch<P> {
         let mut left = states_max;
         while left > 0 && self.progress.ending.is_none() {
             let (frontier, level) = (Rc::clone(&self.frontier), self.level(self.progress.lines));
-            let chunks = split_chunks(&frontier[self.offset..], level.nodes, &mut left);
+            if self.offset == 0 && level.checks_only {
+                self.store.visited = FingerprintSet::default();
+            }
+            let mut number = self.store.counts.expanded;
+            let chunks = split_chunks(&frontier[self.offset..], level.nodes, &mut left, &mut |state| {
+                visit(self, state, number);
+                number += 1;
+            });
             self.offset += chunks.iter().map(|chunk| chunk.len()).sum::<usize>();
-            let flow =
-                if self.has_lost_symmetry() { ControlFlow::Break(()) } else { self.expand(&level, &chunks, visit) };
+            let found = if self.has_lost_symmetry() { None } else { self.run_slice(&level, &chunks) };
             self.progress.bytes = self.progress.bytes.max(self.bytes() as u64);
-            if flow.is_break() && self.progress.ending.is_none() {
+            self.store.counts = found.unwrap_or(self.store.counts);
+            (self.progress.states, self.progress.generated) = (self.store.counts.states, self.store.counts.generated);
+            if self.has_lost_symmetry() {
                 self.restart();
-            } else if flow.is_continue() && self.offset == frontier.len() {
+            } else if found.is_some() {
+                self.finish_with_witness();
+            } else if self.store.is_full || self.store.counts.expanded < number {
+                self.progress.ending = Some(SearchEnd::OutOfMemory);
+            } else if self.offset == frontier.len() {
                 self.finish_level(&level);
             }
         }
@@ -172,7 +176,7 @@ impl<P: Model> EventSearch<P> {
     pub(super) fn path_to(&self, mut state: u32) -> (usize, Vec<u32>) {
         let mut path = Vec::new();
         loop {
-            let (parent, label) = self.parents[state as usize];
+            let (parent, label) = self.store.parents[state as usize];
             if parent == state {
                 path.reverse();
                 return (label as usize, path);
@@ -208,93 +212,33 @@ impl<P: Model> EventSearch<P> {
         }
     }
 
-    /// Breaks if the search has ended or has to start over.
-    fn expand(&mut self, level: &Level, chunks: &[&[Id]], visit: Visitor<'_, P>) -> ControlFlow<()> {
+    /// Returns the counts at the first new state that violates a property or reaches the goal, if there is one.
+    fn run_slice(&mut self, level: &Level, chunks: &[&[Id]]) -> Option<Counts> {
+        let others = self.frontier.len() * size_of::<Id>() + self.space.interner.tables.checked.bytes();
+        let mut slice = Slice {
+            bytes_max: self.space.question.bytes_max.saturating_sub(others),
+            space: &mut self.space,
+            level,
+            store_bytes: self.store.bytes(),
+            is_symmetric: self.is_symmetric,
+            found: None,
+        };
         #[cfg(not(target_family = "wasm"))]
         if let helpers @ 1.. = Pipeline::helpers(self.tuning.threads, chunks.len()) {
-            let mut pipeline = self.pipeline.take().unwrap_or_default();
-            self.space.interner.tables.replicate(&mut pipeline.replica);
-            let flow = pipeline.run(helpers, level, chunks, &mut |rows, batch| self.merge(level, rows, batch, visit));
-            self.pipeline = Some(pipeline);
-            return flow;
-        }
-        let mut batch = std::mem::take(&mut self.batch);
-        let flow = chunks.iter().try_for_each(|rows| {
-            self.space.interner.tables.expand(level, rows, &mut batch);
-            self.merge(level, rows, &batch, visit)
-        });
-        self.batch = batch;
-        flow
-    }
-
-    /// Visits the successors of the states in `rows`.
-    fn merge(&mut self, level: &Level, mut rows: &[Id], batch: &Batch, visit: Visitor<'_, P>) -> ControlFlow<()> {
-        let mut prefetched = 0;
-        for candidate in &batch.candidates {
-            if let Candidate::Known(successor) = candidate {
-                prefetched ^= self.visited.prefetch(successor.fingerprint);
+            let tables = &mut slice.space.interner.tables;
+            let pipeline = self.pipeline.get_or_insert_with(|| Box::new(Pipeline::new(tables)));
+            let mut states = chunks.len().min(super::parallel::CHUNKS_AHEAD) * CHUNK_STATES;
+            let later = split_chunks(&self.frontier[self.offset..], level.nodes, &mut states, &mut |_| {});
+            if pipeline.run(helpers, &mut slice, (chunks, &later), &mut self.store) {
+                return slice.found;
             }
         }
-        black_box(prefetched);
-        let mut start = 0;
-        for end in &batch.ends {
-            let state;
-            (state, rows) = State::split(rows, level.nodes).expect("the batch was expanded from these rows");
-            visit(self, state, self.expanded);
-            for candidate in &batch.candidates[start..*end] {
-                let successor = match candidate {
-                    Candidate::Known(successor) => Some(*successor),
-                    Candidate::Unknown(step) => self.resolve(level, state, *step)?,
-                };
-                if successor.is_some_and(|successor| self.visit(level, state, successor)) {
-                    self.finish_with_witness();
-                    return ControlFlow::Break(());
-                }
-            }
-            (start, self.expanded) = (*end, self.expanded + 1);
-            if self.bytes() > self.space.question.bytes_max {
-                self.progress.ending = Some(SearchEnd::OutOfMemory);
-                return ControlFlow::Break(());
-            }
-        }
-        ControlFlow::Continue(())
-    }
-
-    /// Computes a successor for which the tables lacked an entry. Breaks if that shows an asymmetry.
-    fn resolve(&mut self, level: &Level, state: State<'_>, step: Enabled) -> ControlFlow<(), Option<Successor>> {
-        while !self.has_lost_symmetry() {
-            match self.space.interner.tables.successor(level, state, step) {
-                Ok(successor) => return ControlFlow::Continue(successor),
-                Err(missing) => self.space.interner.compute(missing),
-            }
-        }
-        ControlFlow::Break(())
-    }
-
-    /// Returns whether the successor is new, and violates a property or reaches the goal.
-    #[inline]
-    fn visit(&mut self, level: &Level, state: State<'_>, successor: Successor) -> bool {
-        let Successor { fingerprint, transition, permutation, needs_row } = successor;
-        // Expansion drops most known clusters, but which ones depends on the threads, so none of them is counted.
-        if level.checks_only && self.space.interner.tables.checked.contains(fingerprint) {
-            return false;
-        }
-        self.progress.generated += 1;
-        if !level.checks_only && !self.visited.add(fingerprint) {
-            return false;
-        }
-        self.progress.states += 1;
-        let is_target = needs_row && self.space.write(state, transition, permutation, &mut self.next);
-        if level.is_last {
-            self.next.clear();
-        } else {
-            self.parents.push((self.expanded, fingerprint as u32));
-        }
-        is_target
+        slice.run(chunks, &mut self.store, &mut self.batch);
+        slice.found
     }
 
     fn finish_level(&mut self, level: &Level) {
-        let states_before = self.progress.states_by_line.last().copied().unwrap_or(self.expanded.into());
+        let states_before = self.progress.states_by_line.last().copied().unwrap_or(self.store.counts.expanded.into());
         if self.progress.states == states_before && !level.checks_only {
             self.progress.ending = Some(SearchEnd::Exhausted);
         } else if level.is_last {
@@ -302,8 +246,8 @@ impl<P: Model> EventSearch<P> {
         }
         self.progress.lines += 1;
         self.progress.states_by_line.push(self.progress.states);
-        self.next.shrink_to_fit();
-        (self.frontier, self.offset) = (Rc::new(std::mem::take(&mut self.next)), 0);
+        self.store.next.shrink_to_fit();
+        (self.frontier, self.offset) = (Rc::new(std::mem::take(&mut self.store.next)), 0);
     }
 
     /// Ends the search at a successor of the state that is being expanded, and replays the schedule in the simulator.
@@ -317,7 +261,7 @@ impl<P: Model> EventSearch<P> {
     /// The moves of that schedule, or the number of the step that cannot be found. Stored states may be permuted, so
     /// this walks forward from the start, each time to the successor whose canonical form is next on the path.
     fn reconstruct(&mut self) -> Result<Vec<Cause>, usize> {
-        let (_, path) = self.path_to(self.expanded);
+        let (_, path) = self.path_to(self.store.counts.expanded);
         let (mut row, mut causes, mut enabled) = (self.space.root(), Vec::new(), Vec::new());
         for depth in 0..=path.len() {
             let (level, state, mut next) = (self.level(depth as u32), self.space.state(&row), Vec::new());
@@ -325,7 +269,7 @@ impl<P: Model> EventSearch<P> {
             let step = enabled.iter().find(|step| {
                 next.clear();
                 let transition = self.space.transition(state, **step);
-                let is_target = self.space.write(state, transition, 0, &mut next);
+                let is_target = self.space.write(state, transition, &mut next);
                 match (path.get(depth), self.space.interner.tables.successor(&level, state, **step)) {
                     (_, Ok(None)) => false,
                     (None, _) => is_target,
@@ -340,20 +284,25 @@ impl<P: Model> EventSearch<P> {
 
     /// The memory that counts against the limit. It leaves out the helper threads' replica of the tables, so that a
     /// search ends at the same state with any number of threads.
-    #[inline]
     fn bytes(&self) -> usize {
-        let rows = (self.frontier.len() + self.next.capacity()) * size_of::<Id>();
-        self.space.interner.bytes() + self.visited.bytes() + rows + self.parents.capacity() * size_of::<(u32, u32)>()
+        self.space.interner.bytes() + self.store.bytes() + self.frontier.len() * size_of::<Id>()
     }
 }
 
-/// Splits the first rows into chunks with at most `left` states in all, and subtracts their number from `left`.
-fn split_chunks<'r>(mut rows: &'r [Id], nodes: usize, left: &mut usize) -> Vec<&'r [Id]> {
+/// Splits the first rows into chunks with at most `left` states in all, and subtracts their number from `left`. Each of
+/// them is shown to `visit`.
+fn split_chunks<'r>(
+    mut rows: &'r [Id],
+    nodes: usize,
+    left: &mut usize,
+    visit: &mut dyn FnMut(State<'_>),
+) -> Vec<&'r [Id]> {
     let mut chunks = Vec::new();
     while *left > 0 && !rows.is_empty() && chunks.len() < CHUNKS_MAX {
         let mut rest = rows;
         for _ in 0..CHUNK_STATES.min(*left) {
-            let Some((_, after)) = State::split(rest, nodes) else { break };
+            let Some((state, after)) = State::split(rest, nodes) else { break };
+            visit(state);
             (rest, *left) = (after, *left - 1);
         }
         chunks.push(&rows[..rows.len() - rest.len()]);

@@ -5,6 +5,7 @@
 
 use super::scope::{Budget, Scope};
 use super::state::{NO_MESSAGE, State, Transition};
+use super::symmetry::Orbit;
 use super::tables::{Cause, Id, Move, Tables, observer_key};
 use crate::world::Status;
 
@@ -84,57 +85,96 @@ pub(super) struct Successor {
     pub needs_row: bool,
 }
 
+/// A move whose successor the tables could not give.
 #[derive(Clone, Copy)]
-pub(super) enum Candidate {
-    Known(Successor),
-    Unknown(Enabled),
+pub(super) struct Unknown {
+    /// Its place in [`Batch::successors`].
+    index: usize,
+    /// Where its state starts among the batch's rows.
+    offset: usize,
+    step: Enabled,
+    /// With `observer`, all that is needed to add the missing entries. Reading the row would be a cache miss.
+    pub cause: Cause,
+    pub observer: Id,
 }
 
 /// The successors of some consecutive states.
 #[derive(Default)]
 pub(super) struct Batch {
-    pub candidates: Vec<Candidate>,
-    /// For each state, the index after its last candidate.
+    /// `None` for one that is unknown, or was and need not be followed.
+    pub successors: Vec<Option<Successor>>,
+    pub unknown: Vec<Unknown>,
+    /// For each state, the index after its last successor.
     pub ends: Vec<usize>,
     enabled: Vec<Enabled>,
 }
 
 impl Tables {
     /// Replaces the contents of `batch` with the successors of the states in `rows`.
-    pub fn expand(&self, level: &Level, mut rows: &[Id], batch: &mut Batch) {
-        let Batch { candidates, ends, enabled } = batch;
-        candidates.clear();
+    pub fn expand(&self, level: &Level, rows: &[Id], batch: &mut Batch) {
+        let Batch { successors, unknown, ends, enabled } = batch;
+        successors.clear();
+        unknown.clear();
         ends.clear();
-        while let Some((state, rest)) = State::split(rows, level.nodes) {
+        let mut offset = 0;
+        while let Some((state, rest)) = State::split(&rows[offset..], level.nodes) {
             self.enabled_at(level, state, enabled);
-            for step in enabled.iter() {
-                match self.successor(level, state, *step) {
-                    Ok(Some(successor)) => candidates.push(Candidate::Known(successor)),
+            for &step in enabled.iter() {
+                match self.successor(level, state, step) {
                     Ok(None) => {}
-                    Err(_) => candidates.push(Candidate::Unknown(*step)),
+                    Ok(successor) => successors.push(successor),
+                    Err(_) => {
+                        let (cause, observer) = (step.cause(state), state.observer());
+                        unknown.push(Unknown { index: successors.len(), offset, step, cause, observer });
+                        successors.push(None);
+                    }
                 }
             }
-            ends.push(candidates.len());
-            rows = rest;
+            ends.push(successors.len());
+            offset = rows.len() - rest.len();
         }
     }
 
-    /// `None` if the search need not follow the move.
-    #[inline]
-    pub fn successor(&self, level: &Level, state: State<'_>, step: Enabled) -> Result<Option<Successor>, Missing> {
-        let id = self.effect_of(step.cause(state))?;
+    /// Computes the unknown successors of a batch, once the tables have all that they need.
+    pub fn complete(&self, level: &Level, rows: &[Id], batch: &mut Batch) {
+        for unknown in &batch.unknown {
+            let (state, _) = State::split(&rows[unknown.offset..], level.nodes).expect("a row starts there");
+            let successor = self.successor(level, state, unknown.step);
+            batch.successors[unknown.index] = successor.ok().expect("the missing entries were added");
+        }
+    }
+
+    /// The effect of a cause, and the observer after it with its orbit; `None` if the search need not follow the move.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub fn look_up(&self, level: &Level, cause: Cause, before: Id) -> Result<Option<(Id, Id, Orbit)>, Missing> {
+        let id = self.effect_of(cause)?;
         let effect = &self.effects[id as usize];
         let is_ignored_request = effect.is_idle && effect.budget == Some(Budget::Requests);
         if is_ignored_request || (level.checks_only && !effect.is_checked && !level.has_goal) {
             return Ok(None);
         }
-        let observer = self.observer_after(state.observer(), id)?;
-        if level.skips_idle_moves && effect.is_idle && !effect.uses_channels && observer == state.observer() {
+        let observer = self.observer_after(before, id)?;
+        if level.skips_idle_moves && effect.is_idle && !effect.uses_channels && observer == before {
             return Ok(None);
         }
-        let mut transition = Transition { effect: id, observer, taken: step.taken };
+        let orbit = match &self.symmetry {
+            Some(symmetry) if !level.checks_only => {
+                symmetry.orbit(observer).ok_or(Missing::Orbit { before, cause, after: observer })?
+            }
+            _ => Orbit { representative: observer, permutations: 1 },
+        };
+        Ok(Some((id, observer, orbit)))
+    }
+
+    /// `None` if the search need not follow the move.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub fn successor(&self, level: &Level, state: State<'_>, step: Enabled) -> Result<Option<Successor>, Missing> {
+        let Some((effect, observer, orbit)) = self.look_up(level, step.cause(state), state.observer())? else {
+            return Ok(None);
+        };
+        let mut transition = Transition { effect, observer, taken: step.taken };
         let mut best = Successor { fingerprint: u64::MAX, transition, permutation: 0, needs_row: !level.is_last };
-        if level.is_last && (effect.is_checked || level.has_goal) {
+        if level.is_last && (self.effects[effect as usize].is_checked || level.has_goal) {
             let fingerprint = self.cluster_fingerprint_after(state, transition);
             best.needs_row = !self.checked.contains(fingerprint);
             if level.checks_only {
@@ -142,13 +182,8 @@ impl Tables {
             }
         }
         // The canonical form has the representative of the observer's orbit, and then the smallest fingerprint.
-        let mut permutations = 1;
-        if let Some(symmetry) = &self.symmetry {
-            let Some(orbit) = symmetry.orbit(observer) else {
-                return Err(Missing::Orbit { before: state.observer(), cause: step.cause(state), after: observer });
-            };
-            (transition.observer, permutations) = (orbit.representative, orbit.permutations);
-        }
+        let mut permutations;
+        (transition.observer, permutations) = (orbit.representative, orbit.permutations);
         best.transition = transition;
         while permutations != 0 {
             let permutation = permutations.trailing_zeros() as u8;

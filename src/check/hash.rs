@@ -73,13 +73,17 @@ impl<V: Copy + Default> FingerprintMap<V> {
         self.slots.len() * size_of::<(u64, V)>()
     }
 
-    /// Makes `replica` equal to this map. It has to be empty in the first call, and the same one in later calls.
+    /// Replaces the contents of `entries` with the insertions since the last call. The first call starts the journal.
     #[cfg(not(target_family = "wasm"))]
-    pub fn replicate(&mut self, replica: &mut Self) {
-        match &mut self.journal {
-            Some(journal) => journal.drain(..).for_each(|(key, value)| _ = replica.insert(key, value)),
-            None => (*replica, self.journal) = (self.clone(), Some(Vec::new())),
-        }
+    pub fn take_journal(&mut self, entries: &mut Vec<(u64, V)>) {
+        entries.clear();
+        entries.append(self.journal.get_or_insert_default());
+    }
+
+    #[cfg(not(target_family = "wasm"))]
+    pub fn insert_all(&mut self, entries: &[(u64, V)]) {
+        std::hint::black_box(entries.iter().fold(0, |prefetched, (key, _)| prefetched ^ self.prefetch(*key)));
+        entries.iter().for_each(|(key, value)| _ = self.insert(*key, *value));
     }
 
     /// The slot that holds `key`, or the empty one that it would take.
@@ -152,10 +156,13 @@ mod tests {
     #[cfg(not(target_family = "wasm"))]
     fn a_replica_receives_all_insertions() {
         let (mut map, mut replica) = (FingerprintMap::default(), FingerprintMap::default());
+        let mut journal = Vec::new();
+        map.take_journal(&mut journal);
         for numbers in [1..10, 10..3_000, 3_000..3_001] {
             numbers.clone().for_each(|n| _ = map.insert(mix(n), n));
             assert_eq!(replica.get(mix(numbers.start)), None);
-            map.replicate(&mut replica);
+            map.take_journal(&mut journal);
+            replica.insert_all(&journal);
             assert!((1..numbers.end).all(|n| replica.get(mix(n)) == Some(n)));
         }
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::Coverage;
 use super::expand::Missing;
-use super::hash::FingerprintMap;
+use super::hash::{FingerprintMap, mix, pair};
 use super::question::{Goal, Question};
 use super::scope::{Budget, Scope};
 use super::symmetry::Symmetry;
@@ -42,6 +42,7 @@ pub(super) struct InternedObserver<P: Model> {
 
 /// What the observer and the goal see of a step. Many steps share one.
 struct Observation<P: Model> {
+    /// One of the machines that look the same to the observer.
     machine: Id,
     request: Option<P::Request>,
     replies: Vec<(P::Request, Answer)>,
@@ -55,6 +56,8 @@ pub(super) struct Interner<P: Model> {
     envelopes: Vec<InFlight<P>>,
     /// Hollow worlds that differ in their links.
     pub worlds: Vec<World<P>>,
+    /// The world of the last step, with the id of its links. The next step takes it instead of a clone if it can.
+    spare_world: Option<(Id, World<P>)>,
     pub observers: Vec<InternedObserver<P>>,
     observations: Vec<Observation<P>>,
     pub coverage: Coverage,
@@ -79,6 +82,7 @@ impl<P: Model> Interner<P> {
             machines: Vec::new(),
             envelopes: Vec::new(),
             worlds: Vec::new(),
+            spare_world: None,
             observers: Vec::new(),
             observations: Vec::new(),
             coverage: Coverage::default(),
@@ -107,7 +111,7 @@ impl<P: Model> Interner<P> {
         let world = run.world();
         let machines: Vec<Id> = world.roster().ids().map(|node| self.machine(world, node)).collect();
         let messages: Vec<Id> = world.clone().take_envelopes().into_iter().map(|it| self.message(it)).collect();
-        let links = self.links(world.hollow());
+        let links = self.links(world);
         let observer = self.observer(run.seen().clone(), counters);
         self.tables.row((links, observer, used), &machines, &messages)
     }
@@ -187,7 +191,9 @@ impl<P: Model> Interner<P> {
                 is_damaged: machine.is_damaged(),
             };
             self.coverage.add(node, moves.status, machine.state().map(P::key_fields));
-            self.tables.machines.push(MachineInfo { fingerprint, moves });
+            let observed = machine.state().and_then(P::observed_fingerprint);
+            let observed = observed.map_or(fingerprint, |it| mix(it ^ mix(pair(node.0.into(), moves.status as u32))));
+            self.tables.machines.push(MachineInfo { fingerprint, observed, moves });
             self.machines.push(InternedMachine { node, machine, timers });
             register(&mut self.ids, fingerprint, self.machines.len())
         })
@@ -207,8 +213,7 @@ impl<P: Model> Interner<P> {
         })
     }
 
-    /// The links of a world that has no messages in flight.
-    fn links(&mut self, world: World<P>) -> Id {
+    fn links(&mut self, world: &World<P>) -> Id {
         let fingerprint = fingerprint_of(&("links", world.links_fingerprint()));
         self.ids.get(fingerprint).unwrap_or_else(|| {
             let (network, mut moves) = (world.network(), Vec::new());
@@ -223,7 +228,7 @@ impl<P: Model> Interner<P> {
                 }
             }
             self.tables.links.push(LinksInfo { fingerprint, moves: moves.into() });
-            self.worlds.push(world);
+            self.worlds.push(world.hollow());
             register(&mut self.ids, fingerprint, self.worlds.len())
         })
     }
@@ -240,7 +245,8 @@ impl<P: Model> Interner<P> {
 
     fn observation(&mut self, observation: Observation<P>) -> Id {
         let Observation { machine, request, replies, measured } = &observation;
-        let fingerprint = fingerprint_of(&("observation", machine, request, replies, measured));
+        let observed = self.tables.machines[*machine as usize].observed;
+        let fingerprint = fingerprint_of(&("observation", observed, request, replies, measured));
         self.ids.get(fingerprint).unwrap_or_else(|| {
             self.observations.push(observation);
             register(&mut self.ids, fingerprint, self.observations.len())
@@ -258,7 +264,10 @@ impl<P: Model> Interner<P> {
 
     /// Takes a step in a world that has only the parts that the step needs, and records its effect.
     fn step(&mut self, cause: Cause) {
-        let mut world = self.worlds[cause.links as usize].clone();
+        let mut world = match self.spare_world.take() {
+            Some((links, world)) if links == cause.links => world,
+            _ => self.worlds[cause.links as usize].clone(),
+        };
         let InternedMachine { node, ref machine, .. } = self.machines[cause.machine as usize];
         let placeholder = world.shared_machine(node).expect("the node is in this world");
         world.put_machine(node, Arc::clone(machine));
@@ -271,22 +280,32 @@ impl<P: Model> Interner<P> {
         let step = world.apply(world.now_ms(), action).expect("the move is enabled");
         let is_checked = step.needs_check();
         let measured = self.goal.as_ref().map(|goal| goal.measure(&step, &world)).unwrap_or_default();
-        let sent: Box<[Id]> = world.take_envelopes().into_iter().map(|envelope| self.message(envelope)).collect();
+        let first_sent = self.tables.sent.len();
+        for envelope in world.take_envelopes() {
+            let message = self.message(envelope);
+            self.tables.sent.push(message);
+        }
+        let sent = (first_sent as u32, self.tables.sent.len() as u32);
         let machine = self.machine(&world, node);
         world.put_machine(node, placeholder);
-        let links = self.links(world);
-        let is_idle = (machine, links) == (cause.machine, cause.links) && sent.is_empty() && step.replies.is_empty();
-        let is_observed = self.has_history && (step.node.is_some() || cause.what == Move::Crash);
+        let links = self.links(&world);
+        world.make_hollow();
+        self.spare_world = Some((links, world));
+        let is_idle = (machine, links) == (cause.machine, cause.links) && sent.0 == sent.1 && step.replies.is_empty();
         let request = match step.event {
             Some(Event::Request(request)) => Some(request),
             _ => None,
         };
+        let [before, after] = [cause.machine, machine].map(|id| self.tables.machines[id as usize]);
+        let looks_the_same = before.observed == after.observed && after.observed != after.fingerprint;
+        let is_news = !looks_the_same || request.is_some() || !step.replies.is_empty() || self.goal.is_some();
+        let is_observed = self.has_history && is_news && (step.node.is_some() || cause.what == Move::Crash);
         let observation =
             is_observed.then(|| self.observation(Observation { machine, request, replies: step.replies, measured }));
         self.coverage.restarts |= cause.what == Move::Restart;
 
         let tables = &mut self.tables;
-        let messages = || sent.iter().map(|message| tables.messages[*message as usize]);
+        let messages = || tables.sent[first_sent..].iter().map(|message| tables.messages[*message as usize]);
         let uses_channels = messages().chain(taken).any(|message| message.channel != 0);
         let delta = messages()
             .fold(tables.machines[machine as usize].fingerprint, |sum, it| sum.wrapping_add(it.fingerprint))

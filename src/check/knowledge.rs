@@ -83,7 +83,7 @@ impl<P: Model> Knowledge<P> {
         let Self { search, facts, now, doubts, checked } = self;
         search.advance_with(states_max, &mut |search, state, number| {
             let unchanged = || (0..now.len()).filter(|node| state.machines()[*node] == now[*node]);
-            if unchanged().next().is_none() || !checked.add(search.space.interner.tables.cluster_fingerprint(state)) {
+            if unchanged().next().is_none() || !checked.add(search.space.interner.tables.cluster(state).whole) {
                 return;
             }
             let world = search.space.world(state);

@@ -30,11 +30,15 @@ mod question;
 pub mod random_run;
 mod random_search;
 mod replay;
+#[cfg(not(target_family = "wasm"))]
+mod replica;
 mod rng;
 mod scope;
 mod shrink;
+mod slice;
 mod space;
 mod state;
+mod store;
 mod symmetry;
 mod tables;
 mod tuning;

@@ -72,31 +72,41 @@ impl<P: Model> RandomSearch<P> {
         self.moves
     }
 
-    /// Makes about `moves_max` moves, and returns the shortest schedule found in them.
+    /// Makes about `moves_max` moves, and returns the shortest schedule found in them. The sequence of walks does not
+    /// depend on how it is divided into calls, and a call with 1 takes exactly one.
     ///
     /// # Errors
     /// The step after which the simulator disagrees with the search, which is a bug in the checker.
     pub fn advance(&mut self, moves_max: u64) -> Result<Option<Witness<P>>, usize> {
+        let (until, mut shortest) = (self.moves + moves_max, None::<Witness<P>>);
+        while self.moves < until {
+            if let Some(found) = self.walk()?
+                && shortest.as_ref().is_none_or(|shortest| found.lines.len() < shortest.lines.len())
+            {
+                shortest = Some(found);
+            }
+        }
+        Ok(shortest)
+    }
+
+    /// Takes one walk, and shrinks it if it violates a property.
+    fn walk(&mut self) -> Result<Option<Witness<P>>, usize> {
         if self.space.interner.bytes() > CACHE_BYTES_MAX.min(self.space.question.bytes_max) {
             self.space.clear();
             self.root = self.space.root();
         }
-        let (until, mut found) = (self.moves + moves_max, Vec::new());
-        while self.moves < until {
-            let mut walk = self.start_walk();
-            // Each walk omits some kinds of steps, so that it has more of the others (swarm testing, Groce et al.
-            // 2012).
-            let kinds = self.rng.below(u64::MAX) | 1 << Budget::Timers as u8 | 1 << Budget::Restarts as u8;
-            for _ in 0..EPISODES_MAX {
-                self.episode(&mut walk, &|budget| kinds >> budget as u8 & 1 == 1);
-            }
-            if walk.is_found {
-                let needed = shrink(walk.causes, TRIES_MAX, |causes| self.rerun(causes).is_found);
-                found.push(self.rerun(&needed).causes);
-            }
+        let mut walk = self.start_walk();
+        // Each walk omits some kinds of steps, so that it has more of the others (swarm testing, Groce et al. 2012).
+        let kinds = self.rng.below(u64::MAX) | 1 << Budget::Timers as u8 | 1 << Budget::Restarts as u8;
+        for _ in 0..EPISODES_MAX {
+            self.episode(&mut walk, &|budget| kinds >> budget as u8 & 1 == 1);
         }
-        let shortest = found.into_iter().min_by_key(Vec::len);
-        shortest.map(|causes| replay(&mut self.space, &causes)).transpose()
+        if !walk.is_found {
+            return Ok(None);
+        }
+        let needed = shrink(walk.causes, TRIES_MAX, |causes| self.rerun(causes).is_found);
+        let causes = self.rerun(&needed).causes;
+        replay(&mut self.space, &causes).map(Some)
     }
 
     fn start_walk(&mut self) -> Walk {
@@ -137,9 +147,10 @@ impl<P: Model> RandomSearch<P> {
         let before = std::mem::take(&mut walk.row);
         let state = self.space.state(&before);
         let next = self.space.transition(state, step);
-        walk.is_found = self.space.write(state, next, 0, &mut walk.row);
+        walk.is_found = self.space.write(state, next, &mut walk.row);
         walk.causes.push(step.cause(state));
-        walk.sent.extend(&self.space.interner.tables.effects[next.effect as usize].sent);
+        let tables = &self.space.interner.tables;
+        walk.sent.extend(tables.sent(&tables.effects[next.effect as usize]));
         walk.enabled.clear();
         if !walk.is_found {
             self.space.enabled(self.space.state(&walk.row), false, &mut walk.enabled);

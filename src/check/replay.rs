@@ -37,7 +37,7 @@ pub(super) fn replay<P: Model>(space: &mut Space<P>, causes: &[Cause]) -> Result
         let (state, mut after) = (space.state(&row), Vec::new());
         space.enabled(state, number == 1, &mut enabled);
         let transition = space.transition(state, *enabled.iter().find(|it| it.cause(state) == *cause).ok_or(number)?);
-        space.write(state, transition, 0, &mut after);
+        space.write(state, transition, &mut after);
         let action = space.interner.action(run.world(), *cause).ok_or(number)?;
         run.take(run.world().now_ms(), action.clone()).map_err(|_| number)?;
         actions.push(action);

@@ -9,7 +9,7 @@ use super::expand::{Bounds, Enabled};
 use super::intern::Interner;
 use super::question::Question;
 use super::scope::Scope;
-use super::state::{State, Transition};
+use super::state::{Cluster, State, Transition};
 use super::tables::{Id, Move};
 use crate::info::PropertyKind;
 use crate::model::Model;
@@ -114,16 +114,12 @@ impl<P: Model> Space<P> {
         Transition { effect, observer: self.interner.observer_after(state.observer(), effect), taken: step.taken }
     }
 
-    /// Appends the row of a successor to `rows`, with its nodes permuted. Returns whether it violates a property or
-    /// reaches the goal.
-    pub fn write(&mut self, state: State<'_>, transition: Transition, permutation: u8, rows: &mut Vec<Id>) -> bool {
+    /// Appends the row of a successor to `rows`. Returns whether it violates a property or reaches the goal.
+    pub fn write(&mut self, state: State<'_>, transition: Transition, rows: &mut Vec<Id>) -> bool {
         let (start, tables) = (rows.len(), &self.interner.tables);
         tables.write_after(state, transition, rows);
-        if permutation != 0 {
-            tables.permute(rows, start, self.nodes, permutation.into());
-        }
         let is_checked = self.question.goal.is_some() || tables.effects[transition.effect as usize].is_checked;
-        is_checked && self.is_target(self.state(&rows[start..]))
+        is_checked && self.is_target(&rows[start..], tables.cluster(self.state(&rows[start..])))
     }
 
     /// The world of a state, without its messages.
@@ -135,21 +131,24 @@ impl<P: Model> Space<P> {
         world
     }
 
-    fn is_target(&mut self, state: State<'_>) -> bool {
-        let fingerprint = self.interner.tables.cluster_fingerprint(state);
-        if self.interner.tables.checked.contains(fingerprint) {
-            return false;
-        }
-        let is_target = match &self.question.goal {
-            Some(goal) => {
-                let is_violated = |id: &str| self.violates(state, &|invariant| invariant == id);
-                let counters = &self.interner.observers[state.observer() as usize].counters;
-                goal.is_reached(&self.world(state), counters, &is_violated)
+    /// Whether the first state in `rows`, whose cluster this is, violates a property or reaches the goal.
+    pub fn is_target(&mut self, rows: &[Id], cluster: Cluster) -> bool {
+        let checked = &self.interner.tables.checked;
+        let key = if self.question.goal.is_some() { cluster.whole } else { cluster.observed };
+        let is_target = !checked.contains(key) && {
+            let state = self.state(rows);
+            match &self.question.goal {
+                Some(goal) => {
+                    let is_violated = |id: &str| self.violates(state, &|invariant| invariant == id);
+                    let counters = &self.interner.observers[state.observer() as usize].counters;
+                    goal.is_reached(&self.world(state), counters, &is_violated)
+                }
+                None => self.violates(state, &|_| true),
             }
-            None => self.violates(state, &|_| true),
         };
         if !is_target {
-            self.interner.tables.checked.add(fingerprint);
+            self.interner.tables.checked.add(key);
+            self.interner.tables.checked.add(cluster.whole);
         }
         is_target
     }

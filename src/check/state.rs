@@ -63,6 +63,14 @@ impl<'r> State<'r> {
     }
 }
 
+/// The fingerprints of a state without its messages and budgets, which no property or goal can see.
+#[derive(Clone, Copy)]
+pub(super) struct Cluster {
+    pub whole: u64,
+    /// Only of what the invariants see of each machine.
+    pub observed: u64,
+}
+
 /// A move in a state, with its outcome.
 #[derive(Clone, Copy)]
 pub(super) struct Transition {
@@ -97,7 +105,7 @@ impl Tables {
             sum = sum.wrapping_add(self.machines[symmetry.machine(machine, permutation) as usize].fingerprint);
         }
         let image = |message: Id| self.messages[symmetry.message(message, permutation) as usize].fingerprint;
-        for messages in [state.messages(), &effect.sent] {
+        for messages in [state.messages(), self.sent(effect)] {
             for message in messages {
                 sum = sum.wrapping_add(image(*message));
             }
@@ -105,13 +113,19 @@ impl Tables {
         state.messages().get(transition.taken as usize).map_or(sum, |taken| sum.wrapping_sub(image(*taken)))
     }
 
-    /// The fingerprint of what a property or a goal can see: the state without its messages and budgets.
     #[inline]
-    pub fn cluster_fingerprint(&self, state: State<'_>) -> u64 {
+    pub fn cluster(&self, state: State<'_>) -> Cluster {
         let header = self.header_fingerprint(state.links(), state.observer(), Scope::default());
-        self.sum_of_machines(state.machines()).wrapping_add(header)
+        let mut cluster = Cluster { whole: header, observed: header };
+        for machine in state.machines() {
+            let machine = &self.machines[*machine as usize];
+            cluster.whole = cluster.whole.wrapping_add(machine.fingerprint);
+            cluster.observed = cluster.observed.wrapping_add(machine.observed);
+        }
+        cluster
     }
 
+    /// [`Cluster::whole`] of a successor.
     #[inline]
     pub fn cluster_fingerprint_after(&self, state: State<'_>, transition: Transition) -> u64 {
         let effect = &self.effects[transition.effect as usize];
@@ -142,7 +156,7 @@ impl Tables {
         if transition.taken != NO_MESSAGE {
             rows.remove(first_message + transition.taken as usize);
         }
-        for message in &effect.sent {
+        for message in self.sent(effect) {
             self.insert_message(rows, first_message, *message);
         }
         let (used, sum) = (state.used().plus(effect.budget), self.sum_after(state, effect, transition.taken));
@@ -205,10 +219,10 @@ impl Tables {
             let behind = messages[taken + 1..].iter().take_while(|message| channel_of(**message) == channel);
             behind.enumerate().for_each(|(position, message)| reposition(*message, position + 1, position));
         }
-        for (index, message) in effect.sent.iter().enumerate() {
+        for (index, message) in self.sent(effect).iter().enumerate() {
             let channel = channel_of(*message);
             let ahead =
-                self.count_in_channel(messages, channel) + self.count_in_channel(&effect.sent[..index], channel);
+                self.count_in_channel(messages, channel) + self.count_in_channel(&self.sent(effect)[..index], channel);
             reposition(*message, 0, ahead - usize::from(taken_channel == Some(channel)));
         }
         delta

@@ -27,9 +27,9 @@ pub(super) struct Symmetry {
     /// At `first * order + second`: the result of applying the first permutation and then the second.
     products: Vec<usize>,
     /// At `id * order + permutation`.
-    machines: Vec<Id>,
-    messages: Vec<Id>,
-    orbits: FingerprintMap<Orbit>,
+    pub machines: Vec<Id>,
+    pub messages: Vec<Id>,
+    pub orbits: FingerprintMap<Orbit>,
 }
 
 impl Symmetry {
@@ -121,7 +121,7 @@ impl Symmetry {
         let effects: Vec<&Effect> = effects.iter().map(|effect| &tables.effects[*effect as usize]).collect();
         let shape = |effect: &Effect| {
             let moves = tables.machines[effect.machine as usize].moves;
-            (moves, effect.sent.len(), effect.is_checked, effect.is_idle, effect.observation.is_some())
+            (moves, tables.sent(effect).len(), effect.is_checked, effect.is_idle, effect.observation.is_some())
         };
         let is_alike = |it: &&Effect| shape(it) == shape(effects[0]) && it.links == cause.links && !it.uses_channels;
         let machines: Vec<Id> = effects.iter().map(|effect| effect.machine).collect();
@@ -130,24 +130,16 @@ impl Symmetry {
         }
         // The n-th message to a node corresponds to the n-th message to that node's image.
         let receiver = |message: &Id| usize::from(tables.messages[*message as usize].to);
-        effects[0].sent.iter().enumerate().all(|(index, message)| {
-            let n = effects[0].sent[..index].iter().filter(|other| receiver(other) == receiver(message)).count();
+        let sent = tables.sent(effects[0]);
+        sent.iter().enumerate().all(|(index, message)| {
+            let n = sent[..index].iter().filter(|other| receiver(other) == receiver(message)).count();
             let image = |(permutation, effect): (usize, &&Effect)| {
                 let to = self.node(receiver(message), permutation);
-                effect.sent.iter().copied().filter(|other| receiver(other) == to).nth(n)
+                tables.sent(effect).iter().copied().filter(|other| receiver(other) == to).nth(n)
             };
             let images: Vec<Id> = effects.iter().enumerate().filter_map(image).collect();
             images.len() == effects.len() && record(&mut self.messages, &self.products, &images)
         })
-    }
-
-    /// As [`Tables::replicate`].
-    #[cfg(not(target_family = "wasm"))]
-    pub fn replicate(&mut self, replica: &mut Option<Self>) {
-        let replica = replica.get_or_insert_with(|| self.clone());
-        replica.machines.extend_from_slice(&self.machines[replica.machines.len()..]);
-        replica.messages.extend_from_slice(&self.messages[replica.messages.len()..]);
-        self.orbits.replicate(&mut replica.orbits);
     }
 }
 

@@ -71,14 +71,15 @@ pub(super) struct Cause {
 }
 
 /// The outcome of a [`Cause`].
-#[derive(Clone)]
+#[derive(Clone, Copy)]
 pub(super) struct Effect {
     /// The change in the sum of a state's fingerprints, unless `uses_channels`.
     pub delta: u64,
     pub links: Id,
     pub machine: Id,
-    /// The messages that it sends, in order. The message that the move was about is removed.
-    pub sent: Box<[Id]>,
+    /// The start and end of the messages that it sends, in [`Tables::sent`]. The message that the move was about is
+    /// removed.
+    pub sent: (u32, u32),
     /// What the observer sees of it, if anything.
     pub observation: Option<Id>,
     /// The index of the machine's node.
@@ -95,6 +96,8 @@ pub(super) struct Effect {
 #[derive(Clone, Copy)]
 pub(super) struct MachineInfo {
     pub fingerprint: u64,
+    /// A fingerprint of what the observer and the invariants see of it; by default, of all.
+    pub observed: u64,
     pub moves: MachineMoves,
 }
 
@@ -130,11 +133,13 @@ pub(super) struct Tables {
     pub messages: Vec<MessageInfo>,
     pub links: Vec<LinksInfo>,
     pub effects: Vec<Effect>,
+    /// The messages that the effects send.
+    pub sent: Vec<Id>,
     /// By [`effect_key`](Self::effect_key).
     pub effect_ids: FingerprintMap<Id>,
     /// The observer after an observation, by [`observer_key`].
     pub observers_after: FingerprintMap<Id>,
-    /// The clusters that are known not to be what the search looks for. Most states differ only in their messages.
+    /// The clusters that are known not to be what the search looks for, by both their fingerprints. Most states differ only in their messages.
     pub checked: FingerprintSet,
     /// `None` without symmetry reduction, also once the protocol has turned out not to be symmetric.
     pub symmetry: Option<Symmetry>,
@@ -146,20 +151,10 @@ impl Tables {
         mix(self.links[links as usize].fingerprint ^ pair(machine, what.code()))
     }
 
-    /// Makes `replica` equal to these tables. It has to be empty in the first call, and the same one in later calls.
-    #[cfg(not(target_family = "wasm"))]
-    pub fn replicate(&mut self, replica: &mut Self) {
-        replica.machines.extend_from_slice(&self.machines[replica.machines.len()..]);
-        replica.messages.extend_from_slice(&self.messages[replica.messages.len()..]);
-        replica.links.extend_from_slice(&self.links[replica.links.len()..]);
-        replica.effects.extend_from_slice(&self.effects[replica.effects.len()..]);
-        self.effect_ids.replicate(&mut replica.effect_ids);
-        self.observers_after.replicate(&mut replica.observers_after);
-        self.checked.replicate(&mut replica.checked);
-        match &mut self.symmetry {
-            Some(symmetry) => symmetry.replicate(&mut replica.symmetry),
-            None => replica.symmetry = None,
-        }
+    /// The messages that an effect sends, in order.
+    #[inline]
+    pub fn sent(&self, effect: &Effect) -> &[Id] {
+        &self.sent[effect.sent.0 as usize..effect.sent.1 as usize]
     }
 }
 

@@ -21,7 +21,8 @@ pub enum Reduction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Tuning {
-    /// The most threads. Counterexamples and counts do not depend on it. WebAssembly always uses one.
+    /// The most threads of an exhaustive search. With more than one, random walks beside it get another.
+    /// Counterexamples and counts do not depend on it. WebAssembly always uses one.
     pub threads: usize,
     /// Which states may be skipped.
     pub reduction: Reduction,

@@ -105,6 +105,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn forget(&self, seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool) {
         P::forget(seen.get_mut::<P, _>(), is_asked);
     }
+    fn observed_fingerprint(&self, state: &Memory) -> Option<u64> {
+        P::observed_fingerprint(state.get::<P, _>())
+    }
     fn timeout_ms(&self, params: &Value, property: usize) -> u64 {
         let params = params.get::<P, _>();
         <P as Model>::timeout_ms(params, P::gaps(params).map_or(property, |gaps| gaps.properties.slot(property)))

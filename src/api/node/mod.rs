@@ -174,6 +174,14 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     /// step must give the same result as calling it once at the end.
     fn forget(_seen: &mut Self::Observer, _is_asked: &dyn Fn(&str) -> bool) {}
 
+    /// A fingerprint of everything that the observer and the invariants read from a node's state; `None` if they may
+    /// read all of it. A search then calls them once for all states with the same fingerprint, and does not show the
+    /// observer a step that keeps the fingerprint and has no request or answer. It cannot verify this: if the
+    /// fingerprint leaves out something that they need, the search can miss a violation.
+    fn observed_fingerprint(_state: &Self::State) -> Option<u64> {
+        None
+    }
+
     /// The protocol's safety and liveness properties.
     fn properties() -> &'static [Property<Self>] {
         &[]

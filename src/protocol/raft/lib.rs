@@ -186,6 +186,10 @@ impl Protocol for Raft {
         seen.forget(is_asked);
     }
 
+    fn observed_fingerprint(state: &State) -> Option<u64> {
+        Some(properties::state_fingerprint(state))
+    }
+
     fn properties() -> &'static [Property<Self>] {
         properties::PROPERTIES
     }

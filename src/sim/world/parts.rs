@@ -19,10 +19,15 @@ impl<P: Model> World<P> {
     #[must_use]
     pub fn hollow(&self) -> Self {
         let mut hollow = self.clone();
-        hollow.network.take_envelopes();
-        (hollow.timers, hollow.flushes, hollow.injector) = (SortedMap::new(), SortedMap::new(), None);
-        hollow.repeats.clear();
+        hollow.make_hollow();
         hollow
+    }
+
+    /// Turns this world into what [`hollow`](Self::hollow) returns.
+    pub fn make_hollow(&mut self) {
+        self.network.take_envelopes();
+        (self.timers, self.flushes, self.injector) = (SortedMap::new(), SortedMap::new(), None);
+        self.repeats.clear();
     }
 
     /// One machine, shared with this world.

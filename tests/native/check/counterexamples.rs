@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab::lab::checker::{Asked, Ending, Hunt, Known};
+use consensus_lab::lab::checker::{Ending, Query, Search, SearchStatus};
 use consensus_lab::protocol::{self, Module, Transport};
 use consensus_lab::scenario::measure;
 
@@ -98,9 +98,9 @@ fn quick_counterexamples_are_found_and_proved_again() {
                 continue;
             }
             let is_proved = proof.starts_with("shortest") && states.is_some_and(|states| states <= STATES_MAX);
-            let asked = Asked { protocol: module.protocol.to_owned(), off: vec![rule.clone()], ..Asked::default() };
-            let mut search = Hunt::replayable(registry(), &asked).expect("the rule exists");
-            let is_as_listed = |known: Known| {
+            let asked = Query { protocol: module.protocol.to_owned(), off: vec![rule.clone()], ..Query::default() };
+            let mut search = Search::replayable(registry(), &asked).expect("the rule exists");
+            let is_as_listed = |known: SearchStatus| {
                 known.found.is_some_and(|found| found.lines.len() == *lines)
                     && (!is_proved || known.ending == Ending::Shortest)
             };
@@ -121,8 +121,8 @@ fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
         ("raft", "leader_stickiness", "lease"),
         ("raft", "own_term_commit", "rivals"),
     ] {
-        let asked = Asked { protocol: protocol.to_owned(), off: vec![rule.to_owned()], ..Asked::default() };
-        let mut search = Hunt::with(protocol::registry(), &asked).expect("the rule exists");
+        let asked = Query { protocol: protocol.to_owned(), off: vec![rule.to_owned()], ..Query::default() };
+        let mut search = Search::with(protocol::registry(), &asked).expect("the rule exists");
         let is_found = (0..=SLICES_MAX).any(|_| {
             search.advance();
             search.known().found.is_some()

@@ -9,6 +9,8 @@ mod queries;
 #[cfg(feature = "raft")]
 mod reductions;
 mod slow;
+#[cfg(feature = "raft")]
+mod threads;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
 use consensus_lab::lab::checker::{Inquiry, disturb};

@@ -2,7 +2,7 @@
 
 use consensus_lab::check::Doubt;
 use consensus_lab::lab::checker::{
-    Asked, Counterexample, Ending, FrameTime, Hunt, KnowledgeTable, Known, Roads, knowers,
+    Counterexample, Ending, FrameTime, KnowledgeTable, Query, Roads, Search, SearchStatus, knowers,
 };
 use consensus_lab::scenario::{measure, read};
 
@@ -14,14 +14,14 @@ fn words(all: &[&str]) -> Vec<String> {
     all.iter().map(ToString::to_string).collect()
 }
 
-fn raft(off: &[&str], steps: &[(&str, u8)]) -> Asked {
+fn raft(off: &[&str], steps: &[(&str, u8)]) -> Query {
     let steps = steps.iter().map(|(word, steps)| (word.to_string(), *steps)).collect();
-    Asked { protocol: "raft".into(), off: words(off), steps, events: Some(0), ..Asked::default() }
+    Query { protocol: "raft".into(), off: words(off), steps, events: Some(0), ..Query::default() }
 }
 
 /// The search's status once it has found something or finished.
-fn first(asked: &Asked) -> Known {
-    let mut search = Hunt::new(asked).expect("the query is valid");
+fn first(asked: &Query) -> SearchStatus {
+    let mut search = Search::new(asked).expect("the query is valid");
     while !search.advance() && search.known().found.is_none() {}
     search.known()
 }
@@ -40,7 +40,7 @@ fn played(found: Option<Counterexample>) -> Counterexample {
 #[test]
 fn random_walks_alone_find_a_minimal_schedule_and_call_it_short() {
     for rule in ["vote_once", "durable_vote", "log_term_vote"] {
-        let known = first(&Asked { states: Some(0), ..raft(&[rule], &[]) });
+        let known = first(&Query { states: Some(0), ..raft(&[rule], &[]) });
         assert_eq!((known.ending, known.proved_lines), (Ending::Short, 0));
         for line in played(known.found).lines {
             assert_ne!(line.without, "Without it the run still fails.", "{rule}: {}", line.words);
@@ -50,7 +50,7 @@ fn random_walks_alone_find_a_minimal_schedule_and_call_it_short() {
 
 #[test]
 fn the_proof_reaches_the_depth_that_random_walks_found() {
-    let mut search = Hunt::new(&raft(&["log_term_vote"], &[])).expect("the query is valid");
+    let mut search = Search::new(&raft(&["log_term_vote"], &[])).expect("the query is valid");
     let mut endings = Vec::new();
     while endings.last() != Some(&Ending::Shortest) && !search.advance() {
         endings.push(search.known().ending);
@@ -64,14 +64,14 @@ fn the_proof_reaches_the_depth_that_random_walks_found() {
 #[test]
 fn a_rule_is_not_blamed_for_what_fails_with_it_too() {
     let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper -vote_once\nrun 0ms".to_owned();
-    let known = first(&Asked { script, moves: Some(0), ..raft(&["fast_backup"], &[("timers", 2)]) });
+    let known = first(&Query { script, moves: Some(0), ..raft(&["fast_backup"], &[("timers", 2)]) });
     assert_eq!((known.ending, known.proved_lines, known.found), (Ending::NoneUpTo, 5, None));
     assert_eq!(played(known.other).lines.len(), 6);
 }
 
 #[test]
 fn a_search_that_runs_out_of_memory_keeps_what_it_has_proved() {
-    let known = first(&Asked { megabytes: Some(4), moves: Some(0), ..raft(&[], &[("timers", 31)]) });
+    let known = first(&Query { megabytes: Some(4), moves: Some(0), ..raft(&[], &[("timers", 31)]) });
     assert!(known.is_over && known.is_full && known.proved_lines > 1 && known.bytes < 6 << 20, "{known:?}");
     assert_eq!(known.ending, Ending::NoneUpTo);
 }
@@ -84,8 +84,8 @@ fn any_kind_of_expectation_can_be_a_goal() {
         (&[], "answer write y=2 to c is y=2", 7),
         (&["vote_once"], "not property election_safety", 6),
     ] {
-        let asked = Asked { reach: words(&[reach]), moves: Some(0), ..raft(off, &[("timers", 2), ("requests", 1)]) };
-        let mut search = Hunt::new(&asked).expect("the query is valid");
+        let asked = Query { reach: words(&[reach]), moves: Some(0), ..raft(off, &[("timers", 2), ("requests", 1)]) };
+        let mut search = Search::new(&asked).expect("the query is valid");
         while !search.advance() {}
         assert_eq!(played(search.known().found).lines.len(), lines, "{reach}");
     }
@@ -94,14 +94,14 @@ fn any_kind_of_expectation_can_be_a_goal() {
 #[test]
 fn a_partition_of_datagrams_can_heal() {
     let script = ELECTED.replace("at 0ms force no_leader at a", "at 0ms cut a");
-    let asked = Asked { script, reach: words(&["role a is leader"]), ..raft(&[], &[("timers", 1), ("links", 1)]) };
+    let asked = Query { script, reach: words(&["role a is leader"]), ..raft(&[], &[("timers", 1), ("links", 1)]) };
     assert_eq!(played(first(&asked).found).lines.len(), 4);
 }
 
 #[test]
 fn a_run_that_has_failed_already_is_refused() {
     let script = played(first(&raft(&["vote_once"], &[("timers", 2)])).found).script;
-    let refusal = Hunt::new(&Asked { script, ..Asked::default() }).err().map(|diagnostic| diagnostic.message);
+    let refusal = Search::new(&Query { script, ..Query::default() }).err().map(|diagnostic| diagnostic.message);
     assert_eq!(
         refusal.as_deref(),
         Some("The property election_safety is already violated. Start at an earlier frame.")
@@ -111,20 +111,20 @@ fn a_run_that_has_failed_already_is_refused() {
 #[test]
 fn a_disabled_rule_is_blamed_and_of_two_only_the_relevant_one() {
     let script = ELECTED.replace("force no_leader at a", "rule vote_once off");
-    assert_eq!(played(first(&Asked { script, ..raft(&["vote_once"], &[("timers", 2)]) }).found).lines.len(), 6);
+    assert_eq!(played(first(&Query { script, ..raft(&["vote_once"], &[("timers", 2)]) }).found).lines.len(), 6);
     let found = played(first(&raft(&["batching", "vote_once"], &[("timers", 2)])).found);
     assert!(found.script.ends_with("fixed by vote_once\n"), "{}", found.script);
 }
 
 #[test]
 fn a_scope_names_no_more_requests_than_were_made() {
-    let known = first(&Asked { requests: words(&["write x=1"]), ..raft(&[], &[("requests", 3)]) });
+    let known = first(&Query { requests: words(&["write x=1"]), ..raft(&[], &[("requests", 3)]) });
     assert_eq!((known.scope.as_str(), known.requests), ("requests 1", words(&["write x=1"])));
 }
 
 #[test]
 fn figure_8_is_found_as_in_the_paper_without_empty_entries() {
-    let found = played(first(&Asked { states: Some(0), ..raft(&["no_op", "own_term_commit"], &[]) }).found);
+    let found = played(first(&Query { states: Some(0), ..raft(&["no_op", "own_term_commit"], &[]) }).found);
     assert_eq!(found.property, Some("leader_completeness"));
 }
 
@@ -132,7 +132,7 @@ fn figure_8_is_found_as_in_the_paper_without_empty_entries() {
 #[test]
 fn a_search_begins_between_two_events_of_one_millisecond() {
     let (moment, reach) = (Some(FrameTime { frame: 5, time_ms: 10 }), words(&["voted_for c is c", "term c is 1"]));
-    let found = played(first(&Asked { script: ELECTED.into(), moment, reach, ..raft(&[], &[]) }).found);
+    let found = played(first(&Query { script: ELECTED.into(), moment, reach, ..raft(&[], &[]) }).found);
     assert!(found.script.contains("at frame 6 force no_leader at c\n"), "{}", found.script);
 }
 
@@ -141,7 +141,7 @@ fn some_alternatives_to_a_step_still_fail() {
     let found = played(first(&raft(&["vote_once"], &[("timers", 2)])).found);
     let before = found.lines[1].before.clone().expect("time does not advance");
     let moment = Some(FrameTime { frame: before.frame, time_ms: before.time_ms });
-    let asked = Asked { script: found.script, moment, steps: before.steps, ..Asked::default() };
+    let asked = Query { script: found.script, moment, steps: before.steps, ..Query::default() };
     let mut roads = Roads::new(&asked).expect("the query is valid");
     while !roads.advance() {}
     let (failing, safe): (Vec<_>, Vec<_>) = roads.known().roads.into_iter().partition(|road| road.found.is_some());
@@ -155,7 +155,7 @@ fn some_alternatives_to_a_step_still_fail() {
 
 fn knowledge(script: &str, time_ms: u64, facts: &[&str]) -> KnowledgeTable {
     let moment = Some(FrameTime { frame: usize::MAX, time_ms });
-    let asked = Asked {
+    let asked = Query {
         script: script.into(),
         moment,
         facts: words(facts),

@@ -1,8 +1,12 @@
-//! Threads change no result of the exhaustive search, and reductions change only its counts.
+//! Reductions change only the counts of the exhaustive search.
+
+use std::cell::Cell;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
 use consensus_lab::lab::checker::{Ending, Query, Search};
-use consensus_lab::node::{ClusterView, Context, Delay, Demand, Effects, Event, Finding, NodeId, Property, Protocol};
+use consensus_lab::node::{
+    ClusterView, Context, Delay, Demand, Effects, Event, Finding, NodeId, Observation, Property, Protocol,
+};
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::timeline::Cursor;
 use consensus_lab::view::Exhibit;
@@ -17,11 +21,10 @@ const REDUCTIONS: [Reduction; 3] = [Reduction::Off, Reduction::Pruning, Reductio
 fn run<P: Protocol>(
     start: &Cursor<P>,
     question: &Question<P>,
-    threads: usize,
     reduction: Reduction,
 ) -> (SearchProgress, Option<Vec<Action<P>>>) {
     let mut search = EventSearch::new(start, question.clone()).expect("the search can start");
-    search.tune(Tuning::new(threads, reduction));
+    search.tune(Tuning::new(1, reduction));
     while search.advance(5_000).ending.is_none() {}
     (search.progress().clone(), search.find().map(|witness| witness.lines.clone()))
 }
@@ -29,38 +32,17 @@ fn run<P: Protocol>(
 /// Checks that all reductions give the same verdict. Returns the length of the counterexample, and the states that
 /// each of `REDUCTIONS` visits.
 fn compare<P: Protocol>(start: &Cursor<P>, question: &Question<P>) -> (Option<usize>, [u64; 3]) {
-    let results = REDUCTIONS.map(|reduction| run(start, question, 1, reduction));
+    let results = REDUCTIONS.map(|reduction| run(start, question, reduction));
     let verdicts = results.each_ref().map(|(progress, steps)| (progress.ending, steps.as_ref().map(Vec::len)));
     assert_eq!(verdicts, [verdicts[0]; 3]);
     assert!(!matches!(verdicts[0].0, Some(SearchEnd::Differs(_) | SearchEnd::OutOfMemory)), "{verdicts:?}");
     (verdicts[0].1, results.map(|(progress, _)| progress.states))
 }
 
-fn raft(nodes: &str, rules: &str, steps: &[(Budget, u8)], lines_max: u32) -> (Cursor<Raft>, Question<Raft>) {
+pub fn raft(nodes: &str, rules: &str, steps: &[(Budget, u8)], lines_max: u32) -> (Cursor<Raft>, Question<Raft>) {
     let start = end_of(&format!("nodes {nodes}\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"));
     let write = Raft::read_request(&["write", "x=1"], start.world().roster()).expect("the request is valid");
     (start, Question { scope: scope(steps), requests: vec![write], lines_max, ..Question::default() })
-}
-
-#[test]
-fn any_number_of_threads_gives_the_same_counterexample_and_counts() {
-    let faults = [(Budget::Timers, 3), (Budget::Crashes, 1), (Budget::Restarts, 1), (Budget::Requests, 1)];
-    let (start, violated) = raft("a b c", "-durable_vote", &faults, u32::MAX);
-    let bounded = Question { lines_max: 7, ..violated.clone() };
-    let short_of_memory = Question { bytes_max: 8 << 20, ..violated.clone() };
-    for (question, reduction, ending) in [
-        (&violated, Reduction::Full, SearchEnd::Broken),
-        (&violated, Reduction::Off, SearchEnd::Broken),
-        (&bounded, Reduction::Off, SearchEnd::LinesMax),
-        (&bounded, Reduction::Full, SearchEnd::LinesMax),
-        (&short_of_memory, Reduction::Pruning, SearchEnd::OutOfMemory),
-    ] {
-        let alone = run(&start, question, 1, reduction);
-        assert_eq!(alone.0.ending, Some(ending));
-        for threads in [2, 5] {
-            assert_eq!(run(&start, question, threads, reduction), alone, "{threads} threads, {reduction:?}");
-        }
-    }
 }
 
 #[test]
@@ -92,7 +74,7 @@ fn symmetry_keeps_exactly_one_state_of_each_orbit() {
     assert!(pruned <= reduced * 6 && reduced * 11 < pruned * 2, "{pruned} {reduced}");
     // The start; a candidate; then one of its three requests delivered, a second timeout at it, or one at another node.
     let (start, question) = raft("a b c d", "", &[(Budget::Timers, 2)], 5);
-    assert_eq!(run(&start, &question, 1, Reduction::Full).0.states_by_line[..2], [2, 5]);
+    assert_eq!(run(&start, &question, Reduction::Full).0.states_by_line[..2], [2, 5]);
     compare(&start, &question);
 }
 
@@ -151,15 +133,84 @@ impl Protocol for Biased {
     }
 }
 
-#[test]
-fn a_false_claim_of_symmetry_is_detected() {
-    let mut start = Cursor::<Biased>::begin(Beginning::default());
+/// Three nodes that have just started.
+pub fn cluster<P: Protocol>() -> Cursor<P> {
+    let mut start = Cursor::begin(Beginning::default());
     for name in ["a", "b", "c"] {
         let spawn = Action::Spawn { name: name.to_owned(), contact: None, cluster: Vec::new() };
         start.take(0, spawn).expect("the name is free");
     }
+    start
+}
+
+#[test]
+fn a_false_claim_of_symmetry_is_detected() {
+    let start = cluster::<Biased>();
     let question = Question { scope: scope(&[(Budget::Timers, 2)]), ..Question::default() };
     assert_eq!(compare(&start, &question).0, Some(2));
+}
+
+thread_local!(static CALLS: Cell<[u32; 2]> = const { Cell::new([0; 2]) });
+
+/// A node counts its timeouts, and its observer and invariant see only every third. It counts their calls in `CALLS`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Coarse<const DECLARES_IT: bool>;
+
+impl<const DECLARES_IT: bool> Protocol for Coarse<DECLARES_IT> {
+    type State = u8;
+    type Durable = ();
+    type Message = ();
+    type Timer = ();
+    type Request = ();
+    type Applied = ();
+    type Rules = ();
+    type Params = ();
+    type Note = ();
+    /// The most thirds that any node has had.
+    type Observer = u8;
+
+    fn start(_: &Context<Self>, (): &(), out: &mut Effects<Self>) -> u8 {
+        out.set_timer((), Delay::exactly(1));
+        0
+    }
+
+    fn on_event(_: &Context<Self>, count: &mut u8, _: Event<Self>, out: &mut Effects<Self>) {
+        out.set_timer((), Delay::exactly(1));
+        *count += 1;
+    }
+
+    fn observe(most: &mut u8, observation: Observation<'_, Self>) {
+        CALLS.set([CALLS.get()[0] + 1, CALLS.get()[1]]);
+        if let Observation::State { state, .. } = observation {
+            *most = (state / 3).max(*most);
+        }
+    }
+
+    fn observed_fingerprint(count: &u8) -> Option<u64> {
+        DECLARES_IT.then_some(u64::from(count / 3))
+    }
+
+    fn properties() -> &'static [Property<Self>] {
+        fn check<const D: bool>(cluster: &ClusterView<'_, Coarse<D>>) -> Finding<Coarse<D>> {
+            CALLS.set([CALLS.get()[0], CALLS.get()[1] + 1]);
+            let holds = *cluster.seen < 2 || cluster.running.iter().any(|(_, count)| **count < 3);
+            if holds { Finding::Holds } else { Finding::Broken { why: (), cells: Vec::new() } }
+        }
+        const { &[Property { id: "uneven", title: "", help: "", demand: Demand::Always, check: &check }] }
+    }
+}
+
+#[test]
+fn states_that_look_the_same_are_observed_and_checked_once() {
+    fn search<P: Protocol>() -> ((u64, Option<usize>), [u32; 2]) {
+        let scope = scope(&[(Budget::Timers, 12)]);
+        CALLS.take();
+        let (progress, steps) = run(&cluster::<P>(), &Question { scope, ..Question::default() }, Reduction::Off);
+        ((progress.states, steps.map(|steps| steps.len())), CALLS.take())
+    }
+    let ((plain, [observed, checked]), (declared, calls)) = (search::<Coarse<false>>(), search::<Coarse<true>>());
+    assert_eq!((declared, plain.1), (plain, Some(12)));
+    assert!(calls[0] * 2 < observed && calls[1] * 4 < checked, "{calls:?} {observed} {checked}");
 }
 
 #[test]

@@ -20,6 +20,9 @@ mod start_point;
 mod status;
 #[cfg(test)]
 mod tests;
+mod walks;
+#[cfg(not(target_family = "wasm"))]
+mod walks_ahead;
 
 pub use alternatives::{Alternative, AlternativeList, Alternatives};
 pub use config::{BranchPoint, Counterexample, Findings, ScheduleLine, SearchConfig};

@@ -6,15 +6,12 @@ use std::rc::Rc;
 use super::config::{Findings, SearchConfig};
 use super::report::Bounds;
 use super::start_point::{StartPoint, TimedStep, Violation, plain};
-use crate::check::{
-    Budget, Conclusion, DeepeningSearch, RandomSearch, Reduction, Scope, SearchProgress, Tuning, Witness,
-};
+use super::walks::{Schedule, Walks};
+use crate::check::{Budget, Conclusion, DeepeningSearch, Reduction, Scope, SearchProgress, Tuning};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario};
 
-/// The seed of the random walks.
-const SEED: u64 = 1;
 /// A walk that is up to this many steps longer than the best counterexample may still shrink below it.
 const SPARE_LINES: usize = 2;
 /// A protocol that elects no leader and commits nothing within this many events is taken to have no such notions.
@@ -27,6 +24,9 @@ pub trait Searcher {
 
     /// Makes about `moves_max` random moves, and returns the total so far.
     fn walk(&mut self, moves_max: u64) -> u64;
+
+    /// Announces calls of [`walk`](Self::walk) with this argument, so that a search with several threads can start on them.
+    fn expect_walks(&mut self, _moves_max: u64) {}
 
     /// The requests that clients send, in this order.
     fn requests(&self) -> &[String];
@@ -69,18 +69,19 @@ pub(super) fn search_from(
     let requests = question.requests.iter().map(|request| Erased::write_request(request, roster)).collect();
     let properties = question.properties.clone();
     let mut exhaustive = DeepeningSearch::new(point.timeline.here(), question.clone()).map_err(plain)?;
-    let mut random = RandomSearch::new(point.timeline.here(), question, SEED).map_err(plain)?;
+    let walks = Walks::new(&point, question, is_ordered)?;
     if !is_ordered {
         exhaustive.allow_any_request_order();
-        random.allow_any_request_order();
     }
     let mut searcher = Box::new(Untimed {
         point,
-        config: SearchConfig { requests, ..config.clone() },
+        config: config.clone(),
+        requests,
         properties,
         is_ordered,
         exhaustive,
-        random,
+        walks,
+        threads: 1,
         finds: Findings::default(),
         exhaustive_lines: usize::MAX,
         differs: false,
@@ -92,10 +93,13 @@ pub(super) fn search_from(
 struct Untimed<P: Presentation> {
     point: Rc<StartPoint<P>>,
     config: SearchConfig,
+    /// The question's requests, as in a script.
+    requests: Vec<String>,
     properties: Vec<&'static str>,
     is_ordered: bool,
     exhaustive: DeepeningSearch<P>,
-    random: RandomSearch<P>,
+    walks: Walks<P>,
+    threads: usize,
     finds: Findings,
     /// The length of the last schedule that `exhaustive` found.
     exhaustive_lines: usize,
@@ -106,26 +110,33 @@ struct Untimed<P: Presentation> {
 impl<P: Presentation> Searcher for Untimed<P> {
     fn advance(&mut self, states_max: usize) -> Option<Conclusion> {
         let conclusion = self.exhaustive.advance(states_max);
-        if let Some(find) = self.exhaustive.find().filter(|find| find.lines.len() < self.exhaustive_lines).cloned() {
+        if let Some(find) = self.exhaustive.find().filter(|find| find.lines.len() < self.exhaustive_lines) {
             self.exhaustive_lines = find.lines.len();
-            self.keep(&find, false);
+            self.keep(Schedule::of(find, &self.point), false);
         }
         conclusion.map(|_| self.judge())
     }
 
     fn walk(&mut self, moves_max: u64) -> u64 {
-        match self.random.advance(moves_max) {
-            Ok(Some(find)) if find.lines.len().saturating_sub(SPARE_LINES) < self.best_lines() => {
-                self.keep(&find, self.config.first.is_none());
+        match self.walks.advance(&self.point, moves_max) {
+            Ok(Some(find)) if find.len.saturating_sub(SPARE_LINES) < self.best_lines() => {
+                self.keep(find, self.config.first.is_none());
             }
             Ok(_) => {}
             Err(_) => self.differs = true,
         }
-        self.random.moves()
+        self.walks.moves()
+    }
+
+    #[cfg(not(target_family = "wasm"))]
+    fn expect_walks(&mut self, moves_max: u64) {
+        if self.threads > 1 {
+            self.walks.run_ahead(&self.point, &self.config, self.is_ordered, moves_max);
+        }
     }
 
     fn requests(&self) -> &[String] {
-        &self.config.requests
+        &self.requests
     }
 
     fn progress(&self) -> SearchProgress {
@@ -151,15 +162,16 @@ impl<P: Presentation> Searcher for Untimed<P> {
     fn tune(&mut self, mut tuning: Tuning) {
         let roster = self.point.timeline.world().roster();
         // A request such as `remove b` distinguishes one node from the others.
-        if self.config.requests.iter().flat_map(|it| it.split_whitespace()).any(|word| roster.find(word).is_some()) {
+        if self.requests.iter().flat_map(|it| it.split_whitespace()).any(|word| roster.find(word).is_some()) {
             tuning.reduction = tuning.reduction.min(Reduction::Pruning);
         }
+        self.threads = tuning.threads;
         self.exhaustive.tune(tuning);
     }
 
     fn bounds(&self) -> Option<Bounds> {
         let scope = if let Conclusion::ShortestWithin(part) = self.judge() { part } else { self.config.scope };
-        let (mut requests, mut requests_max) = (self.config.requests.clone(), scope.of(Budget::Requests));
+        let (mut requests, mut requests_max) = (self.requests.clone(), scope.of(Budget::Requests));
         if self.is_ordered || requests_max == 0 || requests.is_empty() {
             requests.truncate(requests_max.into());
             requests_max = requests.len() as u8;
@@ -192,12 +204,12 @@ impl<P: Presentation> Untimed<P> {
 
     /// Whether the lines keep the order of the requests, if there is one.
     fn is_in_order(&self, lines: &[TimedStep]) -> bool {
-        !self.is_ordered || self.config.requests.starts_with(&self.point.request_words(&self.point.actions(lines)))
+        !self.is_ordered || self.requests.starts_with(&self.point.request_words(&self.point.actions(lines)))
     }
 
     /// Keeps a schedule if it is the shortest so far and the fix prevents its violation.
-    fn keep(&mut self, find: &Witness<P>, may_shrink: bool) {
-        let Some(mut lines) = self.point.words_at_once(&find.lines) else { return };
+    fn keep(&mut self, find: Schedule, may_shrink: bool) {
+        let Some(mut lines) = find.lines else { return };
         let violation = find.property.map(|property| Violation { property, end_ms: None });
         match violation {
             Some(violation) if !self.point.blames_rules(&lines, violation, &mut self.finds) => return,

@@ -6,6 +6,9 @@
 mod history;
 mod log_digests;
 
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
@@ -131,7 +134,7 @@ struct Violation {
 }
 
 /// The last observed state of a running node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct ObservedNode {
     /// The fingerprint of the state that the invariants depend on.
     fingerprint: u64,
@@ -141,30 +144,41 @@ struct ObservedNode {
     log: LogDigests,
 }
 
+// The state determines all else, except how many compacted entries the log's summary still has.
+impl Hash for ObservedNode {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (self.fingerprint, self.log.first()).hash(hasher);
+    }
+}
+
 /// The history variables needed to check the properties. No node can read them.
+///
+/// A search clones it for every step, so its parts are shared.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Observer {
-    nodes: SortedMap<NodeId, ObservedNode>,
+    nodes: SortedMap<NodeId, Arc<ObservedNode>>,
     /// The leader of each term.
-    leaders: SortedMap<Term, NodeId>,
+    leaders: Arc<SortedMap<Term, NodeId>>,
     /// The entries that any node has applied, each with the term in which it was first applied.
-    committed: LogDigests,
+    committed: Arc<LogDigests>,
     /// The last index that was committed in each term.
-    committed_in: SortedMap<Term, Index>,
+    committed_in: Arc<SortedMap<Term, Index>>,
     violations: SortedMap<Invariant, Violation>,
-    history: History,
+    history: Arc<History>,
 }
 
 impl Observer {
     /// Records an observation.
     pub fn see(&mut self, observation: Observation<'_, Raft>) {
         match observation {
-            Observation::Asked { node, request } => self.history.ask(node, request),
+            Observation::Asked { node, request } => Arc::make_mut(&mut self.history).ask(node, request),
             Observation::State { node, state } => self.observe_state(node, state),
-            Observation::Answered { node, request, answer } => self.history.answer(node, request, answer),
+            Observation::Answered { node, request, answer } => {
+                Arc::make_mut(&mut self.history).answer(node, request, answer)
+            }
             Observation::Ended { node } => {
                 self.nodes.remove(&node);
-                self.history.end(node);
+                Arc::make_mut(&mut self.history).end(node);
             }
         }
     }
@@ -173,16 +187,16 @@ impl Observer {
     /// states that behave identically from here on.
     pub fn forget(&mut self, is_asked: &dyn Fn(&str) -> bool) {
         if !is_asked("linearizability") {
-            self.history = History::default();
+            self.history = Arc::default();
         }
         let is_asked = |invariant: Invariant| is_asked(invariant.id());
         if !is_asked(Invariant::ElectionSafety) {
-            self.leaders = SortedMap::new();
+            self.leaders = Arc::default();
         }
         if !is_asked(Invariant::LeaderCompleteness) {
-            self.committed_in = SortedMap::new();
+            self.committed_in = Arc::default();
             if !is_asked(Invariant::StateMachineSafety) {
-                self.committed = LogDigests::default();
+                self.committed = Arc::default();
             }
         }
         self.violations.retain(|invariant, _| is_asked(*invariant));
@@ -191,16 +205,17 @@ impl Observer {
     /// Checks a node's new state against the invariants.
     fn observe_state(&mut self, node: NodeId, state: &State) {
         let fingerprint = state_fingerprint(state);
-        let ObservedNode { leads: has_led, term: was_term, applied: was_applied, mut log, .. } =
-            match self.nodes.get_mut(&node) {
-                Some(observed) if observed.fingerprint == fingerprint => return,
-                Some(observed) => std::mem::take(observed),
-                None => ObservedNode { applied: state.log.base().index, ..ObservedNode::default() },
-            };
-        let (first_new, has_removed) = log.follow(&state.log);
-        let leads = state.role == Role::Leader;
-        let (term, applied) = (state.current_term, state.store.applied_index());
-        self.nodes.insert(node, ObservedNode { fingerprint, leads, term, applied, log });
+        let unseen = || Arc::new(ObservedNode { applied: state.log.base().index, ..ObservedNode::default() });
+        let observed = self.nodes.get_or_insert_with(node, unseen);
+        if observed.fingerprint == fingerprint {
+            return;
+        }
+        let observed = Arc::make_mut(observed);
+        let ObservedNode { leads: has_led, term: was_term, applied: was_applied, .. } = *observed;
+        let (first_new, has_removed) = observed.log.follow(&state.log);
+        let (leads, term) = (state.role == Role::Leader, state.current_term);
+        (observed.fingerprint, observed.leads, observed.term) = (fingerprint, leads, term);
+        observed.applied = state.store.applied_index();
         if leads {
             self.check_election_safety(node, term);
             if has_removed && has_led && was_term == term {
@@ -250,7 +265,9 @@ impl Observer {
 
     /// Checks State Machine Safety for a node's newly applied entries. Returns whether it was the first to apply any.
     fn check_state_machine_safety(&mut self, node: NodeId, was_applied: Index) -> bool {
-        let Some(ObservedNode { term, applied, log, .. }) = self.nodes.get(&node) else { return false };
+        let Some(ObservedNode { term, applied, log, .. }) = self.nodes.get(&node).map(Arc::as_ref) else {
+            return false;
+        };
         let (term, applied) = (*term, *applied);
         let (mut is_first, mut other) = (false, None);
         // A snapshot may skip far past the retained part of the log.
@@ -262,7 +279,7 @@ impl Observer {
                     break;
                 }
                 None if index > self.committed.last() => {
-                    self.committed.push(index, EntrySummary { term, digest });
+                    Arc::make_mut(&mut self.committed).push(index, EntrySummary { term, digest });
                     is_first = true;
                 }
                 _ => {}
@@ -284,7 +301,7 @@ impl Observer {
 
     /// Checks Leader Completeness: the leader must have every entry committed in earlier terms.
     fn check_leader_completeness(&mut self, leader: NodeId) {
-        let Some(ObservedNode { term, log, .. }) = self.nodes.get(&leader) else { return };
+        let Some(ObservedNode { term, log, .. }) = self.nodes.get(&leader).map(Arc::as_ref) else { return };
         let lacks = |index: Index| {
             let summary = self.committed.at(index)?;
             let has_it = match log.at(index) {
@@ -310,7 +327,8 @@ impl Observer {
     }
 }
 
-fn remember<T>(terms: &mut SortedMap<Term, T>, term: Term, what: T) {
+fn remember<T: Clone>(terms: &mut Arc<SortedMap<Term, T>>, term: Term, what: T) {
+    let terms = Arc::make_mut(terms);
     terms.insert(term, what);
     if terms.len() > TERMS_MAX {
         let oldest = terms.first().map(|(term, _)| *term);
@@ -319,7 +337,7 @@ fn remember<T>(terms: &mut SortedMap<Term, T>, term: Term, what: T) {
 }
 
 /// Fingerprints the state that the invariants depend on. The log contributes only its digest.
-fn state_fingerprint(state: &State) -> u64 {
+pub fn state_fingerprint(state: &State) -> u64 {
     fingerprint_of(&(state.role, state.current_term, &state.log, state.store.applied_index()))
 }
 
@@ -389,7 +407,6 @@ fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::sync::Arc;
 
     use crate::message::Request;
     use crate::node::{Context, Protocol, Roster};

@@ -1,0 +1,128 @@
+//! Threads change no result of a search.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use consensus_lab::check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
+use consensus_lab::lab::checker::{Ending, Query, Search};
+use consensus_lab::node::{Context, Delay, Effects, Event, NodeId, Protocol};
+use consensus_lab::timeline::Cursor;
+use consensus_lab::world::Action;
+
+use super::reductions::{cluster, raft};
+use super::scope;
+
+/// The progress after each slice, and the steps of the counterexample. Some slices end within a chunk, some are too
+/// short for threads, and some can use the chunks that were expanded ahead of them.
+fn run<P: Protocol>(
+    start: &Cursor<P>,
+    question: &Question<P>,
+    tuning: Tuning,
+) -> (Vec<SearchProgress>, Option<Vec<Action<P>>>) {
+    let mut search = EventSearch::new(start, question.clone()).expect("the search can start");
+    search.tune(tuning);
+    let mut slices = [1_024, 1_024, 1_000, 640, 100, 5_000].into_iter().cycle();
+    let mut progress = Vec::new();
+    while search.progress().ending.is_none() {
+        progress.extend(slices.next().map(|states| search.advance(states).clone()));
+    }
+    (progress, search.find().map(|witness| witness.lines.clone()))
+}
+
+/// Returns how the search ends with each number of threads.
+fn compare<P: Protocol>(start: &Cursor<P>, question: &Question<P>, reduction: Reduction) -> Option<SearchEnd> {
+    let alone = run(start, question, Tuning::new(1, reduction));
+    for threads in [2, 5] {
+        assert_eq!(run(start, question, Tuning::new(threads, reduction)), alone, "{threads} threads, {reduction:?}");
+    }
+    alone.0.last()?.ending
+}
+
+#[test]
+fn any_number_of_threads_gives_the_same_counterexample_and_counts() {
+    let faults = [(Budget::Timers, 3), (Budget::Crashes, 1), (Budget::Restarts, 1), (Budget::Requests, 1)];
+    let (start, violated) = raft("a b c", "-durable_vote", &faults, u32::MAX);
+    let bounded = Question { lines_max: 7, ..violated.clone() };
+    let short_of_memory = Question { bytes_max: 4 << 20, ..violated.clone() };
+    for (question, reduction, ending) in [
+        (&violated, Reduction::Full, SearchEnd::Broken),
+        (&violated, Reduction::Off, SearchEnd::Broken),
+        (&bounded, Reduction::Off, SearchEnd::LinesMax),
+        (&bounded, Reduction::Full, SearchEnd::LinesMax),
+        (&short_of_memory, Reduction::Pruning, SearchEnd::OutOfMemory),
+    ] {
+        assert_eq!(compare(&start, question, reduction), Some(ending));
+    }
+}
+
+#[test]
+fn random_walks_on_their_own_thread_find_the_same_counterexample() {
+    let off = vec!["log_term_vote".to_owned()];
+    let query = Query { protocol: "raft".into(), off, events: Some(0), states: Some(20_000), ..Query::default() };
+    let query = Query { moves: Some(40_000), ..query };
+    let [alone, ahead] = [1, 2].map(|threads| {
+        let mut search = Search::new(&query).expect("the query is valid");
+        search.tune(Tuning::new(threads, Reduction::Full));
+        let mut statuses = Vec::new();
+        while !search.advance() {
+            statuses.push(search.known());
+        }
+        assert_eq!(search.known().ending, Ending::Short, "only the walks get that deep");
+        statuses
+    });
+    assert_eq!(ahead, alone);
+}
+
+/// Its nodes remember the order in which their timers fired. Once the last node has had `DEPTH` timeouts, it panics or,
+/// contrary to its claim, behaves differently from the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Late<const PANICS: bool>;
+
+const DEPTH: u8 = 7;
+
+impl<const PANICS: bool> Protocol for Late<PANICS> {
+    type State = Vec<bool>;
+    type Durable = ();
+    type Message = ();
+    type Timer = bool;
+    type Request = ();
+    type Applied = ();
+    type Rules = ();
+    type Params = ();
+    type Note = ();
+    type Observer = ();
+
+    const IS_SYMMETRIC: bool = true;
+
+    fn start(_: &Context<Self>, (): &(), out: &mut Effects<Self>) -> Vec<bool> {
+        [false, true].into_iter().for_each(|timer| out.set_timer(timer, Delay::exactly(1)));
+        Vec::new()
+    }
+
+    fn on_event(ctx: &Context<Self>, fired: &mut Vec<bool>, event: Event<Self>, out: &mut Effects<Self>) {
+        let Event::Timer(timer) = event else { return };
+        if fired.len() == usize::from(DEPTH) && ctx.me == NodeId(2) {
+            return assert!(!PANICS, "a planted bug");
+        }
+        out.set_timer(timer, Delay::exactly(1));
+        fired.push(timer);
+    }
+}
+
+fn late<P: Protocol>() -> Question<P> {
+    Question { scope: scope(&[(Budget::Timers, DEPTH + 2)]), ..Question::default() }
+}
+
+#[test]
+fn a_search_that_loses_its_symmetry_starts_over_with_any_number_of_threads() {
+    let (start, question) = (cluster::<Late<false>>(), late());
+    assert_eq!(compare(&start, &question, Reduction::Full), Some(SearchEnd::Exhausted));
+    let states = |reduction| run(&start, &question, Tuning::new(2, reduction)).0.last().map(|it| it.states);
+    assert_eq!(states(Reduction::Full), states(Reduction::Pruning));
+}
+
+#[test]
+fn a_panic_of_the_protocol_ends_all_threads() {
+    let search = || run(&cluster::<Late<true>>(), &late(), Tuning::new(5, Reduction::Off));
+    let panic = catch_unwind(AssertUnwindSafe(search)).expect_err("the search reaches the bug");
+    assert_eq!(panic.downcast_ref::<&str>(), Some(&"a planted bug"));
+}
