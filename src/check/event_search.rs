@@ -220,6 +220,7 @@ impl<P: Model> EventSearch<P> {
             space: &mut self.space,
             level,
             store_bytes: self.store.bytes(),
+            is_out_of_memory: false,
             is_symmetric: self.is_symmetric,
             found: None,
         };

@@ -297,6 +297,7 @@ impl<P: Model> Interner<P> {
             _ => None,
         };
         let [before, after] = [cause.machine, machine].map(|id| self.tables.machines[id as usize]);
+        // The two fingerprints of a machine differ only if the protocol declares what its observer sees.
         let looks_the_same = before.observed == after.observed && after.observed != after.fingerprint;
         let is_news = !looks_the_same || request.is_some() || !step.replies.is_empty() || self.goal.is_some();
         let is_observed = self.has_history && is_news && (step.node.is_some() || cause.what == Move::Crash);

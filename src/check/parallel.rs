@@ -7,8 +7,8 @@
 //! 3. The first helper adds those to a replica of the tables, which all helpers read, and admits the successors.
 //! 4. The calling thread checks the new states.
 //!
-//! Stages 2 to 4 take the chunks in order. Only 2 and 4 touch a protocol's values, which need not be `Send`. WebAssembly
-//! builds do not have this module.
+//! Stages 2 to 4 take the chunks in order. Only 2 and 4 touch a protocol's values, which need not be `Send`.
+//! WebAssembly builds do not have this module.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::sync::{Mutex, MutexGuard, RwLock, TryLockError};
@@ -247,6 +247,7 @@ impl Shared<'_> {
     }
 
     /// The work of the other helpers.
+    #[expect(clippy::disallowed_methods, reason = "no result depends on how long a helper sleeps")]
     fn expand_all(&self) {
         while !self.progress.is_closed.load(SeqCst) {
             if !self.expand_next(&self.replica.read().expect(HEALTHY), CHUNKS_AHEAD) {

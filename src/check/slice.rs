@@ -1,8 +1,8 @@
-//! The part of a breadth-first search that calls the protocol, and so stays on the search's own thread: it computes what
-//! an expansion found missing in the tables, and checks new states.
+//! The part of a breadth-first search that calls the protocol, and so stays on the search's own thread: it computes
+//! what an expansion found missing in the tables, and checks new states.
 //!
-//! On several threads a state's check lags behind the expansion of later ones. To intern the same values with any number
-//! of threads, a slice therefore runs to its end even after it has found a target.
+//! On several threads a state's check lags behind the expansion of later ones. To intern the same values with any
+//! number of threads, a slice therefore runs to its end even after it has found a target.
 
 use std::hint::black_box;
 
@@ -20,6 +20,7 @@ pub(super) struct Slice<'s, P: Model> {
     pub bytes_max: usize,
     /// The size of the store when the slice began.
     pub store_bytes: usize,
+    pub is_out_of_memory: bool,
     /// Whether the stored states are in canonical form.
     pub is_symmetric: bool,
     /// The counts at the first state that violates a property or reaches the goal.
@@ -38,9 +39,12 @@ impl<P: Model> Slice<'_, P> {
         }
     }
 
-    /// Adds to the tables what they lacked for a batch. Returns the memory that is left for the store, or `None` if the slice
-    /// has to end because there is none, or because the protocol has turned out not to be symmetric.
+    /// Adds to the tables what they lacked for a batch. Returns the memory that is left for the store, or `None` if the
+    /// slice has to end because none was left before, or because the protocol has turned out not to be symmetric.
     pub fn resolve(&mut self, batch: &Batch) -> Option<usize> {
+        if self.is_out_of_memory {
+            return None;
+        }
         let interner = &mut self.space.interner;
         for unknown in &batch.unknown {
             while let Err(missing) = interner.tables.look_up(self.level, unknown.cause, unknown.observer) {
@@ -51,8 +55,9 @@ impl<P: Model> Slice<'_, P> {
             }
         }
         // How many clusters are checked by now depends on the threads.
-        let bytes = interner.bytes() - interner.tables.checked.bytes();
-        self.bytes_max.checked_sub(bytes).filter(|left| *left >= self.store_bytes)
+        let left = self.bytes_max.saturating_sub(interner.bytes() - interner.tables.checked.bytes());
+        self.is_out_of_memory = left < self.store_bytes;
+        Some(left)
     }
 
     /// Checks new states, which have to come in the order in which they were admitted.

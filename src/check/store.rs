@@ -1,7 +1,7 @@
 //! The states that a breadth-first search has reached: the visited set, the rows of the next depth, and the parents.
 //!
-//! Like the [`Tables`], it holds no protocol value, so another thread can fill it. It cannot check a property, and lists
-//! the new states that need a check instead.
+//! Like the [`Tables`], it holds no protocol value, so another thread can fill it. It cannot check a property, and
+//! lists the new states that need a check instead.
 
 use std::hint::black_box;
 

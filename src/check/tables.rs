@@ -139,7 +139,8 @@ pub(super) struct Tables {
     pub effect_ids: FingerprintMap<Id>,
     /// The observer after an observation, by [`observer_key`].
     pub observers_after: FingerprintMap<Id>,
-    /// The clusters that are known not to be what the search looks for, by both their fingerprints. Most states differ only in their messages.
+    /// The clusters that are known not to be what the search looks for, by both their fingerprints. Most states differ
+    /// only in their messages.
     pub checked: FingerprintSet,
     /// `None` without symmetry reduction, also once the protocol has turned out not to be symmetric.
     pub symmetry: Option<Symmetry>,

@@ -83,7 +83,7 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
     search.set_seed(find.seed);
     let stopped = supervisor.finish_search("Searching", &mut search);
     let (known, mut report) = (search.known(), search.report());
-    // The process is about to exit, and freeing each of the search's values would delay that.
+    // A process runs one command, and freeing each of the search's values would only delay its exit.
     std::mem::forget(search);
     report.details.extend(stopped.map(Stop::describe));
     let words = report.to_line();

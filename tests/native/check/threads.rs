@@ -55,6 +55,13 @@ fn any_number_of_threads_gives_the_same_counterexample_and_counts() {
 }
 
 #[test]
+fn the_first_state_is_expanded_however_little_memory_there_is() {
+    let (start, question) = raft("a b c", "", &[(Budget::Timers, 1)], u32::MAX);
+    let (progress, _) = run(&start, &Question { bytes_max: 1, ..question }, Tuning::new(2, Reduction::Off));
+    assert_eq!((progress[0].states, progress[0].ending), (4, Some(SearchEnd::OutOfMemory)));
+}
+
+#[test]
 fn random_walks_on_their_own_thread_find_the_same_counterexample() {
     let off = vec!["log_term_vote".to_owned()];
     let query = Query { protocol: "raft".into(), off, events: Some(0), states: Some(20_000), ..Query::default() };

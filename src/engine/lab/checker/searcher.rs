@@ -25,7 +25,7 @@ pub trait Searcher {
     /// Makes about `moves_max` random moves, and returns the total so far.
     fn walk(&mut self, moves_max: u64) -> u64;
 
-    /// Announces calls of [`walk`](Self::walk) with this argument, so that a search with several threads can start on them.
+    /// Announces calls of [`walk`](Self::walk) with this argument, so that another thread can start on them.
     fn expect_walks(&mut self, _moves_max: u64) {}
 
     /// The requests that clients send, in this order.

@@ -3,8 +3,9 @@
 //! A protocol's values need not be `Send`, so the thread plays the scenario again and sends back only script lines. It
 //! ends after the walk during which its search is dropped.
 
+use std::panic::resume_unwind;
 use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread;
+use std::thread::{self, JoinHandle};
 
 use super::config::SearchConfig;
 use super::start_point::StartPoint;
@@ -20,6 +21,7 @@ const STACK_BYTES: usize = 8 << 20;
 pub(super) struct WalksAhead {
     /// The result of each walk, and the number of moves at its end.
     walks: Receiver<(Walked, u64)>,
+    thread: Option<JoinHandle<()>>,
     /// The number of moves at which the thread waits.
     horizon: Sender<u64>,
     /// The number of moves in the walks that were used.
@@ -51,7 +53,8 @@ impl WalksAhead {
                 }
             }
         };
-        thread::Builder::new().stack_size(STACK_BYTES).spawn(run).ok().map(|_| Self { walks, horizon, moves: 0 })
+        let thread = thread::Builder::new().stack_size(STACK_BYTES).spawn(run).ok()?;
+        Some(Self { walks, thread: Some(thread), horizon, moves: 0 })
     }
 
     /// Lets the thread prepare for calls of `advance` with this argument.
@@ -65,8 +68,11 @@ impl WalksAhead {
         self.expect(moves_max);
         let (until, mut shortest) = (self.moves + moves_max, None::<Schedule>);
         while self.moves < until {
-            let walked;
-            (walked, self.moves) = self.walks.recv().expect("the protocol has not panicked in a random walk");
+            let Ok((walked, moves)) = self.walks.recv() else {
+                let panic = self.thread.take().and_then(|thread| thread.join().err());
+                resume_unwind(panic.expect("only a panic ends the thread of a search that goes on"));
+            };
+            self.moves = moves;
             shortest = shortest.into_iter().chain(walked?).min_by_key(|schedule| schedule.len);
         }
         Ok(shortest)

@@ -126,8 +126,8 @@ fn conflict(state: &State, index: Index) -> Option<(Term, Index)> {
     Some((term, low))
 }
 
-/// Appends the entries that the log lacks after `prev`, truncating it first if necessary. Returns a note if entries were
-/// removed.
+/// Appends the entries that the log lacks after `prev`, truncating it first if necessary. Returns a note if entries
+/// were removed.
 fn append_entries(ctx: &Ctx, state: &mut State, prev: Index, fresh: &[Entry], out: &mut Out) -> Option<Note> {
     let before = state.log.last_index();
     let truncation = ctx.rules.truncation(!fresh.is_empty());

@@ -1,5 +1,5 @@
-//! The replicated log, as a persistent data structure: clones share most of their entries. It stores a digest of every prefix,
-//! so logs are compared and hashed in constant time.
+//! The replicated log, as a persistent data structure: a clone copies at most 64 entries, and shares the others. It
+//! stores a digest of every prefix, so logs are compared and hashed in constant time.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
