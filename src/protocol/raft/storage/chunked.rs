@@ -83,7 +83,7 @@ mod tests {
     #[test]
     fn it_is_serialized_as_a_list_of_its_chunks() {
         for (pushed, len) in [(0, 0), (3, 0), (3, 3), (64, 64), (200, 64), (200, 65), (200, 128), (200, 200)] {
-            let (mut list, items) = (Chunked::default(), Vec::from_iter(0..len));
+            let (mut list, items) = (Chunked::<usize>::default(), Vec::from_iter(0..len));
             (0..pushed).for_each(|item| list.push(item));
             list.truncate(len);
             let bytes = postcard::to_stdvec(&list).expect("numbers can be serialized");
