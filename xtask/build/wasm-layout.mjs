@@ -28,7 +28,7 @@ const FRAME_USES_MIN = 6;
 /** Functions are similar if they share byte sequences of this length. */
 const GRAM_BYTES = 6;
 /** The next function is compared with this much of the preceding code. */
-const WINDOW_BYTES = 8000;
+const WINDOW_BYTES = 16_000;
 /** A sequence that occurs in more functions than this is always within reach. */
 const SHARERS_MAX = 200;
 
