@@ -118,6 +118,8 @@ export interface Protocol<State = any, Watched = any, History = any> {
   source?: string;
   /** The script that a page opens with, without its `protocol` line. */
   welcome?: string;
+  /** With `fixed` the members are the nodes of the `nodes` line, and any other node takes no steps. */
+  members?: 'open' | 'fixed';
   rules?: Record<string, string | { title?: string; source?: string; breaksWithout?: string; default?: boolean }>;
   params?: Record<
     string,
@@ -155,12 +157,14 @@ export interface Protocol<State = any, Watched = any, History = any> {
   history?: History;
   /** Changes the history in place. Seeing the same state twice must change nothing the second time. */
   observe?(history: History, event: Observation<Watched>): void;
+  /** `observe` sees a state only once the node's writes up to it are on its disk, and never if a crash comes first. */
+  observesDurable?: boolean;
   invariants?: Record<string, With<'check', Check<Watched, History>, Described>>;
   /** Each must hold again within `withinMs` of the last fault; by default `convergenceMs`. */
   liveness?: Record<string, With<'check', Check<Watched, History>, Described & { withinMs?: number }>>;
   /** By default, one for each field of the state. */
   columns?: Record<string, Value<State> | Column<State>>;
-  /** The values of the column `role` that a script can name in place of a node: `crash leader`. */
+  /** A script can name any value of the column `role` in place of a node. These are offered, and may be unique. */
   roles?: Record<string, 'unique' | 'shared'>;
   /** The kinds of notes, for `expect count note`. */
   notes?: string[];
@@ -175,11 +179,19 @@ export interface Protocol<State = any, Watched = any, History = any> {
     excludedFaults?: string[];
     excludedProperties?: string[];
     settleMs?: number;
+    /** With `false`, a random run does not end with `proof`, because its faults may stop the cluster for good. */
+    endsWithProof?: boolean;
+    /** The first request decides the outcome, so every run has its faults during that request. */
+    oneShot?: boolean;
+    /** Other configurations to try. `faults` are the only kinds that one tolerates. */
+    variants?: { params?: string; network?: string; faults?: string[] }[];
   };
   /** A request and what must be seen after it, for sweeps: `write k{n}=1 at {node}`, `store everyone has k{n}:1`. */
   proof?: { request?: string; expect?: string; nodesMin?: number };
   /** The longest time to converge after the last fault; by default 10,000. */
   convergenceMs?: number;
+  /** A sentence for each setting that prevents progress. The times are round trips with both disk writes. */
+  warnings?(settings: Pick<Settings, 'rules' | 'params'> & { majorityMs: number; allMs: number }): (string | false)[];
   /** With `memory` the state may be any object, and `view` returns the JSON that columns and `watch` get. */
   state?: 'value' | 'memory';
   view?(state: State): any;

@@ -1,17 +1,19 @@
 //! The Consensus Lab runs consensus protocols in a deterministic simulator and keeps every frame for replay.
 //!
-//! This crate re-exports the workspace's members and registers the built-in protocols. To add your own protocol,
-//! implement [`node::Protocol`] (its behaviour) and [`view::Exhibit`] (its presentation), and add it to a [`Registry`].
+//! # What to learn
 //!
-//! - [`node`], [`view`]: the two traits that a protocol implements; [`collections`]: deterministic maps and sets
-//! - [`Registry`]: the protocols that scripts can name; [`protocol`]: the built-in ones
-//! - [`network`], [`world`], [`schedule`], [`timeline`]: the simulator and the recorded history of a run
-//! - [`scenario`]: scripts, their runs and their verdicts
-//! - [`check`]: searches for the shortest counterexample
-//! - [`history`]: the linearizability checker
-//! - [`trace`]: readers for traces from other tools
-//! - [`lab`]: a run as one object, for a page or a terminal
-//! - [`model`], [`erased`], [`info`]: type erasure, which lets the engine be compiled once for all protocols
+//! | to | use |
+//! |---|---|
+//! | write a protocol | [`node::Protocol`], with [`node::Event`], [`node::Effect`] and [`node::Answer`]; [`rule_set!`] for its rules; [`collections`] for deterministic maps and sets |
+//! | show it, and state its properties | [`view::Exhibit`] |
+//! | let scripts name it | [`Registry`]; [`protocol::registry`] has the built-in ones; [`export_wasm!`] makes a module for the page |
+//! | test with a script | [`lab::open`] and [`lab::Lab`], as below |
+//! | test with random runs | [`lab::swarm`] |
+//! | check a history for linearizability | [`history`] |
+//!
+//! The other modules are the parts that these are built from: the simulator ([`network`], [`world`], [`schedule`],
+//! [`timeline`]), scripts ([`scenario`]), the search ([`check`]), the readers of traces ([`trace`]) and type erasure
+//! ([`model`], [`erased`], [`info`]). What they document keeps working, but few programs need it.
 //!
 //! ```
 //! use consensus_lab::lab::{Limits, open};

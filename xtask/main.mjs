@@ -102,11 +102,6 @@ const COMMANDS = {
     about: 'Regenerate the protocols’ pages in docs/reference',
     load: () => import('./docs/reference.mjs'),
   },
-  'docs rules': {
-    about: 'Regenerate docs/rules.md',
-    options: { 'program PATH': 'use this program instead of a debug build' },
-    load: () => import('./docs/rules.mjs'),
-  },
   release: {
     about: 'Record this version’s public interfaces in tests/released/VERSION',
     operands: 'VERSION',

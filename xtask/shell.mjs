@@ -87,12 +87,13 @@ export async function must(what, program, args, options) {
  * @template T
  * @param {string} what  a description of the step
  * @param {() => Promise<T>} step
+ * @param {() => string} [progress]  how far the step is
  * @returns {Promise<T>}
  */
-export async function announced(what, step) {
+export async function announced(what, step, progress) {
   const began = Date.now();
   say(`${what} …`);
-  const still = setInterval(() => say(`${what} … ${seconds(began)}`), 15_000);
+  const still = setInterval(() => say(`${what} … ${progress ? `${progress()}, ` : ''}${seconds(began)}`), 15_000);
   try {
     const result = await step();
     say(`${what}: done in ${seconds(began)}`);

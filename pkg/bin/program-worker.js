@@ -1,6 +1,7 @@
 // The worker thread of program.js: instantiates the module, runs it, and exits with its status.
 
 import { readFileSync, writeSync } from 'node:fs';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { pluginImports } from './plugin-imports.js';
@@ -10,9 +11,16 @@ import { Exit, WasiHost } from './wasi.js';
 const PANIC_STATUS = 101;
 const QUICKJS = fileURLToPath(new URL('../plugin/quickjs.wasm', import.meta.url));
 
-const { module: file, args, isCaught, isInterrupted } = /** @type {import('./program.js').ProgramData} */ (workerData);
+const {
+  module: file,
+  args,
+  columns,
+  isCaught,
+  isInterrupted,
+} = /** @type {import('./program.js').ProgramData} */ (workerData);
 const module = new WebAssembly.Module(readFileSync(file));
-const host = new WasiHost([file, ...args], { CONSENSUS_LAB_QUICKJS: QUICKJS, ...process.env });
+const environment = { CONSENSUS_LAB_QUICKJS: QUICKJS, CONSENSUS_LAB_SEPARATOR: path.sep, COLUMNS: columns };
+const host = new WasiHost([file, ...args], { ...environment, ...process.env });
 /** @type {WebAssembly.Instance} */
 const instance = new WebAssembly.Instance(module, {
   wasi_snapshot_preview1: host.importsFor(module),

@@ -2,6 +2,7 @@
 // receive Ctrl-C.
 
 import { once } from 'node:events';
+import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { requireBuilt } from './usage-error.js';
@@ -15,6 +16,7 @@ const STACK_MB = 32;
  * @typedef {object} ProgramData
  * @property {string} module  path of the WebAssembly module
  * @property {string[]} args
+ * @property {string} columns  the terminal's width; empty for a pipe
  * @property {Int32Array} isCaught  a shared flag: the main thread has installed its handler for Ctrl-C
  * @property {Int32Array} isInterrupted  a shared flag: Ctrl-C or SIGTERM has arrived
  */
@@ -27,8 +29,10 @@ export async function runProgram(args) {
   requireBuilt(MODULE);
   const isCaught = new Int32Array(new SharedArrayBuffer(4));
   const isInterrupted = new Int32Array(new SharedArrayBuffer(4));
+  // Touching `process.stdout` would make a pipe non-blocking.
+  const columns = isatty(1) ? String(process.stdout.columns) : '';
   const worker = new Worker(new URL('program-worker.js', import.meta.url), {
-    workerData: /** @satisfies {ProgramData} */ ({ module: MODULE, args, isCaught, isInterrupted }),
+    workerData: /** @satisfies {ProgramData} */ ({ module: MODULE, args, columns, isCaught, isInterrupted }),
     resourceLimits: { stackSizeMb: STACK_MB },
     // The program writes to the file descriptors itself. Forwarding the worker's streams would make them non-blocking.
     stdout: true,

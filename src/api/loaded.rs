@@ -73,6 +73,24 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         true
     }
 
+    /// Whether the nodes of the `nodes` line are its only members.
+    #[doc(hidden)]
+    fn has_fixed_members(&self) -> bool {
+        false
+    }
+
+    /// Whether its first request decides the outcome, so that only faults during that request test anything.
+    #[doc(hidden)]
+    fn is_one_shot(&self) -> bool {
+        false
+    }
+
+    /// The configurations that random runs try besides that of its workload.
+    #[doc(hidden)]
+    fn workload_variants(&self) -> Vec<WorkloadVariant> {
+        Vec::new()
+    }
+
     /// What the fingerprints of links cover in place of the text of a cell with these values, if that is only a way of
     /// writing them.
     fn stored_text(&self, _column: usize, _values: &[String]) -> Option<String> {
@@ -81,6 +99,18 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
 
     /// A sentence for a search's report: when two states of a node count as the same.
     fn state_identity(&self) -> &'static str;
+}
+
+/// A configuration of a protocol with a fault model of its own. The texts are templates, as in a workload.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct WorkloadVariant {
+    /// Replaces the workload's `params` line, unless it is empty.
+    pub params: &'static str,
+    /// Replaces the profile's `network` line, unless it is empty.
+    pub network: &'static str,
+    /// The only kinds of faults that it tolerates; `None` for those of the workload.
+    pub faults: Option<Vec<&'static str>>,
 }
 
 /// A module that is loaded when it is first used.

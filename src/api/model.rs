@@ -61,6 +61,10 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn rule_count(rules: &Self::Rules) -> usize;
     /// See [`RuleSet::is_added`].
     fn is_added_rule(rules: &Self::Rules, index: usize) -> bool;
+    #[doc(hidden)]
+    fn observes_durable(_rules: &Self::Rules) -> bool {
+        false
+    }
     /// See [`RuleSet::is_on`].
     fn is_on(rules: &Self::Rules, index: usize) -> bool;
     /// See [`RuleSet::switch`].
@@ -142,8 +146,11 @@ impl<P: Protocol> Model for P {
     fn rule_count(_: &P::Rules) -> usize {
         P::Rules::cards().len()
     }
-    fn is_added_rule(_: &P::Rules, index: usize) -> bool {
-        P::Rules::is_added(index)
+    fn is_added_rule(rules: &P::Rules, index: usize) -> bool {
+        rules.is_added_here(index)
+    }
+    fn observes_durable(rules: &P::Rules) -> bool {
+        P::observes_durable(rules)
     }
     fn is_on(rules: &P::Rules, index: usize) -> bool {
         rules.is_on(index)

@@ -76,7 +76,7 @@ impl Registration {
 
 /// A list of protocols. Cloning is cheap, and the first protocol is the one that an empty script runs.
 #[derive(Clone, Default)]
-pub struct Registry(Arc<Vec<Registration>>);
+pub struct Registry(Arc<Vec<Registration>>, &'static str);
 
 impl Registry {
     /// An empty registry.
@@ -99,6 +99,18 @@ impl Registry {
             None => all.push(new),
         }
         self
+    }
+
+    /// Sets the advice for a script that names a protocol which is not here.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_advice(self, advice: &'static str) -> Self {
+        Self(self.0, advice)
+    }
+
+    #[doc(hidden)]
+    pub fn advice(&self) -> &'static str {
+        self.1
     }
 
     /// All modules, including [absent](Registration::absent) ones.

@@ -11,7 +11,7 @@ use super::hash::FingerprintSet;
 use super::rng::Rng;
 use crate::info::PropertyKind;
 use crate::model::Model;
-use crate::node::{Demand, Finding, NodeId, Protocol, fingerprint_of};
+use crate::node::{Finding, NodeId, Protocol, Requirement, fingerprint_of};
 use crate::timeline::Cursor;
 use crate::world::{Action, CrashCause, Status, World};
 
@@ -38,7 +38,7 @@ pub struct Plan<P: Model> {
 
 impl<P: Protocol> Default for Plan<P> {
     fn default() -> Self {
-        let can_fail = P::properties().iter().filter(|property| !matches!(property.demand, Demand::Serves(_)));
+        let can_fail = P::properties().iter().filter(|property| !matches!(property.demand, Requirement::Serves(_)));
         Self::new(can_fail.map(|property| property.id).collect())
     }
 }
@@ -201,7 +201,7 @@ impl<P: Model> Interventions<P> {
                 return None;
             }
             self.progress.events += 1;
-            if !run.cursor.go_on(run.end_ms) {
+            if !run.cursor.advance(run.end_ms) {
                 self.progress.runs += 1;
                 return None;
             }
@@ -265,7 +265,7 @@ impl<P: Model> Interventions<P> {
                 return true;
             }
             self.progress.events += 1;
-            cursor.go_on(next_ms);
+            cursor.advance(next_ms);
         }
         // If no more events are due, all remaining times are equivalent.
         let is_quiet = branch.at_ms == 0 && now_ms < last_ms;
@@ -326,7 +326,7 @@ impl<P: Model> Interventions<P> {
                 options.push(Action::Duplicate { envelope: envelope.id });
             }
         }
-        let timers = world.alarms().filter(|(.., timer)| !P::is_measured(world.rules(), timer));
+        let timers = world.timers().filter(|(.., timer)| !P::is_measured(world.rules(), timer));
         options.extend(timers.map(|(_, _, node, timer)| Action::Fire { node, timer }));
         for request in &self.plan.requests {
             let running = world.machines().filter(|(_, machine)| machine.status() == Status::Running);
@@ -349,7 +349,7 @@ impl<P: Model> Interventions<P> {
         let (mut cursor, mut interventions) = (self.start.clone(), Vec::new());
         let start_ms = cursor.world().now_ms();
         for after_ms in times {
-            while cursor.go_on(start_ms + after_ms) {
+            while cursor.advance(start_ms + after_ms) {
                 self.progress.events += 1;
             }
             let at_ms = start_ms + after_ms + 1;
@@ -374,7 +374,7 @@ fn toggle_links<P: Model>(world: &World<P>, one: NodeId, others: &[NodeId]) -> A
 /// A fingerprint of everything that determines the rest of a timed run.
 fn timed_fingerprint<P: Model>(cursor: &Cursor<P>) -> u64 {
     let world = cursor.world();
-    let alarms: Vec<_> = world.alarms().map(|(due_ms, _, node, timer)| (due_ms, node, timer)).collect();
+    let alarms: Vec<_> = world.timers().map(|(due_ms, _, node, timer)| (due_ms, node, timer)).collect();
     let envelopes: Vec<_> =
         world.network().envelopes().map(|envelope| (envelope.due_ms, envelope.fingerprint())).collect();
     let moment = (world.now_ms(), world.disturbed_ms(), alarms, envelopes);

@@ -182,7 +182,7 @@ impl<P: Model> Interner<P> {
         let contact = machine.contact().filter(|_| !self.ignores_contact);
         let fingerprint = fingerprint_of(&("machine", node, machine.fingerprint(), contact));
         self.ids.get(fingerprint).unwrap_or_else(|| {
-            let running = machine.alarms().filter(|(_, alarm)| alarm.runs()).map(|(timer, _)| timer);
+            let running = machine.timers().filter(|(_, alarm)| alarm.runs()).map(|(timer, _)| timer);
             let timers: Box<[P::Timer]> = running.filter(|timer| !P::is_measured(world.rules(), timer)).collect();
             let moves = MachineMoves {
                 status: machine.status(),

@@ -16,6 +16,7 @@
 use consensus_lab_api::{info, model, node};
 use consensus_lab_sim::{timeline, world};
 
+#[cfg(not(without_aliases))]
 mod compat;
 mod deepening;
 mod event_search;
@@ -62,6 +63,7 @@ pub use space::enabled_actions;
 pub use tuning::{Reduction, Tuning, slice_size};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// The progress of an exhaustive search.

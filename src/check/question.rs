@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::scope::Scope;
 use crate::model::Model;
-use crate::node::{Demand, Protocol};
+use crate::node::{Protocol, Requirement};
 use crate::world::{Step, World};
 
 /// The default memory limit of a search, in bytes.
@@ -55,7 +55,7 @@ pub struct Question<P: Model> {
 impl<P: Protocol> Default for Question<P> {
     /// All invariants, with deliveries as the only steps.
     fn default() -> Self {
-        let always = P::properties().iter().filter(|property| matches!(property.demand, Demand::Always));
+        let always = P::properties().iter().filter(|property| matches!(property.demand, Requirement::Always));
         Self::new(always.map(|property| property.id).collect())
     }
 }

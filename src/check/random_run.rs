@@ -118,7 +118,7 @@ impl<P: Protocol> RandomRun<'_, P> {
                     continue;
                 };
                 plan.push(Intervention { at_ms, action });
-            } else if !run.go_on(u64::MAX) {
+            } else if !run.advance(u64::MAX) {
                 break;
             }
             misses = 0;
@@ -128,7 +128,7 @@ impl<P: Protocol> RandomRun<'_, P> {
         if violation.is_none() {
             repairs = self.heal(&mut run, clients);
             let end_ms = run.world().now_ms() + self.settles_ms;
-            while violation.is_none() && run.go_on(end_ms) {
+            while violation.is_none() && run.advance(end_ms) {
                 deliver_replies(&run, clients);
                 violation = self.check(&run, clients, wanted, false);
             }

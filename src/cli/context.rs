@@ -1,28 +1,22 @@
 //! The protocols that this program knows. Every call that looks a protocol up by name goes through [`Context`].
 
-use consensus_lab_api::module::{Module, ProtocolSummary, Transport};
+use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_api::view::Setup;
 use consensus_lab_engine::lab::stored::{self, RestoredScript};
 use consensus_lab_engine::lab::{self, Lab, itf};
-use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario, nearest_word};
+use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario};
 
 use super::{CallError, SEED};
 
 /// The registered protocols, passed to every command.
 pub struct Context {
     pub registry: Registry,
-    cards: Vec<ProtocolSummary>,
 }
 
 impl Context {
     pub fn new(registry: &Registry) -> Self {
-        Self { registry: registry.clone(), cards: registry.cards() }
-    }
-
-    /// Every protocol over every transport.
-    pub fn modules(&self) -> impl Iterator<Item = &'static Module> {
-        self.cards.iter().map(|card| card.module)
+        Self { registry: registry.clone() }
     }
 
     /// The modules that match the options `--protocol` and `--transport`.
@@ -31,20 +25,28 @@ impl Context {
         protocol: Option<&str>,
         transport: Option<Transport>,
     ) -> Result<Vec<&'static Module>, CallError> {
-        // A deferred protocol is selected only by its name.
-        let named = self.registry.modules().filter(|module| Some(module.protocol) == protocol);
-        let named: Vec<_> = named.filter(|module| self.registry.info(module.key).is_some()).collect();
-        if let Some(name) = protocol.filter(|_| named.is_empty()) {
-            let names: Vec<&str> = self.registry.keys().filter(|key| *key != name).collect();
-            let message = format!("There is no protocol “{name}”: expected {}.", names.join(", "));
-            let error = Diagnostic { nearest: nearest_word(name, &names), ..Diagnostic::plain(message) };
-            return Err(CallError::Usage(error.to_string()));
+        let is_wanted = |module: &&Module| protocol.is_none_or(|name| name == module.protocol);
+        // This loads the shipped plug-ins. One that cannot be loaded ends the command with an error, after the others.
+        let modules = self.registry.modules().filter(is_wanted).filter(|it| self.registry.info(it.key).is_some());
+        let modules: Vec<_> = modules.collect();
+        if let Some(name) = protocol.filter(|_| modules.is_empty()) {
+            return Err(CallError::Usage(scenario::unknown_protocol(&self.registry, name).to_string()));
         }
-        let modules = if protocol.is_some() { named } else { self.modules().collect() };
-        Ok(modules.into_iter().filter(|module| transport.is_none_or(|it| it == module.transport)).collect())
+        let over = |module: &&Module| transport.is_none_or(|it| it == module.transport);
+        match (modules.into_iter().filter(over).collect::<Vec<_>>(), protocol, transport) {
+            (none, Some(name), Some(over)) if none.is_empty() => {
+                Err(CallError::Usage(format!("{name} does not run with the transport {}.", over.word())))
+            }
+            (modules, ..) => Ok(modules),
+        }
     }
 
-    /// The summary and the rules of one of [`modules`](Self::modules).
+    /// Whether clients can ask a protocol anything, not counting the requests of its transport.
+    pub fn takes_requests(&self, module: &Module) -> bool {
+        self.registry.info(module.protocol).is_some_and(|info| !info.requests.is_empty())
+    }
+
+    /// The summary and the rules of a [selected](Self::select) module.
     pub fn setup(&self, module: &Module) -> Result<Setup, CallError> {
         let card = self.registry.card(module.key).expect("the module comes from this context");
         let lab = self.open(&card.script(), Some(&SEED.to_string()));
@@ -65,7 +67,7 @@ impl Context {
     }
 
     pub fn lint(&self, script: &str) -> Result<Vec<Diagnostic>, Diagnostic> {
-        scenario::sift_with(&self.registry, script, SEED)
+        scenario::redundant_lines_with(&self.registry, script, SEED)
     }
 
     pub fn open(&self, script: &str, seed: Option<&str>) -> Result<Box<dyn Lab>, Diagnostic> {

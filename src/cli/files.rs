@@ -7,10 +7,13 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_history::INVALID_BYTE;
+use consensus_lab_trace::is_trace;
 use unicode_normalization::UnicodeNormalization;
 use walkdir::{DirEntry, WalkDir};
 
 use super::CallError;
+use super::file_kind::FileKind;
 use super::system::{cannot_read, reason};
 
 /// The path that stands for the standard input.
@@ -50,8 +53,13 @@ pub fn find_by_extension(path: &Path, extensions: &[&str], files: &mut Vec<PathB
     Ok(())
 }
 
-/// Reads the only input of a command with [`read_script`].
+/// Reads the only input of a command as text in NFC.
 pub fn read_file(path: &Path) -> Result<String, CallError> {
+    read_text(path).map(|text| composed(&text)).map_err(|error| refused(path, &error))
+}
+
+/// Reads the only input of a command with [`read_script`].
+pub fn read_only_script(path: &Path) -> Result<String, CallError> {
     read_script(path).map_err(|error| refused(path, &error))
 }
 
@@ -60,9 +68,17 @@ pub fn refused(path: &Path, error: &Diagnostic) -> CallError {
     CallError::Usage(format!("{}: {error}", path.display()))
 }
 
-/// Reads a text in NFC.
+/// Reads a script in NFC.
 pub fn read_script(path: &Path) -> Result<String, Diagnostic> {
-    read_text(path).map(|text| composed(&text))
+    read_text(path).and_then(|text| as_script(&text))
+}
+
+/// A text in NFC, unless it is meant for another command.
+pub fn as_script(text: &str) -> Result<String, Diagnostic> {
+    match FileKind::of(text) {
+        None | Some(FileKind::Script) => Ok(composed(text)),
+        Some(other) => Err(Diagnostic::plain(other.advice())),
+    }
 }
 
 /// Normalises text to NFC, so that a name is the same however its accents were typed.
@@ -72,11 +88,33 @@ pub fn composed(text: &str) -> String {
 
 /// Reads a text whose lines all end in LF afterwards.
 pub fn read_text(path: &Path) -> Result<String, Diagnostic> {
-    read_document(path).map(|text| if text.contains('\r') { text.replace("\r\n", "\n") } else { text })
+    read_document(path).map(without_crlf)
+}
+
+/// As [`read_text`], for a history or a trace. Logs mix encodings, so bytes that are not UTF-8 are marked, and the
+/// readers refuse them only in the lines that they use.
+pub fn read_log(path: &Path) -> Result<String, Diagnostic> {
+    let bytes = read_bytes(path)?;
+    let text = decode(&bytes).or_else(|error| {
+        let mut marked = String::new();
+        for chunk in bytes.utf8_chunks() {
+            marked.extend(chunk.valid().chars().chain(chunk.invalid().first().map(|_| INVALID_BYTE)));
+        }
+        if is_trace(&marked) { Ok(marked) } else { Err(error) }
+    })?;
+    Ok(without_crlf(without_lone_cr(text)))
+}
+
+fn without_crlf(text: String) -> String {
+    if text.contains('\r') { text.replace("\r\n", "\n") } else { text }
 }
 
 /// Reads a text that will be printed again, so CRLF stays.
 pub fn read_document(path: &Path) -> Result<String, Diagnostic> {
+    decode(&read_bytes(path)?).map(without_lone_cr)
+}
+
+fn read_bytes(path: &Path) -> Result<Vec<u8>, Diagnostic> {
     let mut bytes = Vec::new();
     let read = if path.as_os_str() == STDIN {
         io::stdin().lock().take(BYTES_MAX + 1).read_to_end(&mut bytes)
@@ -88,7 +126,7 @@ pub fn read_document(path: &Path) -> Result<String, Diagnostic> {
         Ok(len) if len as u64 > BYTES_MAX => {
             Err(Diagnostic::plain(format!("The file is larger than {} MiB.", BYTES_MAX >> 20)))
         }
-        Ok(_) => decode(&bytes).map(without_lone_cr),
+        Ok(_) => Ok(bytes),
     }
 }
 
@@ -108,6 +146,7 @@ fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
         [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes),
         [0x1f, 0x8b, ..] | [b'P', b'K', 3, 4, ..] => refuse("The file is compressed: unpack it first."),
+        [0, b'a', b's', b'm', ..] => refuse(FileKind::Plugin.advice()),
         [0, ..] | [_, 0, ..] => refuse("The file is binary, or UTF-16 without a byte order mark: save it as UTF-8."),
         _ => {
             let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);

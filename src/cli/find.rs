@@ -10,7 +10,7 @@ use consensus_lab_engine::lab::checker::{
 use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
-use super::files::{find_files, read_file, read_script};
+use super::files::{find_files, read_only_script, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions, duration_ms};
 use super::supervisor::{Stop, Supervisor};
@@ -71,7 +71,7 @@ impl Check {
 fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallError> {
     let mut config = find.options.config();
     match &find.script {
-        Some(path) => config.script = read_file(path)?,
+        Some(path) => config.script = read_only_script(path)?,
         None if config.protocol.is_empty() => {
             return Err(CallError::Usage("Expected --protocol NAME or a script.".to_owned()));
         }

@@ -6,6 +6,7 @@
 mod args;
 mod context;
 mod counterexamples;
+mod file_kind;
 mod files;
 mod find;
 mod linearizability;
@@ -26,7 +27,9 @@ mod supervisor;
 mod swarm;
 mod sweep;
 mod system;
+mod table_layout;
 mod tables;
+mod tally;
 mod trace;
 
 use std::io::{self, IsTerminal, Write};
@@ -44,6 +47,8 @@ use status::{CallError, Status};
 const NAME: &str = "consensus-lab";
 /// The default seed for scripts that name none. It is fixed so that output is reproducible.
 const SEED: u64 = 1;
+/// What a shell reports for a program that SIGPIPE has ended.
+const CLOSED_PIPE_STATUS: u8 = 141;
 
 /// Runs, checks and renders scenarios of the Consensus Lab.
 #[derive(Parser)]
@@ -108,7 +113,7 @@ impl Command {
             Self::Mdbook(command) => command.execute(cx, out),
             Self::Swarm(command) => command.execute(cx, out),
             Self::Sweep(command) => command.execute(cx, out),
-            Self::Merge(command) => command.execute(cx, out),
+            Self::Merge(command) => command.execute(out),
             Self::New(command) => command.execute(plugins, out),
             // The npm package's launcher handles `compress` and `serve` before this program starts.
             Self::Compress { folder } => Err(CallError::Usage(format!(
@@ -133,6 +138,9 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let mut stdout = io::stdout().lock();
     // A document that is piped through `render --blocks` keeps every byte of its own text.
     let is_verbatim = matches!(command, Command::Render(_)) && !stdout.is_terminal();
+    // These can run for hours, so they stop when their reader does.
+    let is_long = matches!(command, Command::Swarm(_) | Command::Sweep(_));
+    let mut stdout: &mut dyn Write = if is_long { &mut stdout } else { &mut output::Finishing(stdout) };
     let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
         let done = command.execute(&Context::new(&registry), plugins, out);
@@ -144,6 +152,12 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
             output::print_error(&message);
             Status::Invalid.into()
         }
-        Err(CallError::Output) => ExitCode::FAILURE,
+        Err(CallError::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => {
+            ExitCode::from(CLOSED_PIPE_STATUS)
+        }
+        Err(CallError::Output(error)) => {
+            output::print_error(&format!("The output cannot be written: {}.", system::reason(&error)));
+            Status::Invalid.into()
+        }
     }
 }

@@ -3,9 +3,10 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use consensus_lab_history::{History, Judgement};
+use consensus_lab_history::{EntryKind, History, Judgement, Linearization};
 
-use super::files::{find_by_extension, read_text};
+use super::file_kind::FileKind;
+use super::files::{find_by_extension, read_log};
 use super::{CallError, Status};
 
 /// Check whether client histories are linearizable
@@ -19,6 +20,9 @@ pub struct Linearizability {
     /// The initial value of every key, as EDN [default: nil]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial: Option<String>,
+    /// Print the order that explains the answers or, if there is none, the longest one that was found
+    #[arg(long = "order")]
+    has_order: bool,
 }
 
 impl Linearizability {
@@ -31,10 +35,11 @@ impl Linearizability {
         for path in &files {
             let (status, report) = match self.read(path) {
                 Ok(history) => {
-                    let judgement = history.linearize().judgement;
+                    let Linearization { judgement, order, .. } = history.linearize();
                     good += usize::from(judgement == Judgement::Linearizable);
                     bad += usize::from(matches!(judgement, Judgement::Broken(_)));
-                    describe(&history, judgement)
+                    let (status, report) = describe(&history, judgement);
+                    (status, if self.has_order { report + &write_order(&history, &order, status) } else { report })
                 }
                 Err(message) => (Status::Invalid, message),
             };
@@ -50,11 +55,14 @@ impl Linearizability {
     }
 
     fn read(&self, path: &Path) -> Result<History, String> {
-        let text = read_text(path).map_err(|error| error.to_string())?;
-        let mut history = History::read(&text).map_err(|error| error.to_string())?;
+        let text = read_log(path).map_err(|error| error.to_string())?;
+        let advice = || FileKind::of(&text).filter(|kind| *kind != FileKind::History).map(FileKind::advice);
+        let mut history =
+            History::read(&text).map_err(|error| advice().map_or_else(|| error.to_string(), str::to_owned))?;
         if let Some(value) = &self.initial {
             history.set_initial(value).map_err(|why| format!("Invalid value for --initial: {why}."))?;
         }
+        history.check_model().map_err(|error| error.to_string())?;
         Ok(history)
     }
 }
@@ -71,6 +79,20 @@ fn find_histories(path: &Path) -> Result<Vec<PathBuf>, CallError> {
         return Err(CallError::Usage(format!("There is no .edn, .log or .txt file in {}.", path.display())));
     }
     Ok(files)
+}
+
+/// A line for each operation, in the order in which they take effect.
+fn write_order(history: &History, order: &[usize], status: Status) -> String {
+    let mut text = if status == Status::Passed { "" } else { "\n  the longest valid order that was found:" }.to_owned();
+    for (number, call) in (1..).zip(order.iter().map(|index| &history.calls[*index])) {
+        let line = history.events[call.invoked].line;
+        let outcome = match call.outcome {
+            EntryKind::Ok => format!("returned {}", call.response()),
+            _ => "took effect without an answer".to_owned(),
+        };
+        text += &format!("\n  {number}. line {line}, process {}: {} {outcome}", call.process, call.request());
+    }
+    text
 }
 
 fn describe(history: &History, judgement: Judgement) -> (Status, String) {

@@ -4,14 +4,10 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use serde::Deserialize;
-
 use super::files::read_file;
-use super::report::{JSON_VERSION, to_json};
-use super::sweep::{Count, Total, write_counts};
-use super::{CallError, Context, Status};
-use consensus_lab_api::module::Module;
-use consensus_lab_engine::scenario::NetworkFault;
+use super::report::JSON_VERSION;
+use super::sweep::{Counts, Line, Total};
+use super::{CallError, Status};
 
 /// Combine the shards of a sweep into one report
 ///
@@ -26,23 +22,11 @@ pub struct Merge {
     is_json: bool,
 }
 
-/// The fields of a run's JSON line that merging needs.
-#[derive(Deserialize)]
-struct Run {
-    seed: String,
-    protocol: String,
-    transport: String,
-    weather: String,
-    passed: bool,
-    words: String,
-    script: Option<String>,
-}
-
 /// The output of one shard.
 struct ShardOutput {
     path: PathBuf,
     /// Each original line with its parsed form.
-    runs: Vec<(String, Run)>,
+    runs: Vec<(String, Line)>,
     total: Total,
 }
 
@@ -62,8 +46,8 @@ impl ShardOutput {
             let words = format!("{name} has JSON version {}: expected version {JSON_VERSION}.", total.version);
             return Err(CallError::Usage(words));
         }
-        let read = |line: &str| serde_json::from_str::<Run>(line).map(|run| (line.to_owned(), run)).ok();
-        let runs: Vec<(String, Run)> = lines.iter().filter_map(|line| read(line)).collect();
+        let read = |line: &str| serde_json::from_str::<Line>(line).map(|run| (line.to_owned(), run)).ok();
+        let runs: Vec<(String, Line)> = lines.iter().filter_map(|line| read(line)).collect();
         let passed = runs.iter().filter(|(_, run)| run.passed).count() as u64;
         if runs.len() != lines.len() || passed != total.passed || runs.len() as u64 != total.passed + total.failed {
             return Err(CallError::Usage(format!("{name} is corrupt: its runs do not match its total line.")));
@@ -81,25 +65,20 @@ impl ShardOutput {
 
 impl Merge {
     /// Reads all shards and prints the combined report.
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
+    pub fn execute(&self, out: &mut dyn Write) -> Result<Status, CallError> {
         let parts = self.paths.iter().map(|path| ShardOutput::read(path)).collect::<Result<Vec<_>, _>>()?;
         check(&parts)?;
-        let passed = parts.iter().map(|part| part.total.passed).sum();
-        let failed = parts.iter().map(|part| part.total.failed).sum();
-        let total = Total { shard: "1/1".to_owned(), passed, failed, ..parts[0].total.clone() };
-        let mut runs: Vec<(String, Run)> = parts.into_iter().flat_map(|part| part.runs).collect();
+        let mut total = parts[0].total.clone();
+        total.shard = "1/1".to_owned();
+        let mut runs: Vec<(String, Line)> = parts.into_iter().flat_map(|part| part.runs).collect();
         // All runs of a seed are in the same shard, so a stable sort restores the original order.
         runs.sort_by_key(|(_, run)| run.seed.parse::<u64>().unwrap_or(u64::MAX));
-        if self.is_json {
-            runs.iter().try_for_each(|(line, _)| writeln!(out, "{line}"))?;
-            writeln!(out, "{}", to_json(&total))?;
-        } else {
-            for (_, run) in runs.iter().filter(|(_, run)| !run.passed) {
-                writeln!(out, "# {}\n{}", run.words, run.script.as_deref().unwrap_or_default())?;
-            }
-            write_counts(&counts(cx, &runs), out)?;
+        let mut counts = Counts::default();
+        for (line, run) in &runs {
+            counts.add(run);
+            if self.is_json { writeln!(out, "{line}")? } else { run.write_if_failed(out)? }
         }
-        Ok(if failed == 0 { Status::Passed } else { Status::Failed })
+        counts.finish(total, true, self.is_json, out)
     }
 }
 
@@ -130,19 +109,3 @@ fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
 
 /// The maximum number of missing shards that the error lists.
 const MISSING_MAX: usize = 20;
-
-/// Counts passed and failed runs per protocol and fault profile, in the order that `sweep` prints them.
-fn counts(cx: &Context, runs: &[(String, Run)]) -> Vec<Count> {
-    let all = cx.modules().flat_map(|module| NetworkFault::ALL.map(|weather| (module, weather)));
-    let count = |(module, weather): (&'static Module, NetworkFault)| {
-        let is_of_it = |run: &&(String, Run)| {
-            run.1.protocol == module.protocol
-                && run.1.transport == module.transport.word()
-                && run.1.weather == weather.word()
-        };
-        let mine = runs.iter().filter(is_of_it);
-        let (passed, failed): (Vec<_>, Vec<_>) = mine.partition(|(_, run)| run.passed);
-        (module, weather, [passed.len() as u64, failed.len() as u64])
-    };
-    all.map(count).filter(|(.., counts)| *counts != [0, 0]).collect()
-}

@@ -23,6 +23,32 @@ impl<W: Write> Write for Escaping<W> {
     }
 }
 
+/// A writer that discards what a closed pipe no longer takes, so that a command still ends with its verdict.
+pub struct Finishing<W>(pub W);
+
+impl<W: Write> Write for Finishing<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        unless_closed(self.0.write_all(bytes)).map(|()| bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        unless_closed(self.0.flush())
+    }
+}
+
+fn unless_closed(written: io::Result<()>) -> io::Result<()> {
+    written.or_else(|error| if error.kind() == io::ErrorKind::BrokenPipe { Ok(()) } else { Err(error) })
+}
+
+/// Writes a text that has our own colour codes. All of the user's text in it must be [`one_line`] already.
+pub fn write_styled(out: &mut dyn Write, text: &str) -> io::Result<()> {
+    if !super::system::has_colour() {
+        return write!(out, "{text}");
+    }
+    out.flush()?;
+    write!(io::stdout(), "{text}")
+}
+
 /// Prints a line on the standard error. If that is closed, the exit status is all that can be reported.
 pub fn print_error(message: &str) {
     let _ = writeln!(Escaping(io::stderr()), "{message}");

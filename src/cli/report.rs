@@ -5,7 +5,8 @@ use std::path::Path;
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
-use super::files::composed;
+use super::files::as_script;
+use super::output::one_line;
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
 use super::{Context, NAME, SEED, Status, tables};
@@ -40,7 +41,7 @@ struct Played {
 /// Plays one file: a script or a saved run.
 pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     match saved_run::parse(text).map(|saved| saved?.replay(cx)) {
-        None => play_script(cx, run, path, &composed(text)),
+        None => as_script(text).map_or_else(|error| Report::refused(path, error), |it| play_script(cx, run, path, &it)),
         Some(Ok(Replayed { script, summary, warnings })) => {
             let warning = |message| Diagnostic { is_warning: true, ..Diagnostic::plain(message) };
             let others = warnings.into_iter().map(warning).collect();
@@ -64,6 +65,8 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
 fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     let outcome = prepare(cx, run, text).and_then(|(scenario, seed, seed_label)| {
         let measured = measure(&scenario, seed)?;
+        let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
+        run.layout.named(&ids)?;
         Ok(Played { scenario, seed, seed_label, measured })
     });
     let done = match &outcome {
@@ -73,10 +76,10 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     };
     let has_transcript = run.has_tables || run.has_notes;
     let tables = outcome.as_ref().ok().filter(|_| has_transcript).map(|Played { scenario, seed, .. }| {
-        let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| format!("{error}\n"));
-        let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed)));
+        let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
+        let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed, &run.layout)));
         let notes = run.has_notes.then(|| text(tables::notes(scenario, *seed)));
-        format!("{}\n\n{}{}\n", scenario.title, tables.unwrap_or_default(), notes.unwrap_or_default())
+        format!("{}\n\n{}{}\n", one_line(&scenario.title), tables.unwrap_or_default(), notes.unwrap_or_default())
     });
     let mut others = cx.diagnose(text, run.transport);
     others
@@ -161,7 +164,7 @@ impl Report {
             Ok(Played { measured, seed_label, .. }) => format!(" ({} frames{seed_label})", measured.frames),
             Err(_) => String::new(),
         };
-        let warnings = self.outcome.as_ref().map(|played| played.scenario.hindrances()).unwrap_or_default();
+        let warnings = self.outcome.as_ref().map(|played| played.scenario.config_warnings()).unwrap_or_default();
         let warnings: String = warnings.iter().map(|words| format!("warning: {words}\n")).collect();
         let other = |diagnostic: &Diagnostic| {
             let sign = if diagnostic.is_warning { "warning: " } else { "" };
@@ -182,7 +185,7 @@ impl Report {
             declared: scenario.verdict.as_ref().map(|verdict| verdict.declared_word()),
             fixed_by: fix_of(scenario).map_or(&[], |fix| &fix.by),
             fixed_without: fix_of(scenario).map_or(&[], |fix| &fix.without),
-            warnings: scenario.hindrances(),
+            warnings: scenario.config_warnings(),
             frames: measured.frames,
             disturbances: measured.disturbances,
             given: &measured.given,

@@ -7,7 +7,9 @@ use std::path::{Path, PathBuf};
 use consensus_lab_api::module::Transport;
 
 use super::files::{find_files, read_text};
+use super::output::write_styled;
 use super::system::cannot_write;
+use super::table_layout::Layout;
 use super::{CallError, Context, Status, args, report, trace};
 
 /// Play scenarios and check that each ends as it declares
@@ -21,6 +23,8 @@ pub struct Run {
     /// Print the state table of every key frame, and the changed rows of the protocol's other tables
     #[arg(long = "tables")]
     pub has_tables: bool,
+    #[command(flatten)]
+    pub layout: Layout,
     /// Print every node's notes and responses, each with the kind that `expect count note` uses
     #[arg(long = "notes")]
     pub has_notes: bool,
@@ -77,7 +81,10 @@ impl Run {
             };
             match (&report.tables, self.is_json) {
                 (_, true) => writeln!(out, "{}", report.json())?,
-                (Some(tables), false) => write!(out, "{tables}{}", report.line())?,
+                (Some(tables), false) => {
+                    write_styled(out, tables)?;
+                    write!(out, "{}", report.line())?;
+                }
                 (None, false) => write!(out, "{}", report.line())?,
             }
             out.flush()?;

@@ -64,6 +64,11 @@ impl Shard {
         Ok(Self { number, count })
     }
 
+    /// Whether it is all of the work.
+    pub fn is_whole(self) -> bool {
+        self.count == 1
+    }
+
     /// Whether a piece of the work belongs to this shard.
     pub fn has(self, piece: u64) -> bool {
         piece % self.count == self.number - 1

@@ -22,12 +22,12 @@ impl From<Status> for ExitCode {
 pub enum CallError {
     /// The arguments are wrong, or a file cannot be read or written.
     Usage(String),
-    /// The standard output is closed.
-    Output,
+    /// The standard output cannot be written.
+    Output(io::Error),
 }
 
 impl From<io::Error> for CallError {
-    fn from(_: io::Error) -> Self {
-        CallError::Output
+    fn from(error: io::Error) -> Self {
+        CallError::Output(error)
     }
 }

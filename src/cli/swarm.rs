@@ -7,10 +7,12 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::module::Transport;
 use consensus_lab_engine::lab::swarm::{self, Profile};
 use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_engine::scenario::coverage::Coverage;
 
-use super::files::read_file;
+use super::files::read_only_script;
 use super::shard::Shard;
-use super::system::{Interrupt, cannot_write};
+use super::system::{Interrupt, cannot_write, portable};
+use super::tally::{Tally, Tested};
 use super::{CallError, Context, Status, args};
 
 /// Run protocols with random clusters, requests and faults, and shrink each failure to a short script
@@ -66,15 +68,16 @@ fn profile() -> impl TypedValueParser<Value = Profile> {
 struct Source<'a> {
     name: String,
     script: Box<dyn Fn(u64) -> Result<String, Diagnostic> + 'a>,
-    passed: u64,
-    failed: u64,
+    /// Whether its runs have to send requests. A scenario may be about something else, and a protocol may take none.
+    needs_requests: bool,
+    tally: Tally,
     undecided: u64,
     events: u64,
 }
 
 impl<'a> Source<'a> {
-    fn new(name: String, script: impl Fn(u64) -> Result<String, Diagnostic> + 'a) -> Self {
-        Self { name, script: Box::new(script), passed: 0, failed: 0, undecided: 0, events: 0 }
+    fn new(name: String, needs_requests: bool, script: impl Fn(u64) -> Result<String, Diagnostic> + 'a) -> Self {
+        Self { name, script: Box::new(script), needs_requests, tally: Tally::default(), undecided: 0, events: 0 }
     }
 }
 
@@ -85,8 +88,9 @@ fn invalid(diagnostic: Diagnostic) -> CallError {
 impl Swarm {
     fn sources<'a>(&'a self, cx: &'a Context) -> Result<Vec<Source<'a>>, CallError> {
         if let Some(file) = &self.file {
-            let (script, name) = (read_file(file)?, file.file_stem().unwrap_or_default().to_string_lossy());
-            return Ok(vec![Source::new(name.into_owned(), move |seed| {
+            let script = read_only_script(file)?;
+            let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
+            return Ok(vec![Source::new(name, false, move |seed| {
                 swarm::vary(&cx.registry, &script, &self.rules, seed)
             })]);
         }
@@ -94,8 +98,8 @@ impl Swarm {
         for module in cx.select(self.protocol.as_deref(), self.transport)? {
             let mut swarm = swarm::Swarm::new(&cx.registry, module, self.profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
-            sources
-                .push(Source::new(format!("{}-{}", module.key, self.profile.name), move |seed| Ok(swarm.script(seed))));
+            let name = format!("{}-{}", module.key, self.profile.name);
+            sources.push(Source::new(name, cx.takes_requests(module), move |seed| Ok(swarm.script(seed))));
         }
         Ok(sources)
     }
@@ -118,12 +122,20 @@ impl Swarm {
         if self.is_show {
             return Ok(Status::Passed);
         }
-        for Source { name, passed, failed, undecided, events, .. } in &sources {
-            writeln!(out, "# {name:<32} {passed} passed ({undecided} undecided), {failed} failed, {events} events")?;
+        for Source { name, tally, undecided, events, .. } in &sources {
+            let (Tally { passed, failed, .. }, remark) = (tally, tally.remark());
+            writeln!(
+                out,
+                "# {name:<32} {passed} passed ({undecided} undecided), {failed} failed, {events} events{remark}"
+            )?;
         }
-        let (passed, failed) = sources.iter().fold((0, 0), |sum, it| (sum.0 + it.passed, sum.1 + it.failed));
+        let Tally { passed, failed, .. } = sources.iter().map(|source| source.tally).sum();
+        // There may be more shards than seeds.
+        let judged = sources.iter().filter(|_| shard.is_whole() || passed > 0);
+        let untested: Vec<String> = judged.filter_map(|source| source.tally.untested(&source.name)).collect();
+        untested.iter().try_for_each(|why| writeln!(out, "# FAILED: {why}"))?;
         writeln!(out, "# {passed} passed, {failed} failed")?;
-        Ok(if failed == 0 { Status::Passed } else { Status::Failed })
+        Ok(if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed })
     }
 
     fn play(
@@ -137,11 +149,13 @@ impl Swarm {
         let report = swarm::run(&cx.registry, &script).map_err(invalid)?;
         source.events += report.events;
         let Some(violation) = report.violation else {
-            source.passed += 1;
+            let scenario = cx.read(&script, None).map_err(invalid)?;
+            let tested = source.needs_requests.then(|| Tested::from(Coverage::of(&scenario, seed, false)));
+            source.tally.pass(tested.unwrap_or_default());
             source.undecided += u64::from(report.is_undecided);
             return Ok(());
         };
-        source.failed += 1;
+        source.tally.failed += 1;
         let script = match self.is_unshrunk {
             true => format!("# {violation}\n{script}"),
             false => swarm::shrink(&cx.registry, &script),

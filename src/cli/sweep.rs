@@ -8,11 +8,12 @@ use serde::{Deserialize, Serialize};
 
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
+use super::tally::{Tally, Tested};
 use super::{CallError, Context, Status, args};
-use consensus_lab_api::module::{Module, Transport};
+use consensus_lab_api::module::Transport;
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
-use consensus_lab_engine::scenario::{Diagnostic, Measured, NetworkFault, Trial};
+use consensus_lab_engine::scenario::{NetworkFault, Trial};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions and latency
 ///
@@ -78,75 +79,127 @@ impl Sweep {
         if let Some(info) = infos.find(|info| info.properties.is_empty() && info.proof.shows.is_empty()) {
             return Err(CallError::Usage(format!("{} declares no properties, so a sweep checks nothing.", info.key)));
         }
-        let mut rows: Vec<Count> =
-            modules.into_iter().flat_map(|module| profiles.clone().map(move |it| (module, it, [0; 2]))).collect();
+        let mut counts = Counts::default();
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
-            for (module, weather, counts) in &mut rows {
-                let trial = Trial { module, weather: *weather, seed };
-                let measured = trial.measure_with(&cx.registry);
-                let has_passed = measured.as_ref().is_ok_and(|measured| measured.is_as_declared);
-                counts[usize::from(!has_passed)] += 1;
+            for (module, weather) in modules.iter().flat_map(|module| profiles.clone().map(move |it| (*module, it))) {
+                let line = Line::of(cx, &Trial { module, weather, seed });
+                counts.add(&line);
                 if self.is_json {
-                    writeln!(out, "{}", json(cx, &trial, &measured))?;
-                } else if !has_passed {
-                    writeln!(out, "# {}\n{}", words(&measured), trial.script_with(&cx.registry).unwrap_or_default())?;
+                    writeln!(out, "{}", to_json(&line))?;
+                } else {
+                    line.write_if_failed(out)?;
                 }
                 out.flush()?;
             }
         }
-        let [passed, failed] = [0, 1].map(|place| rows.iter().map(|(.., counts)| counts[place]).sum::<u64>());
-        if self.is_json {
-            let (kind, program, asked) = ("total".to_owned(), program(), self.words());
-            let total = Total { version: JSON_VERSION, kind, program, asked, shard: shard.to_string(), passed, failed };
-            writeln!(out, "{}", to_json(&total))?;
-        } else {
-            write_counts(&rows, out)?;
-        }
-        Ok(if failed == 0 { Status::Passed } else { Status::Failed })
-    }
-}
-
-fn words(measured: &Result<Measured, Diagnostic>) -> String {
-    match measured {
-        Ok(measured) => measured.words.clone(),
-        Err(diagnostic) => diagnostic.to_string(),
+        let total = Total {
+            version: JSON_VERSION,
+            kind: "total".to_owned(),
+            program: if self.is_json { program() } else { String::new() },
+            asked: self.words(),
+            shard: shard.to_string(),
+            ..Total::default()
+        };
+        // Only all shards together show whether a protocol was tested.
+        counts.finish(total, shard.is_whole(), self.is_json, out)
     }
 }
 
 /// The JSON line of one trial.
-#[derive(Serialize)]
-struct Line {
+#[derive(Serialize, Deserialize)]
+pub struct Line {
     version: u32,
-    kind: &'static str,
-    protocol: &'static str,
-    transport: &'static str,
-    weather: &'static str,
+    kind: String,
+    protocol: String,
+    transport: String,
+    weather: String,
     /// A string, because a seed may exceed JavaScript's safe integer range.
-    seed: String,
-    passed: bool,
+    pub seed: String,
+    pub passed: bool,
     words: String,
     frames: usize,
+    #[serde(flatten)]
+    tested: Tested,
     /// The script that reproduces a failed trial.
     #[serde(skip_serializing_if = "Option::is_none")]
     script: Option<String>,
 }
 
-/// The numbers of passed and failed runs of one protocol under one fault profile.
-pub type Count = (&'static Module, NetworkFault, [u64; 2]);
-
-/// Prints the totals as text.
-pub fn write_counts(counts: &[Count], out: &mut dyn Write) -> Result<(), CallError> {
-    let mut total = [0, 0];
-    for (module, weather, [passed, failed]) in counts {
-        writeln!(out, "{:<24} {:<9} {passed} passed, {failed} failed", module.words(), weather.word())?;
-        total = [total[0] + passed, total[1] + failed];
+impl Line {
+    /// Runs a trial.
+    fn of(cx: &Context, trial: &Trial) -> Self {
+        let measured = trial.measure_with(&cx.registry);
+        let passed = measured.as_ref().is_ok_and(|measured| measured.is_as_declared);
+        let tested = (passed && cx.takes_requests(trial.module)).then(|| trial.coverage_with(&cx.registry).into());
+        Self {
+            version: JSON_VERSION,
+            kind: "trial".to_owned(),
+            protocol: trial.module.protocol.to_owned(),
+            transport: trial.module.transport.word().to_owned(),
+            weather: trial.weather.word().to_owned(),
+            seed: trial.seed.to_string(),
+            passed,
+            frames: measured.as_ref().map_or(0, |measured| measured.frames),
+            words: measured.map_or_else(|diagnostic| diagnostic.to_string(), |measured| measured.words),
+            tested: tested.unwrap_or_default(),
+            script: trial.script_with(&cx.registry).filter(|_| !passed),
+        }
     }
-    writeln!(out, "{} passed, {} failed", total[0], total[1])?;
-    Ok(())
+
+    pub fn write_if_failed(&self, out: &mut dyn Write) -> Result<(), CallError> {
+        if !self.passed {
+            writeln!(out, "# {}\n{}", self.words, self.script.as_deref().unwrap_or_default())?;
+        }
+        Ok(())
+    }
+}
+
+/// A tally for each protocol over a transport and each fault profile, in the order of their first runs.
+#[derive(Default)]
+pub struct Counts(Vec<(String, String, Tally)>);
+
+impl Counts {
+    pub fn add(&mut self, line: &Line) {
+        let module = match Transport::find(&line.transport) {
+            Some(Transport::Direct) => line.protocol.clone(),
+            _ => format!("{} over {}", line.protocol, line.transport),
+        };
+        let index = self.0.iter().position(|row| row.0 == module && row.1 == line.weather).unwrap_or_else(|| {
+            self.0.push((module, line.weather.clone(), Tally::default()));
+            self.0.len() - 1
+        });
+        let tally = &mut self.0[index].2;
+        if line.passed { tally.pass(line.tested) } else { tally.failed += 1 }
+    }
+
+    /// Prints the totals, as text or as the last JSON line. A whole sweep fails if it has not tested some protocol.
+    pub fn finish(
+        &self,
+        total: Total,
+        is_whole: bool,
+        is_json: bool,
+        out: &mut dyn Write,
+    ) -> Result<Status, CallError> {
+        let sum = |rows: &[(String, String, Tally)]| rows.iter().map(|row| row.2).sum::<Tally>();
+        let modules = self.0.chunk_by(|one, other| one.0 == other.0).filter(|_| is_whole);
+        let untested: Vec<String> = modules.filter_map(|rows| sum(rows).untested(&rows[0].0)).collect();
+        let all @ Tally { passed, failed, .. } = sum(&self.0);
+        let status = if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed };
+        if is_json {
+            writeln!(out, "{}", to_json(&Total { passed, failed, vacuous: all.vacuous(), untested, ..total }))?;
+            return Ok(status);
+        }
+        for (module, weather, tally @ Tally { passed, failed, .. }) in &self.0 {
+            writeln!(out, "{module:<24} {weather:<9} {passed} passed, {failed} failed{}", tally.remark())?;
+        }
+        untested.iter().try_for_each(|why| writeln!(out, "FAILED: {why}"))?;
+        writeln!(out, "{passed} passed, {failed} failed")?;
+        Ok(status)
+    }
 }
 
 /// The final JSON line, which identifies the sweep and the shard.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Total {
     pub version: u32,
     pub kind: String,
@@ -156,6 +209,12 @@ pub struct Total {
     pub shard: String,
     pub passed: u64,
     pub failed: u64,
+    /// How many of the passed runs had no answered request, or no fault during a request.
+    #[serde(default)]
+    vacuous: u64,
+    /// A sentence for each protocol that the sweep has not tested.
+    #[serde(default)]
+    untested: Vec<String>,
 }
 
 /// The program's version and a hash of its executable.
@@ -163,20 +222,4 @@ fn program() -> String {
     let bytes = super::system::program_path().and_then(std::fs::read);
     let print = bytes.map_or_else(|_| "unknown".to_owned(), |bytes| format!("{:016x}", fingerprint_of(&bytes)));
     format!("{VERSION} {print}")
-}
-
-fn json(cx: &Context, trial: &Trial, measured: &Result<Measured, Diagnostic>) -> String {
-    let passed = measured.as_ref().is_ok_and(|measured| measured.is_as_declared);
-    to_json(&Line {
-        version: JSON_VERSION,
-        kind: "trial",
-        protocol: trial.module.protocol,
-        transport: trial.module.transport.word(),
-        weather: trial.weather.word(),
-        seed: trial.seed.to_string(),
-        passed,
-        words: words(measured),
-        frames: measured.as_ref().map_or(0, |measured| measured.frames),
-        script: trial.script_with(&cx.registry).filter(|_| !passed),
-    })
 }

@@ -1,7 +1,7 @@
 //! What differs between the native program and the WASI build that the npm package runs: Ctrl-C, the working
-//! directory, the program's own path and the text of file errors. `pkg/bin/wasi.js` is the host of the WASI build.
+//! directory, paths, the terminal's size and the text of file errors. `pkg/bin/wasi.js` is the host of the WASI build.
 
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, IsTerminal};
 use std::path::{Path, PathBuf};
 #[cfg(not(target_arch = "wasm32"))]
 use std::sync::{Arc, atomic::AtomicBool, atomic::Ordering};
@@ -60,6 +60,36 @@ pub fn enter_working_directory() {
     }
 }
 
+/// A path that can be taken apart. WASI knows only `/` as a separator, and a host on Windows says that it has another.
+pub fn portable(path: &Path) -> PathBuf {
+    with_slashes(
+        path,
+        cfg!(target_os = "wasi") && std::env::var_os("CONSENSUS_LAB_SEPARATOR").is_some_and(|it| it == "\\"),
+    )
+}
+
+fn with_slashes(path: &Path, has_backslashes: bool) -> PathBuf {
+    path.to_str().filter(|_| has_backslashes).map_or_else(|| path.to_owned(), |text| text.replace('\\', "/").into())
+}
+
+/// The width of the standard output in characters, if it is a terminal. `COLUMNS` overrides it.
+pub fn terminal_width() -> Option<usize> {
+    const USUAL: usize = 80;
+    #[cfg(not(target_arch = "wasm32"))]
+    let measured = terminal_size::terminal_size().map(|(width, _)| usize::from(width.0));
+    // The WASI host sets the variable.
+    #[cfg(target_arch = "wasm32")]
+    let measured = None;
+    let named = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok()).filter(|width| *width > 0);
+    io::stdout().is_terminal().then(|| named.or(measured).unwrap_or(USUAL))
+}
+
+/// Whether the standard output gets colours: it is a terminal, and `NO_COLOR` is unset or empty (no-color.org).
+pub fn has_colour() -> bool {
+    let is_off = std::env::var_os("NO_COLOR").is_some_and(|it| !it.is_empty());
+    io::stdout().is_terminal() && !is_off && std::env::var_os("TERM").is_none_or(|it| it != "dumb")
+}
+
 /// The file that this program was loaded from. The WASI host passes it as the first argument.
 pub fn program_path() -> io::Result<PathBuf> {
     if cfg!(target_os = "wasi") {
@@ -83,4 +113,16 @@ pub fn cannot_write(path: &Path, error: &io::Error) -> String {
 pub fn reason(error: &io::Error) -> String {
     let text = error.to_string();
     text.split(" (os error ").next().unwrap_or(&text).to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backslash_separates_folders_only_on_windows() {
+        let folder = |has_backslashes| with_slashes(Path::new(r"docs\part\ch.md"), has_backslashes);
+        assert_eq!(folder(true).parent(), Some(Path::new("docs/part")));
+        assert_eq!(folder(false), Path::new(r"docs\part\ch.md"));
+    }
 }

@@ -5,22 +5,26 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use consensus_lab_api::view::Cell;
+use consensus_lab_api::view::{Cell, Row};
 use consensus_lab_engine::lab::Lab;
 use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, is_trace};
 
-use super::files::{composed, read_text, refused};
-use super::output::one_line;
-use super::system::cannot_write;
-use super::tables::{TABLES_MAX, state_table};
+use super::file_kind::FileKind;
+use super::files::{as_script, read_log, read_text, refused};
+use super::output::{one_line, write_styled};
+use super::system::{cannot_write, portable};
+use super::table_layout::{Candidate, Layout};
+use super::tables::{TABLES_MAX, name_width, state_table, text_width};
 use super::{CallError, Context, Status, saved_run};
 
 /// Print the tables of runs that other tools have recorded, and the invariants that they violate
 #[derive(clap::Args)]
 pub struct Trace {
-    /// ITF traces (Quint, Apalache), output of TLC's -dumpTrace json, logs of etcd's raft, or Jepsen histories
+    /// ITF traces (Quint, Apalache), TLC's output as text or from -dumpTrace json, logs of etcd's raft, or Jepsen histories
     #[arg(required = true, value_name = "FILE")]
     paths: Vec<PathBuf>,
+    #[command(flatten)]
+    layout: Layout,
 }
 
 /// Plays a scenario and writes its run into a file.
@@ -33,7 +37,7 @@ pub fn write_itf(
 ) -> Result<Status, CallError> {
     let text = read_text(path).map_err(|error| refused(path, &error))?;
     let script = match saved_run::parse(&text) {
-        None => Ok(composed(&text)),
+        None => as_script(&text),
         Some(saved) => match saved.and_then(|saved| saved.replay(cx)) {
             Ok(replayed) => {
                 replayed.warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
@@ -66,14 +70,14 @@ impl Trace {
         for path in &self.paths {
             // The page saves an imported trace like any other run.
             let text =
-                read_text(path).and_then(|text| saved_run::parse(&text).map_or(Ok(text), |saved| Ok(saved?.script)));
+                read_log(path).and_then(|text| saved_run::parse(&text).map_or(Ok(text), |saved| Ok(saved?.script)));
             let opened = match text {
                 Ok(text) if is_trace(&text) => cx.open(&text, None).map_err(|error| error.to_string()),
-                Ok(_) => Err(NONE.to_owned()),
+                Ok(text) => Err(FileKind::of(&text).map_or(NONE, FileKind::advice).to_owned()),
                 Err(error) => Err(error.to_string()),
             };
             match opened {
-                Ok(mut lab) => done = done.max(print(lab.as_mut(), path, self.paths.len() > 1, out)?),
+                Ok(mut lab) => done = done.max(print(lab.as_mut(), path, self, out)?),
                 Err(why) => {
                     writeln!(out, "{}: {why}", path.display())?;
                     done = Status::Invalid;
@@ -85,13 +89,15 @@ impl Trace {
 }
 
 /// The error for any other file.
-const NONE: &str = "This is not a trace: it is not JSON or a Jepsen history, and no line has an event of etcd's raft.";
+const NONE: &str = "This is not a trace: it is not JSON or a Jepsen history, and no line has a state of TLC \
+                    (“State 1: <Initial predicate>”) or an event of etcd's raft.";
 
 /// Prints the table of each state in which something changes, and then the verdicts.
-fn print(lab: &mut dyn Lab, path: &Path, is_one_of_several: bool, out: &mut dyn Write) -> Result<Status, CallError> {
+fn print(lab: &mut dyn Lab, path: &Path, command: &Trace, out: &mut dyn Write) -> Result<Status, CallError> {
+    let (is_one_of_several, screen) = (command.paths.len() > 1, command.layout.screen());
     let setup = lab.setup();
     let status = lab.status();
-    let title = match path.file_name().filter(|_| path.as_os_str() != "-") {
+    let title = match portable(path).file_name().filter(|_| path.as_os_str() != "-") {
         _ if is_one_of_several && setup.title == UNTITLED => path.display().to_string(),
         _ if is_one_of_several => format!("{}: {}", path.display(), setup.title),
         Some(name) if setup.title == UNTITLED => name.to_string_lossy().into_owned(),
@@ -99,8 +105,7 @@ fn print(lab: &mut dyn Lab, path: &Path, is_one_of_several: bool, out: &mut dyn 
     };
     writeln!(out, "{}\n", one_line(&title))?;
     status.notices.iter().try_for_each(|notice| writeln!(out, "{notice}\n"))?;
-    let columns: Vec<(usize, &str)> = setup.columns.iter().map(|column| column.title).enumerate().collect();
-    let mut since = 0;
+    let (mut since, mut tables) = (0, Vec::new());
     for number in 0..=status.keys.min(TABLES_MAX) {
         let at = if number == 0 { 0 } else { lab.over_time(number - 1, 1).first().map_or(0, |moment| moment.frame) };
         if lab.seek(at, None).is_err() {
@@ -110,10 +115,24 @@ fn print(lab: &mut dyn Lab, path: &Path, is_one_of_several: bool, out: &mut dyn 
         if at > 0 {
             frame.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(omit_unchanged);
         }
-        let (sentence, table) = (one_line(&lab.caption(since, at).paragraph()), state_table(&frame.rows, &columns));
-        writeln!(out, "state {at}  {}\n{sentence}\n{table}", frame.mark)?;
+        let caption = screen.paragraph(&lab.caption(since, at).paragraph());
+        tables.push((format!("state {at}  {}\n{caption}", frame.mark), frame.rows));
         since = at;
     }
+    let rows: Vec<&Row> = tables.iter().flat_map(|(_, rows)| rows).collect();
+    let candidates = setup.columns.iter().enumerate().map(|(index, column)| {
+        // A trace has no ranks, so the columns with a violation come first, and then those that change.
+        let cells = || rows.iter().filter_map(|row| row.cells.get(index));
+        let rank = u32::from(!cells().any(|cell| cell.is_failed)) + u32::from(cells().all(|cell| cell.was.is_none()));
+        Candidate { index, id: column.id, title: column.title, rank, width: text_width(&rows, index) }
+    });
+    let candidates: Vec<Candidate<'_>> = candidates.collect();
+    let chosen = command.layout.choose(&candidates, |_| true, name_width(&rows));
+    let (columns, left_out) = chosen.map_err(|error| refused(path, &error))?;
+    for (heading, rows) in &tables {
+        write_styled(out, &format!("{heading}{}\n", state_table(rows, &columns, screen)))?;
+    }
+    write!(out, "{left_out}")?;
     if status.keys > TABLES_MAX {
         writeln!(out, "… and {} more states, which are checked but not printed\n", status.keys - TABLES_MAX)?;
     }

@@ -2,10 +2,10 @@
 //!
 //! An operation that does not fit a supported model is an error, because any verdict on it could be wrong.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::error::{FormError, HISTORY_BYTES_MAX, shown};
+use super::error::{FormError, HISTORY_BYTES_MAX, INVALID_BYTE, shown};
 use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Value, entries};
 
 /// A client history that was read from a file.
@@ -100,6 +100,10 @@ impl History {
         let mut pending: BTreeMap<&str, usize> = BTreeMap::new();
         for (position, entry) in entries.iter().enumerate() {
             let Entry { line, ref process, kind, .. } = *entry;
+            let used = [&**process, &entry.function, entry.key.as_deref().unwrap_or_default(), &entry.value.text];
+            if used.iter().any(|text| text.contains(INVALID_BYTE)) {
+                return Err(FormError::invalid(line, "the operation is not valid UTF-8: save the file as UTF-8"));
+            }
             let number = process.parse::<u64>().ok();
             let misplaced = |error: fn(usize, u64) -> FormError| match number {
                 Some(number) => error(line, number),
@@ -144,6 +148,34 @@ impl History {
             return Err("a history with :append needs a string");
         }
         self.initial = value;
+        Ok(())
+    }
+
+    /// Refuses a history of another workload with the same functions, such as one whose writes insert rows and whose
+    /// reads list them. Call it after [`set_initial`](Self::set_initial).
+    ///
+    /// # Errors
+    /// A read returns a collection that was never written.
+    #[doc(hidden)]
+    pub fn check_model(&self) -> Result<(), FormError> {
+        let written = self.calls.iter().filter_map(|call| match &call.action {
+            Action::Write(value) | Action::Cas(_, value) => Some(value),
+            Action::Read(_) | Action::Append(_) => None,
+        });
+        let written: BTreeSet<&Arc<str>> = written.chain([&self.initial]).collect();
+        for call in &self.calls {
+            if let (Action::Read(value), Some(event)) = (&call.action, call.completed)
+                && (value.starts_with(['[', '(', '{']) || value.starts_with("#{"))
+                && !written.contains(value)
+            {
+                let why = format!(
+                    "the read returns the collection {}, which no write wrote. This is the history of a set, a list or a \
+                     table, and only a register or a string store can be checked",
+                    shown(value)
+                );
+                return Err(FormError::Invalid(self.events[event].line, why));
+            }
+        }
         Ok(())
     }
 

@@ -27,6 +27,8 @@ mod verdict;
 
 pub use calls::{Call, Event, History};
 pub use checker::{Checker, Limits, Pending, Transition};
+#[doc(hidden)]
+pub use error::INVALID_BYTE;
 pub use error::{FormError, HISTORY_BYTES_MAX};
 pub use jepsen::{EntryKind, is_history};
 pub use model::{CasRegister, Invocation, Model, Response, TextInvocation, TextResponse, TextStore};

@@ -24,6 +24,7 @@ const NARROW: Limits = Limits { steps_max: 256, steps_after_cut_max: 64, candida
 /// As [`History::read`].
 pub fn judge_text(text: &str) -> Result<(Judgement, usize), FormError> {
     let history = History::read(text)?;
+    history.check_model()?;
     let judgement = map_position(history.linearize().judgement, |event| history.events[event].line);
     Ok((judgement, history.calls.len() - history.failed_len()))
 }

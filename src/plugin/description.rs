@@ -63,7 +63,8 @@ parts! {
         interface: u32, name: String, title: Text, summary: Text, welcome: String, state: StateKind,
         rules: Vec<Rule>, params: Vec<Param>, columns: Vec<Column>, roles: Vec<Role>, messages: Vec<Message>,
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
-        starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>,
+        starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
+        observes_durable: bool, warns: bool,
     }
     Rule { id: String, title: Text, source: Text, breaks_without: Text, default: Option<bool> }
     Param {
@@ -83,8 +84,21 @@ parts! {
     Workload {
         nodes: Option<(u8, u8)>, params: Text, actions: Vec<(u16, Text)>, recovery: Vec<Text>,
         optional_rules: Vec<Text>, excluded_faults: Vec<Text>, excluded_properties: Vec<Text>, settle_ms: Option<u32>,
+        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>,
     }
+    Variant { params: Text, network: Text, faults: Option<Vec<Text>> }
     Proof { request: Text, expect: Text, nodes_min: Option<u8> }
+}
+
+/// Which nodes take part.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Members {
+    /// Every node that starts.
+    #[default]
+    Open,
+    /// Those of the `nodes` line. Any other node takes no steps.
+    Fixed,
 }
 
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
@@ -230,6 +244,7 @@ impl Description {
         let problems = [
             (self.properties.iter().any(|it| it.id == PLUGIN_RUNS), "the invariant plugin_runs is the lab's own"),
             (self.requests.len() > LIST_LEN_MAX, "too many requests"),
+            (self.workload.variants.len() > LIST_LEN_MAX, "too many variants of the workload"),
             (!(1 <= min && min <= max && max <= 7), "workload.nodes must be a range within 1 to 7"),
             (self.proof.nodes_min.is_some_and(|min| !(1..=5).contains(&min)), "proof.nodesMin must be 1 to 5"),
             (self.workload.actions.iter().any(|(weight, _)| *weight == 0), "an action's weight must be at least 1"),

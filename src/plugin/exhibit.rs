@@ -4,17 +4,19 @@ use std::sync::LazyLock;
 
 use consensus_lab_api::loaded::{Gap, Gaps};
 use consensus_lab_api::node::{NodeId, Roster, fingerprint_of};
-use consensus_lab_api::view::{Column, Content, Drawing, Exhibit, MessageShape, MessageStyle, NodeView, Phrase};
+use consensus_lab_api::view::{
+    Column, Content, Drawing, Exhibit, MessageShape, MessageStyle, NodeView, Phrase, RoundTrips, Warning,
+};
 
 use crate::description::Shape;
 use crate::failure::Failure;
 use crate::limits::COLUMNS_MAX;
 use crate::phrase::phrase;
 use crate::plugin::Outcome;
-use crate::protocol::{PROPERTY_SLOTS, Plugged, context_field, names};
+use crate::protocol::{PROPERTY_SLOTS, Plugged, context_field, members};
 use crate::text::plain;
-use crate::values::{Message, Note, Params, State, Timer};
-use crate::wire::{Shown, quoted};
+use crate::values::{Message, Note, Params, Rules, State, Timer};
+use crate::wire::{Shown, Warned, quoted};
 
 /// All cells of a node; `None` if it has never had a state.
 fn show(node: &NodeView<'_, Plugged>) -> Option<Outcome<Shown>> {
@@ -23,7 +25,7 @@ fn show(node: &NodeView<'_, Plugged>) -> Option<Outcome<Shown>> {
     let key = fingerprint_of(&("show", me, state, node.disk, node.roster, node.rules, node.params));
     let shown = plugin.ask::<Shown>(key, || {
         let roster = node.params.complete(node.roster);
-        let nodes = names(&roster, roster.ids());
+        let nodes = members(node.params, &roster, roster.ids());
         let ctx = context_field(&format!(r#""me":{},"#, quoted(me)), &nodes, node.rules, node.params);
         format!(r#"{{"op":"show",{ctx},"state":{state},"disk":{}}}"#, node.disk.json())
     });
@@ -49,6 +51,21 @@ impl Exhibit for Plugged {
         let gap = |start, slots| Gap { start, len: slots - start };
         let properties = gap(description.properties.len() + 1, PROPERTY_SLOTS);
         Some(Gaps { columns: gap(description.columns.len(), COLUMNS_MAX), properties })
+    }
+
+    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
+        let Some(plugin) = rules.code.0.as_ref().filter(|it| it.description.warns && trips.nodes() > 1) else {
+            return Vec::new();
+        };
+        let ms = |size| Some(trips.durable_quorum(size).answer_ms).filter(|ms| *ms < u64::MAX);
+        let ms = |size| ms(size).map_or_else(|| "null".to_owned(), |ms| ms.to_string());
+        let (majority, all) = (ms(trips.nodes() / 2 + 1), ms(trips.nodes()));
+        let settings = format!(r#""rules":{},"params":{}"#, rules.json(), params.json());
+        let request = format!(r#"{{"op":"warn",{settings},"majorityMs":{majority},"allMs":{all}}}"#);
+        match plugin.ask::<Warned>(fingerprint_of(&request), || request) {
+            Ok(warned) => warned.warnings.iter().map(|text| Warning::Quorum(text.0.clone())).collect(),
+            Err(failure) => vec![Warning::Quorum(plugin.fail(failure, "the settings are checked").to_string())],
+        }
     }
 
     fn columns() -> &'static [Column<Self>] {

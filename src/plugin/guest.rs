@@ -7,7 +7,7 @@ use consensus_lab_api::node::fingerprint_of;
 
 use crate::failure::{Failure, FailureKind};
 use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX, MEMORY_BYTES_MAX, MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
-use crate::meter::{self, meter};
+use crate::meter::{self, Linkage, meter};
 use crate::plugin::Plugin;
 use crate::runtime::{Compiled, Instance, Runtime};
 use crate::wire;
@@ -20,6 +20,7 @@ const PRELUDE: &str = include_str!("prelude.js");
 const SNAPSHOT_ROOM_BYTES: i32 = 256 << 10;
 const EVAL_MODULE: i32 = 1;
 const PROMISE_FULFILLED: i32 = 1;
+const NOT_CODE: &str = "expected wasm, or JavaScript in UTF-8";
 
 type ReadEngine = Box<dyn Fn() -> Result<Vec<u8>, String> + Send + Sync>;
 
@@ -44,21 +45,25 @@ impl Loader {
         Self { engine: OnceLock::from(Ok(engine)), ..Self::new(runtime, || unreachable!("the engine is set")) }
     }
 
-    /// Loads a wasm module, or the UTF-8 source of a JavaScript module.
+    /// Loads a wasm module, or the source of a JavaScript module in UTF-8, or in UTF-16 with a byte order mark.
     ///
     /// # Errors
     /// The code is too large or invalid, fails while it starts, or has an invalid description.
     pub fn load(&self, code: &[u8]) -> Result<Arc<Plugin>, Failure> {
         let is_wasm = code.starts_with(b"\0asm");
+        let recoded = from_utf16(code)?;
+        let code = recoded.as_ref().map_or(code, String::as_bytes);
         let bytes_max = if is_wasm { MODULE_BYTES_MAX } else { SOURCE_BYTES_MAX };
         if code.len() > bytes_max {
             return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
         }
         let program = if is_wasm {
-            Program { module: self.compile(&meter(code)?)?, source: None }
+            let (module, linkage) = meter(code)?;
+            Program { module: self.compile(&module)?, source: None, linkage: Arc::new(linkage) }
         } else {
-            let source = str::from_utf8(code).map_err(|_| Failure::invalid("expected wasm, or JavaScript in UTF-8"))?;
-            Program { module: self.engine.get_or_init(|| self.compile_engine()).clone()?, source: Some(source.into()) }
+            let source = str::from_utf8(code).map_err(|_| Failure::invalid(NOT_CODE))?;
+            let module = self.engine.get_or_init(|| self.compile_engine()).clone()?;
+            Program { module, source: Some(source.into()), linkage: Arc::default() }
         };
         Plugin::new(fingerprint_of(code), program)
     }
@@ -82,13 +87,26 @@ pub fn metered_engine(engine: &[u8]) -> Result<Vec<u8>, Failure> {
         let message = format!("the JavaScript engine is not that of {QUICKJS_PACKAGE}");
         return Err(Failure::new(FailureKind::Engine, message));
     }
-    meter(engine)
+    meter(engine).map(|(module, _)| module)
+}
+
+/// The text of a file that starts with the byte order mark of UTF-16.
+fn from_utf16(code: &[u8]) -> Result<Option<String>, Failure> {
+    let (unit, rest): (fn([u8; 2]) -> u16, _) = match code {
+        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
+        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
+        _ => return Ok(None),
+    };
+    let (units, odd) = rest.as_chunks();
+    let text = char::decode_utf16(units.iter().copied().map(unit)).collect::<Result<String, _>>().ok();
+    text.filter(|text| odd.is_empty() && !text.contains('\0')).map(Some).ok_or_else(|| Failure::invalid(NOT_CODE))
 }
 
 /// What a guest is started from.
 pub struct Program {
     module: Arc<dyn Compiled>,
     source: Option<Box<str>>,
+    linkage: Arc<Linkage>,
 }
 
 impl Program {
@@ -102,13 +120,14 @@ pub struct Guest {
     instance: Box<dyn Instance>,
     /// For JavaScript: the handles of the prelude's function and of `undefined`.
     script: Option<(i32, i32)>,
+    linkage: Arc<Linkage>,
 }
 
 impl Guest {
     pub fn start(program: &Program) -> Result<Self, Failure> {
         let instance = program.module.instantiate();
         let instance = instance.map_err(|error| Failure::invalid(format!("the wasm module cannot start: {error}")))?;
-        let mut guest = Self { instance, script: None };
+        let mut guest = Self { instance, script: None, linkage: Arc::clone(&program.linkage) };
         if guest.instance.has_function("_initialize") {
             guest.invoke("_initialize", &[])?;
         }
@@ -131,24 +150,31 @@ impl Guest {
         self.sized_text(answer)
     }
 
-    /// A copy of the memory. JavaScript's heap first gets room for some calls, because a memory cannot shrink again.
+    /// Whether it is a command, whose set-up the lab does not run.
+    pub fn has_only_start(&self) -> bool {
+        self.instance.has_function("_start") && !self.instance.has_function("_initialize")
+    }
+
+    /// A copy of the memory; the module keeps the copy of its globals. JavaScript's heap first gets room for some calls,
+    /// because a memory cannot shrink again.
     pub fn snapshot(&mut self) -> Result<Vec<u8>, Failure> {
         if self.script.is_some() {
             let room = self.invoke("wasm_malloc", &[SNAPSHOT_ROOM_BYTES])?;
             self.invoke("wasm_free", &[room])?;
         }
+        self.invoke(meter::SAVE_GLOBALS, &[])?;
         let mut memory = vec![0; self.instance.memory_len()];
         self.instance.read(0, &mut memory);
         Ok(memory)
     }
 
-    /// Goes back to a snapshot, unless the memory has grown since.
+    /// Goes back to the last snapshot. Returns `false` if the memory has grown since, or a table may have changed.
     pub fn restore(&mut self, snapshot: &[u8]) -> bool {
-        let fits = snapshot.len() == self.instance.memory_len();
+        let fits = snapshot.len() == self.instance.memory_len() && !self.linkage.has_other_state;
         if fits {
             self.instance.write(0, snapshot);
         }
-        fits
+        fits && self.invoke(meter::RESTORE_GLOBALS, &[]).is_ok()
     }
 
     fn invoke(&mut self, name: &str, args: &[i32]) -> Result<i32, Failure> {
@@ -166,7 +192,11 @@ impl Guest {
             meter::OUT_OF_MEMORY => {
                 (FailureKind::Memory, format!("out of memory: the limit is {} MiB", MEMORY_BYTES_MAX >> 20))
             }
-            meter::CALLED_IMPORT => (FailureKind::Exception, "called an import: a plug-in has none".to_owned()),
+            reason @ meter::CALLED_IMPORT.. => {
+                let name = self.linkage.imports.get((reason - meter::CALLED_IMPORT) as usize);
+                let import = name.map_or_else(|| "an import".to_owned(), |name| format!("the import “{name}”"));
+                (FailureKind::Exception, format!("called {import}: a plug-in has none"))
+            }
             _ => {
                 self.instance.set_global(meter::DEPTH, 0);
                 let panic = self.instance.call("lab_panic", &[]).ok().and_then(|at| self.sized_text(at).ok());

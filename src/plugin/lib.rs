@@ -1,7 +1,8 @@
 //! Protocols that are loaded at run time: a JavaScript module, or a wasm module with the interface of `docs/plugins.md`.
 //!
 //! A [`Loader`] turns code into a [`Plugin`], and [`Plugin::register`] adds that to a registry, directly on the network
-//! and over sockets. Nothing else in the lab knows that it is a plug-in.
+//! and over sockets. The simulator runs it like any protocol. The parser and the searches ask it through
+//! `consensus_lab_api::loaded` for what a compiled protocol has in static tables, and for the cost of a step.
 //!
 //! The code is a stranger's. It runs as a wasm module without imports that counts its own fuel and stack depth, so it
 //! is bounded alike on every [`Runtime`]. A step that fails stops its node and violates the invariant

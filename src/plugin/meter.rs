@@ -16,15 +16,20 @@ use crate::limits::{FUEL_MAX, MEMORY_BYTES_MAX, STACK_MAX, TABLE_LEN_MAX};
 pub const FUEL: &str = "lab:fuel";
 /// The exported global with the depth of the stack, which is set before each call.
 pub const DEPTH: &str = "lab:depth";
-/// The exported global that says why the meter trapped: one of the three constants below, or 0.
+/// The exported global that says why the meter trapped: one of the constants below, or 0.
 pub const REASON: &str = "lab:reason";
 pub const OUT_OF_STACK: i32 = 1;
 pub const OUT_OF_MEMORY: i32 = 2;
+/// Plus the index of the import.
 pub const CALLED_IMPORT: i32 = 3;
+/// The exported functions that copy the module's own mutable globals to spare ones, and back.
+pub const SAVE_GLOBALS: &str = "lab:save";
+pub const RESTORE_GLOBALS: &str = "lab:restore";
 
 const PAGES_MAX: u64 = MEMORY_BYTES_MAX >> 16;
 
 mod section {
+    pub const TYPE: u8 = 1;
     pub const FUNCTION: u8 = 3;
     pub const MEMORY: u8 = 5;
     pub const GLOBAL: u8 = 6;
@@ -50,6 +55,8 @@ mod op {
     pub const SHR_U: u8 = 0x76;
     pub const MEMORY_FILL: [u8; 3] = [0xfc, 11, 0];
     pub const TYPE_I32: u8 = 0x7f;
+    /// A function without parameters and results.
+    pub const TYPE_PROCEDURE: [u8; 3] = [0x60, 0, 0];
 }
 
 impl From<BinaryReaderError> for Failure {
@@ -128,30 +135,47 @@ fn entries(section: &[u8]) -> Result<(usize, &[u8]), Failure> {
     Ok((len as usize, &section[reader.current_position()..]))
 }
 
+/// What the rewriting hides of a module.
+#[derive(Default)]
+pub struct Linkage {
+    /// `module.name` of each import.
+    pub imports: Vec<String>,
+    /// Whether a call can change more than the memory and the globals: a table, or which segments are left.
+    pub has_other_state: bool,
+}
+
 /// The metered form of a module.
-pub fn meter(module: &[u8]) -> Result<Vec<u8>, Failure> {
+pub fn meter(module: &[u8]) -> Result<(Vec<u8>, Linkage), Failure> {
     // Validation also keeps the module from naming the globals and locals that are added here.
     Validator::new_with_features(WasmFeatures::WASM2.difference(WasmFeatures::SIMD)).validate_all(module)?;
     let mut out = Out(module[..8].to_vec());
     let (mut types, mut imports, mut functions) = (Vec::new(), Vec::new(), Vec::new());
     let mut own_globals: (usize, &[u8]) = (0, &[]);
+    // The index and the declaration of each of them that is mutable.
+    let mut mutable: Vec<(u32, &[u8])> = Vec::new();
+    let mut linkage = Linkage::default();
     let (mut globals, mut code, mut bodies) = (None, Out::default(), 0);
-    let incomplete = || Failure::invalid("the wasm module has no exports");
+    let incomplete = || Failure::invalid("the wasm module exports no function");
     for payload in Parser::new(0).parse_all(module) {
         let payload = payload?;
         let raw = payload.as_section().map(|(id, range)| (id, &module[range]));
         let content = raw.map_or(&[][..], |(_, content)| content);
         match payload {
-            Payload::TypeSection(reader) => types = reader.into_iter_err_on_gc_types().collect::<Result<_, _>>()?,
+            Payload::TypeSection(reader) => {
+                types = reader.into_iter_err_on_gc_types().collect::<Result<_, _>>()?;
+                out.list(section::TYPE, types.len() + 1, &[entries(content)?.1, &op::TYPE_PROCEDURE]);
+                continue;
+            }
             Payload::ImportSection(reader) => {
                 for import in reader {
-                    let Import { name, ty, .. } = import?;
+                    let Import { module, name, ty } = import?;
                     let TypeRef::Func(ty) = ty else {
                         return Err(Failure::invalid(format!(
                             "the wasm module imports “{name}”, which is no function"
                         )));
                     };
                     imports.push((name, ty));
+                    linkage.imports.push(format!("{module}.{name}"));
                 }
                 continue;
             }
@@ -159,7 +183,8 @@ pub fn meter(module: &[u8]) -> Result<Vec<u8>, Failure> {
                 functions = reader.into_iter().collect::<Result<_, _>>()?;
                 let mut stubs = Out::default();
                 imports.iter().for_each(|(_, ty)| _ = stubs.number((*ty).into()));
-                out.list(section::FUNCTION, imports.len() + functions.len(), &[&stubs.0, entries(content)?.1]);
+                stubs.bytes(entries(content)?.1).number(types.len() as u64).number(types.len() as u64);
+                out.list(section::FUNCTION, imports.len() + functions.len() + 2, &[&stubs.0]);
                 continue;
             }
             Payload::TableSection(reader) => {
@@ -179,8 +204,13 @@ pub fn meter(module: &[u8]) -> Result<Vec<u8>, Failure> {
                 }
                 continue;
             }
-            Payload::GlobalSection(_) => {
+            Payload::GlobalSection(reader) => {
                 own_globals = entries(content)?;
+                for (index, global) in (0..).zip(reader.into_iter_with_offsets()) {
+                    let (start, global) = global?;
+                    let end = global.init_expr.get_binary_reader().range().end;
+                    mutable.extend(global.ty.mutable.then(|| (index, &module[start..end])));
+                }
                 continue;
             }
             Payload::ExportSection(_) => {
@@ -190,23 +220,32 @@ pub fn meter(module: &[u8]) -> Result<Vec<u8>, Failure> {
                     added.bytes(&[op::TYPE_I32, 1]).constant(value).bytes(&[op::END]);
                     exports.sized(name.as_bytes()).indexed(3, index);
                 }
-                out.list(section::GLOBAL, own_globals.0 + 3, &[own_globals.1, &added.0]);
+                mutable.iter().for_each(|(_, declaration)| _ = added.bytes(declaration));
+                out.list(section::GLOBAL, own_globals.0 + 3 + mutable.len(), &[own_globals.1, &added.0]);
+                for (index, name) in ((imports.len() + functions.len()) as u32..).zip([SAVE_GLOBALS, RESTORE_GLOBALS]) {
+                    exports.sized(name.as_bytes()).indexed(0, index);
+                }
                 let (len, own) = entries(content)?;
-                out.list(section::EXPORT, len + 3, &[own, &exports.0]);
+                out.list(section::EXPORT, len + 5, &[own, &exports.0]);
                 globals = Some(Globals { fuel, depth: fuel + 1, reason: fuel + 2 });
                 continue;
             }
             Payload::CodeSectionStart { .. } => {
                 let globals = globals.ok_or_else(incomplete)?;
-                imports.iter().for_each(|(name, ty)| _ = code.sized(&stub(name, &types[*ty as usize], globals)));
+                for (index, (name, ty)) in (0..).zip(&imports) {
+                    code.sized(&stub(index, name, &types[*ty as usize], globals));
+                }
                 continue;
             }
             Payload::CodeSectionEntry(body) => {
                 let params = types[functions[bodies] as usize].params().len() as u32;
-                code.sized(&function(module, &body, params, globals.ok_or_else(incomplete)?)?);
+                let globals = globals.ok_or_else(incomplete)?;
+                code.sized(&function(module, &body, params, globals, &mut linkage)?);
                 bodies += 1;
                 if bodies == functions.len() {
-                    out.list(section::CODE, imports.len() + bodies, &[&code.0]);
+                    let pairs = || mutable.iter().map(|(own, _)| *own).zip(globals.reason + 1..);
+                    code.sized(&copy_globals(pairs())).sized(&copy_globals(pairs().map(|(own, spare)| (spare, own))));
+                    out.list(section::CODE, imports.len() + bodies + 2, &[&code.0]);
                 }
             }
             Payload::CustomSection(_) => continue,
@@ -216,11 +255,19 @@ pub fn meter(module: &[u8]) -> Result<Vec<u8>, Failure> {
             out.bytes(&[id]).sized(content);
         }
     }
-    globals.map(|_| out.0).ok_or_else(incomplete)
+    globals.filter(|_| bodies > 0).map(|_| (out.0, linkage)).ok_or_else(incomplete)
+}
+
+/// The body of a function that copies the first global of each pair to the second.
+fn copy_globals(pairs: impl Iterator<Item = (u32, u32)>) -> Vec<u8> {
+    let mut out = Out(vec![0]);
+    pairs.for_each(|(from, to)| _ = out.indexed(op::GLOBAL_GET, from).indexed(op::GLOBAL_SET, to));
+    out.bytes(&[op::END]);
+    out.0
 }
 
 /// The body that replaces an import. The clock and the random bytes are zero, and anything else traps.
-fn stub(name: &str, ty: &FuncType, globals: Globals) -> Vec<u8> {
+fn stub(index: i32, name: &str, ty: &FuncType, globals: Globals) -> Vec<u8> {
     use ValType::{I32, I64};
     let mut out = Out(vec![0]);
     match (name, ty.params(), ty.results()) {
@@ -232,14 +279,20 @@ fn stub(name: &str, ty: &FuncType, globals: Globals) -> Vec<u8> {
             out.indexed(op::LOCAL_GET, 0).constant(0).indexed(op::LOCAL_GET, 1).bytes(&op::MEMORY_FILL).constant(0)
         }
         ("host_get_timezone_offset" | "host_interrupt", _, [I32]) => out.constant(0),
-        _ => globals.trap(&mut out, CALLED_IMPORT),
+        _ => globals.trap(&mut out, CALLED_IMPORT + index),
     }
     .bytes(&[op::END]);
     out.0
 }
 
 /// A function's metered body. Its depth stays in a local, so a return needs no code.
-fn function(module: &[u8], body: &FunctionBody<'_>, params: u32, globals: Globals) -> Result<Vec<u8>, Failure> {
+fn function(
+    module: &[u8],
+    body: &FunctionBody<'_>,
+    params: u32,
+    globals: Globals,
+    linkage: &mut Linkage,
+) -> Result<Vec<u8>, Failure> {
     let mut locals = params;
     for group in body.get_locals_reader()? {
         locals += group?.0;
@@ -251,6 +304,15 @@ fn function(module: &[u8], body: &FunctionBody<'_>, params: u32, globals: Global
     let (mut code, mut has_calls) = (Out::default(), false);
     while !reader.eof() {
         let (operator, start) = reader.read_with_offset()?;
+        linkage.has_other_state |= matches!(
+            operator,
+            Operator::TableSet { .. }
+                | Operator::TableCopy { .. }
+                | Operator::TableFill { .. }
+                | Operator::TableInit { .. }
+                | Operator::ElemDrop { .. }
+                | Operator::DataDrop { .. }
+        );
         let mut charge_length = |shift| {
             code.indexed(op::LOCAL_TEE, scratch);
             globals.charge(&mut code, |out| out.indexed(op::LOCAL_GET, scratch).constant(shift).bytes(&[op::SHR_U]));

@@ -25,6 +25,9 @@ const AUDIT_PERIOD: u64 = 50;
 /// The nodes that a guest with the memory kind of state holds at a time.
 const SLOTS: usize = 64;
 
+const NO_START: &str = "The module exports _start, which the lab does not call: build it as a library (a WASI \
+                        reactor), or export its set-up as _initialize";
+
 /// The plug-ins that are in use, so that a value which was sent to a worker can find its code there.
 static LIVE: Mutex<Vec<Weak<Plugin>>> = Mutex::new(Vec::new());
 
@@ -64,7 +67,11 @@ impl fmt::Debug for Plugin {
 impl Plugin {
     pub(crate) fn new(id: u64, program: Program) -> Result<Arc<Self>, Failure> {
         let mut guest = Guest::start(&program)?;
-        let description = description::keep(&guest.call(r#"{"op":"describe"}"#)?)?;
+        let described = guest.call(r#"{"op":"describe"}"#).and_then(|json| description::keep(&json));
+        let description = described.map_err(|failure| match guest.has_only_start() {
+            true => Failure::new(failure.kind, format!("{}. {NO_START}", failure.message)),
+            false => failure,
+        })?;
         let is_script = program.is_script();
         let calls = Calls {
             program,

@@ -215,11 +215,11 @@
   let columns;
 
   function describe() {
-    const { name, title, summary, welcome, state, convergenceMs, workload, proof, notes } = plugin;
+    const { name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members } = plugin;
     const list = (table, main, make) => entries(table ?? {}).map(([id, entry]) => make(id, full(entry, main)));
     const property = (id, { check, ...rest }) => ({ id, title: titled(id), ...rest });
     return {
-      ...{ interface: 1, name, title, summary, welcome, state, convergenceMs, workload, proof, notes },
+      ...{ interface: 1, name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members },
       rules: list(plugin.rules, 'title', (id, rule) => ({ id, source: plugin.source, ...rule })),
       params: list(plugin.params, 'default', (id, param) => ({ id, title: titled(id), ...param })),
       columns: columns.map(([id, { value, tone, ...rest }]) => ({ id, title: titled(id), ...rest })),
@@ -238,12 +238,15 @@
         })),
       ],
       observes: plugin.observe !== undefined,
+      observesDurable: plugin.observesDurable,
+      warns: plugin.warnings !== undefined,
       starts: list(plugin.starts, 'script', (id, start) => ({ id, ...start })),
     };
   }
 
   const FIELDS = `name title summary source welcome state view rules params init on shapes termOf timers requests watch
-    history observe invariants liveness columns roles notes starts workload proof convergenceMs`.split(/\s+/);
+    history observe observesDurable invariants liveness columns roles notes starts workload proof convergenceMs members
+    warnings`.split(/\s+/);
 
   function load(module) {
     plugin = module?.default;
@@ -319,6 +322,10 @@
       case 'show': {
         const ctx = new Context(request.ctx);
         return stringify({ cells: columns.map(([id, column]) => cell(id, column, request.state, request.disk, ctx)) });
+      }
+      case 'warn': {
+        const [majorityMs, allMs] = [request.majorityMs ?? Infinity, request.allMs ?? Infinity];
+        return stringify({ warnings: plugin.warnings({ ...request, majorityMs, allMs }).filter(Boolean) });
       }
       case 'describe':
         return stringify(describe());

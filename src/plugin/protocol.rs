@@ -21,8 +21,16 @@ pub struct Plugged;
 /// The plug-in's own properties, and `plugin_runs` after them.
 pub const PROPERTY_SLOTS: usize = PROPERTIES_MAX + 1;
 
-pub fn names(roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
+fn names(roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
     joined(ARRAY, nodes.map(|node| quoted(roster.name(node))))
+}
+
+/// The field `nodes` of `ctx`: the fixed members, or else these nodes.
+pub fn members(params: &Params, roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
+    match params.fixed_members() {
+        Some(members) => joined(ARRAY, members.iter().map(|name| quoted(name))),
+        None => names(roster, nodes),
+    }
 }
 
 /// The field `ctx` of a request. `more` are further fields of it, each with a comma after it.
@@ -32,7 +40,7 @@ pub fn context_field(more: &str, nodes: &str, rules: &Rules, params: &Params) ->
 
 fn node_context(ctx: &Context<Plugged>) -> String {
     let more = format!(r#""me":{},"diskGeneration":{},"#, quoted(ctx.name(ctx.me)), ctx.disk_generation);
-    let nodes = names(&ctx.params.complete(&ctx.roster), ctx.cluster.iter().copied());
+    let nodes = members(&ctx.params, &ctx.params.complete(&ctx.roster), ctx.cluster.iter().copied());
     context_field(&more, &nodes, &ctx.rules, &ctx.params)
 }
 
@@ -111,7 +119,7 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
         wire::Effect::Reply { request, status, text } => {
             let answer = match status {
                 Status::Done => Answer::Done(text.0.clone()),
-                Status::Failed => Answer::Refused(text.0.clone()),
+                Status::Failed => Answer::failed(&text.0),
                 Status::Unknown => Answer::unknown(&text.0),
             };
             Effect::Reply { request: crate::text::plain(request), answer }
@@ -181,17 +189,20 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     // An invariant is not told about the links, so that its answers can be reused more often.
     let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };
     let is_linked = |one, other| (cluster.reaches)(one, other) && (cluster.reaches)(other, one);
-    let running = || cluster.running.iter().map(|(node, _)| *node);
+    let is_member = |node: &NodeId| !cluster.params.is_outsider(roster.name(*node));
+    let states = || cluster.running.iter().filter(|(node, _)| is_member(node));
+    let running = || states().map(|(node, _)| *node);
     let linked_to = |node| (node, running().filter(|other| is_linked(node, *other)).collect());
     let links: Vec<(NodeId, Vec<NodeId>)> = running().filter(|_| property.within_ms.is_some()).map(linked_to).collect();
-    let watched: Vec<_> = cluster.running.iter().map(|(node, state)| (*node, &state.watched)).collect();
+    let watched: Vec<_> = states().map(|(node, state)| (*node, &state.watched)).collect();
     let history = cluster.seen.history.as_deref().unwrap_or("null");
     let key = fingerprint_of(&("judge", index, &watched, history, &links, roster, cluster.rules, cluster.params));
     let judged = plugin.ask::<Judged>(key, || {
-        let ctx = context_field("", &names(roster, roster.ids()), cluster.rules, cluster.params);
+        let ctx = context_field("", &members(cluster.params, roster, roster.ids()), cluster.rules, cluster.params);
         let running = names(roster, watched.iter().map(|(node, _)| *node));
         let states = joined(ARRAY, watched.iter().map(|(_, state)| state.to_string()));
-        let groups = joined(ARRAY, groups.iter().map(|group| names(roster, group.iter().copied())));
+        let groups = groups.iter().filter(|group| group.iter().any(is_member));
+        let groups = joined(ARRAY, groups.map(|group| names(roster, group.iter().copied().filter(is_member))));
         let entry = |(node, linked): &(NodeId, Vec<NodeId>)| {
             format!("{}:{}", quoted(roster.name(*node)), names(roster, linked.iter().copied()))
         };
@@ -240,6 +251,11 @@ impl Protocol for Plugged {
     fn start(ctx: &Context<Self>, disk: &Disk, out: &mut Effects<Self>) -> State {
         let mut state = State { code: ctx.rules.code.clone(), name: ctx.name(ctx.me).into(), ..State::default() };
         let Some(plugin) = &ctx.rules.code.0 else { return state };
+        if ctx.params.is_outsider(&state.name) {
+            let (text, importance) = ("takes no part: it is not a member".to_owned(), Some(wire::Importance::Key));
+            out.note(Note { kind: Name(NOTE_KINDS[0]), text, has_subject: true, importance });
+            return state;
+        }
         let disk = disk.json();
         let started = if disk.len() > DISK_BYTES_MAX {
             Err(Failure::new(FailureKind::Oversized, format!("the disk holds more than {DISK_BYTES_MAX} bytes")))
@@ -254,6 +270,12 @@ impl Protocol for Plugged {
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
         let (Some(plugin), None) = (&ctx.rules.code.0, &state.failure) else { return };
+        if ctx.params.is_outsider(&state.name) {
+            if let Event::Request(request) = event {
+                out.refuse(request, "not a member");
+            }
+            return;
+        }
         let Some((event, during)) = event_json(plugin, &ctx.roster, &event) else { return };
         let mut fields = format!(r#""op":"step",{},"event":{event}"#, node_context(ctx));
         if plugin.state_kind() == StateKind::Value {
@@ -278,17 +300,22 @@ impl Protocol for Plugged {
         })
     }
 
+    fn observes_durable(rules: &Rules) -> bool {
+        rules.code.description().observes_durable
+    }
+
     fn observe(seen: &mut Observer, observation: Observation<'_, Self>) {
         match observation {
-            Observation::Asked { request, .. } => seen.asked = Some(request.clone()),
+            Observation::Asked { node, request } => seen.asked.push((node.0, request.clone())),
             Observation::State { node, state } => {
-                let asked = seen.asked.take();
-                if !state.code.description().observes || state.failure.is_some() {
+                let asked: Vec<_> = seen.asked.extract_if(.., |(at, _)| *at == node.0).collect();
+                // An outsider has no state.
+                if !state.code.description().observes || state.failure.is_some() || state.json.is_empty() {
                     return;
                 }
                 seen.code = state.code.clone();
                 seen.names.insert(node.0, Arc::clone(&state.name));
-                if let Some(request) = asked {
+                for (_, request) in asked {
                     seen.record("request", node, &format!(r#","request":{}"#, quoted(&request)));
                 }
                 seen.record("state", node, &format!(r#","state":{}"#, state.watched));
@@ -303,7 +330,7 @@ impl Protocol for Plugged {
                 seen.record("reply", node, &format!(r#","request":{request},"status":"{status}","text":{text}"#));
             }
             Observation::Ended { node } => {
-                seen.asked = None;
+                seen.asked.retain(|(at, _)| *at != node.0);
                 seen.record("stop", node, "");
             }
         }

@@ -6,7 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
 use consensus_lab_api::info::{PropertyKind, ProtocolInfo};
-use consensus_lab_api::loaded::{Deferred, Loaded};
+use consensus_lab_api::loaded::{Deferred, Loaded, WorkloadVariant};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
 use consensus_lab_api::registry::{Registration, Registry};
@@ -15,7 +15,7 @@ use consensus_lab_api::view::{
 };
 use consensus_lab_sockets::{ParamsOf, RulesOf, Socketed};
 
-use crate::description::{self, Description, PLUGIN_RUNS, StateKind, Text};
+use crate::description::{self, Description, Members, PLUGIN_RUNS, StateKind, Text};
 use crate::failure::Failure;
 use crate::limits::{COLUMNS_MAX, LIST_LEN_MAX};
 use crate::plugin::Plugin;
@@ -148,7 +148,9 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
         recovery: texts(&workload.recovery),
         excluded_faults: texts(&workload.excluded_faults),
         excluded_properties: texts(&workload.excluded_properties),
+        robust_properties: &[PLUGIN_RUNS],
         settle_ms: workload.settle_ms.map(u64::from),
+        ends_with_proof: workload.ends_with_proof.unwrap_or(true),
         ..Workload::DEFAULT
     };
     info
@@ -211,6 +213,23 @@ impl Loaded for Registered {
             Some((_, word)) => Err(format!("There is no node “{word}”.")),
             None => Ok(words.join(" ")),
         }
+    }
+
+    fn has_fixed_members(&self) -> bool {
+        self.code.description().members == Members::Fixed
+    }
+
+    fn is_one_shot(&self) -> bool {
+        self.code.description().workload.one_shot
+    }
+
+    fn workload_variants(&self) -> Vec<WorkloadVariant> {
+        let variant = |it: &'static description::Variant| WorkloadVariant {
+            params: &it.params.0,
+            network: &it.network.0,
+            faults: it.faults.as_ref().map(|kinds| kinds.iter().map(|kind| kind.0.as_str()).collect()),
+        };
+        self.code.description().workload.variants.iter().map(variant).collect()
     }
 
     fn stored_text(&self, column: usize, values: &[String]) -> Option<String> {

@@ -4,6 +4,7 @@
 export default {
   name: 'mine',
   title: 'One election',
+  members: 'fixed',
 
   // A rule can be switched off, to see what it is for.
   rules: {

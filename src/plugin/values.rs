@@ -13,11 +13,21 @@ use consensus_lab_api::node::{
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::description::{Description, Shape, kept_name};
+use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::register::tables;
 use crate::wire::{Importance, OBJECT, joined, quoted};
+
+/// The rules that the shipped protocols got after their first release; see [`RuleSet::is_added`].
+const ADDED_RULES: [(&str, &str); 6] = [
+    ("paxos", "tell_overtaken"),
+    ("paxos", "grow_waits"),
+    ("2pc", "recover_together"),
+    ("2pc", "grow_waits"),
+    ("vr", "durable_view"),
+    ("vr", "grow_waits"),
+];
 
 /// Leads from a value to its code. It is no part of the value's identity, so editing a comment changes no fingerprint.
 #[derive(Clone, Debug, Default)]
@@ -189,8 +199,8 @@ data! {
         pub code: Code,
         /// The plug-in's history as JSON; `None` before the first observation.
         pub history: Option<Arc<str>>,
-        /// A request, until the state that follows it says which node got it.
-        pub asked: Option<String>,
+        /// Requests, each with its node's number, until that node's next state is seen.
+        pub asked: Vec<(u16, String)>,
         /// The name of each node that was seen, by its number.
         pub names: SortedMap<u16, Arc<str>>,
         pub failure: Option<Arc<str>>,
@@ -255,6 +265,11 @@ impl RuleSet for Rules {
         }
     }
 
+    fn is_added_here(&self, index: usize) -> bool {
+        let description = self.code.description();
+        description.rules.get(index).is_some_and(|rule| ADDED_RULES.contains(&(&description.name, &rule.id)))
+    }
+
     fn gap(&self) -> Gap {
         let start = self.code.description().rules.len();
         Gap { start, len: LIST_LEN_MAX - start }
@@ -275,6 +290,15 @@ impl Params {
             _ = all.to_mut().add(name);
         }
         all
+    }
+
+    /// The names of the members, if they are fixed.
+    pub fn fixed_members(&self) -> Option<&[String]> {
+        (self.code.description().members == Members::Fixed && !self.founders.is_empty()).then_some(&self.founders)
+    }
+
+    pub fn is_outsider(&self, name: &str) -> bool {
+        self.fixed_members().is_some_and(|members| members.iter().all(|member| member != name))
     }
 
     pub fn json(&self) -> String {

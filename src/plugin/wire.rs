@@ -114,6 +114,13 @@ pub struct Observed {
     pub history: Json,
 }
 
+/// The answer to `warn`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Warned {
+    pub warnings: Vec<Text>,
+}
+
 /// The answer to `judge`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

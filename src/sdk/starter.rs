@@ -51,6 +51,7 @@ impl Protocol for Node {
         json!({
             "name": "mine",
             "title": "One election",
+            "members": "fixed",
             // A rule can be switched off, to see what it is for.
             "rules": [{ "id": "vote_once", "title": "Vote at most once" }],
             "messages": [{ "id": "RequestVote" }, { "id": "Vote", "shape": "reply" }],

@@ -26,6 +26,9 @@ pub struct Document {
     pub loops_to: Option<usize>,
     /// How many more traces the file has.
     pub others: usize,
+    /// The states are written in TLA+, not in JSON.
+    pub is_tla: bool,
+    pub notices: Vec<String>,
 }
 
 #[derive(Debug, Default)]

@@ -69,11 +69,7 @@ impl<'t> Expression<'t> {
         Ok(match (&*mark, json.value) {
             ("#bigint", Value::Text(digits)) if is_whole(&digits) => Expression::Number(digits),
             ("#tup", Value::List(items)) => Expression::Tuple(Self::all(reader, items)?),
-            ("#set", Value::List(items)) => {
-                let mut items = Self::all(reader, items)?;
-                items.sort_by(|one, other| one.order().cmp(&other.order()));
-                Expression::Set(items)
-            }
+            ("#set", Value::List(items)) => Self::set(Self::all(reader, items)?),
             ("#map", Value::List(pairs)) => Self::map(reader, pairs)?,
             ("#unserializable", Value::Text(words)) => Expression::Opaque(words),
             ("#bigint", _) => return error("#bigint must be a whole number in quotes.".to_owned()),
@@ -81,6 +77,11 @@ impl<'t> Expression<'t> {
             (known, _) if MARKS.contains(&known) => return error(format!("{known} must be an array.")),
             _ => return error(format!("Unknown key “{mark}”: expected one of {}.", MARKS.join(", "))),
         })
+    }
+
+    pub fn set(mut items: Vec<Self>) -> Self {
+        items.sort_by(|one, other| one.order().cmp(&other.order()));
+        Expression::Set(items)
     }
 
     fn map(reader: &Reader<'t>, pairs: Vec<Json<'t>>) -> Result<Self, TraceError> {
@@ -100,7 +101,7 @@ impl<'t> Expression<'t> {
     }
 
     /// The sort key: numbers come first, in numeric order.
-    fn order(&self) -> (i128, &Self) {
+    pub fn order(&self) -> (i128, &Self) {
         let number = if let Expression::Number(digits) = self { digits.parse().ok() } else { None };
         (number.unwrap_or(i128::MAX), self)
     }

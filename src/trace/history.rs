@@ -14,7 +14,8 @@ const STATE_MS: f64 = 1_000.0;
 
 pub fn read(text: &str) -> Result<Trace, TraceError> {
     let at = |line: usize, message: String| TraceError { message, line: line as u32, column: 1 };
-    let history = History::read(text).map_err(|error| {
+    let history = History::read(text).and_then(|history| history.check_model().map(|()| history));
+    let history = history.map_err(|error| {
         let (line, message) = (error.line().unwrap_or(1), error.to_string());
         let reason = message.strip_prefix(&format!("Line {line}: ")).unwrap_or(&message);
         at(line, capitalized(reason))

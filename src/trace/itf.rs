@@ -23,7 +23,6 @@ pub fn read(object: &Object<'_>) -> Result<Document, TraceError> {
         },
         variables: object.variables()?,
         requires_variables: true,
-        is_bare_list: false,
         states: index_states(&mut require("states")?)?,
         status: match text("status") {
             "violation" => Status::Violation,
@@ -34,7 +33,7 @@ pub fn read(object: &Object<'_>) -> Result<Document, TraceError> {
         },
         rows: if is_lab_export { RowSource::Variable("status") } else { RowSource::SharedKeys },
         loops_to: read_loop(object)?,
-        others: 0,
+        ..Document::default()
     })
 }
 

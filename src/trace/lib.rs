@@ -1,10 +1,11 @@
-//! Readers of traces that other tools have recorded: ITF (Quint, Apalache), TLC's JSON dumps, and logs of etcd's raft.
+//! Readers of traces that other tools have recorded: ITF (Quint, Apalache), TLC's output and JSON dumps, and logs of etcd's raft.
 //!
 //! Each becomes one table of states, or an error with its position. Nothing in a trace is executed, every size has a
 //! bound, and reading takes time in proportion to the text.
 //!
 //! - `json`: JSON values with their positions
 //! - `document`, `itf`, `tlc`: the outer structure of JSON traces
+//! - `tlc_text`, `tla`: what TLC prints, and its values
 //! - `states`, `expression`, `layout`: their states and values, and which of these are rows and columns
 //! - `etcd`, `log_lines`, `event`, `invariants`: logs of etcd's raft, and Raft's invariants on them
 //! - `history`: Jepsen's client histories
@@ -13,7 +14,7 @@
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;
-use consensus_lab_history::is_history;
+use consensus_lab_history::{INVALID_BYTE, is_history};
 
 mod document;
 mod etcd;
@@ -27,7 +28,9 @@ mod layout;
 mod log_lines;
 mod states;
 mod table;
+mod tla;
 mod tlc;
+mod tlc_text;
 
 use thiserror::Error;
 
@@ -51,8 +54,9 @@ pub const COLUMNS_MAX: usize = 200;
 /// The title of a trace that does not name its source. A caller that knows the file's name shows that instead.
 pub const UNTITLED: &str = "A trace";
 
-const NOT_A_TRACE: &str = "This is not a trace. Expected ITF (with “vars” and “states”), the output of TLC's \
-                           -dumpTrace json, or a log of etcd's raft with one JSON “event” per line.";
+const NOT_A_TRACE: &str = "This is not a trace. Expected ITF (with “vars” and “states”), a counterexample of \
+                           TLC as text or from -dumpTrace json, or a log of etcd's raft with one JSON “event” per line.";
+const NOT_UTF_8: &str = "This is not valid UTF-8: save the file as UTF-8.";
 
 /// An error in a trace, with its position.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -77,10 +81,25 @@ impl TraceError {
     }
 }
 
-/// Whether a text is meant as a trace rather than as a script: it starts like JSON, has an event of etcd's raft,
-/// or is a client history.
+/// Whether a text is meant as a trace rather than as a script: it starts like JSON or has that in a Markdown
+/// fence, has a state of TLC or an event of etcd's raft, or is a client history.
 pub fn is_trace(text: &str) -> bool {
-    starts_like_json(text) || log_lines::has_event(text) || is_history(text)
+    let is_log = || log_lines::has_event(text) || tlc_text::has_states(text);
+    starts_like_json(text) || is_log() || is_history(text) || fenced_json(text).is_some()
+}
+
+/// The first fenced block of Markdown that starts like JSON, after as many empty lines as precede it.
+fn fenced_json(text: &str) -> Option<String> {
+    let is_fence = |line: &str| ["```", "~~~"].iter().any(|fence| line.trim_start().starts_with(fence));
+    let mut lines = text.trim_start_matches('\u{feff}').lines().enumerate();
+    loop {
+        let (index, _) = lines.find(|(_, line)| is_fence(line))?;
+        let block = lines.by_ref().map(|(_, line)| line).take_while(|line| !is_fence(line));
+        let block = block.collect::<Vec<_>>().join("\n");
+        if starts_like_json(&block) {
+            return Some("\n".repeat(index + 1) + &block);
+        }
+    }
 }
 
 fn starts_like_json(text: &str) -> bool {
@@ -108,12 +127,21 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     if is_history(text) {
         return history::read(text);
     }
+    if tlc_text::has_states(text) {
+        return states::read(text, &tlc_text::read(text)?);
+    }
+    let fenced = if starts_like_json(text) || log_lines::has_event(text) { None } else { fenced_json(text) };
+    let text = fenced.as_deref().unwrap_or(text);
     let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);
-    match starts_like_json(text).then(|| document::read(text)) {
+    let document = match starts_like_json(text).then(|| document::read(text)) {
         // A specification may have variables that look like a log's event.
-        Some(Ok(document)) if !document.is_bare_list => states::read(text, &document),
-        Some(document) if !is_log() => states::read(text, &document?),
-        _ => etcd::read(text),
+        Some(Ok(document)) if !document.is_bare_list => document,
+        Some(document) if !is_log() => document?,
+        _ => return etcd::read(text),
+    };
+    match text.find(INVALID_BYTE) {
+        Some(at) => Err(TraceError::at(text, at, NOT_UTF_8)),
+        None => states::read(text, &document),
     }
 }
 

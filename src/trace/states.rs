@@ -31,10 +31,10 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
     let Some((last, before)) = document.states.split_last() else {
         return Err(TraceError::at(text, 0, "The trace has no states."));
     };
-    let is_stuck = ends_stuck(document, &parse(text, last)?);
+    let is_stuck = ends_stuck(document, &parse(text, document, last)?);
     let states = if is_stuck { before } else { &document.states };
 
-    let mut shapes = shapes_of(text, states)?;
+    let mut shapes = shapes_of(text, document, states)?;
     let is_action = |action: &&str| shapes.iter().any(|(name, shape)| name == action && shape.is_word());
     let action = ACTIONS.into_iter().find(is_action);
     shapes.retain(|(name, _)| Some(&**name) != action && name != PICKS);
@@ -44,7 +44,7 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
 
     let mut trace = Trace::new(title(document), document.about.clone(), layout.columns.clone(), layout.rows.clone());
     for (number, indexed) in states.iter().enumerate() {
-        let state = parse(text, indexed)?;
+        let state = parse(text, document, indexed)?;
         let error = |message: String| TraceError::at(text, indexed.at, message);
         if let Some(missing) = missing_variable(document, &state) {
             return Err(error(format!("State {number} has no “{missing}”, which “vars” names.")));
@@ -62,7 +62,10 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
     Ok(trace)
 }
 
-fn parse<'t>(text: &'t str, indexed: &IndexedState) -> Result<State<'t>, TraceError> {
+fn parse<'t>(text: &'t str, document: &Document, indexed: &IndexedState) -> Result<State<'t>, TraceError> {
+    if document.is_tla {
+        return super::tla::read_state(text, indexed.at);
+    }
     let mut reader = Reader::starting_at(text, indexed.at);
     let Value::Record(fields) = reader.value()?.value else {
         return Err(reader.error_at(indexed.at, "A state is an object with a value for each variable."));
@@ -87,10 +90,10 @@ fn ends_stuck(document: &Document, last: &State<'_>) -> bool {
     missing_variable(document, last).is_some() && (is_empty || has_failed)
 }
 
-fn shapes_of(text: &str, states: &[IndexedState]) -> Result<Vec<(String, Shape)>, TraceError> {
+fn shapes_of(text: &str, document: &Document, states: &[IndexedState]) -> Result<Vec<(String, Shape)>, TraceError> {
     let mut shapes: Vec<(String, Shape)> = Vec::new();
     for indexed in states {
-        for (name, value) in &parse(text, indexed)? {
+        for (name, value) in &parse(text, document, indexed)? {
             let index = shapes.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
                 shapes.push((name.clone().into_owned(), Shape::default()));
                 shapes.len() - 1
@@ -217,6 +220,7 @@ fn picks(state: &State<'_>) -> Vec<String> {
 
 /// The lab cannot evaluate a specification's properties, so it reports what the recording tool says.
 fn add_verdict(trace: &mut Trace, document: &Document) {
+    trace.notices.extend(document.notices.iter().cloned());
     if let Some(state) = document.loops_to {
         trace.notices.push(format!("After its last state, this trace repeats from state {state} for ever."));
     }

@@ -46,7 +46,7 @@ pub fn read_states(text: &str, states: Vec<IndexedState>) -> Result<Document, Tr
     Ok(Document { variables, requires_variables: true, states, is_bare_list: true, ..recorded_by_tlc() })
 }
 
-fn recorded_by_tlc() -> Document {
+pub fn recorded_by_tlc() -> Document {
     Document { about: "States recorded by TLC.".to_owned(), rows: RowSource::Records, ..Document::default() }
 }
 

@@ -3,6 +3,9 @@
 
 mod aliases;
 mod inputs;
+mod invariants;
+mod language;
+mod other_files;
 mod plugins;
 mod saved_runs;
 mod traces;

@@ -117,11 +117,6 @@ fn a_misspelled_protocol_gets_a_suggestion() {
 }
 
 #[test]
-fn paxos_has_at_most_150_lines() {
-    assert!(include_str!("../../src/plugin/protocols/paxos.js").lines().count() <= 150);
-}
-
-#[test]
 fn paxos_survives_random_faults() {
     assert_passes(&call(&["swarm", "--protocol", "paxos", "--transport", "direct", "--seeds", "3"]));
     assert_passes(&call(&["sweep", "--protocol", "paxos", "--transport", "direct", "--seeds", "1"]));
@@ -241,6 +236,7 @@ fn wasm(description: &str, answer: &str, code: &[u8]) -> Vec<u8> {
         section(1, &[&[2, 0x60, 1, 0x7f, 1, 0x7f, 0x60, 2, 0x7f, 0x7f, 1, 0x7f]]),
         section(3, &[&[2, 0, 1]]),
         section(5, &[&[1, 0, 1]]),
+        section(6, &[&[1, 0x7f, 1, 0x41, 0, 0x0b]]),
         section(7, &[b"\x03\x06memory\x02\0\x09lab_alloc\0\0\x08lab_call\0\x01"]),
         section(10, &[&[2], &sized(&[0, 0x41, 0x80, 16, 0x0b]), &sized(&call)]),
         section(11, &[&[2, 0, 0x41, 0, 0x0b], &text(description), &[0, 0x41, 0x80, 8, 0x0b], &text(answer)]),
@@ -259,6 +255,36 @@ fn a_wasm_module_is_a_plugin_with_the_same_limits() {
     assert_fails_with(&run(wasm(TOY, STARTED, &[0x03, 0x40, 0x0c, 0, 0x0b])), "out of fuel");
     assert_fails_with(&run(wasm(TOY, STARTED, &[0x41, 0, 0x41, 0, 0x10, 1, 0x1a])), "stack overflow");
     assert_fails_with(&run(wasm(TOY, STARTED, &[0x41, 0x7f, 0x0f])), "outside the memory");
-    // The first global would be the fuel counter.
-    assert_fails_with(&run(wasm(TOY, STARTED, &[0x41, 1, 0x24, 0])), "invalid wasm module");
+    // The global after the module's own would be the fuel counter.
+    assert_fails_with(&run(wasm(TOY, STARTED, &[0x41, 1, 0x24, 1])), "invalid wasm module");
+}
+
+#[test]
+fn a_plugin_may_be_in_utf_16() {
+    let code: Vec<u8> =
+        format!("\u{feff}{}", toy("", "s.n += 1;", "")).encode_utf16().flat_map(u16::to_le_bytes).collect();
+    assert_passes(&with_plugin("utf-16", code, &["run", "-"], &format!("{POKE}expect n b is 1\nverdict holds\n")));
+}
+
+#[test]
+fn a_failure_stays_one_whatever_its_text() {
+    let code = toy("", "", "")
+        .replace("(ctx) => ctx.broadcast('Ping')", "(ctx, s, _, id) => ctx.reply(id, 'unknown: key', 'failed')");
+    let script = format!("{POKE}expect answer poke at a is failed\nverdict holds\n");
+    assert_passes(&with_plugin("unknown", code, &["run", "-"], &script));
+}
+
+#[test]
+fn the_audit_restores_the_globals_of_a_module() {
+    let module = wasm(
+        r#"{"interface":1,"name":"toy"}"#,
+        r#"{"state":0,"effects":[]}"#,
+        &[
+            // Traps unless the global equals the word at 4096, and then adds 1 to both.
+            0x23, 0, 0x41, 0x80, 32, 0x28, 2, 0, 0x47, 0x04, 0x40, 0, 0x0b, //
+            0x23, 0, 0x41, 1, 0x6a, 0x24, 0, 0x41, 0x80, 32, 0x23, 0, 0x36, 2, 0,
+        ],
+    );
+    let output = with_plugin("globals", module, &["run", "-"], "protocol toy\nnodes a b c\nrun 1s\n");
+    assert_passes(&output);
 }

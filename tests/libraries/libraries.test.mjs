@@ -18,6 +18,8 @@ const lab = (args, options) => spawnSync(program, args, { encoding: 'utf8', cwd:
 const EXPECTED = {
   'omnipaxos-0.2.0-lost-entry': [0, /At index 0, a has decided y and c has decided x.*broken, as declared/s],
   'omnipaxos-0.2.1-lost-entry': [0, /a decides x y.*✅ holds/s],
+  'omnipaxos-0.2.0-unchosen-entry': [0, /At index 0, .* has decided .*broken, as declared/s],
+  'omnipaxos-0.2.1-unchosen-entry': [0, /At index 0, .* has decided .*broken, as declared/s],
   'raft-rs-0.7.0-stale-read': [0, /A read at a missed the write at index 3.*broken, as declared/s],
   'raft-rs-0.7.0-pre-vote-panic': [2, /panicked at raft-0\.7\.0\/src\/raft\.rs:\d+: term should be set/],
 };
@@ -69,6 +71,18 @@ test('the search finds the fault that omnipaxos 0.2.1 corrects, and another in t
   assert.ok(holds('omnipaxos-0.2.1', script), script);
   assert.match(find('omnipaxos-0.2.1', 'omnipaxos'), /^# agreement is violated/);
 });
+
+for (const crate of ['omnipaxos', 'raft-rs']) {
+  test(`each invariant of ${crate} notices a violation of its definition`, async () => {
+    const args = ['test', '--quiet', '--lib', '--target-dir', path.join(await targetFolder(), 'libraries')];
+    const { status, stdout, stderr } = spawnSync('cargo', args, {
+      encoding: 'utf8',
+      cwd: path.join('examples', crate),
+    });
+    assert.equal(status, 0, stdout + stderr);
+    assert.match(stdout, /ok\. [1-9]\d* passed/);
+  });
+}
 
 test('the Rust starter builds, has a counterexample, and is not overwritten', async (t) => {
   const cwd = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));

@@ -117,7 +117,7 @@ fn the_typed_engine_plays_the_same_frames() {
     let sample: Vec<_> = all.step_by(10).collect();
     assert!(!sample.is_empty());
     for (name, scenario) in sample {
-        let fixed = scenario.fix().map(|fix| (scenario.mended::<Raft>(fix), scenario.with_fix(fix)));
+        let fixed = scenario.fix().map(|fix| (scenario.with_fix(fix), scenario.with_fix(fix)));
         let (typed, erased) = fixed.unwrap_or((scenario.clone(), scenario));
         let (typed, erased) = (record::<Raft>(name.clone(), typed), record::<Erased>(name, erased));
         assert_eq!((typed.recording, typed.said), (erased.recording, erased.said));

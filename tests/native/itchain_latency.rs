@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use consensus_lab::network::Options;
-use consensus_lab::node::{NodeId, RuleBook};
+use consensus_lab::node::{NodeId, RuleSet};
 use consensus_lab::protocol::itchain::{Call, ItChain, Params, Request, Rules, Seal, State};
 use consensus_lab::schedule::earliest;
-use consensus_lab::world::{Action, Beginning, World};
+use consensus_lab::world::{Action, World, WorldConfig};
 
 /// The time of the transaction, by which all nodes are connected.
 const MEETS_MS: u64 = 1_000;
@@ -17,7 +17,8 @@ const UNTIL_MS: u64 = 4_000;
 /// stored at height 1 and the number of nodes without one.
 fn agree(seed: u64, nodes: u16, rules: &Rules) -> (BTreeSet<Seal>, usize) {
     let network = Options { latency_ms: 10, ..Options::default() };
-    let mut world = World::<ItChain>::new(Beginning { seed, rules: rules.clone(), params: Params::default(), network });
+    let mut world =
+        World::<ItChain>::new(WorldConfig { seed, rules: rules.clone(), params: Params::default(), network });
     for node in 0..nodes {
         let contact = (node > 0).then_some(NodeId(0));
         world

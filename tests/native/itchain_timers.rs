@@ -1,15 +1,15 @@
 //! Timers of disabled rules are suspended: an idle network produces no frames, and enabling a rule resumes its timer.
 
 use consensus_lab::network::Options;
-use consensus_lab::node::{NodeId, RuleBook};
+use consensus_lab::node::{NodeId, RuleSet};
 use consensus_lab::protocol::itchain::{ItChain, Rules, Timer};
 use consensus_lab::schedule::earliest;
-use consensus_lab::world::{Action, Beginning, World};
+use consensus_lab::world::{Action, World, WorldConfig};
 
 /// Five connected nodes.
 fn met() -> World<ItChain> {
     let network = Options { latency_ms: 10, ..Options::default() };
-    let mut world = World::<ItChain>::new(Beginning { network, ..Beginning::default() });
+    let mut world = World::<ItChain>::new(WorldConfig { network, ..WorldConfig::default() });
     for node in 0..5 {
         let contact = (node > 0).then_some(NodeId(0));
         let spawn = Action::Spawn { name: format!("n{node}"), contact, cluster: Vec::new() };
@@ -35,7 +35,7 @@ fn switch(world: &mut World<ItChain>, at_ms: u64, id: &str, on: bool) {
 
 /// The deadline of a node's gossip timer, if it is running.
 fn due(world: &World<ItChain>, node: u16) -> Option<u64> {
-    world.alarms().find(|(_, _, of, timer)| *of == NodeId(node) && *timer == Timer::Gossip).map(|(due_ms, ..)| due_ms)
+    world.timers().find(|(_, _, of, timer)| *of == NodeId(node) && *timer == Timer::Gossip).map(|(due_ms, ..)| due_ms)
 }
 
 #[test]

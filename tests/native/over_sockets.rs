@@ -155,6 +155,8 @@ const WATERCRAFT: &[&str] =
 
 /// Over sockets a cut link is detected in time, so a returning node is informed.
 const IT_CHAIN: &[&str] = &[
+    // A one-way cut closes the socket, so the others go on without the leader.
+    "c-18-leader-that-only-proposes-bad-blocks",
     "c-34-behind-on-a-slow-network",
     "c-61-liar-and-one-cut-link",
     "r-rotate-leader",

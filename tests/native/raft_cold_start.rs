@@ -2,10 +2,10 @@
 //! takes.
 
 use consensus_lab::network::Options;
-use consensus_lab::node::{NodeId, RuleBook};
+use consensus_lab::node::{NodeId, RuleSet};
 use consensus_lab::protocol::raft::{Params, Raft, Role, Rules, State};
 use consensus_lab::schedule::earliest;
-use consensus_lab::world::{Action, Beginning, World};
+use consensus_lab::world::{Action, World, WorldConfig};
 
 const RUNS: u64 = 300;
 /// The election timeout is at most 9 s, and a split vote is retried after at most 5.5 s.
@@ -14,7 +14,7 @@ const UNTIL_MS: u64 = 30_000;
 /// The time of the first election in a cluster of the given size, and the world after 30 s.
 fn start_cold(seed: u64, nodes: u16) -> (u64, World<Raft>) {
     let network = Options { latency_ms: 10, ..Options::default() };
-    let mut world = World::new(Beginning { seed, rules: rules(), params: Params::default(), network });
+    let mut world = World::new(WorldConfig { seed, rules: rules(), params: Params::default(), network });
     let cluster: Vec<NodeId> = (0..nodes).map(NodeId).collect();
     for node in 0..nodes {
         let action = Action::Spawn { name: format!("n{node}"), contact: None, cluster: cluster.clone() };

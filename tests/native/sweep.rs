@@ -1,13 +1,13 @@
 //! A few sweep trials for every protocol and transport; `consensus-lab sweep` runs the full set.
 
 use consensus_lab::protocol::MODULES;
-use consensus_lab::scenario::{Trial, Weather, measure, read};
+use consensus_lab::scenario::{NetworkFault, Trial, measure, read};
 
 #[test]
 fn every_protocol_converges_after_network_faults() {
     for (place, module) in MODULES.iter().enumerate() {
-        for (turn, weather) in Weather::ALL.into_iter().enumerate() {
-            let trial = Trial { module, weather, seed: (place * Weather::ALL.len() + turn) as u64 };
+        for (turn, weather) in NetworkFault::ALL.into_iter().enumerate() {
+            let trial = Trial { module, weather, seed: (place * NetworkFault::ALL.len() + turn) as u64 };
             let measured = trial.measure().expect("the script runs");
             assert!(measured.is_as_declared, "{}\n{}", measured.words, trial.script().unwrap_or_default());
         }
@@ -21,7 +21,7 @@ fn a_trial_fails_without_the_recovery_rule() {
         [("watercraft", "-redial"), ("raft", "-replicate"), ("itchain-sockets", "-redial"), ("pocket", "-offer_again")]
     {
         let module = MODULES.iter().find(|module| module.key == key).expect(key);
-        let trial = Trial { module, weather: Weather::AllCut, seed: 1 };
+        let trial = Trial { module, weather: NetworkFault::AllCut, seed: 1 };
         let mut scenario = read(&trial.script().expect(key)).expect("it reads");
         scenario.switch_rules(rule).expect("the rule exists");
         let measured = measure(&scenario, trial.seed).expect("the script runs");
@@ -31,7 +31,7 @@ fn a_trial_fails_without_the_recovery_rule() {
 
 #[test]
 fn the_seed_determines_the_trial() {
-    let script = |seed| Trial { module: &MODULES[0], weather: Weather::LinkCut, seed }.script();
+    let script = |seed| Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }.script();
     assert_eq!(script(3), script(3));
     assert_ne!(script(3), script(4));
 }

@@ -50,5 +50,5 @@ test('start-at takes every kind of moment, and a number without a unit is in sec
   assert.deepEqual([await frameAt('3'), await frameAt('3000ms'), await frameAt('frame 7')], [atThree, atThree, 7]);
   assert.equal(await frameAt('when role some is leader'), await frameAt('opening'));
   assert.ok((await frameAt('opening')) < atThree && atThree < (await frameAt('end')));
-  await assert.rejects(frameAt('3h'), /Invalid start-at “3h”/);
+  await assert.rejects(frameAt('3y'), /Invalid start-at “3y”/);
 });

@@ -25,3 +25,8 @@ test('a refusal names the cause and the line', async () => {
   await assert.rejects(read(Buffer.from(TEXT, 'utf16le')), /UTF-16 without a byte order mark/);
   await assert.rejects(read(Buffer.from([0x1f, 0x8b, 8])), /compressed/);
 });
+
+test('a stray byte in a log is marked, for its reader to skip or refuse', async () => {
+  const log = 'INFO caf\u00e9\nINFO jepsen.util - 0 :invoke :read nil\n';
+  assert.equal(await read(Buffer.from(log, 'latin1')), log.replace('\u00e9', '\uffff'));
+});

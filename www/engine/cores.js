@@ -30,13 +30,20 @@ export function isShipped(protocol) {
   return plugins.some(({ key }) => key === protocol);
 }
 
+/** JSON, also in a Markdown fence; an event of etcd's raft; a state of TLC. */
+const TRACE_SIGNS = [
+  /^[\ufeff\s]*[{[]/,
+  /^[ \t\ufeff]*(```|~~~).*\s+[{[]/m,
+  /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
+  /^[ \t\ufeff]*((State )?\d+: <.*>|(Error: )?Invariant .* is violated by the initial state:)[ \t]*$/m,
+];
+
 /**
- * Whether a text is a trace and not a script: it starts like JSON, a line that is not a comment has an event of
- * etcd's raft, or it is a history. Rust's `is_trace` has the same rule.
+ * Whether a text is another tool's trace or a history, and not a script. Rust's `is_trace` has the same rule.
  * @param {string} script
  */
 export function isTrace(script) {
-  return /^[\ufeff\s]*[{[]/.test(script) || /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m.test(script) || isHistory(script);
+  return TRACE_SIGNS.some((sign) => sign.test(script)) || isHistory(script);
 }
 
 /** Whether a text is one of Jepsen's histories, like `is_history` in Rust. @param {string} text */

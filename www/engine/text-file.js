@@ -3,6 +3,9 @@
  * with the cause. `src/cli/files.rs` does the same for the command line.
  */
 
+/** An operation of Jepsen, an event of etcd's raft or a state of TLC. */
+const LOG_SIGN = /\s:invoke\s|"nid":|^(State )?\d+: </m;
+
 /**
  * Decodes UTF-16 with a byte order mark, and otherwise UTF-8.
  * @param {Blob | Response} source
@@ -29,6 +32,9 @@ export async function readText(source, name) {
   };
   const text = decode(bytes.length, false);
   if (text !== null) return text.replace(/\r\n?/g, '\n');
+  // Logs mix encodings. Their readers refuse this mark, `INVALID_BYTE` in Rust, only in the lines that they use.
+  const marked = new TextDecoder().decode(bytes).replaceAll('\ufffd', '\uffff').replace(/\r\n?/g, '\n');
+  if (encoding === 'UTF-8' && LOG_SIGN.test(marked)) return marked;
   // The decoder does not say where it failed, so bisect for the longest valid prefix.
   let [valid, invalid] = [0, bytes.length + 1];
   while (invalid - valid > 1) {

@@ -9,10 +9,10 @@ import { PKG } from './files.mjs';
 
 export const LIBRARIES = path.join(PKG, 'libraries');
 
-/** `isFixed`: the scenarios of the folder hold under this version. */
+/** `fixes`: a later version, which plays the scenarios of the parent folder. The named one holds under it. */
 const PLUGINS = [
   { name: 'omnipaxos-0.2.0', crate: 'omnipaxos', module: 'omnipaxos_plugin' },
-  { name: 'omnipaxos-0.2.1', crate: 'omnipaxos/fixed', module: 'omnipaxos_fixed_plugin', isFixed: true },
+  { name: 'omnipaxos-0.2.1', crate: 'omnipaxos/fixed', module: 'omnipaxos_fixed_plugin', fixes: 'lost-entry.txt' },
   { name: 'raft-rs-0.7.0', crate: 'raft-rs', module: 'raft_rs_plugin' },
 ];
 
@@ -29,14 +29,14 @@ ${body}
 
 /** Writes each plug-in's scenarios, each with a page. @returns {Example[]} */
 function writeScenarios() {
-  return PLUGINS.flatMap(({ name, crate, isFixed }) => {
-    const folder = path.join(ROOT, 'examples', isFixed ? path.dirname(crate) : crate, 'scenarios');
+  return PLUGINS.flatMap(({ name, crate, fixes }) => {
+    const folder = path.join(ROOT, 'examples', fixes ? path.dirname(crate) : crate, 'scenarios');
     return readdirSync(folder).map((file) => {
       const scenario = `${name}-${path.basename(file, '.txt')}`;
       const script = readFileSync(path.join(folder, file), 'utf8');
       writeFileSync(
         path.join(LIBRARIES, `${scenario}.txt`),
-        isFixed ? script.replace(/^(verdict +)broken/m, '$1holds') : script,
+        file === fixes ? script.replace(/^(verdict +)broken/m, '$1holds') : script,
       );
       const element = `<consensus-lab controls="full" plugin="${name}.wasm" src="${scenario}.txt"></consensus-lab>`;
       const body = `<script type="module" src="../element.js"></script>\n${element}`;

@@ -9,7 +9,7 @@ import { INDEX_FILE, INDEX_OPTIONS } from '../../www/handbook/index-format.js';
 import { TO_PKG, bundle } from '../build/bundler.mjs';
 import { commandLine } from '../build/index.mjs';
 import { ensureNodeModules } from '../setup.mjs';
-import { ROOT, Stop, run, say } from '../shell.mjs';
+import { ROOT, Stop, announced, run, say } from '../shell.mjs';
 import { DOCS, addressOf, brokenAnchors, chapters, renderChapter } from './chapters.mjs';
 import { documentOf } from './layout.mjs';
 
@@ -53,14 +53,18 @@ async function withFigures(file, program) {
  */
 export async function buildHandbook(program) {
   await ensureNodeModules();
-  const renderer = program ?? (await commandLine());
+  const renderer =
+    program ?? (await announced('Compiling the command line, which draws the handbook’s figures', commandLine));
   const all = chapters();
-  const results = await Promise.all(
-    all.map(async (chapter) => {
-      const { text, errors } = await withFigures(chapter.file, renderer);
-      return { page: await renderChapter(chapter, text, all), errors };
-    }),
-  );
+  let done = 0;
+  const render = async (/** @type {(typeof all)[number]} */ chapter) => {
+    const { text, errors } = await withFigures(chapter.file, renderer);
+    const page = await renderChapter(chapter, text, all);
+    done += 1;
+    return { page, errors };
+  };
+  const progress = () => `${done} of ${all.length} chapters`;
+  const results = await announced('Building the handbook', () => Promise.all(all.map(render)), progress);
   const pages = results.map(({ page }) => page);
   const errors = [...results.flatMap(({ errors }) => errors), ...brokenAnchors(pages)];
   if (errors.length > 0) throw new Stop(`The handbook has invalid figures or links.\n${errors.join('\n')}`);

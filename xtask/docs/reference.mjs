@@ -2,10 +2,10 @@
 // from the protocol's wasm module. A module does not describe its timers and message kinds, so those descriptions are
 // the comments in its Rust source. A shipped plug-in is read from its JavaScript source.
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildWasm, filesUnder } from '../build/index.mjs';
-import { protocolFolders } from '../build/scenario-folders.mjs';
+import { SCENARIOS, protocolFolders } from '../build/scenario-folders.mjs';
 import { ROOT, Stop, say } from '../shell.mjs';
 import { describePlugin, pluginFile } from './plugin-reference.mjs';
 
@@ -77,14 +77,26 @@ function table(heads, rows) {
 const section = (title, usage, heads, rows) =>
   `## ${title}\n\n${rows.length > 0 ? `${usage}\n\n${table(heads, rows)}` : 'None.'}\n`;
 
-/** @param {Setup['rules'][number]} rule */
-function ruleItem({ id, title, source, breaksWithout, default: isOn }) {
+/** A protocol's scenarios, each with the words of its verdict's fix. @param {string} key */
+function scenariosOf(key) {
+  const files = readdirSync(path.join(SCENARIOS, key)).filter((name) => name.endsWith('.txt'));
+  return files.sort().map((file) => {
+    const script = readFileSync(path.join(SCENARIOS, key, file), 'utf8');
+    const link = `[${path.basename(file, '.txt')}](../../tests/scenarios/${key}/${file})`;
+    return { link, fix: /^verdict +broken, fixed (.*)$/m.exec(script)?.[1]?.split(/[\s,]+/) ?? [] };
+  });
+}
+
+/** @param {Setup['rules'][number]} rule @param {ReturnType<typeof scenariosOf>} scenarios */
+function ruleItem({ id, title, source, breaksWithout, default: isOn }, scenarios) {
   const name = `${code(id)} **${plain(title)}**${isOn ? '' : ' (off by default)'}`;
-  return `- ${name}. *Without it:* ${plain(breaksWithout)} *Source:* ${plain(source)}.\n`;
+  const links = scenarios.filter(({ fix }) => fix.includes(id)).map(({ link }) => link);
+  return `- ${name}. *Without it:* ${plain(breaksWithout)} *Source:* ${plain(source)}. *Scenarios:* ${links.join(', ')}.\n`;
 }
 
 /** @param {Described} described */
 function pageOf({ protocol, params, timers, messages, columns, requests, properties, rules }) {
+  const scenarios = scenariosOf(protocol.key);
   return [
     `# ${protocol.title} reference\n\n${GENERATED}\n\n${protocol.summary} In a script: \`protocol ${protocol.key}\`.\n`,
     section(
@@ -132,7 +144,7 @@ function pageOf({ protocol, params, timers, messages, columns, requests, propert
     ),
     '## Rules\n\nRules are on unless marked otherwise. Switch them with `rules +ID -ID`, or during a run with `at TIME rule ID off`.\n',
     ...[...new Set(rules.map(({ group }) => group))].map((group) => {
-      const items = rules.filter((rule) => rule.group === group).map(ruleItem);
+      const items = rules.filter((rule) => rule.group === group).map((rule) => ruleItem(rule, scenarios));
       return `${group ? `### ${group}\n\n` : ''}${items.join('')}`;
     }),
   ].join('\n');

@@ -51,7 +51,7 @@ async function clippy() {
   // It uses the default features, as wasm-pack does.
   const wasm = ['--target', WASM_TARGET, '--lib'];
   return sum([
-    countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings'])),
+    countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings', '--cfg', 'without_aliases'])),
     countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings', '-Dclippy::unwrap_used'])),
   ]);
 }

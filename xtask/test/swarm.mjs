@@ -8,11 +8,16 @@ import { sum } from './results.mjs';
 
 /** A failure is saved here, where the native tests replay it from then on. */
 const KEPT = path.join('tests', 'swarm', 'kept');
-/** About 200 runs in all. Runs over sockets are slower, so they get fewer seeds. */
+const BUILT_IN = ['raft', 'watercraft', 'itchain', 'pocket'];
+const PLUGINS = ['paxos', '2pc', 'vr'];
+/** About 230 runs in all. Runs over sockets and of interpreted plug-ins are slower, so they get fewer seeds. */
 const BATCHES = [
-  ['--transport', 'direct', '--seeds', '35'],
-  ['--transport', 'sockets', '--seeds', '10'],
-  ['--faults', 'corruption', '--seeds', '4'],
+  ...PLUGINS.map((name) => ['--protocol', name, '--transport', 'direct', '--seeds', '8']),
+  ...BUILT_IN.flatMap((name) => [
+    ['--protocol', name, '--transport', 'direct', '--seeds', '35'],
+    ...(name === 'pocket' ? [] : [['--protocol', name, '--transport', 'sockets', '--seeds', '10']]),
+    ['--protocol', name, '--faults', 'corruption', '--seeds', '4'],
+  ]),
 ];
 
 /** @returns {Promise<import('./results.mjs').Count>} */
@@ -27,7 +32,9 @@ export async function swarmTests() {
       mode: 'tee',
     });
     const [, passed = 0, failed = 0] = (/^# (\d+) passed, (\d+) failed$/m.exec(output) ?? []).map(Number);
-    counts.push({ passed, failed: failed === 0 && status !== 0 ? 1 : failed });
+    // A batch this small can be vacuous by chance. The tests with fixed seeds require that runs are not.
+    const isVacuous = status === 1 && / was not tested: no (request|run had)/.test(output);
+    counts.push({ passed, failed: failed === 0 && status !== 0 && !isVacuous ? 1 : failed });
   });
   return sum(counts);
 }

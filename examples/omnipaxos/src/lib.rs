@@ -1,13 +1,14 @@
 //! The crate `omnipaxos`, unmodified, as a plug-in of the Consensus Lab: a replicated log of words.
 
+mod properties;
 mod storage;
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use consensus_lab_sdk::{
-    Cell, Cluster, Context, Entry, Event, Fields, Label, MemoryState, Protocol, Settings, Status, Tone, Value,
-    Violation, export, json,
+    Cell, Cluster, Context, Entry, Event, Fields, Label, MemoryState, Observation, Protocol, Settings, Status, Tone,
+    Value, Violation, export, json,
 };
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
@@ -16,6 +17,7 @@ use omnipaxos::messages::sequence_paxos::{PaxosMessage, PaxosMsg};
 use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use serde::{Deserialize, Serialize};
 
+use properties::History;
 use storage::{Command, Durable, Shared};
 
 export!(memory Node);
@@ -104,7 +106,7 @@ impl Node {
 impl Protocol for Node {
     /// The decided entries.
     type Watched = Vec<Command>;
-    type History = ();
+    type History = History;
 
     fn describe() -> Value {
         let start = |id, title, script| {
@@ -115,6 +117,7 @@ impl Protocol for Node {
             "name": "omnipaxos",
             "title": concat!("omnipaxos ", env!("CARGO_PKG_VERSION")),
             "summary": "The published crate, unmodified: a replicated log by Sequence Paxos.",
+            "members": "fixed",
             "welcome": "title Two entries\nnodes a b c\nat 2s append x at a\nat 3s append y at c",
             "messages": [
                 { "id": "HeartbeatRequest", "shape": "heartbeat" },
@@ -142,10 +145,14 @@ impl Protocol for Node {
                 { "id": "log", "title": "Log", "kind": "sequence", "durable": true },
                 { "id": "decided", "title": "Decided", "durable": true, "help": "The decided prefix of the log." },
             ],
-            "properties": [{
-                "id": "agreement", "title": "Agreement",
-                "help": "No two nodes decide different entries at the same index.",
-            }],
+            "properties": [
+                {
+                    "id": "agreement", "title": "Agreement",
+                    "help": "No two nodes ever decide different entries at the same index.",
+                },
+                { "id": "validity", "title": "Validity", "help": "Only entries that clients have proposed are decided." },
+                { "id": "integrity", "title": "Integrity", "help": "What a running node has decided only grows." },
+            ],
             "starts": [
                 start("fresh", "a fresh cluster", "nodes a b c\nspacing 0s\nrun 0s"),
                 start("elected", "an elected leader", "nodes a b c\nspacing 0s\nrun 900ms"),
@@ -201,14 +208,13 @@ impl Protocol for Node {
         decided(&self.saved).to_vec()
     }
 
-    fn judge(_: &str, cluster: &Cluster<Self>) -> Result<(), Violation> {
-        for [(a, a_log), (b, b_log)] in cluster.pairs() {
-            if let Some((index, (x, y))) = a_log.iter().zip(b_log).enumerate().find(|(_, (x, y))| x != y) {
-                let why = format!("At index {index}, {a} has decided {} and {b} has decided {}", x.0, y.0);
-                return Err(Violation::new(why).at("decided", [a, b]));
-            }
-        }
-        Ok(())
+    fn observe(history: &mut History, node: &str, observation: Observation<Vec<Command>>) {
+        history.observe(node, observation);
+    }
+
+    fn judge(property: &str, cluster: &Cluster<Self>) -> Result<(), Violation> {
+        let violation = cluster.history.violations.get(property);
+        violation.map_or(Ok(()), |(why, nodes)| Err(Violation::new(why).at("decided", nodes)))
     }
 }
 

@@ -186,6 +186,7 @@ impl Protocol for Node {
             "name": "raft-rs",
             "title": "raft-rs 0.7.0",
             "summary": "The published crate raft, unmodified, with one register.",
+            "members": "fixed",
             "welcome": "title A write and a read\nnodes a b c\nat 3s write 1 at a\nat 4s read at b",
             "rules": [{ "id": "pre_vote", "title": "Config::pre_vote, as a node starts", "default": false }],
             "params": [
@@ -211,7 +212,7 @@ impl Protocol for Node {
                 { "id": "reads", "title": "Read queue", "help": "The reads that wait for a quorum of heartbeats." },
             ],
             "properties": [
-                { "id": "election_safety", "title": "Election safety", "help": "A term has at most one leader." },
+                { "id": "election_safety", "title": "Election safety", "help": "At most one leader is ever elected in a term." },
                 {
                     "id": "fresh_reads", "title": "No stale reads",
                     "help": "A read sees every write that was acknowledged before it began.",
@@ -296,6 +297,7 @@ impl Protocol for Node {
         Watched {
             leads: (self.raw.raft.state == StateRole::Leader).then_some(self.raw.raft.term),
             acked: self.acked,
+            requests: self.requests,
             open: self.waiting.iter().filter(|it| it.is_read).map(|it| it.number).collect(),
             served: self.served.clone(),
         }

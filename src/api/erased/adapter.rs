@@ -68,8 +68,11 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn write(&self, disk: &mut Memory, write: Value) {
         disk.get_mut::<P, P::Durable>().apply(write.take::<P, _>());
     }
-    fn is_added_rule(&self, index: usize) -> bool {
-        P::Rules::is_added(index)
+    fn is_added_rule(&self, switches: &Rules, index: usize) -> bool {
+        rules::<P>(switches).is_added_here(index)
+    }
+    fn observes_durable(&self, switches: &Rules) -> bool {
+        P::observes_durable(rules::<P>(switches))
     }
     fn is_on(&self, switches: &Rules, index: usize) -> bool {
         let rules = rules::<P>(switches);

@@ -50,7 +50,8 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn waits_for_disk(&self, timer: &Timer) -> bool;
     fn new_disk(&self) -> Memory;
     fn write(&self, disk: &mut Memory, write: Value);
-    fn is_added_rule(&self, index: usize) -> bool;
+    fn is_added_rule(&self, rules: &Rules, index: usize) -> bool;
+    fn observes_durable(&self, rules: &Rules) -> bool;
     fn is_on(&self, rules: &Rules, index: usize) -> bool;
     fn switch(&self, rules: &mut Rules, index: usize, is_on: bool);
     fn param_cards(&self, params: &Value) -> Vec<ParamInfo>;
@@ -134,7 +135,10 @@ impl Model for Erased {
         rules.info.rules.len()
     }
     fn is_added_rule(rules: &Rules, index: usize) -> bool {
-        rules.switches.protocol().is_added_rule(index)
+        rules.switches.protocol().is_added_rule(rules, index)
+    }
+    fn observes_durable(rules: &Rules) -> bool {
+        rules.switches.protocol().observes_durable(rules)
     }
     fn is_on(rules: &Rules, index: usize) -> bool {
         rules.switches.protocol().is_on(rules, index)

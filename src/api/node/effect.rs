@@ -37,8 +37,8 @@ impl Delay {
 pub enum Answer {
     /// The request was carried out; the text is its result.
     Done(String),
-    /// There is no result; the text says why. Unless it comes from [`Answer::unknown`], this promises that the request
-    /// has had no effect and never will.
+    /// There is no result. Make one with [`Answer::failed`] or [`Answer::unknown`], and read it with
+    /// [`kind`](Self::kind) and [`text`](Self::text).
     Refused(String),
 }
 
@@ -53,8 +53,34 @@ pub enum AnswerKind {
     Unknown,
 }
 
-/// Starts the text of a refusal that leaves the outcome open.
-const UNKNOWN: &str = "unknown: ";
+/// How [`Answer::Refused`] stores a kind and a reason in one text, because a released enum cannot get another variant.
+/// Nothing else reads or writes these prefixes.
+struct Refusal<'a> {
+    is_unknown: bool,
+    why: &'a str,
+}
+
+impl<'a> Refusal<'a> {
+    const UNKNOWN: &'static str = "unknown: ";
+    /// Precedes the reason of a failure that would otherwise be misread.
+    const ESCAPE: &'static str = "\0";
+
+    fn decode(text: &'a str) -> Self {
+        match text.strip_prefix(Self::UNKNOWN) {
+            Some(why) => Self { is_unknown: true, why },
+            None => Self { is_unknown: false, why: text.strip_prefix(Self::ESCAPE).unwrap_or(text) },
+        }
+    }
+
+    fn encode(&self) -> Answer {
+        let prefix = match self.is_unknown {
+            true => Self::UNKNOWN,
+            false if self.why.starts_with(Self::UNKNOWN) || self.why.starts_with(Self::ESCAPE) => Self::ESCAPE,
+            false => "",
+        };
+        Answer::Refused([prefix, self.why].concat())
+    }
+}
 
 impl Answer {
     /// The result that represents no value, such as that of reading a key that was never written.
@@ -66,17 +92,28 @@ impl Answer {
     /// # use consensus_lab_api::node::{Answer, AnswerKind};
     /// let answer = Answer::unknown("the leader stepped down");
     /// assert_eq!((answer.kind(), answer.text()), (AnswerKind::Unknown, "the leader stepped down"));
-    /// assert_eq!(Answer::Refused("the store is full".into()).kind(), AnswerKind::Failed);
+    /// assert_eq!(Answer::failed("the store is full").kind(), AnswerKind::Failed);
     /// ```
     pub fn unknown(why: &str) -> Self {
-        Self::Refused([UNKNOWN, why].concat())
+        Refusal { is_unknown: true, why }.encode()
+    }
+
+    /// The request has had no effect and never will, whatever the reason's text is.
+    ///
+    /// ```
+    /// # use consensus_lab_api::node::{Answer, AnswerKind};
+    /// let answer = Answer::failed("unknown: key");
+    /// assert_eq!((answer.kind(), answer.text()), (AnswerKind::Failed, "unknown: key"));
+    /// ```
+    pub fn failed(why: &str) -> Self {
+        Refusal { is_unknown: false, why }.encode()
     }
 
     /// Whether the request took effect.
     pub fn kind(&self) -> AnswerKind {
         match self {
             Self::Done(_) => AnswerKind::Done,
-            Self::Refused(why) if why.starts_with(UNKNOWN) => AnswerKind::Unknown,
+            Self::Refused(text) if Refusal::decode(text).is_unknown => AnswerKind::Unknown,
             Self::Refused(_) => AnswerKind::Failed,
         }
     }
@@ -85,7 +122,7 @@ impl Answer {
     pub fn text(&self) -> &str {
         match self {
             Self::Done(result) => result,
-            Self::Refused(why) => why.strip_prefix(UNKNOWN).unwrap_or(why),
+            Self::Refused(text) => Refusal::decode(text).why,
         }
     }
 }
@@ -96,7 +133,7 @@ impl fmt::Display for Answer {
         f.write_str(match self.kind() {
             AnswerKind::Done => "",
             AnswerKind::Failed => "refused: ",
-            AnswerKind::Unknown => UNKNOWN,
+            AnswerKind::Unknown => "unknown: ",
         })?;
         f.write_str(self.text())
     }
@@ -224,7 +261,7 @@ impl<P: Model> Effects<P> {
     /// Refuses a request that has had no effect and never will. If that is not certain, [`reply`](Self::reply) with
     /// [`Answer::unknown`].
     pub fn refuse(&mut self, request: P::Request, why: impl Into<String>) {
-        self.reply(request, Answer::Refused(why.into()));
+        self.reply(request, Answer::failed(&why.into()));
     }
 
     /// Answers a request.

@@ -7,6 +7,7 @@
 //! gets randomness by setting a timer with a [`Delay`] range, from which the simulator picks.
 
 mod buggify;
+#[cfg(not(without_aliases))]
 mod compat;
 mod context;
 mod driver;
@@ -41,6 +42,7 @@ pub use rules::{
 };
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// The bounds on all of a protocol's data types: they can be cloned, compared, hashed and serialized.
@@ -158,6 +160,12 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     /// Whether this timer represents real elapsed time that other nodes rely on, as for a lease. Such a timer cannot
     /// be fired early or held manually.
     fn is_measured(_rules: &Self::Rules, _timer: &Self::Timer) -> bool {
+        false
+    }
+
+    /// Whether the observer sees a state only once the node's writes up to it are durable.
+    #[doc(hidden)]
+    fn observes_durable(_rules: &Self::Rules) -> bool {
         false
     }
 

@@ -70,7 +70,7 @@ impl ParamSet for () {
     }
 }
 
-/// Parses a duration such as `20ms`, `1s`, `2.5s` or `3min`. A bare number means milliseconds.
+/// Parses a duration such as `20ms`, `1s`, `2.5s`, `3min` or `1h`. A bare number means milliseconds.
 ///
 /// ```
 /// # use consensus_lab_api as consensus_lab;
@@ -85,6 +85,7 @@ pub fn read_duration_ms(word: &str) -> Option<u64> {
         "" | "ms" => 1,
         "s" => 1_000,
         "min" => 60_000,
+        "h" => 3_600_000,
         _ => return None,
     };
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
@@ -150,7 +151,7 @@ mod tests {
             let word = write_duration_ms(duration_ms);
             assert_eq!(read_duration_ms(&word), Some(duration_ms), "{word}");
         }
-        for word in ["", "s", "1h", "1.2345s", "1e3", "0.5ms", "٣s", "99999999999999999999s", "1 s"] {
+        for word in ["", "s", "1y", "1.2345s", "1e3", "0.5ms", "٣s", "99999999999999999999s", "1 s"] {
             assert_eq!(read_duration_ms(word), None, "{word}");
         }
     }

@@ -79,6 +79,12 @@ pub trait RuleSet: Data + Default {
         false
     }
 
+    /// As [`is_added`](Self::is_added), also for rules that are known only at run time.
+    #[doc(hidden)]
+    fn is_added_here(&self, index: usize) -> bool {
+        Self::is_added(index)
+    }
+
     /// The index of the rule with this id.
     fn find(id: &str) -> Option<usize> {
         Self::cards().iter().position(|card| card.id == id)

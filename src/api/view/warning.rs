@@ -10,6 +10,9 @@ use crate::node::write_duration_ms;
 pub struct RoundTrips {
     network_ms: Vec<u64>,
     durable_ms: Vec<u64>,
+    /// How many more nodes have left the cluster.
+    #[doc(hidden)]
+    pub departed: usize,
 }
 
 impl RoundTrips {
@@ -22,6 +25,7 @@ impl RoundTrips {
         Self {
             network_ms: sorted(peers.iter().map(|(network_ms, _)| *network_ms).collect()),
             durable_ms: sorted(peers.iter().map(|(ms, disks_ms)| ms.saturating_add(*disks_ms)).collect()),
+            departed: 0,
         }
     }
 

@@ -64,7 +64,7 @@ impl Files {
 
 impl Plugins for Files {
     fn register(&self, registry: &Registry, files: &[PathBuf]) -> Result<Registry, String> {
-        let mut registry = registry.clone();
+        let mut registry = registry.clone().with_advice("If it is a plug-in, add --plugin FILE.");
         for path in files {
             let file = path.display();
             let code = read_code(path).map_err(|error| format!("{file} cannot be read: {error}."))?;

@@ -61,7 +61,7 @@ fn draw_chapters(
         Value::Object(fields) => {
             let path = fields.get("path").and_then(Value::as_str).unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
-                let file = folder.join(&path);
+                let file = crate::system::portable(&folder.join(&path));
                 let text = without_lone_cr(content.clone());
                 match blocks::render_blocks(
                     cx,

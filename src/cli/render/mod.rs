@@ -17,7 +17,8 @@ use clap::ValueEnum;
 use consensus_lab_engine::lab::{BareNumber, Moment};
 use consensus_lab_engine::scenario::Diagnostic;
 
-use super::files::{composed, read_document, read_text, refused};
+use super::files::{as_script, composed, read_document, read_text, refused};
+use super::system::portable;
 use super::{CallError, Context, SEED, Status, args};
 use figure::{Figure, FigureError};
 
@@ -185,10 +186,12 @@ impl Render {
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
         let text = read_document(&self.path).map_err(|error| refused(&self.path, &error))?;
         let name = self.path.display().to_string();
-        let folder = self.path.parent().unwrap_or(Path::new(""));
+        let path = portable(&self.path);
+        let folder = path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
             blocks::render_blocks(cx, &name, &text, &self.options, folder)
         } else {
+            as_script(&text).map_err(|error| refused(&self.path, &error))?;
             warn(cx, &name, 0, &text);
             draw(cx, &text, &self.options, "").map_err(|error| vec![(0, error)])
         };

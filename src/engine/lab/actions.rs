@@ -2,7 +2,7 @@
 
 use super::words::{beginning, envelope_words};
 use crate::model::Presentation;
-use crate::network::{Cause, Envelope, Payload, Trap, Treatment, Who, write_percent};
+use crate::network::{Cause, Envelope, NodeFilter, Payload, Trap, Treatment, write_percent};
 use crate::node::{Event, NodeId, ParamInfo, ParamSet, Roster, write_duration_ms};
 use crate::scenario::envelope_kind;
 use crate::view::{Phrase, count_of, list_of, say};
@@ -177,6 +177,10 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             let title = title(world.network().options.cards(), id);
             (None, say("“$0” ^be set to $1", &[&title, value]).label("network changed"))
         }
+        Action::Settings { .. } => {
+            let line = crate::scenario::write_action(world, action);
+            (None, say("the settings *change: $0", &[&line]).label("settings changed"))
+        }
         // A `Befall` action does not say which fault was drawn. Only its step has the concrete action.
         _ => (None, say("a random fault or a repeated request ^be due", &[]).label("scheduled action")),
     }
@@ -287,7 +291,7 @@ fn trap_phrase<M>(trap: &Trap<M>, roster: &Roster) -> Phrase {
     say(template, &[&trap.kind.word, &on_link((trap.from, trap.to), roster), &treatment, &trap.nth.unwrap_or(0)])
 }
 
-fn on_link((from, to): (Who, Who), roster: &Roster) -> String {
-    let end = |who: Who| who.map_or("any node", |node| roster.name(node));
+fn on_link((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
+    let end = |who: NodeFilter| who.map_or("any node", |node| roster.name(node));
     format!("from {} to {}", end(from), end(to))
 }

@@ -45,7 +45,7 @@ impl<P: Presentation> BranchProgress<P> {
             let from = Position { branch, frame: self.judged };
             let Some(cursor) = self.behind.take().or_else(|| timeline.cursor(from).ok()) else { return true };
             let cursor = self.behind.insert(cursor);
-            timeline.lead(cursor, self.judged + 1);
+            timeline.move_cursor(cursor, self.judged + 1);
             self.judge.see(cursor);
             self.judged += 1;
         }

@@ -108,7 +108,7 @@ impl<P: Presentation> Clients<P> {
             let is_shown = timeline.position().branch == self.cursor.position().branch;
             let may_skip = is_shown && self.waiting.is_empty();
             let frame = if may_skip { (frame..self.last).find(is_request).unwrap_or(self.last) } else { frame };
-            timeline.lead(&mut self.cursor, frame);
+            timeline.move_cursor(&mut self.cursor, frame);
             self.see(frame);
         }
         Poll::Pending

@@ -56,7 +56,7 @@ impl Drawings {
         let (mut rows, mut crashed) = (Vec::new(), 0);
         for ((node, machine), cells) in world.machines().zip(now.iter()) {
             let mut row = RowDrawings::new(node.0);
-            let timeouts = machine.alarms().filter(|(timer, alarm)| !alarm.rests() && Erased::is_timeout(timer));
+            let timeouts = machine.timers().filter(|(timer, alarm)| !alarm.rests() && Erased::is_timeout(timer));
             let first =
                 timeouts.min_by_key(|(_, alarm)| alarm.held_ms.unwrap_or(alarm.due_ms.saturating_sub(world.now_ms())));
             row.timeout = first.map(|(timer, _)| Erased::timer_word(&timer, world.roster()));
@@ -124,7 +124,7 @@ impl Drawings {
         if known < shown {
             let mut cursor = timeline.cursor(Position { branch, frame: known }).expect("the shown branch exists");
             for frame in known + 1..=shown {
-                timeline.lead(&mut cursor, frame);
+                timeline.move_cursor(&mut cursor, frame);
                 let step = cursor.step().expect("every frame but the first has a step");
                 let is_delivery = matches!(step.action, Action::Deliver { .. }) && step.node.is_some();
                 let envelope = step.envelope.as_ref().filter(|_| is_delivery);

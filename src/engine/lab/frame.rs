@@ -6,7 +6,7 @@ use crate::info::{PropertyInfo, ProtocolInfo};
 use crate::model::Presentation;
 use crate::node::{Finding, NodeId, ParamInfo, ParamSet, start};
 use crate::scenario::{EachNode, showing, showing_as};
-use crate::timeline::Standing;
+use crate::timeline::PropertyStatus;
 use crate::view::{
     Cell, Change, ColumnInfo, Content, CutLink, Exhibit, Grid, GridNode, GridPair, MomentCell, Pair, Param,
     PropertyStanding, Row, Timer,
@@ -56,7 +56,7 @@ pub fn rows<P: Presentation>(
     world: &World<P>,
     now: &Contents,
     was: &Contents,
-    standings: &[Standing<P>],
+    standings: &[PropertyStatus<P>],
     acted: Option<NodeId>,
 ) -> Vec<Row> {
     let columns = &P::info(world.rules()).columns;
@@ -124,7 +124,7 @@ pub fn compared(now: &Content, before: Option<&Content>) -> Cell {
 }
 
 /// Whether a cell is evidence of a property violation.
-fn is_proof<P: Presentation>(standings: &[Standing<P>], node: NodeId, id: Option<&str>) -> bool {
+fn is_proof<P: Presentation>(standings: &[PropertyStatus<P>], node: NodeId, id: Option<&str>) -> bool {
     standings.iter().filter(|standing| standing.is_broken).any(|standing| match &standing.finding {
         Finding::Broken { cells, .. } => cells.iter().any(|(proof, column)| *proof == node && Some(*column) == id),
         Finding::Holds | Finding::Unchecked { .. } => false,
@@ -135,7 +135,7 @@ fn timers<P: Presentation>(world: &World<P>, node: NodeId) -> Vec<Timer> {
     let Some(machine) = world.machine(node) else { return Vec::new() };
     let roster = world.roster();
     let mut timers: Vec<(u64, Timer)> = machine
-        .alarms()
+        .timers()
         .filter(|(_, alarm)| !alarm.rests())
         .map(|(timer, alarm)| {
             let left_ms = alarm.held_ms.unwrap_or_else(|| alarm.due_ms.saturating_sub(world.now_ms()));
@@ -187,8 +187,8 @@ pub(super) fn changes_in(info: &ProtocolInfo, rows: &[Row]) -> Vec<MomentCell> {
 }
 
 /// The status of each property.
-pub fn properties<P: Presentation>(world: &World<P>, standings: &[Standing<P>]) -> Vec<PropertyStanding> {
-    let stand = |(property, standing): (PropertyInfo, &Standing<P>)| {
+pub fn properties<P: Presentation>(world: &World<P>, standings: &[PropertyStatus<P>]) -> Vec<PropertyStanding> {
+    let stand = |(property, standing): (PropertyInfo, &PropertyStatus<P>)| {
         let words = match standing.reported() {
             Finding::Holds => String::new(),
             Finding::Unchecked { why } => P::explain(why, NodeId(0), world.roster()),

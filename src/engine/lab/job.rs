@@ -63,7 +63,7 @@ impl<P: Presentation> Session<P> {
         self.task = None;
         let timeline = &self.timeline;
         self.task = Some(match job {
-            Job::Strike { frame } => Task::Strike(Box::new(timeline.strike(frame).map_err(plain)?)),
+            Job::Strike { frame } => Task::Strike(Box::new(timeline.replay_without(frame).map_err(plain)?)),
             Job::Compare { one, other } => {
                 Task::Compare(Box::new(timeline.comparison(one, other).map_err(plain)?), [one, other])
             }
@@ -87,16 +87,16 @@ impl<P: Presentation> Session<P> {
                     let action = scenario.read_line(world, line);
                     action.map(|action| vec![action]).map_err(|diagnostic| diagnostic.to_string())
                 };
-                strike.go_on(&read, frames_max).map(|()| None)
+                strike.advance(&read, frames_max).map(|()| None)
             }
             Task::Judge if self.catch_up(frames_max) => Poll::Ready(Some(Found::Branch)),
             Task::Judge => Poll::Pending,
             Task::Compare(comparison, branches) => {
-                let parting = comparison.go_on(&self.timeline, frames_max);
+                let parting = comparison.advance(&self.timeline, frames_max);
                 parting.map(|parting| Some(Found::Difference(self.difference(*branches, parting))))
             }
             Task::Chain(chain) => {
-                chain.go_on(&self.timeline, frames_max).map(|chain| Some(Found::Chain(format!("{chain:016x}"))))
+                chain.advance(&self.timeline, frames_max).map(|chain| Some(Found::Chain(format!("{chain:016x}"))))
             }
             Task::Clients(clients) => clients.go_on(&self.timeline, frames_max).map(|calls| Some(Found::Calls(calls))),
             Task::Search(search) => search.go_on(&self.timeline, frames_max).map(|hits| Some(Found::Frames(hits))),

@@ -14,7 +14,7 @@ use crate::erased::Erased;
 use crate::model::{Model, Presentation};
 use crate::node::{Finding, Importance, NodeId};
 use crate::scenario::{Claim, Expectation, Scenario, offending_cells};
-use crate::timeline::{Key, KeyKind, Standing, Timeline};
+use crate::timeline::{Key, KeyKind, PropertyStatus, Timeline};
 use crate::view::{Mark, Outcome, Row, Tense, Voice};
 use crate::world::Action;
 
@@ -209,7 +209,7 @@ impl<'a> KeyFrames<'a> {
 
     /// The properties at the timeline's frame. One that an assertion has found violated counts as broken from then on
     /// for as long as it stays violated, even if the protocol itself would still give it time.
-    pub fn standings(self) -> Vec<Standing<Erased>> {
+    pub fn standings(self) -> Vec<PropertyStatus<Erased>> {
         let mut standings = self.timeline.standings().to_vec();
         for assertion in self.failed.iter().take_while(|assertion| assertion.frame <= self.timeline.position().frame) {
             if let Some(standing) = assertion.property().and_then(|index| standings.get_mut(index))

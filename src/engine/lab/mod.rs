@@ -8,6 +8,7 @@ mod branch_progress;
 mod caption;
 pub mod checker;
 mod clients;
+#[cfg(not(without_aliases))]
 mod compat;
 mod drawings;
 pub mod figure;
@@ -55,6 +56,7 @@ pub use remote_calls::WorkerCommand;
 pub use session::{Limits, Progress};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// The version of the core. Frames of different versions are not compared.

@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn other_text_is_rejected() {
-        for text in ["", "soon", "s", ".", "-1s", "4h", "4 s", "1.2.3s", "1m.5s", "1m.5in", "frame x", "when ", "é"] {
+        for text in ["", "soon", "s", ".", "-1s", "4y", "4 s", "1.2.3s", "1m.5s", "1m.5in", "frame x", "when ", "é"] {
             assert_eq!(Moment::parse(text, BareNumber::Seconds), None, "{text}");
         }
     }

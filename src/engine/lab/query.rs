@@ -174,7 +174,7 @@ impl<P: Presentation> Search<P> {
             if frame > self.last || self.hits.len() >= HITS_MAX {
                 return Poll::Ready(mem::take(&mut self.hits));
             }
-            timeline.lead(&mut self.cursor, frame);
+            timeline.move_cursor(&mut self.cursor, frame);
             let key = keys.get(next).filter(|key| key.frame == frame);
             next += usize::from(key.is_some());
             if self.query.see(&self.cursor, key) {

@@ -7,11 +7,11 @@ use std::{env, fs};
 use ts_rs::{Config, TS};
 
 use super::checker::{
-    Asked, Bounds, Counterexample, Crossroads, Ending, FactRow, FrameTime, Injection, KnowledgeTable, Known, Report,
-    Road, RoadMap, Sampling, ScheduleLine, StartState,
+    Alternative, AlternativeList, Bounds, BranchPoint, Counterexample, Ending, FactRow, FrameTime, Injection,
+    KnowledgeTable, Query, Report, Sampling, ScheduleLine, SearchStatus, StartState,
 };
 use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel};
-use crate::check::{Doubt, Met};
+use crate::check::{Coverage, Doubt};
 use crate::view::{
     ActiveFault, BranchInfo, Card, Cell, Change, Choice, ClientCall, ColumnInfo, Content, CutLink, EnvelopeInfo,
     Expected, Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark,
@@ -98,21 +98,21 @@ fn written() -> String {
         Completion,
         Difference,
         Hit,
-        Asked,
+        Query,
         FrameTime,
-        Known,
+        SearchStatus,
         Report,
         StartState,
         Bounds,
         Injection,
         Sampling,
         Ending,
-        Met,
+        Coverage,
         Counterexample,
         ScheduleLine,
-        Crossroads,
-        Road,
-        RoadMap,
+        BranchPoint,
+        Alternative,
+        AlternativeList,
         KnowledgeTable,
         FactRow,
         Doubt,

@@ -8,7 +8,7 @@ use super::roles::{Choice, bind};
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
 use crate::model::Presentation;
-use crate::network::{Envelope, EnvelopeId, MessageKind, Payload, Trap, Treatment, Who, write_percent};
+use crate::network::{Envelope, EnvelopeId, MessageKind, NodeFilter, Payload, Trap, Treatment, write_percent};
 use crate::node::{NodeId, Roster, write_duration_ms};
 use crate::world::{Action, CrashCause, Repeat, Status, World};
 
@@ -93,7 +93,10 @@ fn resolve<P: Presentation>(
         }
         ParsedAction::Untrap { kind, link } => Action::Untrap { kind: kind_called(world, line, kind)?, link },
         ParsedAction::Link { links, settings } => Action::Link { links, settings },
-        ParsedAction::ParamAt { node, setting } => Action::ParamAt { node, setting },
+        ParsedAction::ParamsAt(node, settings) if settings.is_empty() => Action::ParamAt { node, setting: None },
+        ParsedAction::ParamsAt(node, settings) => {
+            together(settings.into_iter().map(|setting| Action::ParamAt { node, setting: Some(setting) }))
+        }
         ParsedAction::Chaos { chaos, seed, for_ms } => Action::Chaos { chaos, seed, for_ms },
         ParsedAction::Calm => Action::Calm,
         ParsedAction::Repeat { text, every_ms, for_ms } => {
@@ -121,14 +124,20 @@ fn resolve<P: Presentation>(
                 TimerVerb::Release => Action::Release { node, timer },
             }
         }
-        ParsedAction::Switch { rule, on } => Action::Switch { rule, on },
-        ParsedAction::Param { id, value } => Action::Param { id, value },
-        ParsedAction::Network { id, value } => Action::Network { id, value },
+        ParsedAction::Switches(all) => together(all.into_iter().map(|(rule, on)| Action::Switch { rule, on })),
+        ParsedAction::Params(all) => together(all.into_iter().map(|(id, value)| Action::Param { id, value })),
+        ParsedAction::Network(all) => together(all.into_iter().map(|(id, value)| Action::Network { id, value })),
         ParsedAction::Request { words, node } => {
             let request = P::read_request(world.rules(), &words, world.roster());
             Action::Request { node, request: request.map_err(|message| line.diagnose(None, message))? }
         }
     })
+}
+
+/// The action of a line with these settings.
+fn together<P: Presentation>(settings: impl Iterator<Item = Action<P>>) -> Action<P> {
+    let mut settings: Vec<Action<P>> = settings.collect();
+    if settings.len() == 1 { settings.remove(0) } else { Action::Settings { settings } }
 }
 
 /// Looks up a message kind by name.
@@ -229,6 +238,17 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
         }
         Action::Param { id, value } => format!("param {id}={value}"),
         Action::Network { id, value } => format!("network {id}={value}"),
+        Action::Settings { settings } => {
+            // The lines differ only between the verb and `at NODE`.
+            let lines: Vec<String> = settings.iter().map(|setting| write_action(world, setting)).collect();
+            let (verb, rest) = lines.first().and_then(|line| line.split_once(' ')).unwrap_or_default();
+            let at = match settings.first() {
+                Some(Action::ParamAt { .. }) => rest.find(' ').map_or("", |space| &rest[space..]),
+                _ => "",
+            };
+            let middles: String = lines.iter().map(|line| &line[verb.len()..line.len() - at.len()]).collect();
+            format!("{verb}{middles}{at}")
+        }
         _ => unreachable!("every action has a script line"),
     }
 }
@@ -260,8 +280,8 @@ pub fn trap_words<M>(trap: &Trap<M>, roster: &Roster) -> String {
     }
 }
 
-fn any_link_words((from, to): (Who, Who), roster: &Roster) -> String {
-    let end = |who: Who| who.map_or("any", |node| roster.name(node));
+fn any_link_words((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
+    let end = |who: NodeFilter| who.map_or("any", |node| roster.name(node));
     format!("{} -> {}", end(from), end(to))
 }
 
@@ -330,7 +350,7 @@ fn find_timer<P: Presentation>(
     node: NodeId,
 ) -> Result<P::Timer, Diagnostic> {
     let roster = world.roster();
-    let timers = world.machine(node).into_iter().flat_map(|machine| machine.alarms().map(|(timer, _)| timer));
+    let timers = world.machine(node).into_iter().flat_map(|machine| machine.timers().map(|(timer, _)| timer));
     let timers: Vec<(P::Timer, String)> = timers.map(|timer| (timer.clone(), P::timer_word(&timer, roster))).collect();
     let key = P::info(world.rules()).key;
     let is_meant = |name: &str| name == word.text || is_old_timer_word(key, word.text, name);

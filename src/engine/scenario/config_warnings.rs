@@ -5,13 +5,14 @@
 
 use super::plan::Scenario;
 use super::run::play_up_to;
+use super::vocabulary::Vocabulary;
 use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::network::Options;
 use crate::node::{NodeId, Roster};
 use crate::view::{RoundTrips, Warning};
-use crate::world::{Own, Status, World};
+use crate::world::{Overrides, Status, World};
 
 /// A share of 100%, in parts per million.
 const ALWAYS: u32 = 1_000_000;
@@ -30,7 +31,7 @@ pub(crate) fn warnings<P: Presentation>(world: &World<P>, count: usize) -> Vec<S
     let nodes: Vec<NodeId> = (0..u16::MAX).take(count).map(NodeId).filter(|node| !has_left(node)).collect();
     let own_links: SortedSet<NodeId> = world.network().own_options().flat_map(|((from, to), _)| [from, to]).collect();
     let is_ordinary = |node: &NodeId| {
-        !own_links.contains(node) && world.machine(*node).is_none_or(|machine| *machine.own() == Own::default())
+        !own_links.contains(node) && world.machine(*node).is_none_or(|machine| *machine.own() == Overrides::default())
     };
     // Nodes without overrides are interchangeable, so checking one of them is enough.
     let ordinary = nodes.iter().copied().find(is_ordinary);
@@ -46,7 +47,9 @@ pub(crate) fn warnings<P: Presentation>(world: &World<P>, count: usize) -> Vec<S
             None => String::new(),
         };
         let (mut quorum, mut link) = (Vec::new(), Vec::new());
-        for warning in P::warnings(world.rules(), &params, &RoundTrips::new(&times)) {
+        let mut trips = RoundTrips::new(&times);
+        trips.departed = count.saturating_sub(nodes.len());
+        for warning in P::warnings(world.rules(), &params, &trips) {
             match warning {
                 Warning::Link(text) => link.push(format!("{place}{text}")),
                 other => quorum.push(other.into()),
@@ -90,8 +93,9 @@ impl Scenario {
     /// A world with the settings of the end of the run. The run is played only if they depend on it.
     fn with_last_settings(&self, mut world: World<Erased>) -> Option<World<Erased>> {
         let is_setting = |line: &str| line.split(' ').next().is_some_and(|verb| SETTING_VERBS.contains(&verb));
-        let roles = self.info().ok()?.roles;
-        let has_role = |line: &str| line.split(' ').any(|word| roles.iter().any(|role| role.word == word));
+        let (vocabulary, cast) = (Vocabulary::of(self.info().ok()?), self.cast(&Roster::default()));
+        let is_role = |word: &str| vocabulary.may_be_role(word) && !word.contains('=') && cast.find(word).is_none();
+        let has_role = |line: &str| line.split(' ').skip(1).filter(|word| *word != "through").any(is_role);
         let settings = || self.timed.iter().map(|planned| &*planned.words).filter(|line| is_setting(line));
         if settings().any(has_role) || self.framed.iter().any(|planned| is_setting(&planned.words)) {
             let (timeline, _) = play_up_to::<Erased>(self, self.seed.unwrap_or(1), usize::MAX).ok()?;

@@ -4,7 +4,7 @@ use super::diagnostic::{Diagnostic, Errors, quoted};
 use super::expectation::{BROKEN_MARK, EXPECTATIONS_MAX, Expectation};
 use super::lexer::{Line, Reader, Word};
 use super::module_choice::{absent, select_module};
-use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, time_ms};
+use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, settings, time_ms};
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
 use super::switches::{is_on, read_switches};
 use super::vocabulary::Vocabulary;
@@ -153,6 +153,7 @@ impl<'a> Draft<'a> {
         let known = Known { vocabulary: &vocabulary, roster: &roster };
         let params = errors.note(self.settings("params", |words| known.param_setting(words))).unwrap_or_default();
         let (timed, framed) = self.plan(known, &networks, spacing_ms, errors);
+        self.warn_of_outsiders(&vocabulary, &networks);
         let expectations = self.expectations(known, errors);
         let switches = errors.note(self.rules(known));
         let verdict = errors.note(self.verdict(known, switches.as_deref())).flatten();
@@ -255,6 +256,24 @@ impl<'a> Draft<'a> {
         roster
     }
 
+    /// Warns of each `spawn` whose node a protocol with fixed members will ignore.
+    fn warn_of_outsiders(&self, vocabulary: &Vocabulary, networks: &[Vec<First<'a>>]) {
+        if !vocabulary.loaded.as_ref().is_some_and(|loaded| loaded.has_fixed_members()) {
+            return;
+        }
+        let is_outsider = |name: &Word<'_>| networks.iter().flatten().all(|first| first.name.text != name.text);
+        for line in &self.plan {
+            if let Some(name) = spawned(line, Some(vocabulary)).filter(is_outsider) {
+                let (node, protocol) = (name.text, vocabulary.protocol);
+                let message = format!(
+                    "{node} will take no part: the members of {protocol} are fixed. For a member that starts late, \
+                     add ({node}) to the “nodes” line."
+                );
+                line.warn(name, message, None);
+            }
+        }
+    }
+
     fn duration(&self, head: &str, expected: &str) -> Result<Option<u64>, Diagnostic> {
         let Some(mut words) = self.head(head) else { return Ok(None) };
         let duration_ms = time_ms(&mut words, expected)?;
@@ -279,10 +298,8 @@ impl<'a> Draft<'a> {
         read: impl Fn(&mut Reader<'_, 'a>) -> Result<(String, String), Diagnostic>,
     ) -> Result<Vec<(String, String)>, Diagnostic> {
         let Some(mut words) = self.head(head) else { return Ok(Vec::new()) };
-        let mut settings = vec![read(&mut words)?];
-        while words.peek().is_some() {
-            settings.push(read(&mut words)?);
-        }
+        let settings = settings(&mut words, read)?;
+        words.end()?;
         Ok(settings)
     }
 

@@ -47,10 +47,13 @@
 mod act;
 mod aliases;
 mod check_lines;
+#[cfg(not(without_aliases))]
 mod compat;
 mod completion;
 mod condition;
 mod config_warnings;
+#[doc(hidden)]
+pub mod coverage;
 mod diagnostic;
 mod each;
 mod editor;
@@ -90,6 +93,8 @@ pub use evaluation::{showing, showing_as};
 pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Operator, When, Who};
 pub use grammar::read_with;
 pub use judge::Judge;
+#[doc(hidden)]
+pub use module_choice::unknown_protocol;
 pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
@@ -102,6 +107,7 @@ pub use watch::Watch;
 pub use write_script::write_script;
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// The maximum size of a script, in bytes.

@@ -1,6 +1,6 @@
 //! Selects the module that a script's `protocol` and `transport` lines name.
 
-use super::diagnostic::{Diagnostic, choices, quoted};
+use super::diagnostic::{Diagnostic, choices, nearest, quoted};
 use super::lexer::{Line, Word};
 use crate::module::{Module, Transport};
 use crate::registry::Registry;
@@ -38,8 +38,17 @@ fn protocol_of<'a>(registry: &Registry, line: &Line<'a>) -> Result<Word<'a>, Dia
     if registry.keys().any(|known| known == key.text) {
         return Ok(key);
     }
-    let message = format!("There is no protocol {}: expected {}.", quoted(key.text), choices(registry.keys()));
-    Err(line.wrong(key, message, registry.keys()))
+    Err(line.wrong(key, unknown_protocol(registry, key.text).message, registry.keys()))
+}
+
+/// The error for a name that is not among a registry's protocols.
+#[doc(hidden)]
+pub fn unknown_protocol(registry: &Registry, name: &str) -> Diagnostic {
+    let others = || registry.keys().filter(|key| *key != name);
+    let nearest = nearest(name, others());
+    let advice = if nearest.is_none() { registry.advice() } else { "" };
+    let message = format!("There is no protocol {}: expected {}. {advice}", quoted(name), choices(others()));
+    Diagnostic { nearest, ..Diagnostic::plain(message.trim_end()) }
 }
 
 fn transport_of(registry: &Registry, protocol: &str, line: &Line<'_>) -> Result<Transport, Diagnostic> {

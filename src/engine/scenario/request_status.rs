@@ -1,5 +1,6 @@
 //! Follows one request through a run and compares its latest answer with an `expect answer` line.
 
+use super::aliases::old_answer;
 use super::diagnostic::shown_text;
 use super::evaluation::compares;
 use super::expectation::Operator;
@@ -56,10 +57,13 @@ impl RequestStatus {
         };
         let (kind, text) = (answer.kind(), answer.to_string());
         let is_empty = kind == AnswerKind::Done && (text.is_empty() || text == Answer::EMPTY);
-        let reads = |text: &str| {
+        let has_words = |text: &str| {
             let words = text.split_whitespace().map(str::to_owned).collect();
             compares(relation, &Content::text(text.to_owned(), words), values)
         };
+        // Words that only the old text lacks are there all the same.
+        let old_text = |text: &str| old_answer(text).filter(|_| relation != Operator::Lacks);
+        let reads = |text: &str| has_words(text) || old_text(text).is_some_and(|old| has_words(&old));
         let is_true = match (word, kind) {
             ("refused", _) => kind != AnswerKind::Done,
             ("done", AnswerKind::Done) | ("failed", AnswerKind::Failed) | ("unknown", AnswerKind::Unknown) => true,
@@ -103,6 +107,25 @@ mod tests {
             let holding: Vec<&str> = WORDS.into_iter().filter(|word| is(&heard, word)).collect();
             assert_eq!(holding.join(" "), words, "{heard:?}");
         }
+    }
+
+    #[test]
+    fn a_failure_whose_reason_starts_with_unknown_stays_a_failure() {
+        for why in ["unknown: key", "\0unknown: key"] {
+            let answer = Answer::failed(why);
+            assert_eq!((answer.text(), answer.to_string()), (why, format!("refused: {why}")));
+            let heard = RequestStatus::Answered(answer);
+            assert!(is(&heard, "failed") && !is(&heard, "unknown"));
+        }
+    }
+
+    #[test]
+    fn a_reworded_answer_matches_its_old_text_too() {
+        let heard = RequestStatus::Answered(Answer::failed("too many reads are pending"));
+        assert!(
+            is(&heard, "refused: too many reads are pending") && is(&heard, "refused: too many reads wait already")
+        );
+        assert!(!is(&heard, "refused: it is no member"));
     }
 
     #[test]

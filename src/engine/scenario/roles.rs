@@ -7,13 +7,11 @@
 use super::diagnostic::{Diagnostic, quoted};
 use super::evaluation::showing;
 use super::lexer::Line;
-use super::vocabulary::Vocabulary;
+use super::vocabulary::{ROLE_COLUMN, Vocabulary};
 use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::world::{Status, World};
 
-/// The id of the column that shows a node's role.
-const ROLE_COLUMN: &str = "role";
 /// The most nodes that an error names.
 const NAMED_MAX: usize = 5;
 
@@ -43,6 +41,11 @@ pub(super) fn bind<'a, P: Presentation>(
         let names = holders(world, vocabulary, word.text, preferred);
         let is_unique = vocabulary.role(word.text).is_some_and(|role| role.is_unique);
         let first = match choice {
+            _ if names.is_empty() && vocabulary.role(word.text).is_none() => {
+                let message = format!("No node has the name or, at this moment, the role {}.", quoted(word.text));
+                let nodes = world.roster().ids().map(|node| world.roster().name(node));
+                return Err(line.wrong(*word, message, nodes.chain(vocabulary.roles.iter().map(|role| role.word))));
+            }
             _ if names.is_empty() => {
                 let has_crashed = world.machines().any(|(_, machine)| machine.status() == Status::Crashed);
                 let hint = if has_crashed { " A crashed node has no role." } else { "" };

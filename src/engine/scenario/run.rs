@@ -7,7 +7,7 @@ use super::plan::{At, Fix, Scenario, Verdict};
 use super::script_cursor::{Next, ScriptCursor};
 use crate::erased::Erased;
 use crate::model::Presentation;
-use crate::timeline::Timeline;
+use crate::timeline::{Cursor, Timeline};
 use crate::view::{Expected, Outcome};
 use crate::world::Step;
 
@@ -111,6 +111,11 @@ impl<'s, P: Presentation> Run<'s, P> {
     /// Skips the next planned action.
     pub fn skip_next(&mut self) {
         self.plan.skip();
+    }
+
+    /// The latest frame.
+    pub fn here(&self) -> &Cursor<P> {
+        self.timeline.here()
     }
 
     /// The state of the expectations so far.

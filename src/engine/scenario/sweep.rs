@@ -4,10 +4,12 @@
 
 use std::fmt::Write;
 
+use super::coverage::Coverage;
 use super::plan::Scenario;
 use super::run::{Measured, measure};
 use super::{Diagnostic, read_with};
 use crate::info::{PropertyKind, ProtocolInfo};
+use crate::lab::swarm::draw_request;
 use crate::module::{Module, Transport};
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
@@ -93,12 +95,20 @@ impl Trial {
         let scenario: Scenario = read_with(registry, &script, None)?;
         measure(&scenario, self.seed)
     }
+
+    /// What the trial's run puts to the test.
+    #[doc(hidden)]
+    pub fn coverage_with(&self, registry: &Registry) -> Coverage {
+        let scenario = self.script_with(registry).and_then(|script| read_with(registry, &script, None).ok());
+        let is_slow = self.weather == NetworkFault::Latency;
+        scenario.map(|scenario| Coverage::of(&scenario, self.seed, is_slow)).unwrap_or_default()
+    }
 }
 
 fn write(&Trial { module, weather, seed }: &Trial, info: &ProtocolInfo) -> String {
     let mut rng = SimRng::new(seed);
-    let names =
-        &NAMES[..usize::try_from(rng.between(info.proof.nodes_min.into(), NAMES.len() as u64)).unwrap_or(NAMES.len())];
+    let names = &NAMES
+        [..usize::try_from(rng.between(info.proof.nodes_min.max(2).into(), NAMES.len() as u64)).unwrap_or(NAMES.len())];
     let mut drawn = names.to_vec();
     for place in 1..drawn.len() {
         drawn.swap(place, usize::try_from(rng.between(0, place as u64)).unwrap_or(place));
@@ -126,11 +136,24 @@ fn write(&Trial { module, weather, seed }: &Trial, info: &ProtocolInfo) -> Strin
     let calm_ms = healed_ms.max(patience_ms / 2);
     // One request before the faults, one during them, and one after the cluster has converged.
     let asks = [begins_ms / 2, begins_ms.midpoint(healed_ms.max(begins_ms)), last_ms];
-    let fill = |text: &str, number: usize| text.replace("{n}", &number.to_string()).replace("{node}", drawn[number]);
-    let asks = asks.iter().enumerate().filter(|(_, at_ms)| **at_ms <= calm_ms || **at_ms == last_ms);
-    let asks =
-        asks.filter(|_| !info.proof.ask.is_empty()).map(|(number, at_ms)| (*at_ms, fill(info.proof.ask, number)));
-    let mut planned: Vec<(u64, String)> = planned.into_iter().chain(asks).collect();
+    let fill = |text: &str, number: usize| {
+        text.replace("{n}", &number.to_string()).replace("{node}", drawn[number % drawn.len()])
+    };
+    // If the first request may decide everything, half of the trials leave it to the faults.
+    let is_one_shot = info.proof.ask.is_empty() || info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
+    let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && healed_ms > 0);
+    let mut planned = planned;
+    for (number, at_ms) in asks.into_iter().enumerate().skip(skipped) {
+        let ask = match info.proof.ask {
+            "" => draw_request(info, &drawn, number, &mut rng),
+            ask => Some(fill(ask, number)),
+        };
+        let Some(ask) = ask.filter(|_| at_ms <= calm_ms || at_ms == last_ms) else { continue };
+        let is_proof = at_ms == last_ms && !info.proof.ask.is_empty();
+        // During the faults no node may have the role. A repeated request is then skipped, where a line would fail.
+        let may_lack_target = !is_proof && !ask.rsplit(' ').next().is_some_and(|target| names.contains(&target));
+        planned.push((at_ms, if may_lack_target { format!("every 1ms {ask} for 1ms") } else { ask }));
+    }
     planned.sort_by_key(|(at_ms, _)| *at_ms);
 
     let mut script = String::new();

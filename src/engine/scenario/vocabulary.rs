@@ -6,10 +6,15 @@ use consensus_lab_api::loaded::Loaded;
 
 use crate::info::ProtocolInfo;
 use crate::node::{ParamError, ParamInfo, Roster, RuleInfo, RulePreset};
-use crate::view::{RequestForm, RoleInfo};
+use crate::view::{Domain, RequestForm, RoleInfo};
 
 /// Script names of the network's own messages.
 pub(super) const NETWORK_KINDS: [&str; 4] = ["dial", "accept", "refuse", "close"];
+
+/// The id of the column that shows a node's role.
+pub(super) const ROLE_COLUMN: &str = "role";
+/// A shorter word that is no declared role is taken for a node's name.
+const UNDECLARED_ROLE_BYTES_MIN: usize = 3;
 
 /// The script vocabulary of one protocol.
 pub(super) struct Vocabulary {
@@ -29,6 +34,8 @@ pub(super) struct Vocabulary {
     pub params: Vec<ParamInfo>,
     pub requests: &'static [RequestForm],
     pub roles: &'static [RoleInfo],
+    /// What the column `role` can show, if there is one.
+    pub role_values: Option<Domain>,
     /// Validates a parameter value.
     pub try_param: fn(&str, &str) -> Result<(), ParamError>,
     /// Validates a request and returns its canonical text.
@@ -52,6 +59,7 @@ impl Vocabulary {
             params: info.params.clone(),
             requests: info.requests,
             roles: info.roles,
+            role_values: info.columns.iter().any(|it| it.id == ROLE_COLUMN).then(|| (info.column_domain)(ROLE_COLUMN)),
             try_param: info.try_param,
             try_request: info.try_request,
             loaded: info.loaded.clone(),
@@ -72,6 +80,16 @@ impl Vocabulary {
     /// The role with this word.
     pub fn role(&self, word: &str) -> Option<RoleInfo> {
         self.roles.iter().copied().find(|role| role.word == word)
+    }
+
+    /// Whether a node may have this role. Only a run can tell if the protocol does not list the values of its column.
+    pub fn may_be_role(&self, word: &str) -> bool {
+        self.role(word).is_some()
+            || match self.role_values {
+                None => false,
+                Some(Domain::Words(words)) => words.contains(&word),
+                Some(_) => word.len() >= UNDECLARED_ROLE_BYTES_MIN && word.starts_with(char::is_alphabetic),
+            }
     }
 
     /// The ids of its rules.

@@ -2,7 +2,10 @@
 // Control and Recovery in Database Systems" (1987). Every node is a participant, and the first is also the coordinator.
 //
 // A participant's status goes from working through prepared (it has voted yes) and, with three phases, precommitted to
-// committed; or it ends as aborted. `phase` is what a node that coordinates is waiting for.
+// committed; or it ends as aborted. `phase` is what a node that coordinates is waiting for. `stretch` is the
+// factor by which its timeout has grown.
+
+const STRETCH_MAX = 8;
 
 const isDecided = ({ status }) => status === 'committed' || status === 'aborted';
 const isUncertain = ({ status }) => status === 'prepared' || status === 'precommitted';
@@ -18,17 +21,34 @@ function decide(ctx, s, outcome, why) {
   ctx.cancelTimer('timeout');
 }
 
+/** The body of a coordinator's message, which tells the others how long it waits. */
+const stretchOf = ({ stretch }) => (stretch > 1 ? { stretch } : {});
+
 /** Starts a phase as the coordinator. */
 function coordinate(ctx, s, phase, kind) {
   Object.assign(s, { phase, votes: [] });
-  ctx.setTimer('timeout', ctx.params.timeout);
-  ctx.tellAll(kind);
+  ctx.setTimer('timeout', s.stretch * ctx.params.timeout);
+  ctx.tellAll(kind, stretchOf(s));
+}
+
+/** Asks for the votes again, and waits once more for as long as it has waited so far. */
+function waitLonger(ctx, s) {
+  ctx.setTimer('timeout', s.stretch * ctx.params.timeout);
+  s.stretch *= 2;
+  ctx.note('asks again: it lacks a vote');
+  ctx.broadcast('Prepare', stretchOf(s));
 }
 
 /** Waits for the coordinator. With three phases later nodes wait longer, so that the first one alive takes over. */
 function wait(ctx, s) {
   const turns = ctx.params.phases === 3 ? 1 + 2 * ctx.nodes.indexOf(ctx.me) : 2;
   if (!s.phase) ctx.setTimer('timeout', turns * ctx.params.timeout);
+}
+
+/** Starts to wait again after a coordinator's message. It takes over only after `stretch` timeouts in a row. */
+function follow(ctx, s, { stretch = 1 }) {
+  if (ctx.params.phases === 3) Object.assign(s, { stretch: Math.max(s.stretch, stretch), timeouts: 0 });
+  wait(ctx, s);
 }
 
 /** Counts a reply to the current phase, and returns how many there are. */
@@ -43,16 +63,18 @@ function precommit(ctx, s, why) {
   coordinate(ctx, s, 'acks', 'PreCommit');
 }
 
+const recovers = (ctx, s) => ctx.rules.recover_together && ctx.params.phases === 3 && s.hasRestarted && isUncertain(s);
+
 const on = {
   // Asks for a vote. A node that votes yes gives up its right to abort.
-  Prepare(ctx, s, _message, from) {
+  Prepare(ctx, s, message, from) {
     if (s.status === 'aborted') return ctx.tell(from, 'No');
     if (s.status === 'working') {
       s.status = 'prepared';
       if (ctx.rules.log_vote) ctx.save({ status: s.status });
       ctx.note('votes yes');
-      wait(ctx, s);
-    }
+      follow(ctx, s, message);
+    } else if (message.stretch > s.stretch && ctx.params.phases === 3 && isUncertain(s)) follow(ctx, s, message);
     ctx.tell(from, 'Yes');
   },
   // A vote to commit.
@@ -73,15 +95,26 @@ const on = {
   Ask(ctx, s, _message, from) {
     if (s.status === 'working') decide(ctx, s, 'aborted', 'it has not voted yet');
     if (isDecided(s)) ctx.send(from, 'Decision', { outcome: s.status });
+    else if (recovers(ctx, s)) ctx.send(from, 'Recovered', { status: s.status });
+  },
+  // Three phases: the status of a restarted node. If all have restarted undecided, no outcome exists yet (§7.5).
+  Recovered(ctx, s, { status }, from) {
+    if (!recovers(ctx, s)) return;
+    s.recovered[from] = status;
+    if (ctx.peers.some((node) => !s.recovered[node])) return;
+    // A restarted node keeps its status until it decides, so all come to the same outcome.
+    const isPrecommitted = [s.status, ...Object.values(s.recovered)].includes('precommitted');
+    s.phase = 'statuses';
+    decide(ctx, s, isPrecommitted ? 'committed' : 'aborted', 'it finds that all have restarted undecided');
   },
 
   // Three phases: everyone has voted yes. A restarted node may have missed an outcome, so it does not take part.
-  PreCommit(ctx, s, _message, from) {
+  PreCommit(ctx, s, message, from) {
     if (!isUncertain(s) || s.hasRestarted) return on.Ask(ctx, s, {}, from);
     s.status = 'precommitted';
     ctx.save({ status: s.status });
     ctx.note('precommits');
-    wait(ctx, s);
+    follow(ctx, s, message);
     ctx.tell(from, 'Ack');
   },
   // Three phases: the sender has precommitted.
@@ -89,9 +122,9 @@ const on = {
     if (count(s, 'acks', from) === ctx.nodes.length) decide(ctx, s, 'committed', 'everyone has precommitted');
   },
   // Three phases: a new coordinator asks for the status.
-  Poll(ctx, s, _message, from) {
+  Poll(ctx, s, message, from) {
     if (!isUncertain(s) || s.hasRestarted) return on.Ask(ctx, s, {}, from);
-    wait(ctx, s);
+    follow(ctx, s, message);
     ctx.tell(from, 'Status', { status: s.status });
   },
   // Three phases: the answer of a node that has no outcome.
@@ -101,12 +134,13 @@ const on = {
 };
 
 function timeout(ctx, s) {
+  if (s.phase === 'votes' && ctx.rules.grow_waits && s.stretch < STRETCH_MAX) return waitLonger(ctx, s);
   if (s.phase === 'votes') return decide(ctx, s, 'aborted', 'a vote is missing');
   // Three-phase commit takes a node that does not answer to have crashed.
   if (s.phase === 'acks') return decide(ctx, s, 'committed', 'it takes the silent nodes to be down');
   if (s.phase === 'statuses') return decide(ctx, s, 'aborted', 'it has found no precommitted node');
   if (!ctx.rules.never_alone) return decide(ctx, s, 'aborted', 'it has waited long enough');
-  if (ctx.params.phases === 3 && !s.hasRestarted) {
+  if (ctx.params.phases === 3 && !s.hasRestarted && ++s.timeouts >= s.stretch) {
     ctx.note('takes over as the coordinator', 'key');
     return coordinate(ctx, s, 'statuses', 'Poll');
   }
@@ -118,6 +152,7 @@ function timeout(ctx, s) {
 function init(ctx, disk) {
   const hasRestarted = disk.status !== undefined;
   const s = { status: disk.status ?? 'working', phase: null, votes: [], request: null, hasRestarted };
+  Object.assign(s, { stretch: 1, timeouts: 0, recovered: {} });
   if (!hasRestarted) ctx.save({ status: s.status });
   else if (s.status === 'working') decide(ctx, s, 'aborted', 'it finds no vote on its disk');
   else if (s.status === 'prepared' && ctx.me === ctx.nodes[0])
@@ -134,6 +169,7 @@ export default {
   title: 'Two- and three-phase commit',
   summary: 'All nodes commit a transaction, or none does.',
   source: 'Bernstein, Hadzilacos and Goodman §7.4',
+  members: 'fixed',
   welcome: 'title One transaction\nnodes a b c\nat 1s commit at a',
   rules: {
     unanimity: { title: 'Commit only if all vote yes', breaksWithout: 'A majority commits what one node has aborted.' },
@@ -150,6 +186,16 @@ export default {
       title: 'Ask the other participants after a timeout',
       breaksWithout: 'A node waits for a dead coordinator although its neighbour knows the outcome.',
     },
+    recover_together: {
+      title: 'With three phases, decide once all nodes have restarted',
+      source: 'Bernstein, Hadzilacos and Goodman §7.5',
+      breaksWithout: 'After all nodes have crashed, each waits for ever for another to decide.',
+    },
+    grow_waits: {
+      title: 'Ask again for a missing vote, and wait longer',
+      source: 'Added: the book assumes a known bound on delays',
+      breaksWithout: 'On a slow network, every transaction is aborted.',
+    },
   },
   params: {
     phases: { default: 2, min: 2, max: 3, help: 'With 3, a round of PreCommit comes before the decision.' },
@@ -157,7 +203,7 @@ export default {
   },
   init,
   on,
-  shapes: { Yes: 'reply', No: 'reply', Ack: 'reply', Status: 'reply', Decision: 'payload' },
+  shapes: { Yes: 'reply', No: 'reply', Ack: 'reply', Status: 'reply', Recovered: 'reply', Decision: 'payload' },
   timers: { timeout: { title: 'Time to stop waiting for replies or for the coordinator', run: timeout } },
   requests: {
     commit: {
@@ -180,10 +226,12 @@ export default {
     },
   },
   watch: ({ status }) => ({ status }),
-  history: {}, // For each outcome, true once any node has decided it.
-  observe(history, { state }) {
+  history: { committed: false, aborted: false, voters: [] }, // Whether any node has ever decided so; who has voted yes.
+  observe(history, { node, state }) {
     if (state && isDecided(state)) history[state.status] = true;
+    if (state && isUncertain(state)) history.voters = [...new Set([...history.voters, node])].sort();
   },
+  observesDurable: true,
   invariants: {
     atomicity: {
       help: 'If any node ever commits, none ever aborts.',
@@ -193,10 +241,20 @@ export default {
         return { why: 'The transaction is both committed and aborted', nodes, column: 'status' };
       },
     },
+    validity: {
+      help: 'A node commits only if all have voted yes.',
+      check(_states, { history, nodes: all }) {
+        // A single node votes and commits in one step.
+        const nodes = all.filter((node) => history.committed && all.length > 1 && !history.voters.includes(node));
+        const why = `The transaction is committed without the vote of ${nodes.join(', ')}`;
+        return nodes.length === 0 || { why, nodes, column: 'status' };
+      },
+    },
   },
   liveness: {
     informed: {
       help: 'A node that has voted yes learns the outcome if it is linked to a node that knows it.',
+      withinMs: 6000,
       check(states, { running, reaches }) {
         const stateOf = (node) => states[running.indexOf(node)];
         const nodes = running.filter(
@@ -205,8 +263,24 @@ export default {
         return nodes.length === 0 || { why: `The outcome does not reach ${nodes.join(', ')}`, nodes, column: 'status' };
       },
     },
+    termination: {
+      help: 'Once all nodes are up and linked, each that has voted yes decides.',
+      check(states, { nodes: all, running, reaches }) {
+        const isRepaired = all.every((node) => reaches[node]?.length === all.length);
+        const nodes = running.filter((_, index) => isRepaired && isUncertain(states[index]));
+        return (
+          nodes.length === 0 || { why: `All are back, but ${nodes.join(', ')} cannot decide`, nodes, column: 'status' }
+        );
+      },
+    },
   },
-  convergenceMs: 6000,
+  convergenceMs: 60_000,
+  warnings({ rules, params, allMs }) {
+    const waitMs = params.timeout * (rules.grow_waits ? STRETCH_MAX : 1);
+    const why = `the coordinator waits ${waitMs}ms at most, less than the round trip to the slowest node`;
+    return [waitMs <= allMs && `Every transaction is aborted: ${why}.`];
+  },
+  roles: { coordinator: 'unique', participant: 'shared' },
   columns: {
     role: {
       kind: 'role',
@@ -232,11 +306,23 @@ export default {
       requests: ['commit', 'veto'],
       steps: { requests: 2, timers: 1, crashes: 1, restarts: 1 },
     },
+    all_crashed: {
+      title: 'three phases, after all nodes have crashed undecided',
+      script: `${FRESH}params phases=3\nat 0ms commit at a\nat 35ms crash a\nat 35ms crash b\nat 35ms crash c
+        at 50ms restart a\nat 50ms restart b\nrun 50ms`,
+      steps: { restarts: 1 },
+    },
   },
   workload: {
+    oneShot: true,
     actions: [
-      [9, 'commit at {node}'],
+      [4, 'commit at coordinator'],
       [1, 'veto at {node}'],
     ],
+    // Three phases take silence for a crash, so they tolerate no other fault.
+    variants: [
+      { params: 'phases=3', network: 'latency={1..40}ms jitter={0..40}ms', faults: ['crash', 'restart', 'halfway'] },
+    ],
   },
+  proof: { request: 'commit at coordinator', expect: 'status nobody is prepared' },
 };

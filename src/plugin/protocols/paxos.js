@@ -1,17 +1,32 @@
 // Single-decree Paxos, after Lamport's "Paxos Made Simple" (2001). Every node is a proposer, an acceptor and a learner.
 
+const DOUBLINGS_MAX = 6;
+
+function wait(ctx, { doublings }) {
+  ctx.setTimer('retry', ctx.params.retry << doublings, (2 * ctx.params.retry) << doublings);
+}
+
 /** Starts a ballot. Node number i owns the ballots i + 1, i + 1 + n, and so on, so no two nodes use the same. */
-function prepare(ctx, s, { value, request }) {
+function prepare(ctx, s, { value, request, toBeat = 0, doublings = 0 }) {
   let ballot = ctx.nodes.indexOf(ctx.me) + 1;
-  while (ballot <= s.promised) ballot += ctx.nodes.length;
-  s.round = { ballot, phase: 'prepare', votes: [], value, highest: 0, request };
-  ctx.setTimer('retry', ctx.params.retry, 2 * ctx.params.retry);
+  while (ballot <= Math.max(s.promised, toBeat)) ballot += ctx.nodes.length;
+  s.round = { ballot, phase: 'prepare', votes: [], value, highest: 0, request, doublings };
+  wait(ctx, s.round);
   ctx.note(`starts ballot ${ballot}`, 'key');
   ctx.tellAll('Prepare', { ballot });
 }
 
+/** A reply to a ballot that it has given up shows that it waits too briefly. The wait doubles once per ballot. */
+function waitLonger(ctx, round) {
+  if (!ctx.rules.grow_waits || round.hasGrown || round.doublings === DOUBLINGS_MAX) return;
+  Object.assign(round, { doublings: round.doublings + 1, hasGrown: true });
+  wait(ctx, round);
+  ctx.note('doubles its wait: it has got a reply too late');
+}
+
 /** Counts a reply to the current phase, and returns whether it was new. */
 function count(ctx, { round }, phase, ballot, from) {
+  if (ballot < round?.ballot) waitLonger(ctx, round);
   if (round?.phase !== phase || round.votes.includes(from)) return false;
   if (ballot !== round.ballot && ctx.rules.own_ballot) return false;
   round.votes = [...round.votes, from].sort();
@@ -23,10 +38,17 @@ function promise(ctx, s, ballot) {
   if (ctx.rules.durable_promise) ctx.save({ promised: ballot });
 }
 
+function reject(ctx, { promised }, ballot, from) {
+  if (ctx.rules.tell_overtaken && ballot < promised && from !== ctx.me) ctx.send(from, 'Reject', { ballot, promised });
+}
+
 const on = {
   // Phase 1a: asks for a promise to accept nothing below this ballot.
   Prepare(ctx, s, { ballot }, from) {
-    if (ballot <= s.promised) return ctx.note(`ignores ballot ${ballot}: it has promised ${s.promised}`);
+    if (ballot <= s.promised) {
+      reject(ctx, s, ballot, from);
+      return ctx.note(`ignores ballot ${ballot}: it has promised ${s.promised}`);
+    }
     promise(ctx, s, ballot);
     ctx.tell(from, 'Promise', { ballot, accepted: s.accepted });
     if (from === ctx.me) return;
@@ -49,6 +71,7 @@ const on = {
   // Phase 2a: asks the acceptor to accept a value, unless it has promised not to.
   Accept(ctx, s, { ballot, value }, from) {
     if (ballot < s.promised && ctx.rules.reject_lower) {
+      reject(ctx, s, ballot, from);
       return ctx.note(`rejects ballot ${ballot}: it has promised ${s.promised}`, 'key');
     }
     if (ballot > s.promised && ctx.rules.raise_promise) promise(ctx, s, ballot);
@@ -62,6 +85,12 @@ const on = {
     if (!count(ctx, s, 'accept', ballot, from) || s.round.votes.length < ctx.majority) return;
     ctx.tellAll('Chosen', { value: s.round.value });
   },
+  // Tells a proposer which ballot has overtaken its own, so that its next one is higher.
+  Reject(ctx, { round }, { promised }) {
+    if (!round || promised <= Math.max(round.ballot, round.toBeat ?? 0)) return;
+    round.toBeat = promised;
+    ctx.note(`learns of ballot ${promised}`);
+  },
   // Tells a learner the chosen value.
   Chosen(ctx, s, { value }) {
     if (s.round) ctx.reply(s.round.request, value);
@@ -69,6 +98,63 @@ const on = {
     ctx.save({ chosen: value });
     ctx.cancelTimer('retry');
     ctx.note(`learns that ${value} is chosen`, 'major');
+  },
+};
+
+function remember(list, item) {
+  if (item === undefined || list.includes(item)) return;
+  list.push(item);
+  list.sort();
+}
+
+function observe({ proposed, accepts, learned }, { type, node, state, request }) {
+  if (type === 'request') remember(proposed, request.split(' ')[1]);
+  remember(learned, state?.chosen ?? undefined);
+  if (!state?.accepted) return;
+  const { ballot, value } = state.accepted;
+  accepts[ballot] ??= {};
+  accepts[ballot][`=${value}`] ??= [];
+  remember(accepts[ballot][`=${value}`], node);
+}
+
+/** The values that a majority has accepted in one ballot, whether or not any node knows it. */
+function chosenValues({ history, majority }) {
+  const proposals = Object.values(history.accepts).flatMap(Object.entries);
+  return [...new Set(proposals.filter(([, nodes]) => nodes.length >= majority).map(([value]) => value.slice(1)))];
+}
+
+/** A violation that marks a column of the nodes that have something in it. */
+function violation(why, column, states, { running }) {
+  return { why, column, nodes: running.filter((_, index) => states[index][column] !== null) };
+}
+
+// The three safety requirements of §2.1.
+const invariants = {
+  agreement: {
+    help: 'At most one value is ever chosen, that is, accepted by a majority in one ballot, or learned.',
+    check(states, cluster) {
+      const { learned } = cluster.history;
+      const values = [...new Set([...chosenValues(cluster), ...learned])];
+      const column = learned.length > 1 ? 'chosen' : 'accepted';
+      return values.length <= 1 || violation(`Both ${values.join(' and ')} are chosen`, column, states, cluster);
+    },
+  },
+  validity: {
+    help: 'Only a value that a client has proposed is chosen.',
+    check(states, cluster) {
+      const value = chosenValues(cluster).find((one) => !cluster.history.proposed.includes(one));
+      return (
+        value === undefined || violation(`${value} is chosen, but was never proposed`, 'accepted', states, cluster)
+      );
+    },
+  },
+  learning: {
+    help: 'A node learns only a value that has been chosen.',
+    check(states, cluster) {
+      const value = cluster.history.learned.find((one) => !chosenValues(cluster).includes(one));
+      const why = `${value} is learned, but no majority has accepted it in one ballot`;
+      return value === undefined || violation(why, 'chosen', states, cluster);
+    },
   },
 };
 
@@ -85,6 +171,7 @@ export default {
   title: 'Paxos',
   summary: 'Agreement on one value, by numbered ballots with two phases.',
   source: 'Paxos Made Simple §2',
+  members: 'fixed',
   welcome: 'title Two proposers\nnodes a b c\nat 1s isolate c\nat 2s propose x at a\nat 3s merge\nat 4s propose y at c',
   rules: {
     adopt_highest: { title: 'Propose the highest accepted value', breaksWithout: 'A new ballot replaces the value.' },
@@ -94,11 +181,21 @@ export default {
     durable_accept: { title: 'Save the accepted value', breaksWithout: 'A restart erases a chosen value.' },
     own_ballot: { title: 'Count only replies to this ballot', breaksWithout: 'An old promise hides a chosen value.' },
     back_off: { title: 'Wait before the next ballot', breaksWithout: 'Two proposers overtake each other forever.' },
+    tell_overtaken: {
+      title: 'Tell a proposer that its ballot is too low',
+      source: 'Paxos Made Simple §2.2',
+      breaksWithout: 'A proposer that is far behind is ignored until it has tried every ballot in between.',
+    },
+    grow_waits: {
+      title: 'Double the wait after a late reply',
+      source: 'Added: the paper leaves timeouts open',
+      breaksWithout: 'On a slow network, a proposer gives up every ballot before it can succeed.',
+    },
   },
   params: { retry: { default: 500, min: 10, max: 60_000, unit: 'ms', help: 'The least wait before a new ballot.' } },
   init: (_ctx, disk) => ({ promised: 0, accepted: null, chosen: null, ...disk, round: null }),
   on,
-  shapes: { Promise: 'reply', Accept: 'payload', Accepted: 'reply' },
+  shapes: { Promise: 'reply', Accept: 'payload', Accepted: 'reply', Reject: 'reply' },
   termOf: (message) => message.ballot,
   timers: { retry: { title: 'Time to try a higher ballot', run: (ctx, s) => prepare(ctx, s, s.round) } },
   requests: {
@@ -108,30 +205,28 @@ export default {
       else prepare(ctx, s, { value, request });
     },
   },
-  watch: (s) => ({ chosen: s.chosen, isProposing: s.round !== null }),
-  history: [], // Every value that any node has ever learned.
-  observe(values, { state }) {
-    if (state?.chosen && !values.includes(state.chosen)) values.push(state.chosen);
-  },
-  invariants: {
-    agreement: {
-      help: 'At most one value is ever chosen.',
-      check(states, { history: values, running }) {
-        const nodes = running.filter((_, index) => states[index].chosen);
-        return values.length <= 1 || { why: `Both ${values.join(' and ')} are chosen`, nodes, column: 'chosen' };
-      },
-    },
-  },
+  watch: (s) => ({ accepted: s.accepted, chosen: s.chosen, isProposing: s.round !== null }),
+  // `accepts` has, for each ballot and `=VALUE`, the nodes that have ever accepted that proposal.
+  history: { proposed: [], accepts: {}, learned: [] },
+  observe,
+  observesDurable: true,
+  invariants,
   liveness: {
     termination: {
       help: 'A proposer that is linked to a majority learns a value.',
+      withinMs: 3000,
       check(states, { running, reaches, majority }) {
         const nodes = running.filter((node, index) => states[index].isProposing && reaches[node].length >= majority);
         return nodes.length === 0 || { why: `No ballot of ${nodes.join(' or ')} succeeds`, nodes, column: 'phase' };
       },
     },
   },
-  convergenceMs: 3000,
+  convergenceMs: 30_000,
+  warnings({ rules, params, majorityMs }) {
+    const waitMs = (2 * params.retry) << (rules.grow_waits ? DOUBLINGS_MAX : 0);
+    const why = `a proposer waits ${waitMs}ms at most, less than two round trips to a majority`;
+    return [waitMs < 2 * majorityMs && `No ballot can succeed: ${why}.`];
+  },
   columns: {
     promised: { kind: 'term', durable: true, help: 'It accepts no ballot below this one.' },
     accepted: { durable: true, value: ({ accepted: a }) => a && `${a.value}@${a.ballot}`, help: 'Value@ballot.' },
@@ -146,5 +241,16 @@ export default {
     late_promise: start('y chosen, and an old Promise in flight', late('Promise b -> a'), { timers: 1 }),
     unprepared: start('y accepted by a node that missed its Prepare', UNPREPARED, { timers: 1 }),
   },
-  workload: { actions: [[1, 'propose v{n} at {node}']] },
+  workload: {
+    oneShot: true,
+    params: '{|retry=20ms|retry=100ms}',
+    actions: [
+      [2, 'propose v{n} at {node}'],
+      [1, 'propose v{n} at {node}; crash {other}; restart {other}; propose w{n} at {other}'],
+      [1, 'isolate {node}; propose v{n} at {other}; crash {other}; restart {other}; merge; propose w{n} at {node}'],
+    ],
+    recovery: ['merge'],
+    variants: [{ params: 'retry=20ms', network: 'latency=1ms jitter={50..200}ms loss={0..20}% reordering=50%' }],
+  },
+  proof: { request: 'propose v{n} at {node}', expect: 'answer propose v{n} at {node} is done' },
 };

@@ -1,29 +1,32 @@
 // Viewstamped Replication, after Liskov and Cowling, "Viewstamped Replication Revisited" (2012).
 //
 // An operation is a word, and there is no client table and no reconfiguration. The log is only in memory, as in the
-// paper. The view number is saved, an option that §8.2 mentions, so a replica never returns to a view that it has left.
+// paper. The view number is saved, so that a replica never returns to a view that it has left.
+
+const DOUBLINGS_MAX = 4;
 
 const primaryOf = (ctx, view) => ctx.nodes[view % ctx.nodes.length];
 const isNormal = ({ role }) => role === 'primary' || role === 'backup';
 
 /** Restarts the time after which a replica gives up on its view. */
-function wait(ctx) {
-  ctx.setTimer('timeout', ctx.params.timeout, ctx.params.timeout + (ctx.params.timeout >> 1));
+function wait(ctx, s) {
+  const timeout = ctx.params.timeout << s.doublings;
+  ctx.setTimer('timeout', timeout, timeout + (timeout >> 1));
 }
 
 /** Moves to a view, as its `primary` or a `backup`, or as one that is in a `view-change` or a `transfer`. */
 function enter(ctx, s, view, role) {
   for (const { request } of s.clients) ctx.reply(request, 'the view has changed', 'unknown');
-  if (view !== s.view) ctx.save({ view });
-  Object.assign(s, { role, view, votes: [], reports: [], acks: [], clients: [] });
-  if (isNormal(s)) s.normalView = view;
+  if (view !== s.view && ctx.rules.durable_view) ctx.save({ view });
+  Object.assign(s, { role, view, votes: [], reports: [], acks: [], clients: [], hasHeard: false });
+  if (isNormal(s)) Object.assign(s, { normalView: view, doublings: 0 });
   if (role === 'primary') {
     s.acks = ctx.nodes.map(() => 0);
     ctx.cancelTimer('timeout');
     ctx.setTimer('heartbeat', ctx.params.heartbeat);
   } else {
     ctx.cancelTimer('heartbeat');
-    wait(ctx);
+    wait(ctx, s);
   }
 }
 
@@ -52,7 +55,7 @@ function collect(ctx, s, report, from) {
 function follows(ctx, s, view, from) {
   if (s.role === 'recovering' || view < s.view) return false;
   if (s.role === 'backup' && view === s.view) {
-    wait(ctx);
+    wait(ctx, s);
     return true;
   }
   if (view > s.view && s.log.length > s.commit && !ctx.rules.keep_log) {
@@ -97,6 +100,8 @@ const normalOperation = {
 };
 
 function changeView(ctx, s, view) {
+  // A view change that others took part in may have needed more time. An isolated replica gains nothing by waiting.
+  if (s.hasHeard) s.doublings = Math.min(s.doublings + 1, DOUBLINGS_MAX);
   enter(ctx, s, view, 'view-change');
   ctx.note(`proposes view ${view}`, 'key');
   ctx.tellAll('StartViewChange', { view });
@@ -109,6 +114,7 @@ const viewChange = {
     if (s.role === 'recovering' && ctx.rules.recover_first)
       return ctx.note(`stays out of view ${view}: it is recovering`);
     if (view > s.view) changeView(ctx, s, view);
+    if (s.role === 'view-change' && from !== ctx.me && ctx.rules.grow_waits) s.hasHeard = true;
     if (s.role !== 'view-change' || view !== s.view || s.votes.includes(from)) return;
     s.votes = [...s.votes, from].sort();
     if (s.votes.length !== ctx.majority) return;
@@ -139,7 +145,7 @@ const viewChange = {
 
 function recover(ctx, s) {
   ctx.broadcast('Recovery', { view: s.view, nonce: s.nonce });
-  wait(ctx);
+  wait(ctx, s);
 }
 
 // §4.3
@@ -180,7 +186,15 @@ const stateTransfer = {
 function init(ctx, disk) {
   const starts = (disk.starts ?? 0) + 1;
   ctx.save({ starts });
-  const s = { role: 'recovering', view: disk.view ?? 0, normalView: 0, log: [], commit: 0 };
+  const s = {
+    role: 'recovering',
+    view: disk.view ?? 0,
+    normalView: 0,
+    log: [],
+    commit: 0,
+    doublings: 0,
+    hasHeard: false,
+  };
   Object.assign(s, { votes: [], reports: [], acks: [], clients: [], nonce: `${ctx.diskGeneration}.${starts}` });
   if (starts === 1 && ctx.diskGeneration === 0) {
     enter(ctx, s, 0, primaryOf(ctx, 0) === ctx.me ? 'primary' : 'backup');
@@ -191,16 +205,42 @@ function init(ctx, disk) {
   return s;
 }
 
-/** Finds the nodes whose log lacks a committed operation that `mustHave` says it must have. */
-const lacking =
-  (mustHave, why) =>
-  (states, { running, history }) => {
-    for (const [at, state] of states.entries()) {
-      const lost = history.find((op, index) => mustHave(state, op, index) && state.log[index] !== op.value);
-      if (lost) return { why: `${running[at]} ${why} ${lost.value}`, nodes: [running[at]], column: 'log' };
-    }
-    return true;
-  };
+function observe(history, { node, state, request, status }) {
+  for (const [index, value] of state?.log.slice(0, state.commit).entries() ?? []) {
+    history.ops[index] ??= { value, view: state.view };
+    if (history.ops[index].value !== value) history.conflict ??= { node, value: history.ops[index].value };
+  }
+  const value = status === 'done' && request.split(' ')[1];
+  if (value && history.ops.every((op) => op.value !== value)) history.early ??= { node, value };
+}
+
+const invariants = {
+  durability: {
+    help: 'The primary of a view has every operation that was committed in that view or an earlier one.',
+    check(states, { running, history }) {
+      for (const [at, { isPrimary, view, log }] of states.entries()) {
+        const lost = isPrimary && history.ops.find((op, index) => view >= op.view && log[index] !== op.value);
+        const why = `${running[at]} is the primary, but lacks the committed operation ${lost?.value}`;
+        if (lost) return { why, nodes: [running[at]], column: 'log' };
+      }
+      return true;
+    },
+  },
+  agreement: {
+    help: 'No two replicas ever commit different operations at the same place in the log.',
+    check(_states, { history: { conflict } }) {
+      const why = `${conflict?.node} has committed another operation in the place of ${conflict?.value}`;
+      return !conflict || { why, nodes: [conflict.node], column: 'log' };
+    },
+  },
+  acknowledgement: {
+    help: 'A client is told that its write is done only after it has been committed.',
+    check(_states, { history: { early } }) {
+      const why = `${early?.node} has acknowledged ${early?.value}, which was not committed`;
+      return !early || { why, nodes: [early.node], column: 'log' };
+    },
+  },
+};
 
 /** The script of a start state. Its timers are too long to fire by themselves. */
 const script = (...lines) =>
@@ -212,6 +252,7 @@ export default {
   name: 'vr',
   title: 'Viewstamped Replication',
   summary: 'A replicated log whose primary rotates with the view, and which needs no log on disk.',
+  members: 'fixed',
   welcome:
     'title The primary fails\nnodes a b c\nat 1s write x at a\nat 2s crash a\nat 6s write y at b\nat 7s restart a',
   rules: {
@@ -234,6 +275,16 @@ export default {
       title: 'Keep the log until the state transfer arrives',
       source: 'corrects VR Revisited §5.2',
       breaksWithout: 'A replica discards an operation that was committed with its help.',
+    },
+    durable_view: {
+      title: 'Save the view number',
+      source: 'corrects VR Revisited §4.3 and §8.2',
+      breaksWithout: 'A restarted replica returns to a view that it has left, and an acknowledged write is lost.',
+    },
+    grow_waits: {
+      title: 'Double the timeout after a view change that fails',
+      source: 'Added: the paper leaves timeouts open',
+      breaksWithout: 'On a slow network, every view change is given up before it can end.',
     },
   },
   params: {
@@ -275,22 +326,23 @@ export default {
       ctx.tell(ctx.me, 'PrepareOK', { view: s.view, op });
     },
   },
-  watch({ role, view, log, commit }) {
-    return role === 'primary' ? { view, log, commit } : { log: log.slice(0, commit), commit };
+  watch({ role, normalView: view, log, commit }) {
+    const isPrimary = role === 'primary';
+    return { isPrimary, view, log: isPrimary ? log : log.slice(0, commit), commit };
   },
-  history: [], // Each committed operation, with the view of the primary that committed it.
-  observe(history, { state }) {
-    for (const value of state?.log.slice(history.length, state.commit) ?? []) history.push({ value, view: state.view });
-  },
-  invariants: {
-    durability: {
-      help: 'The primary of a view has every operation that was committed in that view or an earlier one.',
-      check: lacking((state, op) => state.view >= op.view, 'is the primary, but lacks the committed operation'),
-    },
-    agreement: {
-      help: 'No two replicas commit different operations at the same place in the log.',
-      check: lacking((state, _op, index) => index < state.commit, 'has committed another operation in the place of'),
-    },
+  // Each committed operation, with the view in which a replica first committed it; the first violations.
+  history: { ops: [], conflict: null, early: null },
+  observe,
+  invariants,
+  convergenceMs: 20_000,
+  warnings({ rules, params, majorityMs }) {
+    const waitMs = params.timeout << (rules.grow_waits ? DOUBLINGS_MAX : 0);
+    const slow = `the timeout is ${waitMs}ms at most, less than the round trip to a majority`;
+    const rare = 'a backup gives up on its primary before the next heartbeat is due';
+    return [
+      waitMs < majorityMs && `A view change may never end: ${slow}.`,
+      1.5 * params.timeout < params.heartbeat && `No view lasts: ${rare}.`,
+    ];
   },
   roles: { primary: 'unique', backup: 'shared' },
   columns: {
@@ -343,6 +395,30 @@ export default {
       ),
       steps: { timers: 2 },
     },
+    restarted: {
+      title: 'two replicas that have each restarted during a view change',
+      script: script(
+        ...['at 0ms drop every StartViewChange any -> a', 'at 10ms force timeout at b'],
+        ...['at 11ms delay StartViewChange b -> c by 100ms', 'at 12ms crash b', 'at 13ms restart b'],
+        ...['at 115ms drop every StartViewChange c -> b', 'at 115ms delay next DoViewChange c -> b by 300ms'],
+        ...['at 125ms crash c', 'at 126ms restart c', 'run 200ms'],
+      ),
+      requests: ['write x'],
+      steps: { requests: 1 },
+    },
   },
-  workload: { nodes: [3, 5], actions: [[1, 'write v{n} at {node}']] },
+  workload: {
+    nodes: [3, 5],
+    // Random crashes can leave a majority recovering at once, and VR promises no progress after that.
+    endsWithProof: false,
+    settleMs: 4000,
+    variants: [{ network: 'latency=1ms jitter={50..200}ms loss={0..20}% reordering=50%' }],
+    actions: [
+      [4, 'write v{n} at primary'],
+      [2, 'write v{n} at {node}'],
+      [1, 'force timeout at {node}; write v{n} at primary'],
+      [1, 'isolate {node}; write v{n} at {node}; force timeout at {other}; write w{n} at {other}; merge'],
+    ],
+  },
+  proof: { request: 'write v{n} at primary', expect: 'log everyone has v{n}' },
 };

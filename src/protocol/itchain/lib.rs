@@ -19,6 +19,7 @@ mod api;
 mod appearance;
 mod bus;
 mod byzantine;
+#[cfg(not(without_aliases))]
 mod compat;
 mod diagrams;
 mod explain;
@@ -46,8 +47,8 @@ use strum::VariantNames;
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Opening, Pace, Phrase,
-    Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Warning, Workload,
+    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof,
+    Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -68,6 +69,7 @@ pub use rules::{Rules, Switches};
 pub use state::{Consensus, Link, Peers, Source, State, Sync};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 #[doc(hidden)]
@@ -324,7 +326,7 @@ impl Exhibit for ItChain {
         table::REQUESTS
     }
 
-    fn openings() -> &'static [Opening] {
+    fn openings() -> &'static [SearchStart] {
         table::OPENINGS
     }
 

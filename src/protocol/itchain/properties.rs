@@ -6,7 +6,7 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Answer, ClusterView, Finding, NodeId, Observation, Property, Requirement};
 
 use super::ItChain;
-use super::agreement::consensus::REPRESENTATIVES_MIN;
+use super::agreement::consensus::{REPRESENTATIVES_MIN, representatives};
 use super::ledger::chain::Chain;
 use super::ledger::transaction::TransactionId;
 use super::message::Request;
@@ -36,7 +36,7 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
     Property {
         id: "same_blocks",
         title: "Block agreement",
-        help: "No two nodes ever store different blocks at the same height.",
+        help: "No two nodes of one network ever store different blocks at the same height.",
         demand: Requirement::Always,
         check: &same_blocks,
     },
@@ -209,7 +209,8 @@ fn available(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         let reaches = |peer: NodeId| (cluster.reaches)(*leader, peer) && (cluster.reaches)(peer, *leader);
         let reached = table.iter().filter(|peer| **peer == *leader || reaches(**peer)).count();
         let is_alone_enough = cluster.params.engine == Engine::Solo;
-        is_alone_enough || (table.len() >= REPRESENTATIVES_MIN && reached >= cluster.rules.quorum(table.len()) as usize)
+        let count = representatives(cluster.rules, state).len();
+        is_alone_enough || (count >= REPRESENTATIVES_MIN && reached >= cluster.rules.quorum(count) as usize)
     };
     let leaders: Vec<(NodeId, &State)> = cluster.running.iter().filter(leads).copied().collect();
     match leaders.last() {
@@ -237,10 +238,10 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         let chain = &state.blockchain.chain;
         let differs = |(other, theirs): &&(NodeId, &State)| {
             // Networks that have never met need not agree.
-            let know = state.peers.table().contains(other) || theirs.peers.table().contains(node);
+            let know = has_met(state, other) || has_met(theirs, node);
             know && agree(chain, &theirs.blockchain.chain) == Some(false)
         };
-        let before = |holder: &NodeId| *holder == *node || state.peers.table().contains(holder);
+        let before = |holder: &NodeId| *holder == *node || has_met(state, holder);
         let why = if let Some((other, theirs)) = cluster.running.iter().find(differs) {
             let height = chain.height().min(theirs.blockchain.chain.height());
             Note::BlocksDiffer { one: *node, other: *other, height }
@@ -252,6 +253,12 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         return Finding::Broken { why, cells: vec![(*node, "height"), (*node, "chain")] };
     }
     Finding::Holds
+}
+
+/// Whether a node belongs to this one's network. One that has crashed or is cut off leaves the peer table, but its
+/// blocks still count.
+fn has_met(state: &State, other: &NodeId) -> bool {
+    state.peers.table().contains(other) || state.gateway.wanted.contains(other)
 }
 
 /// Whether a node must be rechecked. If the property held before, only the node that changed can violate it.

@@ -4,7 +4,7 @@ mod blocks;
 mod cells;
 
 use crate::node::NodeId;
-use crate::view::{Column, Content, FactForm, NodeView, Opening, Pair, Relation, RequestForm, Sheet};
+use crate::view::{Column, Content, FactForm, NodeView, Pair, Relation, RequestForm, SearchStart, Sheet};
 
 use super::ItChain;
 use super::explain::{block_error_name, failure, format_transaction_id};
@@ -291,8 +291,8 @@ pub static RELATIONS: &[Relation<ItChain>] = &[
 pub static SHEETS: &[Sheet<ItChain>] = &[blocks::BLOCKS];
 
 /// The checker's start states.
-pub static OPENINGS: &[Opening] = &[
-    Opening {
+pub static OPENINGS: &[SearchStart] = &[
+    SearchStart {
         id: "block",
         title: "a transaction on its way",
         script: "nodes A B C D\nat 1s tx mint alice 100 to A\nrun 1s",
@@ -300,7 +300,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 2_000,
     },
-    Opening {
+    SearchStart {
         id: "start",
         title: "a fresh cluster",
         script: "nodes A B C D\nspacing 0ms\nrun 0ms",
@@ -308,7 +308,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 2_000,
     },
-    Opening {
+    SearchStart {
         id: "joining",
         title: "nodes that join while a link is cut",
         script: "nodes A B C D\nspacing 0ms\nrules +announce_newcomers +small_cluster\nat 80ms cut A - C\nrun 80ms",
@@ -316,7 +316,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 200,
     },
-    Opening {
+    SearchStart {
         id: "election",
         title: "a leader that has just crashed",
         script: "nodes A B C D E F\nat 3s crash A\nrun 3s",
@@ -324,7 +324,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 3)],
         window_ms: 1_000,
     },
-    Opening {
+    SearchStart {
         id: "liar",
         title: "a leader of seven that proposes two blocks",
         script: "nodes A B C D E F G\nspacing 0ms\n\
@@ -333,7 +333,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 2)],
         window_ms: 1_000,
     },
-    Opening {
+    SearchStart {
         id: "bridge",
         title: "a leader that is the only link between two halves, as first implemented",
         script: "nodes A B C D E\nrules ladder built +count_anew\n\
@@ -342,7 +342,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 200,
     },
-    Opening {
+    SearchStart {
         id: "halves",
         title: "two halves whose leader has left",
         script: "nodes A B C D E\nrules +elect_again\n\
@@ -351,7 +351,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 200,
     },
-    Opening {
+    SearchStart {
         id: "slow",
         title: "a slow network with short waits",
         script: "nodes A B C D\nspacing 0ms\nnetwork latency=400ms\nparams batch=200ms patience=800ms\n\
@@ -360,7 +360,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 200,
     },
-    Opening {
+    SearchStart {
         id: "closed",
         title: "a cluster whose nodes never dial again",
         script: "nodes A B C D\nspacing 0ms\nrules -redial -small_cluster +tell_candidates\nrun 1s",

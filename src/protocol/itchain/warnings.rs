@@ -13,8 +13,11 @@ pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warni
     // Late votes for a block still count, so only links that lose everything prevent its quorum.
     let has_quorum = trips.quorum(rules.quorum(nodes) as usize).answer_ms < u64::MAX;
     let election_ms = u64::from(rules.grown(params.election(), u8::MAX).max_ms);
+    let members = nodes + trips.departed;
+    let is_made_up_for =
+        rules.counts_absent() && members >= REPRESENTATIVES_MIN && nodes >= rules.quorum(members) as usize;
     let all = [
-        (needs_votes && nodes < REPRESENTATIVES_MIN).then(|| {
+        (needs_votes && nodes < REPRESENTATIVES_MIN && !is_made_up_for).then(|| {
             format!("No block can be stored: PBFT needs {REPRESENTATIVES_MIN} nodes, and the cluster has {nodes}.")
         }),
         (election_ms < ballots.answer_ms).then(|| {

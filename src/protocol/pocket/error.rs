@@ -90,9 +90,9 @@ pub enum SocketError {
     NotOpen(SocketState),
     #[error("The stream was ended: nothing can be written after that.")]
     StreamEnded,
-    #[error("Too many writers wait already.")]
+    #[error("Too many writers are blocked.")]
     TooManyWriters,
-    #[error("Too many requests wait for an answer already.")]
+    #[error("Too many requests are pending.")]
     TooManyRequests,
 }
 

@@ -41,10 +41,10 @@ pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
         Reply::IsStopped => refused("The network module was stopped."),
         Reply::NoSocket => refused("There is no socket with this node."),
         Reply::Itself => refused("A node has no socket with itself."),
-        Reply::TooMuchWaits => refused("Too much waits for this socket already."),
+        Reply::TooMuchWaits => refused("Too many writes are queued for this socket."),
         Reply::PoolIsFull => refused("The pool is full."),
-        Reply::NotTaken => refused("The socket ended before the link took this."),
-        Reply::TooLarge => refused("The order asks for more than any may."),
+        Reply::NotTaken => refused("The socket closed before the data was sent."),
+        Reply::TooLarge => refused("The request exceeds the size limit."),
     }
 }
 

@@ -16,6 +16,7 @@ mod adapter;
 mod appearance;
 mod bounded;
 mod broadcast;
+#[cfg(not(without_aliases))]
 mod compat;
 mod diagrams;
 #[doc(hidden)]
@@ -48,7 +49,7 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, NodeView,
-    Opening, Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, Sheet, Warning, Workload,
+    Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -61,6 +62,7 @@ pub use request::Order;
 pub use rules::{Rules, Switches};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 #[doc(hidden)]
@@ -168,7 +170,7 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         table::requests::<P>()
     }
 
-    fn openings() -> &'static [Opening] {
+    fn openings() -> &'static [SearchStart] {
         static_cache::cached::<Self, _>("openings", || {
             // Manual `deliver` steps do not work over sockets, which need a handshake first and deliver in order.
             P::openings().iter().copied().filter(|opening| !opening.script.contains(" deliver ")).collect()
@@ -352,9 +354,9 @@ impl Exhibit for NullSink {
         &[]
     }
 
-    fn openings() -> &'static [Opening] {
+    fn openings() -> &'static [SearchStart] {
         &[
-            Opening {
+            SearchStart {
                 id: "talk",
                 title: "a text on its way",
                 script: "nodes b c d\nat 1s send hello to c at b\nrun 1s",
@@ -362,7 +364,7 @@ impl Exhibit for NullSink {
                 steps: &[],
                 window_ms: 2_000,
             },
-            Opening {
+            SearchStart {
                 id: "broadcast",
                 title: "a broadcast to nine nodes",
                 script: "nodes a b c d e f g h i\nspacing 0ms\nat 1s broadcast news at a\nrun 1s",

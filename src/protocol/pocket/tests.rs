@@ -87,7 +87,7 @@ fn oversized_command_is_refused_even_without_the_parser() {
         let mut bench = Bench::open(&[]);
         let before = bench.state.net.sockets().map(|pooled| pooled.socket.clone()).collect::<Vec<_>>();
         let effects = bench.order(order.clone());
-        assert_eq!(answer(&effects), refused("The order asks for more than any may."));
+        assert_eq!(answer(&effects), refused("The request exceeds the size limit."));
         assert!(before.iter().eq(bench.state.net.sockets().map(|pooled| &pooled.socket)), "nothing is written");
     }
     let mut bench = Bench::open(&[]);
@@ -141,7 +141,7 @@ fn failed_write_is_answered_with_an_error() {
     let effects = bench.event(Event::Disconnected { peer: PEER, over: gone });
     assert_eq!(answer(&effects), refused("There is no socket with this node."));
     // The write waits for credit, and the socket is closed explicitly or loses its link.
-    let not_taken = || refused("The socket ended before the link took this.");
+    let not_taken = || refused("The socket closed before the data was sent.");
     let mut bench = Bench::open(&["flush_on_close"]);
     bench.order(fill());
     let effects = bench.order(Order::HangUp { to: PEER });

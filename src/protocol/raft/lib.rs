@@ -49,6 +49,7 @@ use consensus_lab_history as history;
 
 mod appearance;
 mod clients;
+#[cfg(not(without_aliases))]
 mod compat;
 mod elections;
 mod explain;
@@ -79,11 +80,12 @@ use crate::node::{
     Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Opening, Pace, Phrase, Proof,
-    Relation, RequestForm, RoleInfo, RoundTrips, Warning, Workload,
+    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof, Relation,
+    RequestForm, RoleInfo, RoundTrips, SearchStart, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
+use clients::answers::AnswerTimer;
 use clients::{answers, client, reads};
 use elections::{election, roles, transfer, votes};
 use replication::{commit, entries, followers, install, send};
@@ -103,6 +105,7 @@ pub use storage::log::{Base, Log};
 pub use storage::store::{Client, Outcome, Part, Store};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 #[doc(hidden)]
@@ -236,8 +239,10 @@ fn handle_timer(ctx: &Context<Raft>, state: &mut State, timer: Timer, out: &mut 
         Timer::Sticky => state.is_sticky = false,
         Timer::Lease(round) => reads::expire_lease(state, round, out),
         Timer::Transfer => transfer::abort(state, out),
-        answers::PENDING_TIMER => answers::give_up_pending(state, out),
-        Timer::Answer(ticket) => client::handle_forward_timeout(state, ticket, out),
+        Timer::Answer(number) => match AnswerTimer::decode(number) {
+            AnswerTimer::Pending => answers::give_up_pending(state, out),
+            AnswerTimer::Forwarded(ticket) => client::handle_forward_timeout(state, ticket, out),
+        },
         Timer::Saved(index) => commit::handle_log_persisted(ctx, state, index, out),
     }
 }
@@ -324,7 +329,7 @@ impl Exhibit for Raft {
         table::REQUESTS
     }
 
-    fn openings() -> &'static [Opening] {
+    fn openings() -> &'static [SearchStart] {
         table::OPENINGS
     }
 
@@ -399,7 +404,10 @@ impl Exhibit for Raft {
             Timer::Sticky => "sticky".to_owned(),
             Timer::Lease(round) => format!("lease:{round}"),
             Timer::Transfer => "transfer".to_owned(),
-            Timer::Answer(ticket) => format!("answer:{ticket}"),
+            Timer::Answer(number) => match AnswerTimer::decode(*number) {
+                AnswerTimer::Pending => "answer:pending".to_owned(),
+                AnswerTimer::Forwarded(ticket) => format!("answer:{ticket}"),
+            },
             Timer::Saved(index) => format!("saved:{index}"),
         }
     }
@@ -412,8 +420,10 @@ impl Exhibit for Raft {
             Timer::Sticky => "leader stickiness".to_owned(),
             Timer::Lease(round) => format!("lease of round {round}"),
             Timer::Transfer => "transfer timeout".to_owned(),
-            &answers::PENDING_TIMER => "timeout of pending writes".to_owned(),
-            Timer::Answer(ticket) => format!("timeout of request {ticket}"),
+            Timer::Answer(number) => match AnswerTimer::decode(*number) {
+                AnswerTimer::Pending => "timeout of pending writes".to_owned(),
+                AnswerTimer::Forwarded(ticket) => format!("timeout of request {ticket}"),
+            },
             Timer::Saved(index) => format!("disk write of entry {index}"),
         }
     }

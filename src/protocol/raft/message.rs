@@ -166,8 +166,8 @@ pub enum Timer {
     Lease(u64),
     /// The timeout of a leadership transfer.
     Transfer,
-    /// The request that was forwarded with this ticket has timed out. With 0: a former leader stops waiting for the
-    /// outcome of its entries.
+    /// The node stops waiting for the answer to a request that it forwarded or, as a former leader, for the outcome of
+    /// its pending entries.
     Answer(u64),
     /// The log up to this index has been written to the node's own disk.
     Saved(Index),

@@ -2,7 +2,7 @@
 
 use crate::collections::SortedSet;
 use crate::node::NodeId;
-use crate::view::{Column, Content, FactForm, NodeView, Opening, Pair, Relation, RequestForm};
+use crate::view::{Column, Content, FactForm, NodeView, Pair, Relation, RequestForm, SearchStart};
 
 use super::Raft;
 use super::numbers::Index;
@@ -197,8 +197,8 @@ pub static RELATIONS: &[Relation<Raft>] = &[
 ];
 
 /// The checker's start states, from a fresh cluster to situations that are a few steps from a known counterexample.
-pub static OPENINGS: &[Opening] = &[
-    Opening {
+pub static OPENINGS: &[SearchStart] = &[
+    SearchStart {
         id: "paper",
         title: "a fresh cluster with the rules of the paper",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper\nrun 0ms",
@@ -206,7 +206,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 10_000,
     },
-    Opening {
+    SearchStart {
         id: "start",
         title: "a fresh cluster",
         script: "nodes a b c\nspacing 0ms\nrun 0ms",
@@ -214,7 +214,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 10_000,
     },
-    Opening {
+    SearchStart {
         id: "leader",
         title: "a leader whose timers are short",
         script: "nodes a b c\nspacing 0ms\n\
@@ -224,7 +224,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 500,
     },
-    Opening {
+    SearchStart {
         id: "commit",
         title: "a leader that has committed a write",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper +read_index\n\
@@ -233,7 +233,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 3), ("crashes", 1), ("restarts", 1), ("requests", 2)],
         window_ms: 0,
     },
-    Opening {
+    SearchStart {
         id: "rivals",
         title: "two leaders of different terms, each alone with its entry",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper +own_term_commit\nparams batch=1\n\
@@ -245,7 +245,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 4)],
         window_ms: 0,
     },
-    Opening {
+    SearchStart {
         id: "change",
         title: "a new leader of four, after the old one began to remove a member",
         script: "nodes a b c d\nspacing 0ms\n\
@@ -258,7 +258,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 1), ("requests", 1)],
         window_ms: 0,
     },
-    Opening {
+    SearchStart {
         id: "removals",
         title: "a leader that will be asked to remove both others",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper +one_change_at_a_time +own_term_before_change\n\
@@ -267,7 +267,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 2), ("requests", 2)],
         window_ms: 0,
     },
-    Opening {
+    SearchStart {
         id: "members",
         title: "a leader that will be asked for other members",
         script: "nodes a b c\nspacing 0ms\n\
@@ -278,7 +278,7 @@ pub static OPENINGS: &[Opening] = &[
         window_ms: 0,
     },
     // Without the no-op rule, Figure 8 needs client writes to supply the entries.
-    Opening {
+    SearchStart {
         id: "writes",
         title: "two leaders of different terms, each alone with a write",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper +own_term_commit\nparams batch=1\n\
@@ -291,7 +291,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 4)],
         window_ms: 0,
     },
-    Opening {
+    SearchStart {
         id: "lease",
         title: "an isolated leader that still holds its lease",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper +read_index +lease_read +leader_stickiness\n\
@@ -300,7 +300,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[("timers", 1), ("requests", 2)],
         window_ms: 0,
     },
-    Opening {
+    SearchStart {
         id: "early",
         title: "a fresh cluster with the rules of step B14",
         script: "nodes a b c\nspacing 0ms\nrules ladder B14 +candidate_steps_down +leader_steps_down\nrun 0ms",

@@ -49,7 +49,7 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
         RequestError::NotConnected(peer) => {
             format!("{me} has no open connection with {}. Nothing is kept for later.", roster.name(peer))
         }
-        RequestError::Alone => format!("{me} is alone: there is nobody to tell."),
+        RequestError::Alone => format!("{me} has no peers to send to."),
         RequestError::Itself => format!("{me} cannot do this with itself. Name another node."),
         RequestError::NoSuchNode => "There is no such node.".to_owned(),
         RequestError::Connected(peer) => format!("{me} has a connection with {} already.", roster.name(peer)),

@@ -22,6 +22,7 @@ use consensus_lab_api::{collections, node, view};
 
 mod addresses;
 mod appearance;
+#[cfg(not(without_aliases))]
 mod compat;
 mod dispatch;
 mod explain;
@@ -48,8 +49,8 @@ use strum::VariantNames;
 
 use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
 use crate::view::{
-    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Opening, Pace, Phrase, Proof, Relation, RequestForm,
-    RoleInfo, RoundTrips, Warning, Workload,
+    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Pace, Phrase, Proof, Relation, RequestForm, RoleInfo,
+    RoundTrips, SearchStart, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -59,6 +60,7 @@ pub use rules::{Rules, Switches};
 pub use state::{Role, State};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 use addresses::address::Address;
@@ -216,7 +218,7 @@ impl Exhibit for WaterCraft {
         table::REQUESTS
     }
 
-    fn openings() -> &'static [Opening] {
+    fn openings() -> &'static [SearchStart] {
         table::OPENINGS
     }
 

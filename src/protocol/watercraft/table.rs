@@ -1,7 +1,7 @@
 //! WaterCraft's table columns, node-by-node relations, checker start states and request forms.
 
 use crate::node::NodeId;
-use crate::view::{Column, Content, FactForm, NodeView, Opening, Pair, Relation, RequestForm};
+use crate::view::{Column, Content, FactForm, NodeView, Pair, Relation, RequestForm, SearchStart};
 
 use super::WaterCraft;
 use super::state::Role;
@@ -149,8 +149,8 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
 ];
 
 /// The checker's start states: a network that has converged, and one whose nodes have just started.
-pub static OPENINGS: &[Opening] = &[
-    Opening {
+pub static OPENINGS: &[SearchStart] = &[
+    SearchStart {
         id: "settled",
         title: "a network that has its host",
         script: "nodes b c d e\nrun 3s",
@@ -158,7 +158,7 @@ pub static OPENINGS: &[Opening] = &[
         steps: &[],
         window_ms: 2_000,
     },
-    Opening {
+    SearchStart {
         id: "start",
         title: "a fresh cluster",
         script: "nodes b c d\nspacing 0ms\nrun 0ms",

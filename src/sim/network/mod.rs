@@ -4,6 +4,7 @@
 //! links, then asks which messages are due and whether each is delivered or lost.
 
 mod arrival;
+#[cfg(not(without_aliases))]
 mod compat;
 mod connections;
 mod envelope;
@@ -27,6 +28,7 @@ pub use rng::SimRng;
 pub use trap::{MessageKind, NodeFilter, TRAPS_MAX, Trap, Treatment};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// Maximum number of messages in flight. Further messages, including duplicates, are lost.

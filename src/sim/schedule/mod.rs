@@ -4,6 +4,7 @@ use crate::model::Model;
 use crate::world::{Action, World};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use crate::world::mending;
 pub use crate::world::{Chaos, Faults, Weights, next_repair};
 

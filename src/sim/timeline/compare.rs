@@ -110,6 +110,7 @@ fn is_setting<P: Model>(action: &Action<P>) -> bool {
             | Action::Param { .. }
             | Action::ParamAt { .. }
             | Action::Network { .. }
+            | Action::Settings { .. }
             | Action::Link { .. }
             | Action::Disk { .. }
             | Action::Clock { .. }

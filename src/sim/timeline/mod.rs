@@ -6,6 +6,7 @@
 
 mod branch;
 mod compare;
+#[cfg(not(without_aliases))]
 mod compat;
 mod cursor;
 mod key;
@@ -30,6 +31,7 @@ pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineE
 pub use replay::{Read, ReplayWithout};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// Maximum number of cached waypoints.

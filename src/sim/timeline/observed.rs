@@ -7,7 +7,7 @@ use super::key::KeyKind;
 use crate::info::PropertyKind;
 use crate::model::Model;
 use crate::node::{Answer, ClusterView, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation};
-use crate::world::{Action, CLOCK_NOMINAL, Machine, Status, Step, World};
+use crate::world::{Action, CLOCK_NOMINAL, Status, Step, World};
 
 /// The status of a property at a frame.
 #[derive(Clone, Debug)]
@@ -77,6 +77,8 @@ pub(super) struct ObservedWorld<P: Model> {
     pub standings: Vec<PropertyStatus<P>>,
     /// The cached connected components, valid until the next external action.
     groups: Option<Groups>,
+    /// The states that the observer has not seen yet, oldest first, each with the number of flushes that it waits for.
+    unflushed: Vec<(NodeId, usize, P::State)>,
 }
 
 impl<P: Model> ObservedWorld<P> {
@@ -94,13 +96,15 @@ impl<P: Model> ObservedWorld<P> {
             world,
             planned_done: 0,
             groups: None,
+            unflushed: Vec::new(),
         }
     }
 
     /// Updates the observer and the properties after a step.
     pub fn observe(&mut self, step: &Step<P>) -> Turns {
+        let has_released = self.release_flushed(step);
         self.notify_observer(step);
-        if step.needs_check() {
+        if has_released || step.needs_check() {
             self.check_properties(step.frame, step.node.filter(|_| !step.is_from_outside()));
         }
         let disturbed_ms = self.world.disturbed_ms();
@@ -131,18 +135,46 @@ impl<P: Model> ObservedWorld<P> {
         turns
     }
 
+    /// Shows the observer the states that this step has made durable. Returns whether there were any.
+    fn release_flushed(&mut self, step: &Step<P>) -> bool {
+        let Action::Flush { node } = step.action else { return false };
+        let count = self.unflushed.len();
+        self.unflushed.retain_mut(|(owner, flushes, state)| {
+            *flushes -= usize::from(*owner == node);
+            if *flushes == 0 {
+                P::observe(&mut self.seen, Observation::State { node, state });
+            }
+            *flushes > 0
+        });
+        self.unflushed.len() < count
+    }
+
     fn notify_observer(&mut self, step: &Step<P>) {
         let (world, seen) = (&self.world, &mut self.seen);
-        if let Some(node) = step.node {
-            let asked = match &step.event {
-                Some(Event::Request(request)) => Some(request),
-                _ => None,
-            };
-            observe::<P>(seen, node, asked, world.machine(node).and_then(Machine::state), &step.replies);
-        } else if let Some(node) = subject_of(&step.action)
-            && world.machine(node).is_some_and(|machine| machine.state().is_none())
-        {
-            observe::<P>(seen, node, None, None, &[]);
+        let Some(node) = step.node.or_else(|| subject_of(&step.action)) else { return };
+        let Some(machine) = world.machine(node).filter(|it| step.node.is_some() || it.state().is_none()) else {
+            return;
+        };
+        if let Some(Event::Request(request)) = step.event.as_ref().filter(|_| step.node.is_some()) {
+            P::observe(seen, Observation::Asked { node, request });
+        }
+        let is_flush = matches!(step.action, Action::Flush { .. });
+        let flushes = machine.flushes().count();
+        // A step that a crash cuts short has made its writes, and others may hear of it.
+        match machine.state().or(world.cut_short_state.as_ref().filter(|_| step.is_cut_short)) {
+            Some(_) if is_flush && P::observes_durable(world.rules()) => {}
+            Some(state) if flushes > 0 && P::observes_durable(world.rules()) => {
+                self.unflushed.push((node, flushes, state.clone()));
+            }
+            Some(state) => P::observe(seen, Observation::State { node, state }),
+            None => {}
+        }
+        for (request, answer) in &step.replies {
+            P::observe(seen, Observation::Answered { node, request, answer });
+        }
+        if machine.state().is_none() {
+            self.unflushed.retain(|(owner, ..)| *owner != node);
+            P::observe(seen, Observation::Ended { node });
         }
     }
 
@@ -264,6 +296,7 @@ pub(super) fn subject_of<P: Model>(action: &Action<P>) -> Option<NodeId> {
         | Action::ParamAt { node, .. }
         | Action::Disk { node: Some(node), .. }
         | Action::Wipe { node } => Some(*node),
+        Action::Settings { settings } => settings.first().and_then(subject_of),
         _ => None,
     }
 }

@@ -252,6 +252,9 @@ pub enum Action<P: Model> {
         /// The reason, as a sentence.
         why: String,
     },
+    /// Several settings in one step: all `Switch`, all `Param`, all `Network`, or all `ParamAt` of one node.
+    #[doc(hidden)]
+    Settings { settings: Vec<Action<P>> },
 }
 
 /// Why a node crashed, and what the crash did to its disk.

@@ -84,6 +84,7 @@ impl<P: Model> World<P> {
                 sent += usize::from(is_envelope);
             }
             if is_envelope && crash_after == Some(sent) {
+                self.cut_short_state = self.machine_mut(node).state.clone();
                 self.stop(node, Status::Crashed);
                 self.disturbed_ms = self.now_ms;
                 step.is_cut_short = true;

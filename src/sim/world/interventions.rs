@@ -100,6 +100,7 @@ impl<P: Model> World<P> {
             }
             Action::Param { id, value } => set(P::set_param(&mut self.params, &id, &value)),
             Action::Network { id, value } => set(self.network.options.set(&id, &value)),
+            Action::Settings { settings } => settings.into_iter().for_each(|it| _ = self.apply_external(it, step)),
             Action::Deliver { .. }
             | Action::Fire { .. }
             | Action::Request { .. }

@@ -5,6 +5,7 @@
 //! the node can run in a worker.
 
 mod action;
+#[cfg(not(without_aliases))]
 mod compat;
 mod disk;
 mod effects;
@@ -39,6 +40,7 @@ pub use random_faults::{Faults, next_repair};
 pub use repeat::{REPEATS_MAX, REPETITIONS_MAX, ReadRepeated, Repeat};
 
 #[doc(hidden)]
+#[cfg(not(without_aliases))]
 pub use compat::*;
 
 /// Maximum duration of random fault injection: one year, the maximum length of a run.
@@ -84,6 +86,8 @@ pub struct World<P: Model> {
     /// The active random fault injection, if any.
     injector: Option<Box<FaultInjector>>,
     repeats: Vec<Repeating<P>>,
+    /// The state that a node had reached in the latest step that a crash cut short.
+    pub(crate) cut_short_state: Option<P::State>,
 }
 
 /// The record of one applied action.
@@ -220,6 +224,7 @@ impl<P: Model> World<P> {
             disk_ms: 0,
             injector: None,
             repeats: Vec::new(),
+            cut_short_state: None,
         }
     }
 

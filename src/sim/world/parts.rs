@@ -28,6 +28,7 @@ impl<P: Model> World<P> {
         self.network.take_envelopes();
         (self.timers, self.flushes, self.injector) = (SortedMap::new(), SortedMap::new(), None);
         self.repeats.clear();
+        self.cut_short_state = None;
     }
 
     /// One machine, shared with this world.

@@ -186,6 +186,11 @@ impl<P: Model> World<P> {
             }
             Action::Param { id, value } => Ok(P::set_param(&mut self.params.clone(), id, value)?),
             Action::Network { id, value } => Ok(self.network.options.clone().set(id, value)?),
+            Action::Settings { settings } => {
+                // One setting may limit another.
+                let mut world = self.clone();
+                settings.iter().try_for_each(|setting| world.apply(self.now_ms, setting.clone()).map(drop))
+            }
         }
     }
 

@@ -6,10 +6,11 @@
 
 use consensus_lab::check::{Budget, Question, Scope};
 use consensus_lab::node::{
-    ClusterView, Context, Delay, Demand, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, fingerprint_of,
+    ClusterView, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement,
+    fingerprint_of,
 };
 use consensus_lab::timeline::Cursor;
-use consensus_lab::world::{Action, Beginning};
+use consensus_lab::world::{Action, WorldConfig};
 use serde::{Deserialize, Serialize};
 
 /// The model, bounded by a maximum term.
@@ -57,7 +58,7 @@ impl<const TERM_MAX: u8> McRaft<TERM_MAX> {
     /// The model's initial state, and a query that explores all of it.
     pub fn bounded(servers: u16, requests: u8, timeouts: u8) -> (Cursor<Self>, Question<Self>) {
         let cluster: Vec<NodeId> = (0..servers).map(NodeId).collect();
-        let mut start = Cursor::begin(Beginning::default());
+        let mut start = Cursor::begin(WorldConfig::default());
         for name in ["a", "b", "c"].iter().take(servers.into()) {
             let spawn = Action::Spawn { name: (*name).to_owned(), contact: None, cluster: cluster.clone() };
             start.take(0, spawn).expect("the name is unused");
@@ -114,7 +115,7 @@ impl<const TERM_MAX: u8> Protocol for McRaft<TERM_MAX> {
                 id: "invariants",
                 title: "The four invariants",
                 help: "ElectionSafety, LogMatching, StateMachineSafety and LeaderCompleteness.",
-                demand: Demand::Always,
+                demand: Requirement::Always,
                 check: &invariants::<TERM_MAX>,
             }]
         }

@@ -13,7 +13,7 @@ mod slow;
 mod threads;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
-use consensus_lab::lab::checker::{Inquiry, disturb};
+use consensus_lab::lab::checker::{SearchConfig, inject_faults};
 use consensus_lab::node::Protocol;
 use consensus_lab::scenario::{Fix, measure, play, read};
 use consensus_lab::timeline::Cursor;
@@ -127,8 +127,8 @@ fn both_searches_find_the_same_in_watercraft() {
 fn one_intervention_shows_what_a_rule_is_for() {
     let scenario = read("protocol watercraft\nnodes b c d e\nrules -take_over\nrun 3s").expect("the script is valid");
     let fix = Fix { by: vec!["take_over".to_owned()], without: Vec::new() };
-    let inquiry = Inquiry { fix, ..Inquiry::default() };
-    let mut disturber = disturb(&scenario, 1, &inquiry, 2_000).expect("faults can be injected");
+    let inquiry = SearchConfig { fix, ..SearchConfig::default() };
+    let mut disturber = inject_faults(&scenario, 1, &inquiry, 2_000).expect("faults can be injected");
     while !disturber.advance(10_000) {}
     assert_eq!(disturber.finds().others, 0, "no single intervention violates anything with the rule on");
     assert_eq!(disturber.tried().complete, Some(0), "the run holds without faults");
@@ -143,7 +143,7 @@ fn one_intervention_shows_what_a_rule_is_for() {
 #[test]
 fn faults_are_injected_into_an_idle_run_too() {
     let scenario = read("protocol itchain\nnodes A B C D\nrun 3.5s").expect("the script is valid");
-    let mut disturber = disturb(&scenario, 1, &Inquiry::default(), 1_000).expect("faults can be injected");
+    let mut disturber = inject_faults(&scenario, 1, &SearchConfig::default(), 1_000).expect("faults can be injected");
     while disturber.tried().complete.is_none_or(|complete| complete < 1) && !disturber.advance(1) {}
     assert!(disturber.tried().runs > 4 || disturber.finds().found.as_ref().is_some(), "{:?}", disturber.tried());
 }

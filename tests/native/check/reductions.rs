@@ -5,12 +5,12 @@ use std::cell::Cell;
 use consensus_lab::check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
 use consensus_lab::lab::checker::{Ending, Query, Search};
 use consensus_lab::node::{
-    ClusterView, Context, Delay, Demand, Effects, Event, Finding, NodeId, Observation, Property, Protocol,
+    ClusterView, Context, Delay, Effects, Event, Finding, NodeId, Observation, Property, Protocol, Requirement,
 };
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::timeline::Cursor;
 use consensus_lab::view::Exhibit;
-use consensus_lab::world::{Action, Beginning};
+use consensus_lab::world::{Action, WorldConfig};
 
 use super::mc_raft::McRaft;
 use super::{end_of, scope};
@@ -129,13 +129,13 @@ impl Protocol for Biased {
             let holds = cluster.running.iter().all(|(_, count)| **count < 2);
             if holds { Finding::Holds } else { Finding::Broken { why: (), cells: Vec::new() } }
         }
-        const { &[Property { id: "at_most_one", title: "", help: "", demand: Demand::Always, check: &check }] }
+        const { &[Property { id: "at_most_one", title: "", help: "", demand: Requirement::Always, check: &check }] }
     }
 }
 
 /// Three nodes that have just started.
 pub fn cluster<P: Protocol>() -> Cursor<P> {
-    let mut start = Cursor::begin(Beginning::default());
+    let mut start = Cursor::begin(WorldConfig::default());
     for name in ["a", "b", "c"] {
         let spawn = Action::Spawn { name: name.to_owned(), contact: None, cluster: Vec::new() };
         start.take(0, spawn).expect("the name is free");
@@ -196,7 +196,7 @@ impl<const DECLARES_IT: bool> Protocol for Coarse<DECLARES_IT> {
             let holds = *cluster.seen < 2 || cluster.running.iter().any(|(_, count)| **count < 3);
             if holds { Finding::Holds } else { Finding::Broken { why: (), cells: Vec::new() } }
         }
-        const { &[Property { id: "uneven", title: "", help: "", demand: Demand::Always, check: &check }] }
+        const { &[Property { id: "uneven", title: "", help: "", demand: Requirement::Always, check: &check }] }
     }
 }
 

@@ -78,7 +78,7 @@ impl<P: Protocol> Slow<'_, P> {
             }
         }
         if let Some(used) = spend(Budget::Timers) {
-            let fires = world.alarms().filter(|(.., timer)| !P::is_measured(world.rules(), timer));
+            let fires = world.timers().filter(|(.., timer)| !P::is_measured(world.rules(), timer));
             moves.extend(fires.map(|(_, _, node, timer)| (Action::Fire { node, timer }, used)));
         }
         for (node, machine) in world.machines() {

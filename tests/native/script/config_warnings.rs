@@ -7,7 +7,7 @@ fn fares(settings: &str, asks: &str, shows: &str) -> (bool, bool) {
     let script = format!("nodes a b c d e\nseed 1\n{settings}\nat 150s {asks}\nrun 300s\nexpect {shows}");
     let scenario = read(&script).expect("it reads");
     let measured = measure(&scenario, 1).expect("the script runs");
-    (!scenario.hindrances().is_empty(), measured.is_as_declared)
+    (!scenario.config_warnings().is_empty(), measured.is_as_declared)
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn a_cluster_with_a_warning_does_not_converge() {
 #[test]
 fn later_settings_get_a_warning_if_they_persist() {
     let warnings_of =
-        |script: &str| read(&format!("protocol raft\nnodes a b c\n{script}")).expect("it reads").hindrances();
+        |script: &str| read(&format!("protocol raft\nnodes a b c\n{script}")).expect("it reads").config_warnings();
     let [elected, leads] = [
         "With the last settings: No node can win an election: a candidate waits 5.5s at most, and an answer takes 10s.",
         "With the last settings: Leadership is unstable: a leader waits 8s for a majority’s answers, and an answer takes 10s.",
@@ -58,14 +58,14 @@ fn later_settings_get_a_warning_if_they_persist() {
 
 #[test]
 fn too_infrequent_heartbeats_get_a_warning() {
-    let warnings_of = |script: &str| read(script).expect("it reads").hindrances();
+    let warnings_of = |script: &str| read(script).expect("it reads").config_warnings();
     let words = "Leadership is unstable: a follower waits 9s at most, and a leader sends heartbeats every 10s.";
     assert_eq!(warnings_of("protocol raft\nnodes a b c\nparams heartbeat=10s"), [words]);
     assert!(warnings_of("protocol raft\nnodes a\nparams heartbeat=10s").is_empty());
 }
 
 fn warnings(script: &str) -> Vec<String> {
-    read(script).expect("it reads").hindrances()
+    read(script).expect("it reads").config_warnings()
 }
 
 #[test]
@@ -109,7 +109,8 @@ fn it_chain_warns_of_too_few_nodes() {
     let words = |nodes| format!("No block can be stored: PBFT needs 4 nodes, and the cluster has {nodes}.");
     assert_eq!(warnings("protocol itchain\nnodes a"), [words(1)]);
     assert_eq!(warnings("protocol itchain\ntransport sockets\nnodes a b c"), [words(3)]);
-    assert!(warnings("protocol itchain\nnodes a b c d\nat 5s leave d")[0].ends_with(&words(3)));
+    assert!(warnings("protocol itchain\nnodes a b c d\nat 5s leave d").is_empty());
+    assert!(warnings("protocol itchain\nnodes a b c d\nrules -count_absent\nat 5s leave d")[0].ends_with(&words(3)));
     assert!(warnings("protocol itchain\nnodes a b c\nat 5s spawn d through a").is_empty());
     assert!(warnings("protocol itchain\nnodes a\nparams engine=solo").is_empty());
 }

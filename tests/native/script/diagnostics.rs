@@ -220,7 +220,7 @@ fn times_are_not_negative_and_not_too_long() {
     check(
         "at 25h leave d",
         expect![[r#"
-        Line 4, column 4: “25h” is not a valid time: expected a time, like 4.2s, or frame and a number. Did you mean “1500min”?
+        Line 4: The run ends at 9s, before 90000s.
     "#]],
     );
     check(
@@ -325,7 +325,10 @@ fn a_fault_needs_a_kind_and_a_target() {
             "at 1s link b -> c default now",
             "Line 4, column 19: There is no node “default”: expected b, c or d. The roles are: host, member, joining.",
         ),
-        ("at 1s param step=2s by d", "Line 4, column 21: Expected “at”, found “by”."),
+        (
+            "at 1s param step=2s by d",
+            "Line 4, column 21: Expected id=value, found “by”. The id can be step, patience or host.",
+        ),
         (
             "at 1s drop every WC_PONG b -> any",
             "Line 4, column 18: There is no message “WC_PONG”: expected WC_NEW, …. Did you mean “WC_PING”?",

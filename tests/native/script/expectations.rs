@@ -9,7 +9,7 @@ use consensus_lab::scenario::{
     Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play, read,
 };
 use consensus_lab::timeline::{KeyKind, Timeline};
-use consensus_lab::view::{Exhibit, Showing};
+use consensus_lab::view::{Exhibit, NodeView};
 use consensus_lab::world::{Machine, Status};
 use expect_test::{Expect, expect};
 
@@ -198,7 +198,7 @@ impl Written {
     fn of(timeline: &Timeline<WaterCraft>) -> Self {
         let world = timeline.world();
         let node = |(me, machine): (NodeId, &Machine<WaterCraft>)| {
-            let showing = Showing {
+            let showing = NodeView {
                 me,
                 state: machine.state()?,
                 disk: machine.disk(),

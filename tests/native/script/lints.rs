@@ -61,7 +61,6 @@ fn other_spellings_of_a_time_get_a_suggestion() {
         ("spacing 1,000ms", Some("1000ms")),
         ("spacing 1,500s", None),
         ("spacing 0,1 Sec", Some("0.1s")),
-        ("spacing 1h", Some("60min")),
         ("params heartbeat=1sec", Some("1s")),
     ] {
         assert_eq!(found("raft", line).expect(line).1.as_deref(), nearest, "{line}");

@@ -4,7 +4,7 @@
 use consensus_lab::erased::Erased;
 use consensus_lab::model::Presentation;
 use consensus_lab::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
-use consensus_lab::node::{NodeId, ParamBook, ParamCard, read_duration_ms, write_duration_ms};
+use consensus_lab::node::{NodeId, ParamInfo, ParamSet, read_duration_ms, write_duration_ms};
 use consensus_lab::protocol;
 use consensus_lab::scenario::{Scenario, TIME_MS_MAX, play, read, read_line, write_action};
 use consensus_lab::world::{Action, Chaos, CrashCause, World};
@@ -39,12 +39,12 @@ pub fn number() -> impl Strategy<Value = u64> {
 
 /// Every parameter of a rule set, each with the first of these values that it accepts.
 fn settings(
-    cards: Vec<ParamCard>,
+    cards: Vec<ParamInfo>,
     accepts: impl Fn(&str, &str) -> bool,
     number: u64,
     picks: &[Index; 4],
 ) -> Vec<(String, String)> {
-    let setting = |card: ParamCard| {
+    let setting = |card: ParamInfo| {
         let small = (number % 1_000).to_string();
         let mut values = vec![write_duration_ms(number), number.to_string(), small, write_duration_ms(number % 60_000)];
         values.push(write_percent((number % 1_000_001) as u32));
@@ -155,7 +155,7 @@ pub fn actions<P: Presentation>(world: &World<P>, picks: &[Index; 4], number: u6
             Action::Delay { envelope, by_ms: number },
         ]);
     }
-    let timers: Vec<_> = world.machine(node).unwrap().alarms().map(|(timer, _)| timer).collect();
+    let timers: Vec<_> = world.machine(node).unwrap().timers().map(|(timer, _)| timer).collect();
     if !timers.is_empty() {
         let timer = picks[2].get(&timers).clone();
         actions.extend([

@@ -3,7 +3,7 @@
 
 use consensus_lab::collections::{SortedMap, SortedSet};
 use consensus_lab::node::{
-    Connection, Context, Delay, Demand, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Roster,
+    Connection, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement, Roster,
 };
 use consensus_lab::view::{Exhibit, RequestForm, Workload};
 use serde::{Deserialize, Serialize};
@@ -126,7 +126,7 @@ impl Protocol for Caller {
             id: "calls",
             title: "A connection is opened, used and ended in this order",
             help: "A connection is heard of only while it is open, and each dial is answered once.",
-            demand: Demand::Always,
+            demand: Requirement::Always,
             check: &|cluster| {
                 let wrong = cluster.running.iter().find_map(|(node, state)| Some((*node, state.wrong?)));
                 wrong.map_or(Finding::Holds, |(node, why)| Finding::Broken { why, cells: vec![(node, "net")] })

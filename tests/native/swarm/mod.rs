@@ -15,12 +15,13 @@ use std::sync::LazyLock;
 
 use consensus_lab::lab::swarm::{Profile, Swarm, Violation, run, shrink};
 use consensus_lab::protocol::pocket::Socketed;
-use consensus_lab::protocol::{Module, Transport, registry};
+use consensus_lab::protocol::{Module, Transport};
 use consensus_lab::{Registration, Registry};
 
+use crate::shipped::registry;
 use caller::Caller;
 
-/// The built-in protocols, plus a test protocol.
+/// The built-in protocols and the shipped plug-ins, plus a test protocol.
 static REGISTRY: LazyLock<Registry> = LazyLock::new(|| {
     let module = &Module { key: "caller-sockets", protocol: "caller", transport: Transport::Sockets };
     registry().clone().with::<Caller>().with_registration(Registration::local::<Socketed<Caller>>(module))

@@ -116,15 +116,19 @@ fn committed(world: &World<Raft>) -> u64 {
     states(world).map(|(_, state)| state.commit_index).max().unwrap_or(0)
 }
 
-fn holds_while_members_change(nodes: u8) {
-    let mut swarm = raft(nodes, Profile { actions: (300, 300), ..Profile::BUSY }, "");
+fn changing(nodes: u8, rules: &str) -> Swarm {
+    let mut swarm = raft(nodes, Profile { actions: (300, 300), ..Profile::BUSY }, rules);
     swarm.workload.actions =
         &[(14, WRITE), (2, ADD), (18, READ), (2, OPERATE), (3, CHANGE), (1, "members {nodes} | {other} at {node}")];
     swarm.workload.spares = 2;
     // A removed node does not show the proof, and may keep entries that are never committed.
     swarm.workload.excluded_properties = &["progress"];
     swarm.workload.ends_with_proof = false;
-    let runs = inspect(&swarm, EVENTS, &Leaders::default(), |run| {
+    swarm
+}
+
+fn holds_while_members_change(nodes: u8) {
+    let runs = inspect(&changing(nodes, ""), EVENTS, &Leaders::default(), |run| {
         [1, run.world.frame(), committed(&run.world), run.inspector.changes, run.is_undecided.into()]
     });
     let [runs, events, entries, changes, undecided] =
@@ -243,6 +247,7 @@ finds! {
     without_durable_vote: restarts("-durable_vote"), ["election_safety"], 60;
     without_check_vote_term: late_votes("-check_vote_term"), ["election_safety"], 60;
     without_own_term_commit: figure_8("-own_term_commit"), ["leader_completeness", "state_machine_safety"], 60;
+    without_joint_consensus: changing(3, "-joint_consensus"), ["election_safety", "leader_completeness"], 20;
 }
 
 #[test]
@@ -285,10 +290,10 @@ fn a_lease_timer_cannot_be_fired_early_or_held() {
     for (rules, is_measured) in [("+lease_read", true), ("", false)] {
         let mut run = elected("a b c", rules, 1);
         let now_ms = run.world().now_ms();
-        let sticky = |world: &World<Raft>| world.alarms().find(|(.., timer)| *timer == Timer::Sticky);
+        let sticky = |world: &World<Raft>| world.timers().find(|(.., timer)| *timer == Timer::Sticky);
         let (due_ms, _, node, timer) = sticky(run.world()).expect("a follower has just heard a leader");
         assert!(due_ms > now_ms);
-        let is_set = |world: &World<Raft>| world.alarms().any(|alarm| (alarm.2, alarm.3) == (node, timer));
+        let is_set = |world: &World<Raft>| world.timers().any(|alarm| (alarm.2, alarm.3) == (node, timer));
         assert_eq!(run.world().check(&Action::Hold { node, timer }).is_err(), is_measured);
         let fire = Action::Fire { node, timer };
         assert_eq!(run.world().preview(now_ms, &fire).is_none(), is_measured);

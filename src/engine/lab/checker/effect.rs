@@ -67,7 +67,7 @@ pub fn rule_effect(scenario: &Scenario, seed: u64) -> Option<RuleEffect> {
 fn violations(run: &Played<Erased>) -> Vec<&'static str> {
     let is_quiet = run.timeline.here().next_ms().is_none();
     let violated = run.timeline.here().properties().filter(|(property, standing)| {
-        let fails = matches!(standing.told(), Finding::Broken { .. });
+        let fails = matches!(standing.reported(), Finding::Broken { .. });
         standing.is_broken || (fails && (is_quiet || property.kind == PropertyKind::Availability))
     });
     violated.map(|(property, _)| property.id).collect()
@@ -81,7 +81,7 @@ fn met_at_ms(run: &Played<Erased>) -> Option<u64> {
 fn messages(run: &Played<Erased>) -> usize {
     let mut cursor = run.timeline.here().clone();
     let sent = |frame| {
-        run.timeline.lead(&mut cursor, frame);
+        run.timeline.move_cursor(&mut cursor, frame);
         cursor.step().map_or(0, |step| {
             step.posted.len() + step.lost.iter().filter(|(envelope, _)| envelope.sent_frame == step.frame).count()
         })

@@ -22,7 +22,7 @@ impl Reach {
         let goal = Self { conditions, counters: Vec::new() };
         let (mut run, mut counters) = (timeline.here().clone(), vec![0; reach.len()]);
         for frame in 1..=timeline.position().frame {
-            timeline.lead(&mut run, frame);
+            timeline.move_cursor(&mut run, frame);
             if let Some(step) = run.step() {
                 Goal::<P>::count(&goal, &mut counters, &goal.measure(step, run.world()));
             }

@@ -169,7 +169,7 @@ fn add_history<P: Presentation>(timeline: &Timeline<P>, knowledge: &mut Knowledg
     let (now, last) = (timeline.world(), timeline.position().frame);
     let (mut run, mut recent) = (timeline.here().clone(), Vec::new());
     for frame in 0..last {
-        timeline.lead(&mut run, frame);
+        timeline.move_cursor(&mut run, frame);
         knowledge.see(&run);
         let world = run.world();
         if world.roster().len() != now.roster().len() || world.rules() != now.rules() || world.params() != now.params()

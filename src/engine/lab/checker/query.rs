@@ -9,15 +9,15 @@ use crate::model::Model;
 use crate::module::{Module, Transport};
 use crate::node::Roster;
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, Fix, Scenario, TIME_MS_MAX, nearest_word, read_with};
-use crate::view::Opening;
+use crate::scenario::{Diagnostic, Fix, Scenario, TIME_MS_MAX, read_with};
+use crate::view::SearchStart;
 
 /// The seed for a script that sets none.
 const SEED: u64 = 1;
 /// The scope if neither the query nor the start state gives one.
 const DEFAULT_STEPS: &[(&str, u8)] = &[("timers", 3), ("crashes", 1), ("restarts", 1), ("requests", 1)];
 /// The start state at the end of the user's script.
-const USER_SCRIPT: Opening = Opening { id: "", title: "", script: "", asks: &[], steps: &[], window_ms: 2_000 };
+const USER_SCRIPT: SearchStart = SearchStart { id: "", title: "", script: "", asks: &[], steps: &[], window_ms: 2_000 };
 
 /// A query to the checker. Empty fields mean the defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -137,7 +137,7 @@ impl Query {
         self.script.trim().is_empty() && (self.opening == "any" || (self.opening.is_empty() && self.steps.is_empty()))
     }
 
-    fn start(&self, mut scenario: Scenario, opening: &Opening) -> Result<Start, Diagnostic> {
+    fn start(&self, mut scenario: Scenario, opening: &SearchStart) -> Result<Start, Diagnostic> {
         if let Some(id) = self.off.iter().find(|id| self.on.contains(id)) {
             return Err(Diagnostic::plain(format!("The rule “{id}” cannot be both off and on.")));
         }
@@ -170,7 +170,7 @@ impl Query {
         Ok(Start { id: opening.id, title: opening.title, seed, scenario, config, window_ms, relevance })
     }
 
-    fn relevance(&self, opening: &Opening) -> Relevance {
+    fn relevance(&self, opening: &SearchStart) -> Relevance {
         let words = opening.script.lines().filter_map(|line| line.strip_prefix("rules ")).flat_map(|it| it.split(' '));
         let named: Vec<&str> = words.filter_map(|word| word.strip_prefix('+')).collect();
         if named.is_empty() {
@@ -190,11 +190,7 @@ impl Query {
             }
         };
         let is_meant = |module: &&Module| module.protocol == self.protocol && module.transport == transport;
-        registry.modules().find(is_meant).ok_or_else(|| {
-            let keys: Vec<&str> = registry.keys().collect();
-            let message = format!("There is no protocol “{}”: expected {}.", self.protocol, keys.join(", "));
-            Diagnostic { nearest: nearest_word(&self.protocol, &keys), ..Diagnostic::plain(message) }
-        })
+        registry.modules().find(is_meant).ok_or_else(|| crate::scenario::unknown_protocol(registry, &self.protocol))
     }
 }
 

@@ -197,7 +197,7 @@ impl<P: Presentation> Untimed<P> {
     fn has_leaders_or_commits(&self) -> bool {
         let mut run = self.point.timeline.here().clone();
         (0..PROBE_EVENTS).any(|_| {
-            let fields = run.go_on(u64::MAX).then(|| run.step()?.key_fields.1).flatten();
+            let fields = run.advance(u64::MAX).then(|| run.step()?.key_fields.1).flatten();
             fields.is_some_and(|fields| fields.leader.is_some() || fields.committed > 0)
         })
     }

@@ -206,14 +206,15 @@ impl<P: Presentation> StartPoint<P> {
         for line in lines {
             self.take(&mut run, line);
         }
-        while end_ms.is_some_and(|end_ms| run.go_on(end_ms)) {}
+        while end_ms.is_some_and(|end_ms| run.advance(end_ms)) {}
         run
     }
 
     fn violates(&self, lines: &[TimedStep], violation: Violation) -> bool {
         let end = self.end_of(self.timeline.here(), lines, violation.end_ms);
         end.properties().any(|(known, standing)| {
-            let is_out = known.kind == PropertyKind::Availability && matches!(standing.told(), Finding::Broken { .. });
+            let is_out =
+                known.kind == PropertyKind::Availability && matches!(standing.reported(), Finding::Broken { .. });
             known.id == violation.property && (standing.is_broken || is_out)
         })
     }
@@ -237,7 +238,7 @@ impl<P: Presentation> StartPoint<P> {
             self.possible(fixed, &lines).len() == lines.len()
                 && end
                     .properties()
-                    .any(|(it, standing)| it.id == violation.property && matches!(standing.told(), Finding::Holds))
+                    .any(|(it, standing)| it.id == violation.property && matches!(standing.reported(), Finding::Holds))
         })
     }
 
@@ -427,5 +428,5 @@ pub(super) fn plain(error: CheckError) -> Diagnostic {
 
 /// Plays all events that are due before `at_ms`.
 fn run_until<P: Model>(run: &mut Cursor<P>, at_ms: u64) {
-    while at_ms > 0 && run.go_on(at_ms - 1) {}
+    while at_ms > 0 && run.advance(at_ms - 1) {}
 }

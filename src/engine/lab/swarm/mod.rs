@@ -10,6 +10,8 @@ mod shrink;
 pub(super) mod template;
 mod variation;
 
+use consensus_lab_api::loaded::WorkloadVariant;
+
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::module::{Module, Transport};
 use crate::network::SimRng;
@@ -33,6 +35,8 @@ const STEP_MS_MAX: u64 = 200;
 /// is replaced after a while.
 const FIRST_REQUEST_TRIES: usize = 4;
 const REQUESTS_PER_CLIENT: u64 = 30;
+/// One seed in this many is a burst.
+const BURST_PERIOD: u64 = 4;
 
 /// A client that numbers its requests and issues them one at a time.
 #[derive(Default)]
@@ -71,7 +75,9 @@ impl Swarm {
     /// invariants at every frame, the other properties after convergence, and finally the protocol's progress check
     /// (its proof).
     pub fn script(&self, seed: u64) -> String {
-        let Self { profile, workload, info, .. } = self;
+        let Self { workload, info, .. } = self;
+        let (profile, is_burst) = self.profile_of(seed);
+        let (profile, variant) = (&profile, self.variant_of(seed));
         let rng = &mut SimRng::new(seed);
         let (min, max) = workload.nodes.unwrap_or((info.proof.nodes_min, info.proof.nodes_min.max(5)));
         let size = rng.between(min.max(1).into(), max.into()) as usize;
@@ -80,10 +86,15 @@ impl Swarm {
         let end_ms = profile.start_ms + rng.between(profile.duration_ms.0, profile.duration_ms.1);
         let spacing_ms = rng.between(0, 100.min(READY_MS / names.len() as u64));
 
-        let mut plan = self.client_actions(rng, &names, end_ms);
+        let begin_ms = if is_burst { profile.start_ms } else { READY_MS };
+        let mut plan = self.client_actions(rng, &names, profile.actions, (begin_ms, end_ms));
         let spawn = |name| (spacing_ms * size as u64, format!("spawn {name} through {}", names[0]));
         plan.splice(0..0, names[size..].iter().map(spawn));
-        if let Some(chaos) = profile.chaos_line(rng, &sizes, workload.excluded_faults, end_ms - profile.start_ms) {
+        let is_tolerated = |kind: &str| match &variant.faults {
+            Some(only) if !profile.is_beyond_fault_model => only.contains(&kind),
+            _ => !workload.excluded_faults.contains(&kind),
+        };
+        if let Some(chaos) = profile.chaos_line(rng, &sizes, &is_tolerated, end_ms - profile.start_ms) {
             plan.push((profile.start_ms, chaos));
         }
         let mut rules = Vec::new();
@@ -98,6 +109,7 @@ impl Swarm {
         let (settled_ms, proof) = self.recover(rng, &names, end_ms, &mut plan);
         plan.sort_by_key(|(at_ms, _)| *at_ms);
 
+        let or = |own: &'static str, usual| if own.is_empty() { usual } else { own };
         let mut script = [
             line("title", &format!("{}, profile {}, seed {seed}", self.module.words(), profile.name)),
             line("protocol", self.module.protocol),
@@ -107,9 +119,9 @@ impl Swarm {
             ),
             line("nodes", &names[..size].join(" ")),
             line("spacing", &format!("{spacing_ms}ms")),
-            line("params", &expand(workload.params, &sizes, rng)),
+            line("params", &expand(or(variant.params, workload.params), &sizes, rng)),
             line("rules", &rules.join(" ")),
-            line("network", &expand(profile.network, &sizes, rng)),
+            line("network", &expand(or(variant.network, profile.network), &sizes, rng)),
             line("seed", &seed.to_string()),
         ]
         .concat();
@@ -125,18 +137,34 @@ impl Swarm {
         script
     }
 
-    /// The actions of the workload at random times up to `end_ms`.
-    fn client_actions(&self, rng: &mut SimRng, names: &[String], end_ms: u64) -> Vec<(u64, String)> {
-        let mut actions: Vec<(u32, String)> = self.workload.actions.iter().map(|it| (it.0, it.1.to_owned())).collect();
-        if actions.is_empty() {
-            let examples = self.info.requests.iter().map(|form| form.example).filter(|example| !example.is_empty());
-            actions.extend(examples.map(|example| (1, format!("{example} at {{node}}"))));
-            actions.extend(Some((1, self.info.proof.ask.to_owned())).filter(|(_, ask)| !ask.is_empty()));
-        }
-        let weighted: Vec<&String> =
-            actions.iter().flat_map(|(weight, action)| (0..*weight).map(move |_| action)).collect();
-        let count = rng.between(self.profile.actions.0, self.profile.actions.1);
-        let mut times: Vec<u64> = (0..count).map(|_| rng.between(READY_MS, end_ms)).collect();
+    /// The profile of a seed, and whether it is a burst. Faults at a slow pace seldom fall into the few milliseconds
+    /// that a request takes, so some runs are short and dense: all of them if only the first request matters.
+    fn profile_of(&self, seed: u64) -> (Profile, bool) {
+        let is_one_shot = self.info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
+        let burst = self.profile.burst().filter(|_| is_one_shot || seed % BURST_PERIOD == BURST_PERIOD - 1);
+        (burst.unwrap_or(self.profile), burst.is_some())
+    }
+
+    /// The variant of the workload that a seed uses. The workload itself takes its turn as the first.
+    fn variant_of(&self, seed: u64) -> WorkloadVariant {
+        let mut all = vec![WorkloadVariant::default()];
+        all.extend(self.info.loaded.iter().flat_map(|loaded| loaded.workload_variants()));
+        // Another RNG than the script's keeps the choice independent of the bursts.
+        all.swap_remove(SimRng::new(!seed).between(0, all.len() as u64 - 1) as usize)
+    }
+
+    /// Between `counts.0` and `counts.1` actions of the workload, at random times from `begin_ms` to `end_ms`.
+    fn client_actions(
+        &self,
+        rng: &mut SimRng,
+        names: &[String],
+        counts: (u64, u64),
+        (begin_ms, end_ms): (u64, u64),
+    ) -> Vec<(u64, String)> {
+        let actions = actions_of(&self.workload, &self.info);
+        let weighted = by_weight(&actions);
+        let count = rng.between(counts.0, counts.1);
+        let mut times: Vec<u64> = (0..count).map(|_| rng.between(begin_ms, end_ms)).collect();
         times.sort_unstable();
 
         let (mut plan, mut clients) = (Vec::new(), Vec::<Client>::new());
@@ -214,6 +242,34 @@ impl Swarm {
             _ => format!("{when}property {id}"),
         })
     }
+}
+
+/// What clients do, each with its weight. Without a workload they send the examples of the requests, and the proof's.
+fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<(u32, String)> {
+    let mut actions: Vec<(u32, String)> = workload.actions.iter().map(|it| (it.0, it.1.to_owned())).collect();
+    if actions.is_empty() {
+        let examples = info.requests.iter().map(|form| form.example).filter(|example| !example.is_empty());
+        actions.extend(examples.map(|example| (1, format!("{example} at {{node}}"))));
+        actions.extend(Some((1, info.proof.ask.to_owned())).filter(|(_, ask)| !ask.is_empty()));
+    }
+    actions
+}
+
+/// Each action as often as its weight says.
+fn by_weight(actions: &[(u32, String)]) -> Vec<&String> {
+    actions.iter().flat_map(|(weight, action)| (0..*weight).map(move |_| action)).collect()
+}
+
+/// One request of a protocol's workload, as a line. `number` makes its values distinct.
+pub(crate) fn draw_request(info: &ProtocolInfo, names: &[&str], number: usize, rng: &mut SimRng) -> Option<String> {
+    let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
+    let mut values = vec![("key", "x".to_owned()), ("n", number.to_string()), ("client", format!("c{number}"))];
+    values.extend([("serial", "1".to_owned())].into_iter().chain(draw_nodes(rng, &names)));
+    let actions = actions_of(&info.workload, info);
+    let is_request = |step: &String| info.requests.iter().any(|form| step.split(' ').next() == Some(form.verb));
+    let lines: Vec<String> = by_weight(&actions).into_iter().map(|action| expand(action, &values, rng)).collect();
+    let steps = lines.iter().filter_map(|line| line.split("; ").map(str::to_owned).find(is_request));
+    pick(rng, &steps.collect::<Vec<_>>()).cloned()
 }
 
 /// The values of `{node}`, `{nodes}` and, unless there is only one node, `{other}`.

@@ -120,18 +120,26 @@ impl Profile {
         Self::LEADER_CRASHES,
     ];
 
+    /// The short and dense form of a profile whose runs each draw their own faults; `None` for any other.
+    pub(super) fn burst(&self) -> Option<Self> {
+        let pace = "every={10ms|30ms|100ms} aim={0..90}% down={1..{size}} by={50ms|200ms|500ms}";
+        let is_usual = (self.pace, self.duration_ms) == (Self::MIXED.pace, Self::MIXED.duration_ms);
+        let actions = if self.actions == Self::MIXED.actions { (2, 10) } else { self.actions };
+        is_usual.then_some(Self { pace, duration_ms: (200, 2_000), actions, ..*self })
+    }
+
     /// The `chaos` action of a run; `None` if no kind of fault was selected.
     pub(super) fn chaos_line(
         &self,
         rng: &mut SimRng,
         values: &[(&str, String)],
-        excluded: &[&str],
+        is_tolerated: &dyn Fn(&str) -> bool,
         duration_ms: u64,
     ) -> Option<String> {
         let mut weights = String::new();
         for fault in self.faults.split_whitespace() {
             let (kind, weight) = fault.split_once('=').unwrap_or((fault, "{1..8}"));
-            if chance(rng, self.faults_percent) && !excluded.contains(&kind) {
+            if chance(rng, self.faults_percent) && is_tolerated(kind) {
                 weights += &format!(" {kind}={weight}");
             }
         }

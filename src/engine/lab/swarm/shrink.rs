@@ -5,7 +5,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::play::{Violation, open, run};
 use super::{RECOVERY, line};
-use crate::check::fewest;
 use crate::lab::{Limits, Progress};
 use crate::node::read_duration_ms;
 use crate::registry::Registry;
@@ -68,7 +67,7 @@ impl Shrinker<'_> {
         let script = self.script.clone();
         let lines: Vec<&str> = script.lines().collect();
         let is_removable = |index: &usize| lines[*index].starts_with("at ") && !lines[*index].ends_with(RECOVERY);
-        fewest((0..lines.len()).filter(is_removable).collect(), TRIES_MAX, |kept| {
+        crate::check::shrink((0..lines.len()).filter(is_removable).collect(), TRIES_MAX, |kept| {
             let indices = (0..lines.len()).filter(|index| !is_removable(index) || kept.contains(index));
             self.attempt(joined(indices.map(|index| lines[index])))
         });

@@ -36,7 +36,7 @@ pub fn vary(registry: &Registry, script: &str, rules: &str, seed: u64) -> Result
     let end_ms = end_ms.clamp(1, FAULTS_END_MS);
     let start_ms = rng.between(0, end_ms - 1);
     let duration_ms = rng.between(1, end_ms - start_ms);
-    if let Some(chaos) = LIGHT.chaos_line(rng, &[], &[], duration_ms).filter(|_| chance(rng, 50)) {
+    if let Some(chaos) = LIGHT.chaos_line(rng, &[], &|_| true, duration_ms).filter(|_| chance(rng, 50)) {
         added += &line(&format!("at {start_ms}ms"), &chaos);
     }
 

@@ -1,7 +1,7 @@
 //! Parses actions on a machine: starts, crashes, disks, timers and parameters.
 
 use super::names::check_name;
-use super::values::{number, setting};
+use super::values::{number, setting, settings};
 use super::{Known, ParsedAction, TimerVerb};
 use crate::node::read_duration_ms;
 use crate::scenario::completion::List;
@@ -104,12 +104,12 @@ impl Known<'_> {
     pub(super) fn param<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
         if words.take("default") {
             words.must("at")?;
-            return Ok(ParsedAction::ParamAt { node: self.node(words)?, setting: None });
+            return Ok(ParsedAction::ParamsAt(self.node(words)?, Vec::new()));
         }
-        let (id, value) = self.param_setting(words)?;
+        let settings = settings(words, |words| self.param_setting(words))?;
         Ok(match self.at_node(words)? {
-            Some(node) => ParsedAction::ParamAt { node, setting: Some((id, value)) },
-            None => ParsedAction::Param { id, value },
+            Some(node) => ParsedAction::ParamsAt(node, settings),
+            None => ParsedAction::Params(settings),
         })
     }
 
@@ -125,14 +125,28 @@ impl Known<'_> {
         Ok(ParsedAction::Timer { what, timer, node: self.node(words)? })
     }
 
+    /// Reads `a off`, `a b off` or `a off b on`.
     pub(super) fn switch<'a>(self, words: &mut Reader<'_, '_>) -> Result<ParsedAction<'a>, Diagnostic> {
-        let id = words.word("the id of a rule")?;
-        let rule = self.rule(words.line, id)?;
-        let to = words.word("on or off")?;
-        match to.text {
-            "on" => Ok(ParsedAction::Switch { rule, on: true }),
-            "off" => Ok(ParsedAction::Switch { rule, on: false }),
-            other => Err(words.line.wrong(to, format!("Expected on or off, found {}.", quoted(other)), ["on", "off"])),
+        let (line, mut switches) = (words.line, Vec::new());
+        while switches.is_empty() || words.peek().is_some_and(|word| self.is_rule(word.text)) {
+            let mut rules = vec![self.rule(line, words.word("the id of a rule")?)?];
+            let on = loop {
+                let word = words.word("on or off")?;
+                match word.text {
+                    "on" | "off" => break word.text == "on",
+                    id if self.is_rule(id) => rules.push(self.rule(line, word)?),
+                    other => {
+                        let message = format!("Expected on or off, found {}.", quoted(other));
+                        return Err(line.wrong(word, message, ["on", "off"]));
+                    }
+                }
+            };
+            switches.extend(rules.into_iter().map(|rule| (rule, on)));
         }
+        Ok(ParsedAction::Switches(switches))
+    }
+
+    fn is_rule(self, word: &str) -> bool {
+        self.vocabulary.rule_ids().any(|id| id == word)
     }
 }

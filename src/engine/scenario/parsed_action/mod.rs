@@ -10,13 +10,13 @@ mod values;
 use super::diagnostic::{Diagnostic, nearest, quoted};
 use super::lexer::{Reader, Word};
 use super::vocabulary::Vocabulary;
-use crate::network::{Treatment, Who};
+use crate::network::{NodeFilter, Treatment};
 use crate::node::{NodeId, Roster};
 use crate::world::{Chaos, CrashCause, LOST_WRITES_MAX};
 use values::{chaos, number, speed};
 
 pub(super) use names::check_name;
-pub(super) use values::{network_setting, time_ms};
+pub(super) use values::{network_setting, settings, time_ms};
 
 /// The maximum time in a script, and the maximum length of a run: one year.
 pub const TIME_MS_MAX: u64 = 365 * 24 * 60 * 60 * 1_000;
@@ -46,8 +46,8 @@ pub(super) const VERBS: [(&str, &str); 33] = [
     ("force", "Fires a running timer now"),
     ("hold", "Suspends a timer"),
     ("release", "Resumes a suspended timer"),
-    ("rule", "Switches a rule while the cluster runs"),
-    ("param", "Changes a setting of the protocol"),
+    ("rule", "Switches rules while the cluster runs"),
+    ("param", "Changes settings of the protocol"),
     ("network", "Changes the options of all links"),
     ("link", "Gives one link its own options"),
     ("clock", "Runs a node’s timers at another speed"),
@@ -130,21 +130,19 @@ pub(super) enum ParsedAction<'a> {
     Trap {
         what: Treatment,
         kind: Word<'a>,
-        link: (Who, Who),
+        link: (NodeFilter, NodeFilter),
         nth: Option<u32>,
     },
     Untrap {
         kind: Word<'a>,
-        link: (Who, Who),
+        link: (NodeFilter, NodeFilter),
     },
     Link {
         links: Vec<(NodeId, NodeId)>,
         settings: Vec<(String, String)>,
     },
-    ParamAt {
-        node: NodeId,
-        setting: Option<(String, String)>,
-    },
+    /// Without settings, it removes the node's overrides.
+    ParamsAt(NodeId, Vec<(String, String)>),
     Chaos {
         chaos: Box<Chaos>,
         seed: u64,
@@ -167,18 +165,9 @@ pub(super) enum ParsedAction<'a> {
         timer: Word<'a>,
         node: NodeId,
     },
-    Switch {
-        rule: usize,
-        on: bool,
-    },
-    Param {
-        id: String,
-        value: String,
-    },
-    Network {
-        id: String,
-        value: String,
-    },
+    Switches(Vec<(usize, bool)>),
+    Params(Vec<(String, String)>),
+    Network(Vec<(String, String)>),
     Request {
         words: Vec<&'a str>,
         node: NodeId,
@@ -248,10 +237,7 @@ impl<'k> Known<'k> {
             "calm" => ParsedAction::Calm,
             "every" => self.repeat(words)?,
             "cancel" => self.cancel(words)?,
-            _ => {
-                let (id, value) = network_setting(words)?;
-                ParsedAction::Network { id, value }
-            }
+            _ => ParsedAction::Network(settings(words, network_setting)?),
         };
         words.end()?;
         Ok(parsed)

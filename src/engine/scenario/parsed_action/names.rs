@@ -39,7 +39,7 @@ impl Known<'_> {
 
     /// Whether a word is a role. A node's name takes precedence.
     pub fn is_role(self, word: &str) -> bool {
-        self.vocabulary.role(word).is_some() && self.roster.find(word).is_none()
+        self.vocabulary.may_be_role(word) && self.roster.find(word).is_none()
     }
 
     /// The node with this name.

@@ -1,9 +1,9 @@
 //! Parses actions on links and messages.
 
-use super::values::{network_setting, number, time_ms};
+use super::values::{network_setting, number, settings, time_ms};
 use super::{EnvelopeVerb, Known, ParsedAction};
 use crate::collections::SortedSet;
-use crate::network::{Treatment, Who};
+use crate::network::{NodeFilter, Treatment};
 use crate::node::NodeId;
 use crate::scenario::diagnostic::{Diagnostic, quoted};
 use crate::scenario::lexer::Reader;
@@ -70,13 +70,7 @@ impl Known<'_> {
 
     pub(super) fn link<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
         let links = self.links(words)?;
-        let mut settings = Vec::new();
-        if !words.take("default") {
-            settings.push(network_setting(words)?);
-            while words.peek().is_some() {
-                settings.push(network_setting(words)?);
-            }
-        }
+        let settings = if words.take("default") { Vec::new() } else { settings(words, network_setting)? };
         Ok(ParsedAction::Link { links, settings })
     }
 
@@ -123,7 +117,7 @@ impl Known<'_> {
     }
 
     /// Reads `a -> b`, with `any` on either side.
-    fn any_link(self, words: &mut Reader<'_, '_>) -> Result<(Who, Who), Diagnostic> {
+    fn any_link(self, words: &mut Reader<'_, '_>) -> Result<(NodeFilter, NodeFilter), Diagnostic> {
         let end = |words: &mut Reader<'_, '_>| if words.take("any") { Ok(None) } else { self.node(words).map(Some) };
         let from = end(words)?;
         words.must("->")?;

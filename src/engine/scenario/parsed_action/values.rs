@@ -92,11 +92,11 @@ pub fn time_ms(words: &mut Reader<'_, '_>, expected: &str) -> Result<u64, Diagno
 /// The script's spelling of a time that has another name for its unit or a decimal comma: `6sec`, `1m`, `7,5s`.
 fn respelled_time(text: &str) -> Option<String> {
     let (number, unit) = text.split_at(text.find(char::is_alphabetic)?);
-    let (unit, factor) = match &*unit.to_ascii_lowercase() {
-        "ms" | "msec" | "msecs" | "millis" | "millisecond" | "milliseconds" => ("ms", 1),
-        "s" | "sec" | "secs" | "second" | "seconds" => ("s", 1),
-        "m" | "min" | "mins" | "minute" | "minutes" => ("min", 1),
-        "h" | "hr" | "hour" | "hours" => ("min", 60),
+    let unit = match &*unit.to_ascii_lowercase() {
+        "ms" | "msec" | "msecs" | "millis" | "millisecond" | "milliseconds" => "ms",
+        "s" | "sec" | "secs" | "second" | "seconds" => "s",
+        "m" | "min" | "mins" | "minute" | "minutes" => "min",
+        "h" | "hr" | "hrs" | "hour" | "hours" => "h",
         _ => return None,
     };
     // A comma before three digits may separate thousands, which is certain only for milliseconds.
@@ -105,10 +105,7 @@ fn respelled_time(text: &str) -> Option<String> {
         Some((_, digits)) if digits.len() == 3 => return None,
         _ => number.replace(',', "."),
     };
-    let time = format!("{number}{unit}");
-    let time_ms = read_duration_ms(&time)?;
-    let is_exact = factor == 1 || (time_ms * factor).is_multiple_of(60_000);
-    is_exact.then(|| if factor == 1 { time } else { format!("{}min", time_ms * factor / 60_000) })
+    Some(format!("{number}{unit}")).filter(|time| read_duration_ms(time).is_some())
 }
 
 /// Parses `id=value` and validates it with `attempt`.
@@ -151,4 +148,16 @@ pub fn network_setting(words: &mut Reader<'_, '_>) -> Result<(String, String), D
     words.seek(List::NetworkOptions);
     let attempt = |id: &str, value: &str| Options::default().set(id, value);
     setting(words, &Options::default().cards(), attempt, "network option")
+}
+
+/// Reads one setting or more, up to the end of the line or to `at`.
+pub fn settings<'a>(
+    words: &mut Reader<'_, 'a>,
+    read: impl Fn(&mut Reader<'_, 'a>) -> Result<(String, String), Diagnostic>,
+) -> Result<Vec<(String, String)>, Diagnostic> {
+    let mut settings = vec![read(words)?];
+    while words.peek().is_some_and(|word| word.text != "at") {
+        settings.push(read(words)?);
+    }
+    Ok(settings)
 }

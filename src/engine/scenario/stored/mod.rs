@@ -23,6 +23,9 @@ use settings::{Settings, rule_word};
 /// those, so they are played without the rules that came after it.
 pub const DEEDS: &str = "deeds";
 
+/// Rules that name what a released protocol always did, so a run that does not list one had it on.
+const FORMERLY_FIXED_RULES: [(&str, &str); 1] = [("vr", "durable_view")];
+
 /// A stored script, prepared for this build.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
@@ -57,7 +60,7 @@ pub fn restore_script_with(
     let mut restored = RestoredScript { script: script.to_owned(), warnings: Vec::new() };
     let scenario = restored.read_leniently(registry)?;
     let current = Settings::of(&scenario)?;
-    let recorded = match settings {
+    let mut recorded = match settings {
         Some(DEEDS) => {
             let later = Settings::format_1(&[DEEDS]).rules;
             let mut settings = format_1_settings(&scenario, &current);
@@ -67,6 +70,12 @@ pub fn restore_script_with(
         Some(text) => Settings::parse(text)?,
         None => format_1_settings(&scenario, &current),
     };
+    for (protocol, rule) in FORMERLY_FIXED_RULES {
+        let is_known = lookup(&current.rules, rule).is_some();
+        if protocol == scenario.module.protocol && is_known && lookup(&recorded.rules, rule).is_none() {
+            recorded.rules.push((rule.to_owned(), true));
+        }
+    }
     restored.pin(&current, &recorded);
     restored.read_leniently(registry)?;
     Ok(restored)

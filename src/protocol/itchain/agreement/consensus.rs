@@ -24,10 +24,21 @@ use super::view_change;
 /// The smallest group that tolerates one faulty node.
 pub const REPRESENTATIVES_MIN: usize = 4;
 
+/// The nodes that take part in the next round, as this node sees them, in ascending order.
+pub fn representatives(rules: &Rules, state: &State) -> Vec<NodeId> {
+    rules.representatives(state.peers.table(), &state.gateway.wanted, REPRESENTATIVES_MIN)
+}
+
+/// Whether the nodes in the peer table are enough to agree on a block.
+pub fn has_enough_peers(rules: &Rules, state: &State) -> bool {
+    let count = representatives(rules, state).len();
+    count >= REPRESENTATIVES_MIN && state.peers.size() >= rules.quorum(count)
+}
+
 /// Proposes a block created by this node, unless a lock or an earlier vote requires a different one.
 pub fn propose(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bus: &mut Bus<'_>) {
-    let representatives: Arc<[NodeId]> = state.peers.table().iter().copied().collect();
-    if representatives.len() < REPRESENTATIVES_MIN {
+    let representatives: Arc<[NodeId]> = representatives(&ctx.rules, state).into();
+    if !has_enough_peers(&ctx.rules, state) {
         bus.note(Note::TooFew(state.peers.size()));
         return;
     }

@@ -17,7 +17,7 @@ use crate::peers::gateway::exists;
 use crate::peers::known::others;
 use crate::state::State;
 
-use super::consensus::{self, REPRESENTATIVES_MIN};
+use super::consensus;
 
 /// Restarts the leader timeout at the start of a round.
 pub fn wait_for_block(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
@@ -50,7 +50,7 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
     if !is_waiting_for || !ctx.rules.changes_views() {
         return;
     }
-    if state.peers.table().len() < REPRESENTATIVES_MIN {
+    if !consensus::has_enough_peers(&ctx.rules, state) {
         bus.note(Note::TooFew(state.peers.size()));
         wait(ctx, state, true, bus);
         return;
@@ -177,7 +177,7 @@ fn wait(ctx: &Context<ItChain>, state: &mut State, should_restart: bool, bus: &m
 /// Whether a quorum has voted for a view change to this term or a later one.
 fn has_view_change_quorum(ctx: &Context<ItChain>, state: &State, term: Term) -> bool {
     let vote = state.consensus.given_up.values().filter(|vote| vote.term >= term).count();
-    u32::try_from(vote).unwrap_or(u32::MAX) >= ctx.rules.quorum(state.peers.table().len())
+    u32::try_from(vote).unwrap_or(u32::MAX) >= ctx.rules.quorum(consensus::representatives(&ctx.rules, state).len())
 }
 
 /// Asks the senders of later-term votes for their leader, whose announcement this node must have missed.
@@ -225,7 +225,7 @@ fn lead_if_chosen(ctx: &Context<ItChain>, state: &mut State, term: Term, bus: &m
     let has_just_voted =
         state.consensus.given_up.get(&ctx.me).is_some_and(|vote| is_for_me(&vote)) && state.peers.ballot.term < term;
     let has_voted_so = has_just_voted || state.peers.ballot == Ballot { term, voted_for: Some(ctx.me) };
-    if !has_voted_so || votes < ctx.rules.quorum(state.peers.table().len()) {
+    if !has_voted_so || votes < ctx.rules.quorum(consensus::representatives(&ctx.rules, state).len()) {
         return;
     }
     let own = state.blockchain.chain.height();

@@ -8,7 +8,7 @@ use crate::node::{NodeId, Roster};
 pub const POOL_IS_FULL: &str = "The pool is full: wait until a block has taken some of its transactions.";
 pub const CLOSED: &str = "the connection is closed";
 pub const TAMPERED: &str = "the stored block is changed";
-pub const EQUIVOCATES: &str = "its next proposals differ from receiver to receiver";
+pub const EQUIVOCATES: &str = "it will send conflicting proposals";
 pub const FORGED: &str = "it is sent";
 
 /// Why a request is refused.
@@ -39,7 +39,7 @@ pub fn refusal(why: RequestError, roster: &Roster) -> String {
 /// Describes why a call or a transaction is invalid.
 pub fn transaction_error(why: TransactionError) -> String {
     match why {
-        TransactionError::Empty => "A transaction of 0 bytes is none: it names a function.".to_owned(),
+        TransactionError::Empty => "A transaction must name a function.".to_owned(),
         TransactionError::TooLarge => {
             format!("A transaction has at most {TRANSACTION_BYTES_MAX} bytes and {ARGUMENTS_MAX} arguments.")
         }

@@ -56,7 +56,7 @@ rule_set! {
     mod check_at_storing;
     mod leader_only;
     mod quorum_two_thirds;
-    mod count_own_vote;
+    mod count_own_vote + count_absent;
     mod votes_name_block;
     mod look_again;
     mod drop_stale_votes;

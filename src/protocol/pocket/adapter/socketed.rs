@@ -145,6 +145,10 @@ impl<P: Protocol> RuleSet for RulesOf<P> {
         cached::<Self, _>("cards", || [P::Rules::cards(), Rules::cards()].concat())
     }
 
+    fn is_added_here(&self, index: usize) -> bool {
+        self.inner.is_added_here(index) || Self::is_added(index)
+    }
+
     fn is_added(index: usize) -> bool {
         index.checked_sub(P::Rules::cards().len()).map_or_else(|| P::Rules::is_added(index), Rules::is_added)
     }
@@ -349,6 +353,10 @@ impl<P: Protocol> Protocol for Socketed<P> {
             Event::Request(Request::Net(order)) => step.net_event(state, NetEvent::Order(order)),
         }
         step.end();
+    }
+
+    fn observes_durable(rules: &RulesOf<P>) -> bool {
+        P::observes_durable(&rules.inner)
     }
 
     fn is_measured(rules: &RulesOf<P>, timer: &Timer<P>) -> bool {

@@ -14,8 +14,25 @@ use crate::storage::store::{CLIENTS_MAX, Outcome};
 
 type Out = Effects<Raft>;
 
-/// Runs while a former leader waits for the outcome of its entries. Tickets start at 1, so this number is free.
-pub const PENDING_TIMER: Timer = Timer::Answer(0);
+/// The timers for answers. The released [`Timer`] cannot get another variant, so both are stored in [`Timer::Answer`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AnswerTimer {
+    /// A former leader waits for the outcome of its entries.
+    Pending,
+    /// The node waits for the answer to the request that it forwarded with this ticket. Tickets start at 1.
+    Forwarded(u64),
+}
+
+impl AnswerTimer {
+    pub const fn encode(self) -> Timer {
+        Timer::Answer(if let Self::Forwarded(ticket) = self { ticket } else { 0 })
+    }
+
+    /// The meaning of the number in a [`Timer::Answer`].
+    pub const fn decode(number: u64) -> Self {
+        if number == 0 { Self::Pending } else { Self::Forwarded(number) }
+    }
+}
 
 /// Replies to a client, directly or through the node that forwarded its request.
 pub fn reply(origin: Origin, answer: Answer, out: &mut Out) {
@@ -28,7 +45,7 @@ pub fn reply(origin: Origin, answer: Answer, out: &mut Out) {
 /// Rejects an update. If it was forwarded, the network may have duplicated it, and only this copy is rejected.
 pub fn refuse(origin: Origin, why: &str, out: &mut Out) {
     let answer = match origin {
-        Origin::Here(_) => Answer::Refused(why.to_owned()),
+        Origin::Here(_) => Answer::failed(why),
         Origin::There { .. } => Answer::unknown(&[why, " (a duplicate of the forwarded request may succeed)"].concat()),
     };
     reply(origin, answer, out);
@@ -37,27 +54,27 @@ pub fn refuse(origin: Origin, why: &str, out: &mut Out) {
 /// Answers the client that waits for the index at which `entry` was applied.
 pub fn applied(Pending { term, origin }: Pending, entry: &Entry, outcome: Outcome, out: &mut Out) {
     if term != entry.term {
-        return refuse(origin, "another entry has taken its place", out);
+        return refuse(origin, "another entry was committed at its index", out);
     }
     // A refusal that the store repeats for every copy of the request is definite even if the request was forwarded.
     let answer = match outcome {
         Outcome::Holds { key, value } => Answer::Done([&*key, "=", &*value].concat()),
         Outcome::Nothing => match (&entry.command, entry.expected()) {
-            (Command::Write { key: Some(key), .. }, Some(expected)) => Answer::Refused(mismatch(key, expected)),
+            (Command::Write { key: Some(key), .. }, Some(expected)) => Answer::failed(&mismatch(key, expected)),
             _ => Answer::Done("done".to_owned()),
         },
-        Outcome::Full => Answer::Refused("the store is full".to_owned()),
+        Outcome::Full => Answer::failed("the store is full"),
         Outcome::NoNumber { key } => {
-            let why = format!("{key} holds no number that can grow");
+            let why = format!("{key} is not a number that can be incremented");
             if entry.session.is_none() {
                 return refuse(origin, &why, out);
             }
-            Answer::Refused(why)
+            Answer::failed(&why)
         }
-        Outcome::Overtaken => Answer::unknown("the client has sent a later command already"),
-        Outcome::NoSession => return refuse(origin, "the client is not known: it begins with number 1", out),
-        Outcome::Crowded => Answer::Refused(format!(
-            "{CLIENTS_MAX} clients number their commands, and none may be forgotten: write without a number, or as one of them"
+        Outcome::Overtaken => Answer::unknown("the client has already sent a later command"),
+        Outcome::NoSession => return refuse(origin, "unknown client: its first serial number must be 1", out),
+        Outcome::Crowded => Answer::failed(&format!(
+            "{CLIENTS_MAX} client sessions exist, which is the limit: write without a serial number, or as an existing client"
         )),
     };
     reply(origin, answer, out);
@@ -71,14 +88,14 @@ pub fn mismatch(key: &str, expected: &str) -> String {
 /// A leader has stepped down. Its entries may still be committed, so it waits an election timeout for their outcome.
 pub fn await_pending(ctx: &Context<Raft>, state: &State, out: &mut Out) {
     if !state.pending.is_empty() {
-        out.set_timer(PENDING_TIMER, Delay::exactly(ctx.params.no_leader_ms));
+        out.set_timer(AnswerTimer::Pending.encode(), Delay::exactly(ctx.params.no_leader_ms));
     }
 }
 
-/// Cancels [`PENDING_TIMER`] if no client is waiting.
+/// Cancels [`AnswerTimer::Pending`] if no client is waiting.
 pub fn stop_waiting(state: &State, out: &mut Out) {
     if state.pending.is_empty() {
-        out.cancel_timer(PENDING_TIMER);
+        out.cancel_timer(AnswerTimer::Pending.encode());
     }
 }
 
@@ -94,7 +111,7 @@ pub fn give_up_pending(state: &mut State, out: &mut Out) {
 /// Gives up on the pending entries that an installed snapshot covers: it does not record which commands they held.
 pub fn abandon_covered_by_snapshot(state: &mut State, out: &mut Out) {
     let applied = state.store.applied_index();
-    give_up(state, &|index, _| index <= applied, "it may be done or not: a snapshot covers its place", out);
+    give_up(state, &|index, _| index <= applied, "a snapshot has replaced the entry", out);
 }
 
 /// Answers the matching clients that the outcome is unknown. Returns whether there were any.

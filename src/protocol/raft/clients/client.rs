@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::Raft;
 use crate::elections::transfer;
 use crate::members::changes;
-use crate::message::{Change, Message, Request, Timer};
+use crate::message::{Change, Message, Request};
 use crate::node::{Answer, Context, Delay, Effects, NodeId};
 use crate::note::Note;
 use crate::replication::commit::propose;
@@ -16,6 +16,7 @@ use crate::storage::disk::Write;
 use crate::storage::entry::{ClientSession, Command, Entry, is_short};
 use crate::storage::log::LOG_ENTRIES_MAX;
 
+use super::answers::AnswerTimer;
 use super::answers::{refuse, reply};
 use super::reads;
 
@@ -26,7 +27,7 @@ type Out = Effects<Raft>;
 pub fn handle_request(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: &mut Out) {
     if let Err(why) = check(&request) {
         out.note(Note::BadRequest);
-        return reply(origin, Answer::Refused(why.to_owned()), out);
+        return reply(origin, Answer::failed(why), out);
     }
     let term = ctx.rules.entry_term(state.current_term);
     match (state.role, request) {
@@ -87,14 +88,14 @@ pub fn check(request: &Request) -> Result<(), &'static str> {
 fn write(ctx: &Ctx, state: &mut State, origin: Origin, entry: Entry, out: &mut Out) {
     if !ctx.rules.stores_writes() {
         out.note(Note::WriteVanishes);
-        return refuse(origin, "the leader does not store what is written", out);
+        return refuse(origin, "the leader keeps no log", out);
     }
     if let Some(to) = state.transfer {
         out.note(Note::WaitsForTransfer(to));
-        return refuse(origin, "the leader is handing its place over", out);
+        return refuse(origin, "a leadership transfer is in progress", out);
     }
     if state.log.len() as u64 >= LOG_ENTRIES_MAX || state.pending.len() >= PENDING_MAX {
-        return refuse(origin, "too much is waiting or kept already", out);
+        return refuse(origin, "the log is full, or too many requests are pending", out);
     }
     propose(ctx, state, Some(origin), entry, out);
 }
@@ -109,10 +110,10 @@ fn read(ctx: &Ctx, state: &mut State, origin: Origin, key: Arc<str>, out: &mut O
 fn transfer(ctx: &Ctx, state: &mut State, origin: Origin, to: NodeId, out: &mut Out) {
     if !ctx.rules.transfers() {
         out.note(Note::DoesNotHandOver(to));
-        return refuse(origin, "the leader does not hand its place over", out);
+        return refuse(origin, "leadership transfer is turned off", out);
     }
     if to == ctx.me || !state.membership().votes(to) {
-        return refuse(origin, "it must go to another voting member", out);
+        return refuse(origin, "the target must be another voting member", out);
     }
     transfer::begin(ctx, state, to, out);
     reply(origin, Answer::Done("begun".to_owned()), out);
@@ -132,7 +133,7 @@ fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
             if let Some(oldest) = state.handed_on.first().map(|(ticket, _)| *ticket)
                 && state.handed_on.len() >= PENDING_MAX
             {
-                out.cancel_timer(Timer::Answer(oldest));
+                out.cancel_timer(AnswerTimer::Forwarded(oldest).encode());
                 abandon_forwarded(state, oldest, out);
             }
             state.tickets += 1;
@@ -141,13 +142,13 @@ fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
             state.handed_on.insert(ticket, request.clone());
             out.note(Note::HandsOn(leader));
             out.send(leader, Message::ClientRequest { ticket, request });
-            out.set_timer(Timer::Answer(ticket), Delay::exactly(ctx.params.no_leader_ms));
+            out.set_timer(AnswerTimer::Forwarded(ticket).encode(), Delay::exactly(ctx.params.no_leader_ms));
         }
         (leader, origin) => {
             out.note(Note::DropsRequest { leader });
             let why = "this node is not the leader";
             if matches!(request, Request::Read { .. }) {
-                reply(origin, Answer::Refused(why.to_owned()), out);
+                reply(origin, Answer::failed(why), out);
             } else {
                 refuse(origin, why, out);
             }
@@ -165,7 +166,7 @@ pub fn handle_forward_timeout(state: &mut State, ticket: u64, out: &mut Out) {
 
 fn abandon_forwarded(state: &mut State, ticket: u64, out: &mut Out) {
     if let Some(request) = state.handed_on.remove(&ticket) {
-        out.reply(request, Answer::unknown("the leader has not answered: it may be done or not"));
+        out.reply(request, Answer::unknown("the leader did not answer in time"));
     }
 }
 
@@ -173,7 +174,7 @@ fn abandon_forwarded(state: &mut State, ticket: u64, out: &mut Out) {
 pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answer: Answer, out: &mut Out) {
     match state.handed_on.remove(&ticket) {
         Some(request) => {
-            out.cancel_timer(Timer::Answer(ticket));
+            out.cancel_timer(AnswerTimer::Forwarded(ticket).encode());
             out.note(Note::BringsAnswer { leader: from });
             reply(Origin::Here(request), answer, out);
         }
@@ -185,9 +186,9 @@ pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answ
 mod tests {
     use super::*;
     use crate::Rules;
-    use crate::clients::answers::PENDING_TIMER;
     use crate::elections::election::become_leader;
     use crate::elections::roles::become_follower;
+    use crate::message::Timer;
     use crate::node::{AnswerKind, Event, RuleSet};
     use crate::storage::store::CLIENTS_MAX;
     use crate::tests::fixture::{Bench, answer, heartbeat, sent};
@@ -267,7 +268,7 @@ mod tests {
         }
         let refused = alone.ask("write x+=1 as late#1");
         assert!(
-            matches!(&refused, Some(Answer::Refused(why)) if why.contains("write without a number")),
+            matches!(&refused, Some(Answer::Refused(why)) if why.contains("without a serial number")),
             "{refused:?}"
         );
         alone.ask("write x+=1 as c0#1");
@@ -348,8 +349,10 @@ mod tests {
         let effects = bench.receive(1, heartbeat(2));
         assert_eq!(answer(&effects).map(|it| it.kind()), Some(AnswerKind::Unknown), "the change may be completed");
         assert_eq!(bench.state.pending.len(), 1);
-        assert!(effects.iter().any(|it| matches!(it, crate::node::Effect::SetTimer { timer: PENDING_TIMER, .. })));
-        let effects = bench.event(Event::Timer(PENDING_TIMER));
+        assert!(effects.iter().any(
+            |it| matches!(it, crate::node::Effect::SetTimer { timer, .. } if *timer == AnswerTimer::Pending.encode())
+        ));
+        let effects = bench.event(Event::Timer(AnswerTimer::Pending.encode()));
         assert_eq!(answer(&effects), Some(Answer::unknown("the leader stepped down")));
         assert!(bench.state.pending.is_empty());
     }

@@ -19,7 +19,7 @@ pub fn begin(ctx: &Context<Raft>, state: &mut State, key: Arc<str>, origin: Orig
         return false;
     }
     if state.reads.len() >= PENDING_MAX {
-        let answer = Answer::Refused("too many reads wait already".to_owned());
+        let answer = Answer::failed("too many reads are pending");
         reply(origin, answer, out);
         return false;
     }
@@ -112,7 +112,7 @@ fn answer_pending(ctx: &Context<Raft>, state: &mut State, out: &mut Effects<Raft
 pub fn give_up(state: &mut State, out: &mut Effects<Raft>) {
     state.read_rounds = SortedMap::new();
     for read in std::mem::take(&mut state.reads) {
-        reply(read.origin, Answer::Refused("the leader stepped down before it was sure".to_owned()), out);
+        reply(read.origin, Answer::failed("the leader stepped down before it confirmed the read"), out);
     }
 }
 

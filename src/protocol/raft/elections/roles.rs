@@ -121,7 +121,7 @@ pub fn leave_role(state: &mut State, out: &mut Out) {
             state.catching_up = SortedMap::new();
             transfer::end(state, out);
             reads::give_up(state, out);
-            give_up_change(state, "the leader stepped down: look who the members are", out);
+            give_up_change(state, "the leader stepped down during the membership change", out);
         }
     }
 }

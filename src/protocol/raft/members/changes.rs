@@ -28,7 +28,7 @@ pub fn begin(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, out: 
         refuse(origin, change_error.reason(), out);
         return None;
     }
-    give_up_change(state, "another change has taken its place", out);
+    give_up_change(state, "a later membership change has replaced it", out);
     state.changing = Some(Changing { change, origin });
     next_entry(ctx, state, out)
 }
@@ -206,7 +206,7 @@ mod tests {
     use crate::tests::fixture::{Bench, answer, notes};
 
     fn refused(change_error: ChangeError) -> Option<Answer> {
-        Some(Answer::Refused(change_error.reason().to_owned()))
+        Some(Answer::failed(change_error.reason()))
     }
 
     /// Formats the configuration as “0 1 2, 3 learns”, with any outgoing voters before an arrow.

@@ -46,8 +46,8 @@ pub static PROPERTIES: &[Property<Raft>] = &[
     Property {
         id: "log_matching",
         title: "Log matching",
-        help: "If two logs ever contain an entry with the same index and term, they are identical up to that entry. If \
-               entries have no terms, one log must always be a prefix of the other.",
+        help: "If the logs of two running nodes ever contain an entry with the same index and term, they are identical \
+               up to that entry. If entries have no terms, one log must always be a prefix of the other.",
         demand: Requirement::Always,
         check: &|cluster| finding_for(cluster, Invariant::LogMatching),
     },

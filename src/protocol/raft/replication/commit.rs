@@ -29,7 +29,7 @@ pub fn propose(ctx: &Ctx, state: &mut State, origin: Option<Origin>, entry: Entr
     match origin {
         Some(origin) if ctx.rules.commits() => {
             if let Some(lost) = state.pending.insert(index, Pending { term, origin }) {
-                let why = "it may be done or not: another entry stands at its place here";
+                let why = "the entry was overwritten here, but may be committed elsewhere";
                 reply(lost.origin, Answer::unknown(why), out);
             }
         }

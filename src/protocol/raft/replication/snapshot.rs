@@ -22,12 +22,12 @@ type Out = Effects<Raft>;
 pub fn take(ctx: &Ctx, state: &mut State, origin: Origin, up_to: Option<Index>, out: &mut Out) {
     if !ctx.rules.compacts() {
         out.note(Note::TakesNoSnapshot);
-        return refuse(origin, "no snapshots are taken: the rule is off", out);
+        return refuse(origin, "compaction is turned off", out);
     }
     let applied = state.store.applied_index();
     let up_to = up_to.unwrap_or(applied);
     if up_to > applied {
-        return refuse(origin, "that is not applied yet", out);
+        return refuse(origin, "that index has not been applied yet", out);
     }
     match compact(ctx, state, applied - up_to, out) {
         Some(last) => reply(origin, Answer::Done(format!("up to {last}")), out),

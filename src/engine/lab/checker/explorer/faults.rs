@@ -195,7 +195,7 @@ impl Faults {
                 format!("partition {} | {}", [&[node], &near[..]].concat().join(" "), far.join(" "))
             }
             Fault::Timeout => {
-                let timers = world.alarms().filter(|(.., timer)| !Erased::is_measured(world.rules(), timer));
+                let timers = world.timers().filter(|(.., timer)| !Erased::is_measured(world.rules(), timer));
                 let timers: Vec<_> = timers.collect();
                 let Some((_, _, node, timer)) = pick(rng, &timers) else { return Vec::new() };
                 self.focus = *node;

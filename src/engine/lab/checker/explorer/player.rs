@@ -69,7 +69,7 @@ impl<'a> Player<'a> {
 
     /// Plays the next event if it is due by `until_ms`.
     pub fn step(&mut self, until_ms: u64) -> bool {
-        let has_stepped = !self.is_stopped() && self.run.go_on(until_ms);
+        let has_stepped = !self.is_stopped() && self.run.advance(until_ms);
         if has_stepped {
             (self.events, self.is_after_line) = (self.events + 1, false);
             self.check();
@@ -102,7 +102,7 @@ impl<'a> Player<'a> {
 
     /// Whether `expect property ID` would fail now.
     pub fn fails(&self, id: &str) -> bool {
-        self.run.properties().any(|(it, standing)| it.id == id && matches!(standing.told(), Finding::Broken { .. }))
+        self.run.properties().any(|(it, standing)| it.id == id && matches!(standing.reported(), Finding::Broken { .. }))
     }
 
     /// Leaves the cluster alone. A property that is false throughout the second timeout is violated. The run ends early

@@ -1,0 +1,44 @@
+//! Recognises a file that was given to the wrong command, so that the error can name the right one.
+
+use consensus_lab_history::is_history;
+use consensus_lab_trace::is_trace;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FileKind {
+    Script,
+    History,
+    Trace,
+    Plugin,
+    Document,
+}
+
+impl FileKind {
+    pub fn of(text: &str) -> Option<Self> {
+        let has_line = |start: &[&str]| {
+            text.lines().any(|line| line.split_whitespace().take(start.len()).eq(start.iter().copied()))
+        };
+        let has_fence = text.lines().any(|line| line.trim_start().starts_with("```"));
+        if has_line(&["export", "default"]) && !has_fence {
+            Some(Self::Plugin)
+        } else if has_line(&["protocol"]) {
+            Some(if has_fence { Self::Document } else { Self::Script })
+        } else if is_history(text) {
+            Some(Self::History)
+        } else {
+            is_trace(text).then_some(Self::Trace)
+        }
+    }
+
+    /// What the file is, and the command that takes it.
+    pub fn advice(self) -> &'static str {
+        match self {
+            Self::Script => "This is a scenario: play it with “consensus-lab run FILE”.",
+            Self::History => "This is a client history: check it with “consensus-lab linearizability FILE”.",
+            Self::Trace => "This is a trace: print it with “consensus-lab trace FILE”.",
+            Self::Plugin => "This is a plug-in: load it with “--plugin FILE”, and name its protocol in a scenario.",
+            Self::Document => {
+                "This is a Markdown document: render its scripts with “consensus-lab render --blocks FILE”."
+            }
+        }
+    }
+}

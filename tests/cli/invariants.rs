@@ -1,0 +1,127 @@
+//! Each invariant of the shipped plug-ins notices a copy of its protocol that breaks the thing defined, and random
+//! testing cannot pass a protocol that does nothing.
+
+use std::fs;
+use std::process::Output;
+
+use super::{call, call_with, errors, folder, out};
+
+/// Runs a command on a copy of a shipped plug-in, named `copy`, with one edit.
+fn with_copy(test: &str, protocol: &str, (old, new): (&str, &str), args: &[&str], script: &str) -> Output {
+    let code = fs::read_to_string(format!("src/plugin/protocols/{protocol}.js")).expect("the plug-in exists");
+    assert!(code.contains(old), "{protocol}.js has no “{old}”");
+    let file = folder(&format!("copy-{test}"), &[]).join("copy.js");
+    let code = code.replacen(old, new, 1).replacen(&format!("name: '{protocol}'"), "name: 'copy'", 1);
+    fs::write(&file, code).expect("the file can be written");
+    call_with(&[args, &["--plugin", &file.to_string_lossy()]].concat(), script)
+}
+
+/// The invariant holds in a script of the protocol, and is violated in the same script of the edited copy.
+#[track_caller]
+fn assert_notices(protocol: &str, invariant: &str, edit: (&str, &str), lines: &str) {
+    let script = |name: &str, verdict: &str| {
+        let head = format!("protocol {name}\nspacing 0ms\nnetwork latency=10ms");
+        format!("{head}\n{}\nexpect from 0s property {invariant}\nverdict {verdict}\n", lines.replace("; ", "\n"))
+    };
+    let edited =
+        with_copy(&format!("{protocol}-{invariant}"), protocol, edit, &["run", "-"], &script("copy", "broken"));
+    for output in [call_with(&["run", "-"], &script(protocol, "holds")), edited] {
+        assert_eq!(output.status.code(), Some(0), "{}{}", out(&output), errors(&output));
+    }
+}
+
+#[test]
+fn paxos_agreement_notices_two_chosen_values_that_nobody_has_learned() {
+    let lines = "nodes a b c; at 0ms drop every Chosen any -> any; at 0ms delay next Accepted b -> a by 5s; \
+                 at 0ms cut a - c; at 1ms propose x at a; at 100ms propose y at c; run 300ms";
+    assert_notices(
+        "paxos",
+        "agreement",
+        ("accepted: s.accepted });\n    if (from", "accepted: null });\n    if (from"),
+        lines,
+    );
+}
+
+#[test]
+fn paxos_validity_notices_a_value_that_nobody_has_proposed() {
+    let edit = ("value: round.value });", "value: 'other' });");
+    assert_notices("paxos", "validity", edit, "nodes a b c; at 1ms propose x at a; run 100ms");
+}
+
+#[test]
+fn paxos_learning_notices_a_value_that_is_learned_before_it_is_chosen() {
+    let edit = ("s.round.votes.length < ctx.majority", "false");
+    assert_notices("paxos", "learning", edit, "nodes a b c; at 1ms propose x at a; run 100ms");
+}
+
+#[test]
+fn two_phase_validity_notices_a_commit_without_a_vote() {
+    let edit = ("ctx.rules.unanimity ? ctx.nodes.length : ctx.majority", "ctx.majority");
+    assert_notices("2pc", "validity", edit, "nodes a b c; at 0ms isolate c; at 1ms commit at a; run 100ms");
+}
+
+#[test]
+fn two_phase_atomicity_notices_a_participant_that_decides_the_opposite() {
+    let edit = ("=> decide(ctx, s, outcome),", "=> decide(ctx, s, 'aborted'),");
+    assert_notices("2pc", "atomicity", edit, "nodes a b c; at 1ms commit at a; run 100ms");
+}
+
+const EAGER_BACKUP: (&str, &str) = ("op });\n    learnCommit(ctx, s, commit);", "op });\n    learnCommit(ctx, s, op);");
+const VIEW_WITHOUT_X: &str = "nodes a b c d e; params heartbeat=1min timeout=5min; at 0ms partition a b | c d e; \
+                              at 10ms write x at a; at 100ms force timeout at c; at 200ms force timeout at c";
+
+#[test]
+fn vr_durability_notices_the_loss_of_what_a_backup_has_committed_first() {
+    assert_notices("vr", "durability", EAGER_BACKUP, &format!("{VIEW_WITHOUT_X}; run 1s"));
+}
+
+#[test]
+fn vr_agreement_notices_a_conflict_with_a_replica_that_has_crashed() {
+    let lines = format!("{VIEW_WITHOUT_X}; at 300ms crash b; at 500ms write y at c; run 1s");
+    assert_notices("vr", "agreement", EAGER_BACKUP, &lines);
+}
+
+#[test]
+fn vr_acknowledgement_notices_an_answer_before_the_commit() {
+    let edit = ("s.clients.push({ op, request });", "ctx.reply(request);");
+    assert_notices("vr", "acknowledgement", edit, "nodes a b c; at 1ms write x at a; run 100ms");
+}
+
+const PREPARE: &str = "Prepare(ctx, s, { ballot }, from) {";
+
+#[test]
+fn a_paxos_that_throws_or_never_answers_fails_sweep_and_swarm() {
+    for (test, body, message) in [("throws", "throw new Error('boom');", "boom"), ("mute", "return;", "")] {
+        for command in ["sweep", "swarm"] {
+            let args = [command, "--protocol", "copy", "--transport", "direct", "--seeds", "1"];
+            let output = with_copy(test, "paxos", (PREPARE, &format!("{PREPARE} {body}")), &args, "");
+            let text = out(&output) + &errors(&output);
+            assert!(!output.status.success() && text.contains(message), "{command} {test}: {text}");
+        }
+    }
+}
+
+#[test]
+fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
+    let code = "export default { name: 'idle', init: () => ({}), requests: { poke() {} } };";
+    let file = folder("idle", &[("idle.js", code)]).join("idle.js");
+    for command in ["sweep", "swarm"] {
+        let args = [command, "--protocol", "idle", "--transport", "direct", "--seeds", "2", "--plugin"];
+        let output = call(&[&args[..], &[&file.to_string_lossy()]].concat());
+        let text = out(&output) + &errors(&output);
+        assert!(text.contains("without an answered request") && text.contains(" was not tested"), "{text}");
+        assert_eq!(output.status.code(), Some(1), "{text}");
+    }
+}
+
+#[test]
+fn rules_sweep_and_swarm_cover_every_protocol() {
+    let sweep = ["sweep", "--transport", "direct", "--faults", "loss", "--seeds", "1"];
+    for args in [&["rules"][..], &sweep, &["swarm", "--transport", "direct", "--seeds", "1"]] {
+        let text = out(&call(args));
+        for name in ["raft", "watercraft", "itchain", "pocket", "paxos", "2pc", "vr"] {
+            let is_named = |line: &str| line.trim_start_matches("# ").starts_with(name);
+            assert!(text.lines().any(is_named), "{args:?} leaves out {name}: {text}");
+        }
+    }
+}
