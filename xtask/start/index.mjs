@@ -10,7 +10,7 @@ import { buildPage } from '../build/page.mjs';
 import { buildHandbook, handbookAddress } from '../docs/handbook.mjs';
 import { serve } from '../serve.mjs';
 import { ensureNodeModules } from '../setup.mjs';
-import { Stop, heading, say, seconds } from '../shell.mjs';
+import { Stop, announced, heading, say, seconds } from '../shell.mjs';
 import { whileCompiling } from './compiling.mjs';
 
 /** @param {import('../main.mjs').Arguments} args */
@@ -34,8 +34,9 @@ export async function main({ values: { port: given } }) {
   process.stdout.write(`\n    ${url}${isBundled ? '/pkg/page/' : '/www/'}\n\n`);
   say(`Ctrl-C stops the server. ${url}/www/ shows a change in www/ after a reload; after one in src/, start again.`);
 
+  const bundleElement = () => announced('Bundling the package', buildElement);
   if (!(await attempt('Some modules could not be built', () => queue.done.then(writeList)))) return;
-  if (!isBundled || !(await attempt('The package could not be bundled', buildElement))) return;
+  if (!isBundled || !(await attempt('The package could not be bundled', bundleElement))) return;
   if (!(await attempt('The handbook could not be built', buildHandbook))) return;
   say(`Everything is built (${seconds(began)}). The handbook is at ${url}${handbookAddress()}`);
 }
