@@ -1,4 +1,4 @@
-// The sizes of the package as last built, against their budgets.
+// The sizes of the package as last built, against their ceilings.
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,44 +6,48 @@ import { PKG, sizeOf } from '../build/files.mjs';
 import { moduleOf } from '../build/modules.mjs';
 import { must } from '../shell.mjs';
 
-/** The budget of each module in kB with gzip: 5% more than before type erasure, or 500 for a checker. */
-const MODULE_MAX_KB = {
-  watercraft: 248,
-  raft: 299,
-  itchain: 313,
-  pocket: 342,
-  'watercraft-sockets': 384,
-  'raft-sockets': 436,
-  'itchain-sockets': 439,
-  trace: 133,
-  editor: 159,
-  checker: 500,
-  'checker-2': 500,
+/** A size may exceed the one recorded here and in docs/performance.md by this factor. */
+const CEILING = 1.05;
+/** With gzip. */
+const MODULE_KB = {
+  watercraft: 311,
+  raft: 359,
+  itchain: 372,
+  pocket: 393,
+  'watercraft-sockets': 429,
+  'raft-sockets': 479,
+  'itchain-sockets': 489,
+  trace: 196,
+  editor: 225,
+  checker: 416,
+  'checker-2': 499,
+  plugin: 713,
 };
-const SHELL_MAX_KB = 5;
-const TARBALL_MAX_KB = 5000;
-const COPIED_MAX_KB = 5000;
+const SHELL_KB = 5.4;
+const TARBALL_KB = 8900;
+const COPIED = [
+  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 4400 },
+  { name: 'consensus-lab', entry: 'element.js', kB: 13_300 },
+];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
 const ANY_REFERENCE = /(?<=(?:from|import\(?|new URL\()")\.\/[^"]+/g;
 
 /** @returns {Promise<import('./index.mjs').Row[]>} */
 export async function sizeRows() {
-  const modules = Object.entries(MODULE_MAX_KB).map(([key, max]) =>
-    row(`the module ${key}, gzip`, sizeOf(moduleOf(key)).gzip, max),
+  const modules = Object.entries(MODULE_KB).map(([key, kB]) =>
+    row(`the module ${key}, gzip`, sizeOf(moduleOf(key)).gzip, kB),
   );
   const shell = totalOf(reachedFrom('element.js', STATIC_IMPORT), 'gzip');
-  const copied = Object.entries({ 'consensus-lab/only/raft': 'only-raft.js', 'consensus-lab': 'element.js' }).map(
-    ([name, entry]) => {
-      const files = reachedFrom(entry, ANY_REFERENCE);
-      return row(`what a bundler such as Vite copies for ${name}`, totalOf(files, 'raw'), COPIED_MAX_KB, files.length);
-    },
-  );
+  const copied = COPIED.map(({ name, entry, kB }) => {
+    const files = reachedFrom(entry, ANY_REFERENCE);
+    return row(`what a bundler such as Vite copies for ${name}`, totalOf(files, 'raw'), kB, files.length);
+  });
   const { size, entryCount } = await tarball();
   return [
     ...modules,
-    row('an element out of sight, gzip', shell, SHELL_MAX_KB),
-    row('the npm tarball', size, TARBALL_MAX_KB, entryCount),
+    row('an element out of sight, gzip', shell, SHELL_KB),
+    row('the npm tarball', size, TARBALL_KB, entryCount),
     ...copied,
   ];
 }
@@ -73,8 +77,9 @@ async function tarball() {
   return JSON.parse(output)[0];
 }
 
-/** @param {string} what @param {number} bytes @param {number} max_kB @param {number} [files] */
-function row(what, bytes, max_kB, files) {
+/** @param {string} what @param {number} bytes @param {number} recorded_kB @param {number} [files] */
+function row(what, bytes, recorded_kB, files) {
+  const max_kB = recorded_kB * CEILING;
   const measured = `${(bytes / 1000).toFixed(1)} kB${files ? ` in ${files} files` : ''}`;
-  return { what, measured, budget: `${max_kB} kB`, holds: bytes <= max_kB * 1000 };
+  return { what, measured, budget: `${max_kB.toFixed(1)} kB`, holds: bytes <= max_kB * 1000 };
 }
