@@ -1,4 +1,4 @@
-// rustdoc's JSON of the library. Only making a release's fixtures needs it; the tests do not.
+// rustdoc's JSON of the library. Making a release's fixtures needs it, and so does the test part `api`.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -7,6 +7,7 @@ import { buildPackage, buildRelease, buildWasm } from '../build/index.mjs';
 import { buildHandbook } from '../docs/handbook.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, Stop, heading, must, run, say, seconds } from '../shell.mjs';
+import { apiGrowth } from './api-growth.mjs';
 import { audit } from './audit.mjs';
 import { ensureBrowsers } from './browsers.mjs';
 import { fuzz } from './fuzz.mjs';
@@ -77,6 +78,7 @@ const SLOW = {
     needs: ['target'],
     run: () => nodeTests('tests/libraries'),
   },
+  api: { title: 'The Rust API has grown only on purpose', needs: ['rust'], run: apiGrowth },
   audit: { title: 'Licences and known vulnerabilities', needs: ['rust'], run: audit },
   fuzz: { title: 'A minute of fuzzing', needs: ['rust'], run: () => fuzz() },
 };
