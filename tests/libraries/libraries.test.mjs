@@ -18,8 +18,8 @@ const lab = (args, options) => spawnSync(program, args, { encoding: 'utf8', cwd:
 const EXPECTED = {
   'omnipaxos-0.2.0-lost-entry': [0, /At index 0, a has decided y and c has decided x.*broken, as declared/s],
   'omnipaxos-0.2.1-lost-entry': [0, /a decides x y.*✅ holds/s],
-  'omnipaxos-0.2.0-unchosen-entry': [0, /At index 0, .* has decided .*broken, as declared/s],
-  'omnipaxos-0.2.1-unchosen-entry': [0, /At index 0, .* has decided .*broken, as declared/s],
+  'omnipaxos-0.2.0-unchosen-entry': [0, /At index 1, .* has decided .*broken, as declared/s],
+  'omnipaxos-0.2.1-unchosen-entry': [0, /At index 1, .* has decided .*broken, as declared/s],
   'raft-rs-0.7.0-stale-read': [0, /A read at a missed the write at index 3.*broken, as declared/s],
   'raft-rs-0.7.0-pre-vote-panic': [2, /panicked at raft-0\.7\.0\/src\/raft\.rs:\d+: term should be set/],
 };
@@ -66,10 +66,11 @@ test('the search finds the stale read of raft-rs, which needs its duplicate', ()
 });
 
 test('the search finds the fault that omnipaxos 0.2.1 corrects, and another in that version', () => {
-  const script = find('omnipaxos-0.2.0', 'omnipaxos');
+  const script = find('omnipaxos-0.2.0', 'omnipaxos', '--property', 'agreement');
   assert.match(script, /^# agreement is violated/);
   assert.ok(holds('omnipaxos-0.2.1', script), script);
-  assert.match(find('omnipaxos-0.2.1', 'omnipaxos'), /^# agreement is violated/);
+  assert.match(find('omnipaxos-0.2.1', 'omnipaxos', '--property', 'agreement'), /^# agreement is violated/);
+  assert.match(find('omnipaxos-0.2.1', 'omnipaxos'), /^# integrity is violated/);
 });
 
 for (const crate of ['omnipaxos', 'raft-rs']) {
