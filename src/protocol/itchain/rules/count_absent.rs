@@ -16,7 +16,7 @@ pub const CARD: RuleInfo = RuleInfo {
 impl Rules {
     /// The participants of a round: the peer table or, if that has fewer than `len_min` nodes, all nodes that this one
     /// stays connected to. All of those count towards the quorum's size, so two small groups cannot both reach one.
-    pub fn representatives(
+    pub(crate) fn representatives(
         &self,
         table: &SortedSet<NodeId>,
         wanted: &SortedSet<NodeId>,
@@ -27,7 +27,7 @@ impl Rules {
     }
 
     /// Whether nodes that have left can make up for a small cluster.
-    pub fn counts_absent(&self) -> bool {
+    pub(crate) fn counts_absent(&self) -> bool {
         self.count_absent
     }
 }
