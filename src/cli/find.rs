@@ -4,6 +4,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use consensus_lab_check::{Budget, Conclusion, Coverage, Tuning, slice_size};
+use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::checker::{
     Bounds, Ending, Injection, Report, Sampling, Search, SearchConfig, StartState, scope, search,
 };
@@ -14,7 +15,7 @@ use super::files::{find_files, read_only_script, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions, duration_ms};
 use super::supervisor::{Stop, Supervisor};
-use super::{CallError, Context, SEED, Status, args};
+use super::{CallError, Context, SEED, Status, args, explanation};
 
 /// The width at which the text of a report is wrapped.
 const COLUMNS: usize = 116;
@@ -88,6 +89,7 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
     report.details.extend(stopped.map(Stop::describe));
     let words = report.to_line();
     let found = known.found.as_ref();
+    let explained = found.and_then(|found| explanation::of_script(cx, &found.script));
     if find.is_json {
         let lines = found.map(|found| found.lines.iter().map(|line| line.words.as_str()).collect());
         let line = FindLine {
@@ -111,6 +113,7 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
             property: found.and_then(|found| found.property),
             lines,
             script: found.map(|found| found.script.as_str()),
+            explanation: explained.as_ref(),
             start: &report.start,
             basis: Basis::new(&report, stopped),
         };
@@ -120,6 +123,7 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
             write_wrapped(out, "# ", text)?;
         }
         write!(out, "{}", found.map_or("", |found| found.script.as_str()))?;
+        write!(out, "{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default())?;
     }
     Ok(if found.is_some() { Status::Passed } else { Status::Failed })
 }
@@ -278,6 +282,7 @@ struct FindLine<'f> {
     property: Option<&'static str>,
     lines: Option<Vec<&'f str>>,
     script: Option<&'f str>,
+    explanation: Option<&'f Explanation>,
     start: &'f StartState,
     #[serde(flatten)]
     basis: Basis<'f>,

@@ -6,6 +6,7 @@
 mod args;
 mod context;
 mod counterexamples;
+mod explanation;
 mod file_kind;
 mod files;
 mod find;

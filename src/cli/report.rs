@@ -9,8 +9,9 @@ use super::files::as_script;
 use super::output::one_line;
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
-use super::{Context, NAME, SEED, Status, tables};
+use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::view::Outcome;
+use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::{Diagnostic, Fix, Measured, Scenario, Verdict, measure};
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
@@ -36,6 +37,7 @@ struct Played {
     /// `", seed 1"` where the script itself names none.
     seed_label: String,
     measured: Measured,
+    explanation: Option<Explanation>,
 }
 
 /// Plays one file: a script or a saved run.
@@ -67,7 +69,10 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         let measured = measure(&scenario, seed)?;
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
-        Ok(Played { scenario, seed, seed_label, measured })
+        let may_fail = measured.given.standing == "broken" || scenario.expectations.is_empty();
+        let is_wanted = run.is_explained || (may_fail && (!measured.is_as_declared || run.explains_declared()));
+        let explanation = is_wanted.then(|| Explanation::of(&scenario, seed)).flatten();
+        Ok(Played { scenario, seed, seed_label, measured, explanation })
     });
     let done = match &outcome {
         Ok(played) if played.measured.is_as_declared => Status::Passed,
@@ -140,6 +145,8 @@ struct RunOf<'r> {
     given: &'r Outcome,
     #[serde(skip_serializing_if = "Option::is_none")]
     mended: Option<&'r Outcome>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    explanation: Option<&'r Explanation>,
 }
 
 #[derive(Serialize)]
@@ -172,12 +179,14 @@ impl Report {
         };
         let others: String = self.others.iter().map(other).collect();
         let saved = self.saved.as_ref().map(Summary::line).unwrap_or_default();
-        format!("{standing}  {}: {}{details}\n{saved}{others}{warnings}", self.file, self.words())
+        let explained = self.outcome.as_ref().ok().and_then(|played| played.explanation.as_ref());
+        let explained = explained.map(|it| explanation::text(it, "        ")).unwrap_or_default();
+        format!("{standing}  {}: {}{details}\n{explained}{saved}{others}{warnings}", self.file, self.words())
     }
 
     /// The report as JSON, without a trailing newline.
     pub fn json(&self) -> String {
-        let run = self.outcome.as_ref().ok().map(|Played { scenario, seed, measured, .. }| RunOf {
+        let run = self.outcome.as_ref().ok().map(|Played { scenario, seed, measured, explanation, .. }| RunOf {
             title: &scenario.title,
             protocol: scenario.module.protocol,
             transport: scenario.module.transport.word(),
@@ -190,6 +199,7 @@ impl Report {
             disturbances: measured.disturbances,
             given: &measured.given,
             mended: measured.mended.as_ref(),
+            explanation: explanation.as_ref(),
         });
         to_json(&Line {
             version: JSON_VERSION,

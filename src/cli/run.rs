@@ -28,6 +28,9 @@ pub struct Run {
     /// Print every node's notes and responses, each with the kind that `expect count note` uses
     #[arg(long = "notes")]
     pub has_notes: bool,
+    /// Explain every failure; by default, one that the script declares is explained only for a single file or in JSON
+    #[arg(long = "explain")]
+    pub is_explained: bool,
     /// Print JSON lines: one per scenario, then the total
     #[arg(long = "json", conflicts_with_all = ["has_tables", "has_notes"])]
     is_json: bool,
@@ -50,6 +53,11 @@ pub struct Run {
 }
 
 impl Run {
+    /// Whether a failure is explained even if its script declares it.
+    pub fn explains_declared(&self) -> bool {
+        self.is_json || matches!(&self.paths[..], [path] if !path.is_dir())
+    }
+
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
         match (&self.itf, &self.paths[..]) {
             (None, _) => self.play_all(cx, out),

@@ -5,15 +5,18 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::module::Transport;
+use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::{self, Profile};
 use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::scenario::coverage::Coverage;
+use serde::Serialize;
 
 use super::files::read_only_script;
+use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable};
 use super::tally::{Tally, Tested};
-use super::{CallError, Context, Status, args};
+use super::{CallError, Context, Status, args, explanation};
 
 /// Run protocols with random clusters, requests and faults, and shrink each failure to a short script
 ///
@@ -57,6 +60,30 @@ pub struct Swarm {
     /// Also write each failure to a file in this folder
     #[arg(long, value_name = "FOLDER")]
     save: Option<PathBuf>,
+    /// Print JSON lines: one per failure, then the total
+    #[arg(long = "json", conflicts_with = "is_show")]
+    is_json: bool,
+}
+
+#[derive(Serialize)]
+struct FailureLine<'a> {
+    version: u32,
+    kind: &'static str,
+    source: &'a str,
+    /// A string, because a seed may exceed JavaScript's safe integer range.
+    seed: String,
+    script: &'a str,
+    explanation: Option<&'a Explanation>,
+}
+
+#[derive(Serialize)]
+struct TotalLine<'a> {
+    version: u32,
+    kind: &'static str,
+    passed: u64,
+    failed: u64,
+    /// Why the runs of a source tested nothing.
+    untested: &'a [String],
 }
 
 fn profile() -> impl TypedValueParser<Value = Profile> {
@@ -122,7 +149,7 @@ impl Swarm {
         if self.is_show {
             return Ok(Status::Passed);
         }
-        for Source { name, tally, undecided, events, .. } in &sources {
+        for Source { name, tally, undecided, events, .. } in sources.iter().filter(|_| !self.is_json) {
             let (Tally { passed, failed, .. }, remark) = (tally, tally.remark());
             writeln!(
                 out,
@@ -133,8 +160,13 @@ impl Swarm {
         // There may be more shards than seeds.
         let judged = sources.iter().filter(|_| shard.is_whole() || passed > 0);
         let untested: Vec<String> = judged.filter_map(|source| source.tally.untested(&source.name)).collect();
-        untested.iter().try_for_each(|why| writeln!(out, "# FAILED: {why}"))?;
-        writeln!(out, "# {passed} passed, {failed} failed")?;
+        if self.is_json {
+            let total = TotalLine { version: JSON_VERSION, kind: "total", passed, failed, untested: &untested };
+            writeln!(out, "{}", to_json(&total))?;
+        } else {
+            untested.iter().try_for_each(|why| writeln!(out, "# FAILED: {why}"))?;
+            writeln!(out, "# {passed} passed, {failed} failed")?;
+        }
         Ok(if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed })
     }
 
@@ -160,7 +192,15 @@ impl Swarm {
             true => format!("# {violation}\n{script}"),
             false => swarm::shrink(&cx.registry, &script),
         };
-        writeln!(out, "{script}")?;
+        let explained = explanation::of_script(cx, &script);
+        if self.is_json {
+            let (source, seed, explanation) = (&*source.name, seed.to_string(), explained.as_ref());
+            let line =
+                FailureLine { version: JSON_VERSION, kind: "failure", source, seed, script: &script, explanation };
+            writeln!(out, "{}", to_json(&line))?;
+        } else {
+            writeln!(out, "{script}{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default())?;
+        }
         if let Some(folder) = &self.save {
             let path = folder.join(format!("{}-{seed}.txt", source.name));
             let saved = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(&path, script));

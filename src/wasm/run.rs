@@ -16,6 +16,7 @@ macro_rules! export_core {
             slice: Slice,
             /// The number of events that the last `run` processed.
             taken: usize,
+            explainer: Option<lab::Explainer>,
         }
 
         /// The version of the core.
@@ -67,7 +68,7 @@ macro_rules! export_core {
                 install_panic_hook();
                 let lab = $open($registry, &composed(script), seed.as_deref(), is_remote)
                     .map_err(|error| diagnostic(&error))?;
-                Ok(Core { lab, slice: Slice::default(), taken: 0 })
+                Ok(Core { lab, slice: Slice::default(), taken: 0, explainer: None })
             }
 
             pub fn setup(&self) -> Result<JsValue, JsValue> {
@@ -165,6 +166,45 @@ macro_rules! export_core {
             /// The key frames that get their own table.
             pub fn tables(&self) -> Vec<u32> {
                 self.lab.tables().into_iter().map(|frame| frame as u32).collect()
+            }
+
+            /// The frame of the failure that the current branch is about.
+            #[wasm_bindgen(js_name = mainFailure)]
+            pub fn main_failure(&self) -> Option<f64> {
+                self.lab.main_failure().map(|frame| frame as f64)
+            }
+
+            /// What is wrong at the latest failure up to `frame`, or else at the main one: an explanation without its
+            /// chain, or `null`. With `is_wanted`, `explained` goes on to compute the chain.
+            pub fn explain(&mut self, frame: f64, is_wanted: bool) -> Result<JsValue, JsValue> {
+                let explainer = self.lab.explainer(position(frame));
+                let summary = shown(&explainer.as_ref().map(lab::Explainer::summary));
+                if is_wanted {
+                    self.explainer = explainer;
+                }
+                summary
+            }
+
+            /// Works on the explanation for about `slice_ms`. Returns `undefined` until it is done, and `null` if none
+            /// is in progress.
+            pub fn explained(&mut self, slice_ms: f64) -> Result<JsValue, JsValue> {
+                const STEPS: usize = 16;
+                let began_ms = now_ms();
+                let Some(mut explainer) = self.explainer.take() else { return Ok(JsValue::NULL) };
+                loop {
+                    if let Some(explanation) = explainer.advance(STEPS) {
+                        return shown(&explanation);
+                    }
+                    if now_ms() - began_ms >= slice_ms {
+                        self.explainer = Some(explainer);
+                        return Ok(JsValue::UNDEFINED);
+                    }
+                }
+            }
+
+            /// What each `expect` line requires, as a sentence.
+            pub fn requirements(&self) -> Result<JsValue, JsValue> {
+                shown(&self.lab.requirements())
             }
 
             pub fn seek(&mut self, frame: f64, branch: Option<f64>) -> Result<(), JsValue> {

@@ -16,7 +16,7 @@ const IRREGULAR: &str = "\
     fall fell fallen,find found,forget forgot forgotten,get got,give gave given,go went gone,hang hung,have had,\
     hear heard,hold held,keep kept,know knew known,lead led,leave left,let let,log logged,lose lost,\
     make made,meet met,omit omitted,\
-    overwrite overwrote overwritten,put put,read read,redial redialled,resend resent,reset reset,run ran run,\
+    overwrite overwrote overwritten,precommit precommitted,put put,read read,redial redialled,resend resent,reset reset,run ran run,\
     say said,see saw seen,send sent,set set,skip skipped,split split,stand stood,step stepped,stop stopped,\
     take took taken,tell told,think thought,transfer transferred,wake woke woken,will would,win won,\
     write wrote written";

@@ -8,6 +8,8 @@ use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Style, Table, escape_
 use super::figure::{Capture, Figure};
 use super::{FigureOptions, View};
 
+const HOW: &str = "How it happened:";
+
 /// The element with a static figure inside, which shows in print, without JavaScript, and until the element has loaded.
 /// It contains no blank line, so it can be embedded in Markdown.
 pub fn html(figure: &Figure, options: &FigureOptions) -> String {
@@ -37,6 +39,10 @@ pub fn html(figure: &Figure, options: &FigureOptions) -> String {
         if !reasons.is_empty() {
             let _ = writeln!(out, "<ul class=\"lab-reasons\">{reasons}</ul>");
         }
+        let chain: String = chain(capture).map(|text| format!("<li>{}</li>", escape_html(&text))).collect();
+        if !chain.is_empty() {
+            let _ = writeln!(out, "<p class=\"lab-sentence\">{HOW}</p>\n<ol class=\"lab-reasons\">{chain}</ol>");
+        }
     }
     let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
     // The element reads its script from here.
@@ -59,7 +65,12 @@ pub fn markdown(figure: &Figure) -> String {
             let _ = writeln!(out, "- {}", escape_markdown(text));
         }
         let gap = if violations(capture).next().is_none() { "" } else { "\n" };
-        let _ = writeln!(out, "{gap}*{}*", escape_markdown(&figure.place(&capture.frame)));
+        out += gap;
+        if capture.explanation.is_some() {
+            let lines: String = chain(capture).map(|text| format!("1. {}\n", escape_markdown(&text))).collect();
+            let _ = writeln!(out, "{HOW}\n\n{lines}");
+        }
+        let _ = writeln!(out, "*{}*", escape_markdown(&figure.place(&capture.frame)));
     }
     format!("{out}\n{}\n", escape_markdown(&figure.verdict))
 }
@@ -78,6 +89,15 @@ pub fn svg(figure: &Figure, view: View) -> String {
 /// The properties that are violated at a moment, a sentence each.
 fn violations(capture: &Capture) -> impl Iterator<Item = &str> {
     capture.frame.reasons.iter().map(|reason| reason.text.as_str()).filter(|text| text.starts_with('✗'))
+}
+
+/// The events that led to a failure at this moment, a line each.
+fn chain(capture: &Capture) -> impl Iterator<Item = String> {
+    capture.explanation.iter().flat_map(|explanation| {
+        explanation.chain.iter().map(|event| {
+            format!("{}: {} {}", explanation.place(event), event.text, event.instead).trim_end().to_owned()
+        })
+    })
 }
 
 fn table(figure: &Figure, capture: &Capture) -> Table {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::{Appearance, Card, ColumnInfo, EnvelopeInfo, Frame, RowDrawings, Setup, StoryLine};
-use consensus_lab_engine::lab::{Caption, Lab, Limits, Moment, Progress, Unit};
+use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit};
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure};
 use serde::Serialize;
 
@@ -57,6 +57,9 @@ pub struct Capture {
     pub frame: Frame,
     /// What happened since the frame that it is compared with.
     pub caption: Caption,
+    /// How it happened, if the frame is a failure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<Explanation>,
     /// The most recent messages up to this frame.
     pub messages: Vec<EnvelopeInfo>,
     /// Descriptions of the most recent frames up to this one.
@@ -102,9 +105,11 @@ impl Figure {
             // As in the page, a moment is compared with the one before it, and the first with the previous key frame.
             let since = capture.last().map_or_else(|| lab.neighbour(-1, Unit::Key), |before| before.frame.frame);
             let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
+            let explainer = lab.explainer(frame).filter(|explainer| explainer.summary().frame == frame);
             capture.push(Capture {
                 frame: lab.frame(Some(since)),
                 caption: lab.caption(since, frame),
+                explanation: explainer.and_then(|mut explainer| explainer.advance(usize::MAX)),
                 drawings: lab.drawings(since),
                 messages: lab.messages(MESSAGES_MAX),
                 story: lab.story(from, frame + 1 - from.min(frame + 1)),
@@ -207,15 +212,10 @@ fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, Fi
             mismatch(format!("There is no moment {at}: the run ends at {end}."))
         }
         Moment::Time(at_ms) => Ok(lab.frame_at(at_ms, Unit::All)),
-        Moment::FirstFailure => {
-            lab.seek(status.frames, None)?;
-            let properties = lab.frame(None).properties;
-            let broken = properties.iter().filter(|one| one.standing == "broken").filter_map(|one| one.frame);
-            let first = broken.chain(status.outcome.frame).min();
-            first.ok_or_else(|| {
-                FigureError::Mismatch("There is no first failure: nothing fails in this run.".to_owned())
-            })
-        }
+        Moment::FirstFailure => lab
+            .main_failure()
+            .or(status.outcome.frame)
+            .ok_or_else(|| FigureError::Mismatch("There is no first failure: nothing fails in this run.".to_owned())),
         _ => Err(Diagnostic::plain("A figure cannot be placed by a condition: give a frame or a time.").into()),
     }
 }

@@ -216,8 +216,8 @@ fn arrival<P: Presentation>(envelope: &Envelope<P::Message>, event: &Event<P>, r
 
 fn crash(cause: CrashCause) -> Phrase {
     match cause {
-        CrashCause::Ordered => say("@ ~crash. ~its memory ^be gone; ~its disk~s ~be intact", &[]),
-        CrashCause::WorkerFailed => say("the worker of @ ^fail. its memory ^be gone; its disk ^be intact", &[]),
+        CrashCause::Ordered => say("@ ~crash. whatever ~it ~have not written to disk ^be lost", &[]),
+        CrashCause::WorkerFailed => say("the worker of @ ^fail. whatever is not on disk ^be lost", &[]),
         CrashCause::LosingWrites(count) => say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), "write")]),
         CrashCause::LosingFlushes(count) => say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), "flush")]),
         CrashCause::Tearing => say("@ ~crash during a flush. only its first half ^reach the disk", &[]),

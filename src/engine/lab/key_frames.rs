@@ -2,6 +2,7 @@
 //! The timeline cannot know the latter, since time alone can make an assertion fail.
 
 use std::borrow::Cow;
+use std::cmp::Reverse;
 
 use serde::Serialize;
 
@@ -9,14 +10,15 @@ use super::actions::describe_action;
 use super::caption::{self, label_of};
 use super::tables::{Candidate, Tier};
 use super::words::{describe_mark, mark_word};
-use crate::collections::sort_by_key;
+use crate::collections::{SortedMap, sort_by_key};
 use crate::erased::Erased;
+use crate::info::PropertyKind;
 use crate::model::{Model, Presentation};
 use crate::node::{Finding, Importance, NodeId};
 use crate::scenario::{Claim, Expectation, Scenario, offending_cells};
 use crate::timeline::{Key, KeyKind, PropertyStatus, Timeline};
 use crate::view::{Mark, Outcome, Row, Tense, Voice};
-use crate::world::Action;
+use crate::world::{Action, World};
 
 /// Display details that supplement a [`Mark`].
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -28,6 +30,8 @@ pub struct MarkLabel {
     pub label: String,
     /// Whether it is a failure only because an assertion of the script fails.
     pub is_assertion: bool,
+    /// Whether an assertion about a mechanism fails here, before the harm does.
+    pub is_turning_point: bool,
     /// The earlier actions of the same moment, such as the other cuts of a partition.
     pub earlier: Vec<Mark>,
 }
@@ -39,6 +43,27 @@ pub(super) struct FailedAssertion {
     pub expectation: Expectation,
     /// What was found instead.
     pub found: String,
+    /// What the script says is wrong then.
+    pub sentence: Option<String>,
+    /// Whether it is about a property whose violation the timeline has recorded. `frame` is then that of the violation.
+    pub is_recorded: bool,
+    /// Whether something more serious fails later. It then shows where the run goes wrong, and is no failure itself.
+    pub is_turning_point: bool,
+}
+
+/// How directly a failure says what is wrong with the cluster.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Gravity {
+    /// An assertion about messages or notes.
+    Mechanism,
+    /// An assertion about cells or answers.
+    State,
+    /// A liveness property that the script does not mention.
+    Liveness,
+    /// An assertion with a sentence.
+    Described,
+    /// A safety property, or any property that the script asserts.
+    Property,
 }
 
 impl FailedAssertion {
@@ -49,10 +74,24 @@ impl FailedAssertion {
             _ => None,
         }
     }
+
+    fn gravity(&self) -> Gravity {
+        match self.expectation.claim {
+            _ if self.property().is_some() => Gravity::Property,
+            _ if self.sentence.is_some() => Gravity::Described,
+            Claim::Count { .. } | Claim::Notes { .. } => Gravity::Mechanism,
+            _ => Gravity::State,
+        }
+    }
+
+    /// What is wrong in `world`, the world at its frame, without a full stop.
+    pub fn headline(&self, world: &World<Erased>) -> String {
+        self.sentence.clone().unwrap_or_else(|| self.expectation.shortfall(&self.found, world))
+    }
 }
 
-/// The failed assertions worth reporting, sorted by frame. An assertion is about the script's own run, so one that
-/// fails after a manual action is omitted. So is one about a property whose violation already has a key frame.
+/// The failed assertions worth reporting, sorted by frame, and the gravest first within one. An assertion is about the
+/// script's own run, so one that fails after a manual action is omitted.
 pub(super) fn failed_assertions(
     scenario: &Scenario,
     outcome: &Outcome,
@@ -72,15 +111,36 @@ pub(super) fn failed_assertions(
         let Some(frame) = result.frame.filter(|frame| result.standing == "broken" && *frame < scripted_until) else {
             continue;
         };
-        let assertion = FailedAssertion { frame, expectation: expectation.clone(), found: result.words.clone() };
-        let is_known = assertion.property().is_some_and(|property| {
-            keys.iter().take_while(|key| key.frame <= frame).any(|key| key.kind == KeyKind::Failure(property))
-        });
-        if frame > 0 && !is_known {
-            failed.push(assertion);
+        let mut assertion = FailedAssertion {
+            frame,
+            expectation: expectation.clone(),
+            found: result.words.clone(),
+            sentence: scenario.sentence_of(expectation).map(str::to_owned),
+            is_recorded: false,
+            is_turning_point: false,
+        };
+        let is_violation =
+            |key: &&Key| key.frame <= frame && assertion.property().map(KeyKind::Failure) == Some(key.kind);
+        if let Some(key) = keys.iter().rfind(is_violation) {
+            (assertion.frame, assertion.is_recorded) = (key.frame, true);
         }
+        failed.extend((frame > 0).then_some(assertion));
     }
-    sort_by_key(&mut failed, |assertion| assertion.frame);
+    sort_by_key(&mut failed, |assertion| (assertion.frame, Reverse(assertion.gravity())));
+    let properties = &Erased::info(timeline.world().rules()).properties;
+    let violations = keys.iter().take_while(|key| key.frame < scripted_until).filter_map(|key| match key.kind {
+        KeyKind::Failure(index) if properties.get(index)?.kind == PropertyKind::Safety => {
+            Some((key.frame, Gravity::Property))
+        }
+        KeyKind::Failure(_) => Some((key.frame, Gravity::Liveness)),
+        _ => None,
+    });
+    let all: Vec<_> = violations.chain(failed.iter().map(|it| (it.frame, it.gravity()))).collect();
+    for assertion in &mut failed {
+        assertion.is_turning_point =
+            all.iter().any(|(frame, gravity)| *frame > assertion.frame && *gravity > assertion.gravity())
+                && !all.iter().any(|(frame, gravity)| *frame == assertion.frame && *gravity > assertion.gravity());
+    }
     failed
 }
 
@@ -96,9 +156,10 @@ impl<'a> KeyFrames<'a> {
     pub fn all(self) -> Cow<'a, [Key]> {
         let mut keys = Cow::Borrowed(self.timeline.branch().keys());
         for assertion in self.failed {
-            let (frame, kind) = (assertion.frame, KeyKind::Failure(assertion.property().unwrap_or(usize::MAX)));
+            let (frame, failure) = (assertion.frame, KeyKind::Failure(assertion.property().unwrap_or(usize::MAX)));
+            let kind = if assertion.is_turning_point { KeyKind::News } else { failure };
             match keys.binary_search_by_key(&frame, |key| key.frame) {
-                Ok(index) if matches!(keys[index].kind, KeyKind::Failure(_)) => {}
+                Ok(index) if assertion.is_turning_point || matches!(keys[index].kind, KeyKind::Failure(_)) => {}
                 Ok(index) => keys.to_mut()[index].kind = kind,
                 Err(index) => {
                     let at_ms = self.timeline.entry(frame).map_or(0, |entry| entry.at_ms);
@@ -115,18 +176,45 @@ impl<'a> KeyFrames<'a> {
         keys.binary_search_by_key(&frame, |key| key.frame).ok().map(|index| &keys[index])
     }
 
-    /// The assertion that alone makes a frame a failure.
-    fn assertion_at(self, frame: usize) -> Option<&'a FailedAssertion> {
+    /// The gravest assertion that fails at a frame, unless a property is violated there.
+    fn failing_at(self, frame: usize) -> Option<&'a FailedAssertion> {
         let assertion = self.failed.iter().find(|assertion| assertion.frame == frame)?;
         self.recorded(frame).is_none_or(|key| !matches!(key.kind, KeyKind::Failure(_))).then_some(assertion)
     }
 
+    /// The assertion that alone makes a frame a failure.
+    pub fn assertion_at(self, frame: usize) -> Option<&'a FailedAssertion> {
+        self.failing_at(frame).filter(|assertion| !assertion.is_turning_point)
+    }
+
+    fn is_turning_point(self, frame: usize) -> bool {
+        self.failing_at(frame).is_some_and(|assertion| assertion.is_turning_point)
+    }
+
+    /// The frame of the failure that the run is about: the first that the script asserts against or that is never
+    /// repaired, or else the first.
+    pub fn main_failure(self) -> Option<usize> {
+        let keys = self.all();
+        let mut failures = keys.iter().filter(|key| matches!(key.kind, KeyKind::Failure(_)));
+        let recovered = |key: &Key| match key.kind {
+            KeyKind::Recovered(index) => Some((index, key.frame)),
+            _ => None,
+        };
+        let mut repairs = SortedMap::new();
+        keys.iter().filter_map(recovered).for_each(|(index, frame)| _ = repairs.insert(index, frame));
+        let counts = |key: &&Key| {
+            self.failed.iter().any(|assertion| assertion.frame == key.frame)
+                || matches!(key.kind, KeyKind::Failure(index) if repairs.get(&index).is_none_or(|at| *at < key.frame))
+        };
+        failures.clone().find(counts).or_else(|| failures.next()).map(|key| key.frame)
+    }
+
     /// The word for the kind of a frame's mark; empty if it has none.
     pub fn mark_at(self, frame: usize) -> &'static str {
-        if self.assertion_at(frame).is_some() {
-            "failure"
-        } else {
-            self.recorded(frame).map_or("", |key| mark_word(key.kind))
+        match (self.failing_at(frame), self.recorded(frame)) {
+            (Some(assertion), _) if !assertion.is_turning_point => "failure",
+            (Some(_), None) => mark_word(KeyKind::News),
+            (_, key) => key.map_or("", |key| mark_word(key.kind)),
         }
     }
 
@@ -134,8 +222,13 @@ impl<'a> KeyFrames<'a> {
         let roster = self.timeline.branch().roster();
         let line = self.timeline.entry(key.frame).and_then(|entry| entry.line.as_ref());
         let is_verdict = matches!(key.kind, KeyKind::Failure(_) | KeyKind::Recovered(_));
-        let words = match (self.assertion_at(key.frame), self.timeline.branch().key_note(key.frame), key.node) {
-            (Some(assertion), ..) => format!("{}: {}", assertion.expectation.text, assertion.found),
+        let assertion =
+            self.failing_at(key.frame).filter(|it| !it.is_turning_point || self.recorded(key.frame).is_none());
+        let words = match (assertion, self.timeline.branch().key_note(key.frame), key.node) {
+            (Some(assertion), ..) => assertion.sentence.clone().unwrap_or_else(|| {
+                let requirement = assertion.expectation.requirement(&Erased::info(self.timeline.world().rules()));
+                format!("{requirement} Found: {}", assertion.found)
+            }),
             (None, Some(note), Some(node)) if line.is_none() && !is_verdict => {
                 let phrase = caption::phrase_of(note, node, None, roster);
                 phrase.start(phrase.parts()[0], Voice { subjects: &[node], tense: Tense::Present, roster })
@@ -171,6 +264,7 @@ impl<'a> KeyFrames<'a> {
         let phrase = note.map(|(note, node)| (caption::phrase_of(note, node, None, roster), node));
         let is_major = note.is_some_and(|(note, _)| Erased::importance(note) >= Some(Importance::Key));
         let label = match (key.kind, phrase) {
+            _ if self.is_turning_point(key.frame) => "Turning point".to_owned(),
             (KeyKind::Failure(usize::MAX), _) => "Assertion fails".to_owned(),
             (KeyKind::Failure(_), _) => "Invariant violated".to_owned(),
             (KeyKind::Recovered(_), _) => "Invariant restored".to_owned(),
@@ -189,7 +283,9 @@ impl<'a> KeyFrames<'a> {
                 described.last().map(|(_, phrase)| label_of(phrase, &nodes, roster)).unwrap_or_default()
             }
         };
-        MarkLabel { label, is_assertion: self.assertion_at(key.frame).is_some(), earlier }
+        let (is_assertion, is_turning_point) =
+            (self.assertion_at(key.frame).is_some(), self.is_turning_point(key.frame));
+        MarkLabel { label, is_assertion, is_turning_point, earlier }
     }
 
     /// Ranks a key frame as a candidate for its own table.
@@ -198,11 +294,13 @@ impl<'a> KeyFrames<'a> {
         let is_ordered = self.timeline.entry(key.frame).is_some_and(|entry| entry.line.is_some());
         let tier = match (key.kind, note.and_then(Erased::importance)) {
             (KeyKind::Failure(_), _) => Tier::Failure,
+            _ if self.is_turning_point(key.frame) => Tier::Failure,
+            (KeyKind::Fault, _) => Tier::Fault,
             (_, Some(Importance::Major)) | (KeyKind::Leader | KeyKind::Commit, None) => Tier::Major,
-            (KeyKind::Fault | KeyKind::Repair | KeyKind::Recovered(_), _) => Tier::Fault,
+            (KeyKind::Repair | KeyKind::Recovered(_), _) => Tier::Fault,
             _ => Tier::Minor,
         };
-        let kind = note.map_or(mark_word(key.kind), Erased::note_kind);
+        let kind = note.filter(|_| key.kind != KeyKind::Fault).map_or(mark_word(key.kind), Erased::note_kind);
         let is_role_change = key.kind == KeyKind::Leader;
         Candidate { frame: key.frame, at_ms: key.at_ms, tier, kind, node: key.node, is_ordered, is_role_change }
     }
@@ -213,6 +311,7 @@ impl<'a> KeyFrames<'a> {
         let mut standings = self.timeline.standings().to_vec();
         for assertion in self.failed.iter().take_while(|assertion| assertion.frame <= self.timeline.position().frame) {
             if let Some(standing) = assertion.property().and_then(|index| standings.get_mut(index))
+                && !assertion.is_recorded
                 && matches!(standing.finding, Finding::Broken { .. })
                 && standing.since_frame <= assertion.frame as u64
             {
@@ -224,7 +323,9 @@ impl<'a> KeyFrames<'a> {
 
     /// Marks the cells that make an assertion fail at the timeline's frame.
     pub fn mark_offending_cells(self, rows: &mut [Row]) {
-        for assertion in self.failed.iter().filter(|assertion| assertion.frame == self.timeline.position().frame) {
+        let frame = self.timeline.position().frame;
+        for assertion in self.failed.iter().filter(|assertion| assertion.frame == frame && !assertion.is_turning_point)
+        {
             for (node, column) in offending_cells(&assertion.expectation, self.timeline.world()) {
                 if let Some(cell) = rows.get_mut(node.index()).and_then(|row| row.cells.get_mut(column)) {
                     cell.is_failed = true;

@@ -11,6 +11,7 @@ mod clients;
 #[cfg(not(without_aliases))]
 mod compat;
 mod drawings;
+mod explanation;
 pub mod figure;
 pub mod frame;
 pub mod itf;
@@ -48,6 +49,8 @@ use crate::view::{Choice, EnvelopeInfo, Frame, Grid, KeyMoment, LabStatus, Listi
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
+#[doc(hidden)]
+pub use explanation::{ChainEvent, Explainer, Explanation};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;
 pub use moment::{BareNumber, Moment};
@@ -115,7 +118,14 @@ pub trait Lab {
             _ => caption::shorten(&mark.words),
         };
         let marks = self.marks(from).into_iter();
-        marks.map(|mark| MarkLabel { label: label(mark), is_assertion: false, earlier: Vec::new() }).collect()
+        marks
+            .map(|mark| MarkLabel {
+                label: label(mark),
+                is_assertion: false,
+                is_turning_point: false,
+                earlier: Vec::new(),
+            })
+            .collect()
     }
 
     /// Summarizes the steps of the current branch after frame `since` up to `frame`, covering at least the last one.
@@ -127,6 +137,25 @@ pub trait Lab {
     /// The key frames of the current branch that get their own table, in order. Includes every failure.
     fn tables(&self) -> Vec<usize> {
         tables::choose(self.marks(0).iter().map(Into::into).collect())
+    }
+
+    /// The frame of the failure that the current branch is about.
+    #[doc(hidden)]
+    fn main_failure(&self) -> Option<usize> {
+        self.marks(0).iter().find(|mark| mark.kind == "failure").map(|mark| mark.frame)
+    }
+
+    /// Starts to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails, or if
+    /// the run cannot be played again.
+    #[doc(hidden)]
+    fn explainer(&self, _frame: usize) -> Option<Explainer> {
+        None
+    }
+
+    /// What each `expect` line of the script requires, as a sentence.
+    #[doc(hidden)]
+    fn requirements(&self) -> Vec<String> {
+        Vec::new()
     }
 
     /// A script that replays the current branch.

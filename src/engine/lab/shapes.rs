@@ -81,6 +81,8 @@ fn written() -> String {
         Mark,
         MarkLabel,
         Caption,
+        Explanation,
+        ChainEvent,
         Grid,
         GridNode,
         GridPair,

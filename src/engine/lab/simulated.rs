@@ -10,7 +10,7 @@ use super::key_frames::{FailedAssertion, KeyFrames, failed_assertions};
 use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
 use super::words::{explain, mark_word};
-use super::{Caption, Found, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
+use super::{Caption, Explainer, Found, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
 use super::{caption, frame, messages, node_id, tables};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
@@ -393,6 +393,18 @@ impl Lab for SimulatedLab {
         let failed = self.failed_assertions();
         let keys = self.key_frames(&failed);
         tables::choose(keys.all().iter().map(|key| keys.candidate(key)).collect())
+    }
+
+    fn main_failure(&self) -> Option<usize> {
+        self.key_frames(&self.failed_assertions()).main_failure()
+    }
+
+    fn explainer(&self, frame: usize) -> Option<Explainer> {
+        Explainer::begin(&self.session.scenario, self.key_frames(&self.failed_assertions()), frame)
+    }
+
+    fn requirements(&self) -> Vec<String> {
+        self.session.scenario.expectations.iter().map(|expectation| expectation.requirement(&self.info)).collect()
     }
 
     fn seek(&mut self, frame: usize, branch: Option<usize>) -> Result<(), Diagnostic> {

@@ -2,7 +2,8 @@
 //!
 //! A story reads well in about a dozen tables, and their captions cover the key frames between. So key frames are
 //! dropped in stages, the least important first, until few enough are left. A failure is never dropped, and the first
-//! and the last table stay.
+//! and the last table stay. So does every fault, and the state before it, unless there are very many. Where a caption
+//! would have too much to tell, a dropped table comes back.
 
 use crate::node::NodeId;
 use crate::view::Mark;
@@ -11,8 +12,12 @@ use crate::view::Mark;
 const BURST_MS: u64 = 250;
 /// Up to this many tables, every key frame gets one.
 const WITH_MINOR_MAX: usize = 8;
-/// Up to this many tables, every fault gets one.
-const WITH_FAULTS_MAX: usize = 12;
+/// Up to this many faults and repairs, each gets a table.
+const FAULTS_MAX: usize = 24;
+/// Dropped tables come back until there are this many.
+const RESTORED_UNTIL: usize = 20;
+/// A caption tells about this many different key events besides its headline.
+const TOLD_MAX: usize = 3;
 /// Beyond this many tables, a series of equal events shares one.
 const WITH_REPEATS_MAX: usize = 24;
 /// A story with fewer turning points than this is sampled evenly instead.
@@ -58,6 +63,7 @@ impl From<&Mark> for Candidate {
 /// The frames of the tables, in order.
 pub(super) fn choose(mut tables: Vec<Candidate>) -> Vec<usize> {
     merge(&mut tables, is_burst);
+    let all = tables.clone();
     if tables.len() > WITH_MINOR_MAX {
         let turning_points = tables.iter().filter(|table| table.tier > Tier::Minor).count();
         let stride = if turning_points < TURNING_POINTS_MIN { tables.len().div_ceil(SAMPLES_MAX) } else { usize::MAX };
@@ -70,13 +76,38 @@ pub(super) fn choose(mut tables: Vec<Candidate>) -> Vec<usize> {
         });
         merge(&mut tables, is_burst);
     }
-    if tables.len() > WITH_FAULTS_MAX {
+    if tables.iter().filter(|table| table.tier == Tier::Fault).count() > FAULTS_MAX {
         merge(&mut tables, |first, next| first.tier == Tier::Fault && next.tier == Tier::Fault);
     }
     if tables.len() > WITH_REPEATS_MAX {
         merge(&mut tables, |first, next| first.tier == Tier::Major && first.kind == next.kind);
     }
-    tables.iter().map(|table| table.frame).collect()
+    let mut frames: Vec<usize> = tables.iter().map(|table| table.frame).collect();
+    let is_before_fault = |pair: &&[Candidate]| pair[0].tier != Tier::Fault && pair[1].kind == "fault";
+    for (nth, pair) in all.windows(2).filter(is_before_fault).enumerate() {
+        if let (Err(place), true) = (frames.binary_search(&pair[0].frame), nth == 0 || frames.len() < RESTORED_UNTIL) {
+            frames.insert(place, pair[0].frame);
+        }
+    }
+    while frames.len() < RESTORED_UNTIL
+        && let Some((place, frame)) = overfull(&all, &frames)
+    {
+        frames.insert(place, frame);
+    }
+    frames
+}
+
+/// A frame that splits the last gap between tables with more kinds of key events than a caption tells, and its place.
+fn overfull(all: &[Candidate], frames: &[usize]) -> Option<(usize, usize)> {
+    frames.windows(2).enumerate().rev().find_map(|(index, pair)| {
+        let between = &all[all.partition_point(|it| it.frame <= pair[0])..all.partition_point(|it| it.frame < pair[1])];
+        let mut kinds = Vec::new();
+        let split = between.iter().rev().find(|candidate| {
+            kinds.extend((!kinds.contains(&candidate.kind)).then_some(candidate.kind));
+            kinds.len() > TOLD_MAX
+        });
+        split.map(|candidate| (index + 1, candidate.frame))
+    })
 }
 
 /// Faults at one instant, or one event at several nodes in quick succession.
@@ -131,6 +162,20 @@ mod tests {
     #[test]
     fn a_longer_one_keeps_its_ends_and_its_turning_points() {
         assert_eq!(choose(story("mmmMmfmm!mmm")), [0, 3, 5, 8, 11]);
+    }
+
+    #[test]
+    fn every_fault_and_the_state_before_it_have_tables() {
+        let mut keys = story(&format!("{}mmffm{}", "M".repeat(30), "M".repeat(30)));
+        keys[32].kind = "fault";
+        assert_eq!(choose(keys), [29, 31, 32, 33, 64]);
+    }
+
+    #[test]
+    fn a_gap_with_too_much_to_tell_gets_another_table() {
+        let mut keys = story("MmmmmmmmMM");
+        keys.iter_mut().zip(["a", "b", "c", "d", "e", "f", "g", "h"]).for_each(|(key, kind)| key.kind = kind);
+        assert_eq!(choose(keys), [0, 4, 8, 9]);
     }
 
     #[test]

@@ -75,6 +75,7 @@ pub(super) struct Draft<'a> {
     heads: SortedMap<&'static str, Line<'a>>,
     plan: Vec<Line<'a>>,
     expects: Vec<Line<'a>>,
+    sentences: Vec<(u32, String)>,
     last_line: u32,
 }
 
@@ -86,7 +87,8 @@ impl<'a> Draft<'a> {
             errors.push(Diagnostic::plain(message));
             return None;
         }
-        let mut draft = Self { heads: SortedMap::new(), plan: Vec::new(), expects: Vec::new(), last_line: 1 };
+        let (heads, plan, expects, sentences) = (SortedMap::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut draft = Self { heads, plan, expects, sentences, last_line: 1 };
         for (number, text) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
             if number > LINES_MAX {
                 errors.push(Diagnostic::at_line(number, format!("A script has at most {LINES_MAX} lines.")));
@@ -114,7 +116,10 @@ impl<'a> Draft<'a> {
         line.words[0].text = head;
         match (head, self.heads.get(head)) {
             ("at" | "every", _) => self.plan.push(line),
-            ("expect", _) => self.expects.push(line),
+            ("expect", _) => {
+                self.sentences.extend(line.number.zip(line.take_sentence().map(str::to_owned)));
+                self.expects.push(line);
+            }
             (_, Some(first)) => {
                 let number = first.number.unwrap_or_default();
                 let message = format!("Line {number} already sets the {head}.");
@@ -164,6 +169,7 @@ impl<'a> Draft<'a> {
             seed,
             run_ms,
             expectations,
+            sentences: self.sentences.clone(),
             verdict,
             networks: networks
                 .iter()

@@ -67,6 +67,23 @@ impl<'a> Line<'a> {
         (!words.is_empty()).then_some(Self { number, text, words, candidates, warnings, roles })
     }
 
+    /// Removes a final `else "…"` from the line, and returns what is between the quotes.
+    pub fn take_sentence(&mut self) -> Option<&'a str> {
+        let opens = |pair: &[Word<'_>]| pair[0].text == "else" && pair[1].text.starts_with(['"', '“']);
+        let at = self.words.windows(2).position(opens)?;
+        let rest = Reader { line: self, next: at, end: self.words.len() }.text();
+        let mut signs = rest["else".len()..].trim_start().chars();
+        signs.next();
+        let Some(sentence) = signs.as_str().strip_suffix(['"', '”']) else {
+            let message = "This sentence has no closing quote, so its words count as values. A “#” starts a comment.";
+            self.warn(self.words[at + 1], message.to_owned(), None);
+            return None;
+        };
+        self.text = self.text[..self.text.len() - rest.len()].trim_end();
+        self.words.truncate(at);
+        Some(sentence.trim().trim_end_matches('.')).filter(|sentence| !sentence.is_empty())
+    }
+
     /// An error at the given word or, without one, at the last word.
     pub fn diagnose(&self, at: Option<Word<'_>>, message: impl Into<String>) -> Diagnostic {
         let word = at.or(self.words.last().copied());

@@ -26,6 +26,7 @@
 //! expect     count note BecomesHost at c is 1
 //! expect     answer send hello at b is refused   # the answer to a client
 //! expect     broken host b is c      # expected to fail, given a broken verdict
+//! expect     host everyone is c else "The nodes disagree on the host"   # the headline if it fails
 //! verdict    broken, fixed by follow_host_list
 //! ```
 //!
@@ -59,6 +60,7 @@ mod each;
 mod editor;
 mod evaluation;
 mod expectation;
+mod expectation_words;
 mod grammar;
 mod judge;
 mod lexer;

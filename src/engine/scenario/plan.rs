@@ -41,9 +41,11 @@ pub struct Scenario {
     /// The declared outcome.
     pub verdict: Option<Verdict>,
     pub(super) registry: Registry,
+    /// What is wrong if an expectation fails, by its line.
+    pub(super) sentences: Vec<(u32, String)>,
     pub(super) networks: Vec<Vec<String>>,
     /// The number of the `nodes` line, which is also the line of the spawns that it implies.
-    pub(super) nodes_line: u32,
+    pub(crate) nodes_line: u32,
     pub(super) spacing_ms: u64,
     /// Rule indices with their new values, applied in this order.
     pub(super) switches: Vec<(usize, bool)>,

@@ -72,7 +72,9 @@ pub fn write_script<P: Presentation>(
     for expected in &transcript.expectations {
         // The mark belongs to the verdict.
         let is_marked = expected.is_to_break && transcript.is_as_written;
-        line("expect", &if is_marked { format!("{BROKEN_MARK} {}", expected.text) } else { expected.text.clone() });
+        let claim = if is_marked { format!("{BROKEN_MARK} {}", expected.text) } else { expected.text.clone() };
+        let sentence = scenario.sentence_of(expected).map(|sentence| format!(" else \"{sentence}\""));
+        line("expect", &(claim + &sentence.unwrap_or_default()));
     }
     match scenario.verdict.as_ref().filter(|_| transcript.is_as_written) {
         Some(Verdict::Broken(fix)) if !fix.is_empty() => line("verdict", &format!("broken, fixed {}", fix.words())),

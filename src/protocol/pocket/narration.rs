@@ -233,8 +233,12 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         }
         SocketNote::Grants { upto } => say("@ ~allow $0 to send up to byte $1", &[peer, upto]),
         SocketNote::HearsEnd => say("@ ~reach the end of the stream from $0", &[peer]),
-        SocketNote::Writes { nonce: 0, bytes } => say("@ ~write $1 to $0", &[peer, &size(bytes)]).label(WRITES),
-        SocketNote::Writes { nonce, bytes } => say("@ ~write $1 to $0. the nonce ^be $2", &[peer, &size(bytes), nonce]),
+        SocketNote::Writes { nonce: 0, bytes } => {
+            say("@ ~write a payload of $1 to $0", &[peer, &size(bytes)]).label(WRITES)
+        }
+        SocketNote::Writes { nonce, bytes } => {
+            say("@ ~write a payload of $1 to $0. the nonce ^be $2", &[peer, &size(bytes), nonce])
+        }
         SocketNote::WriterWaits { bytes, .. } => {
             say("@ ~wait to write $1 to $0: the peer ^have to read first", &[peer, &size(bytes)])
         }

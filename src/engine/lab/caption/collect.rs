@@ -4,11 +4,10 @@ use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, des
 use super::super::key_frames::FailedAssertion;
 use super::super::words::beginning;
 use super::{Event, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, phrase_of};
-use crate::erased::Erased;
+use crate::erased::{Erased, Value};
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Payload};
-use crate::node::{AnswerKind, Finding, Importance, NodeId, Roster};
-use crate::scenario::{Claim, Operator, Who};
+use crate::node::{Answer, AnswerKind, Finding, Importance, NodeId, Roster};
 use crate::timeline::{Key, KeyKind, Timeline};
 use crate::view::{MessageShape, Phrase, say};
 use crate::world::{Action, Machine, Step};
@@ -90,25 +89,27 @@ fn silent_payload(step: &Step<Erased>) -> Option<Phrase> {
     is_payload.then(|| say("@ ~receive $0 from $1", &[&Erased::label(message), &envelope.from]))
 }
 
-/// What was found instead of what an assertion expects.
-fn failure_of(FailedAssertion { expectation, found, .. }: &FailedAssertion) -> Phrase {
-    let (template, expected) = match &expectation.claim {
-        Claim::Cell { who, relation: Operator::Is, values, .. }
-            if !expectation.is_negated
-                && !matches!(who, Who::Nobody(_))
-                && !values.is_empty()
-                && found.contains(" shows ") =>
-        {
-            ("$0 instead of “$2”. the script ^expect “$1”", values.join(" "))
-        }
-        Claim::Cell { .. } => ("$0$2. the script ^expect “$1”", String::new()),
-        _ => ("an assertion ^fail. the script ^expect “$1”. Found: $0", String::new()),
+/// The answer to a client. `None` if it only confirms a request that the step's notes have acknowledged.
+pub(in crate::lab) fn reply_phrase(
+    request: &Value,
+    answer: &Answer,
+    is_acknowledged: bool,
+    roster: &Roster,
+) -> Option<Phrase> {
+    let (asked, is_read) = (request_text::<Erased>(request, roster), Erased::is_read(request));
+    let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
+    let template = match answer.kind() {
+        AnswerKind::Failed => "@ ~refuse $0 with the answer “$1”",
+        AnswerKind::Unknown => "@ ~leave the outcome of $0 open, with the answer “$1”",
+        AnswerKind::Done if is_acknowledged && !is_read => return None,
+        AnswerKind::Done if !is_read && asked.ends_with(&text) => "@ ~confirm $0",
+        AnswerKind::Done => "@ ~answer the request $0 with “$1”",
     };
-    say(template, &[&found.trim_end_matches('.'), &expectation.text, &expected]).label("assertion fails")
+    Some(say(template, &[&format!("“{asked}”"), &text]))
 }
 
 impl Found {
-    fn add(&mut self, (node, phrase): Description, importance: Importance, origin: Origin) -> &mut Event {
+    pub fn add(&mut self, (node, phrase): Description, importance: Importance, origin: Origin) -> &mut Event {
         let (frame, at_ms) = self.at;
         let place = (frame, self.events.len());
         self.events.push(Event {
@@ -172,21 +173,10 @@ impl Found {
         if let Some(node) = step.node {
             self.add_notes(timeline, (step, node), told, key.is_some(), is_last);
             for (request, answer) in &step.replies {
-                let (asked, is_read) = (request_text::<Erased>(request, roster), Erased::is_read(request));
-                let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
-                let is_acknowledgement = matches!(step.action, Action::Request { .. }) && !is_read;
-                let template = match answer.kind() {
-                    AnswerKind::Failed => "@ ~refuse $0: “$1”",
-                    AnswerKind::Unknown => "@ ~leave the outcome of $0 open: “$1”",
-                    AnswerKind::Done if is_acknowledgement && !step.notes.is_empty() => continue,
-                    AnswerKind::Done if !is_read && asked.ends_with(&text) => "@ ~confirm $0",
-                    AnswerKind::Done => "@ ~answer $0 with “$1”",
-                };
-                self.add(
-                    (Some(node), say(template, &[&format!("“{asked}”"), &text])),
-                    Importance::Detail,
-                    Origin::Reply,
-                );
+                let is_acknowledged = matches!(step.action, Action::Request { .. }) && !step.notes.is_empty();
+                if let Some(phrase) = reply_phrase(request, answer, is_acknowledged, roster) {
+                    self.add((Some(node), phrase), Importance::Detail, Origin::Reply);
+                }
             }
             if step.is_cut_short {
                 let template = "@ ~crash in the middle of a step. ~its writes *be on disk; the rest ^be not done";
@@ -253,7 +243,7 @@ impl Found {
                         phrase.label = "invariant violated";
                     }
                     self.add((Some(node), phrase), Importance::Major, Origin::Failure).violates = property.title;
-                    omitted = omitted.filter(|_| !is_asserted);
+                    omitted = None;
                 }
                 _ if *was_broken && !standing.is_broken => {
                     let template = match standing.finding {
@@ -267,7 +257,9 @@ impl Found {
             }
         }
         if let Some(assertion) = omitted {
-            self.add((None, failure_of(assertion)), Importance::Major, Origin::Failure);
+            let label = if assertion.is_turning_point { "turning point" } else { "assertion fails" };
+            let phrase = say(QUOTED, &[&assertion.headline(timeline.world()), &""]).label(label);
+            self.add((None, phrase), Importance::Major, Origin::Failure);
         }
     }
 }

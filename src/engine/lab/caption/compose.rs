@@ -1,8 +1,8 @@
 //! Writes a caption from merged events.
 //!
-//! The most important event is the headline, in the present tense. The text gives its cause, then the other events in
-//! their order and in the past tense, and last the routine traffic. If that exceeds about two lines, it is written again
-//! tersely: without the remark and minor causes, and with as many events as fit.
+//! The most important event is the headline, in the present tense, followed by its cause. The text then runs forward in
+//! time, in the past tense. If that exceeds about 35 words, it is written again tersely: without the remark and minor
+//! causes, and with as many events as fit.
 
 use std::cmp::Reverse;
 
@@ -19,8 +19,8 @@ const NARRATED_MAX: usize = 6;
 /// A longer caption, including its headline, is written tersely.
 const USUAL_CHARS: usize = 180;
 /// A terse caption adds details, and key events, up to these lengths.
-const DETAILS_UNTIL_CHARS: usize = 195;
-const KEY_EVENTS_UNTIL_CHARS: usize = 240;
+const DETAILS_UNTIL_CHARS: usize = 170;
+const KEY_EVENTS_UNTIL_CHARS: usize = 205;
 /// A longer terse caption mentions routine traffic only if it spans more steps than were replayed.
 const ROUTINE_UNTIL_CHARS: usize = 145;
 /// Up to this many events keep their causes even in a terse caption.
@@ -45,6 +45,23 @@ pub(super) fn compose(found: &Found, steps: usize, roster: &Roster) -> (String, 
         sentences = write_text(&writer, found, &rank(&events), steps, headline.len());
     }
     (headline, sentences, label_of(&lead.phrase, &lead.subjects, roster))
+}
+
+/// Events of one moment in the present tense, after `opening`.
+pub(super) fn plainly(events: &[Event], opening: &str, roster: &Roster) -> String {
+    let Some(lead) = events.first() else { return String::new() };
+    let told: Vec<&Event> = events.iter().take(NARRATED_MAX).collect();
+    let mut sentences = Vec::new();
+    Writer { roster, is_complete: true, lead, is_terse: false }.narrate(
+        &told,
+        Tense::Present,
+        Some(opening),
+        &mut sentences,
+    );
+    if events.len() > NARRATED_MAX {
+        sentences.push(format!("{} follow.", count_of((events.len() - NARRATED_MAX) as u64, "more event")));
+    }
+    sentences.join(" ")
 }
 
 /// The events, most important first.
@@ -73,7 +90,7 @@ fn without_causes(events: &[Event], lead: &Event) -> Vec<Event> {
 /// The sentences after a headline of `chars` characters. `others` are ranked by importance.
 fn write_text(writer: &Writer<'_>, found: &Found, others: &[&Event], steps: usize, chars: usize) -> Vec<String> {
     let lead = writer.lead;
-    let mut sentences = writer.explain();
+    let mut sentences = writer.explain(false);
     // The message or timer is named only if nothing else says what set off the step.
     let has_trigger = found.events.iter().any(|event| event.phrase.is_trigger)
         || lead.phrase.args.iter().any(|arg| matches!(arg, Arg::Nodes(_)));
@@ -98,19 +115,26 @@ fn write_text(writer: &Writer<'_>, found: &Found, others: &[&Event], steps: usiz
             _ => later.push(event),
         }
     }
-    writer.narrate(&along, Tense::Present, "", &mut sentences);
+    let has_room = !writer.is_terse || !found.is_complete || chars + length_of(&sentences) <= ROUTINE_UNTIL_CHARS;
+    let is_alone = earlier.is_empty() && later.is_empty();
+    if earlier.is_empty() {
+        sentences = writer.explain(true);
+        writer.narrate(&along, Tense::Present, None, &mut sentences);
+    } else {
+        later.splice(0..0, along);
+    }
     let opening = earlier.first().filter(|first| clock(first.at_ms) != clock(lead.at_ms));
     let opening = opening.map_or_else(|| "Just before, ".to_owned(), |first| date(first));
-    writer.narrate(&earlier, Tense::Past, &opening, &mut sentences);
+    writer.narrate(&earlier, Tense::Past, Some(&opening), &mut sentences);
     let is_after = later.first().is_some_and(|first| first.first.0 >= lead.last.0);
-    writer.narrate(&later, Tense::Past, if is_after { "Then " } else { "In between, " }, &mut sentences);
+    writer.narrate(&later, Tense::Past, Some(if is_after { "Then " } else { "In between, " }), &mut sentences);
     if omitted > 0 && !found.is_complete {
-        sentences.push("This leaves out many other key events.".to_owned());
+        sentences.push("Many events are omitted.".to_owned());
     } else if omitted > 0 {
-        sentences.push(format!("This leaves out {}.", count_of(omitted as u64, "other key event")));
+        sentences.push(format!("{} are omitted.", count_of(omitted as u64, "event")));
     }
-    if !writer.is_terse || !found.is_complete || chars + length_of(&sentences) <= ROUTINE_UNTIL_CHARS {
-        sentences.extend(writer.routine(others, &found.lost));
+    if has_room && (is_alone || chars + length_of(&sentences) <= ROUTINE_UNTIL_CHARS) {
+        sentences.extend(writer.routine(if is_alone { others } else { &[] }, &found.lost));
     }
     if lead.importance <= Importance::Routine && steps > 1 && sentences.is_empty() {
         sentences.push("Only routine messages were exchanged.".to_owned());
@@ -190,11 +214,12 @@ impl Writer<'_> {
         if event.violates.is_empty() { text } else { format!("{text}, which violated “{}”", event.violates) }
     }
 
-    /// The sentences that follow the headline: its cause, its remark, and the property that it violates.
-    fn explain(&self) -> Vec<String> {
+    /// The sentences that follow the headline: its cause, its remark, and the property that it violates. A remark
+    /// would read as the start of the story, so it is left out unless the headline `is_first` in time.
+    fn explain(&self, is_first: bool) -> Vec<String> {
         let (lead, frequency) = (self.lead, self.frequency(self.lead));
         let [_, cause, remark] = lead.phrase.parts();
-        let has_room = lead.origin == Origin::Failure || (!self.is_terse && frequency.is_empty());
+        let has_room = lead.origin == Origin::Failure || (is_first && !self.is_terse && frequency.is_empty());
         let parts = [cause, if lead.has_remark && has_room { remark } else { "" }];
         let sentence = |part: &str| lead.phrase.start(part, self.voice(lead, Tense::Present)) + ".";
         let mut sentences: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).map(sentence).collect();
@@ -236,20 +261,20 @@ impl Writer<'_> {
     }
 
     /// Narrates events in order. Two consecutive events with the same subjects share a sentence, and faults and
-    /// requests get a timestamp. With an empty `opening`, the events continue the headline.
-    fn narrate(&self, events: &[&Event], tense: Tense, opening: &str, sentences: &mut Vec<String>) {
+    /// requests get a timestamp. Without an `opening`, the events continue the headline.
+    fn narrate(&self, events: &[&Event], tense: Tense, opening: Option<&str>, sentences: &mut Vec<String>) {
         let mut rest = events;
         let mut dated_ms = events.first().map_or(0, |first| first.at_ms);
         let mut named: &[NodeId] = &[];
         while let [event, others @ ..] = rest {
-            let mut text = if opening.is_empty() {
+            let mut text = if opening.is_none() {
                 self.clause(event, tense, Start::Pronoun)
-            } else if rest.len() == events.len() {
+            } else if let Some(opening) = opening.filter(|it| !it.is_empty() && rest.len() == events.len()) {
                 [opening, &self.clause(event, tense, Start::Clause)].concat()
             } else if event.origin == Origin::Outside && clock(event.at_ms) != clock(dated_ms) {
                 dated_ms = event.at_ms;
                 date(event) + &self.clause(event, tense, Start::Clause)
-            } else if named.len() > 1 && is_same_set(named, &event.subjects) {
+            } else if named.len() > usize::from(tense == Tense::Past) && is_same_set(named, &event.subjects) {
                 self.clause(event, tense, Start::Pronoun)
             } else {
                 self.clause(event, tense, Start::Sentence)
@@ -293,10 +318,11 @@ impl Writer<'_> {
                 (if self.is_complete { "" } else { "at least " }, if lost.len() == 1 { "was" } else { "were" });
             clauses.push(format!("{least}{} {verb} lost{place}", count_of(lost.len() as u64, "message")));
         }
+        let opening = if ranked.is_empty() { "In all" } else { "Until then" };
         match &clauses[..] {
             [] => None,
-            [only] => Some(format!("Meanwhile, {only}.")),
-            [others @ .., last] => Some(format!("Meanwhile, {}, and {last}.", others.join(", "))),
+            [only] => Some(format!("{opening}, {only}.")),
+            [others @ .., last] => Some(format!("{opening}, {}, and {last}.", others.join(", "))),
         }
     }
 }
@@ -307,7 +333,7 @@ fn date(event: &Event) -> String {
 }
 
 /// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s".
-fn clock(time_ms: u64) -> String {
+pub(in crate::lab) fn clock(time_ms: u64) -> String {
     match time_ms {
         0..60_000 => format!("{}.{:02} s", (time_ms + 5) / 1_000, (time_ms + 5) % 1_000 / 10),
         _ => format!("{} min {:02}.{} s", time_ms / 60_000, time_ms % 60_000 / 1_000, time_ms % 1_000 / 100),

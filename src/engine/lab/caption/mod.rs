@@ -1,7 +1,7 @@
 //! Captions: what happened between two frames, in a headline and a few sentences.
 //!
 //! `collect` turns the steps into events, `merge` joins equal ones, and `compose` picks the most important as the
-//! headline and narrates the rest around it. A recording has no phrases, so `recorded` works from its sentences and
+//! headline and narrates the rest in the order of time. A recording has no phrases, so `recorded` works from its sentences and
 //! cells. The work and the length are bounded regardless of the number of frames.
 
 mod changes;
@@ -12,6 +12,7 @@ mod recorded;
 
 use serde::Serialize;
 
+use super::actions::Description;
 use super::key_frames::FailedAssertion;
 use super::words::beginning;
 use crate::erased::{Erased, Memory, Value};
@@ -20,6 +21,8 @@ use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
 use crate::view::{Arg, Phrase, Tense, Voice, say};
 
+pub(super) use collect::reply_phrase;
+pub(super) use compose::clock;
 pub(super) use recorded::of_recording;
 
 /// The maximum number of steps to replay, counted from the end. Earlier steps contribute only their key frames.
@@ -30,8 +33,8 @@ const LABEL_WORDS_MAX: usize = 4;
 const LABEL_CHARS_MAX: usize = 32;
 
 /// The templates of a sentence that a protocol wrote itself, with and without the node's name at its start.
-const QUOTED_OF_NODE: &str = "@$0";
-const QUOTED: &str = "$0$1";
+pub(super) const QUOTED_OF_NODE: &str = "@$0";
+pub(super) const QUOTED: &str = "$0$1";
 
 /// What happened between two frames.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -114,6 +117,16 @@ pub(super) fn of_run(
     let (headline, mut sentences, label) = compose::compose(&found, frame - since, timeline.world().roster());
     sentences.extend(changed);
     Caption::new(&headline, &sentences, label, since_ms, frame - since)
+}
+
+/// Events of one moment as sentences in the present tense, after `opening`. Equal events are merged.
+pub(super) fn sentences_of(described: Vec<Description>, opening: &str, roster: &Roster) -> String {
+    let mut found = collect::Found::default();
+    for description in described {
+        found.add(description, Importance::Key, Origin::Note);
+    }
+    merge::merge(&mut found.events);
+    compose::plainly(&found.events, opening, roster)
 }
 
 /// The protocol's phrase for a note, or else its sentence as a quotation.
