@@ -6,6 +6,7 @@ import { isSplit } from './scene.js';
 import { fetchCss, lazySheet } from '../view/css.js';
 import { renderDiagrams } from '../view/diagrams.js';
 import { h } from '../view/dom.js';
+import { cueScrolling } from '../view/parts/scroll-cue.js';
 
 export const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/diagrams.css'));
 
@@ -20,7 +21,8 @@ export function drawDiagrams({ lab, layout, model, shown }, sheet) {
   const root = /** @type {ShadowRoot} */ (layout.body.getRootNode());
   if (root.adoptedStyleSheets?.includes(sheet) === false) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
   const side = /** @type {HTMLElement} */ (
-    layout.side.querySelector('.side-diagrams') ?? layout.side.appendChild(h('div', { class: 'side-diagrams' }))
+    layout.side.querySelector('.side-diagrams') ??
+      layout.side.appendChild(cueScrolling(h('div', { class: 'side-diagrams' })))
   );
   const offered = isShown ? lab.diagrams() : [];
   // A tour with a tree is about that tree and the table, which the other diagrams would push out of view.

@@ -4,6 +4,7 @@
  */
 
 import { button, h, icon } from '../view/dom.js';
+import { cueScrolling } from '../view/parts/scroll-cue.js';
 
 /** @typedef {import('../view/dom.js').Send} Send */
 /** @typedef {import('../view/dom.js').Tab} Tab */
@@ -97,6 +98,7 @@ function mainOf() {
   const history = h('section', { class: 'card history', 'aria-label': 'History', hidden: true });
   const side = h('div', { class: 'stack side-column' }, framed('picture'));
   const column = h('div', { class: 'stack main-column' }, guide, about, card, diagrams, history);
+  for (const scroller of [...Object.values(panes), story, column]) cueScrolling(scroller);
   return {
     panes,
     guide,
@@ -134,6 +136,7 @@ function toolsOf(send) {
   const checker = h('slot', { name: 'check', 'data-tool': 'check' });
   const toolBody = h('div', { class: 'tool-body' }, checker, ...Object.values(panels).map(({ section }) => section));
   const invariants = h('section', { class: 'invariants', 'aria-label': 'Invariants', tabindex: 0 });
+  for (const scroller of [toolBody, invariants]) cueScrolling(scroller);
   const toolPanel = h('div', { class: 'panels' }, toolTabs, toolBody, invariants);
   return { panels, toolTabs, toolBody, invariants, toolPanel };
 }

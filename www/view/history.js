@@ -5,6 +5,7 @@
 
 import { button, h, icon, keep, onPress, once, setAttribute, show } from './dom.js';
 import { chipLabels, termClass } from './parts/chip.js';
+import { cueScrolling } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {import('../engine/messages.js').Moment['mark']} MarkKind */
@@ -63,7 +64,7 @@ export function renderHistory(host, data, send) {
 /** @param {HTMLElement} host @param {Send} send */
 function build(host, send) {
   const pager = (/** @type {string} */ text) => button(send, '', { class: 'history-pager', tabindex: -1, text });
-  const scroller = h('div', { class: 'history-rows' }, pager('Earlier …'), h('ol'), pager('Later …'));
+  const scroller = cueScrolling(h('div', { class: 'history-rows' }, pager('Earlier …'), h('ol'), pager('Later …')));
   host.replaceChildren(h('div', { class: 'card-head' }), scroller);
   sizes ??= new ResizeObserver((entries) => {
     for (const { target } of entries) {
@@ -118,6 +119,9 @@ function reveal(/** @type {HTMLElement} */ scroller) {
   const row = /** @type {HTMLElement | null} */ (scroller.querySelector('[aria-current]'));
   const [top, height] = [row?.offsetTop ?? 0, row?.offsetHeight ?? 0];
   const margin = scroller.clientHeight >= 3 * height ? height : 0;
-  const lowest = top + height + margin - scroller.clientHeight;
-  scroller.scrollTop = Math.min(top - margin, Math.max(scroller.scrollTop, lowest));
+  // The last row in view lies under the scroll cue.
+  const lowest = top + 2 * height - scroller.clientHeight;
+  const wanted = Math.min(top - margin, Math.max(scroller.scrollTop, lowest));
+  // The list starts with a whole row.
+  scroller.scrollTop = top - Math.floor((top - wanted + 1) / (height || 1)) * height;
 }

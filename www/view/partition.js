@@ -4,6 +4,7 @@
 
 import { button, h, icon, onPress, once, setText, show } from './dom.js';
 import { chipLabels } from './parts/chip.js';
+import { cueScrolling } from './parts/scroll-cue.js';
 
 /** @typedef {{names: string[], cuts: {from: string, to: string}[]}} PartitionData */
 
@@ -29,7 +30,7 @@ export function renderPartition(host, data, send) {
     const actual = secondSideOf(data);
     const second = new Set(actual ?? names.slice(Math.floor(names.length / 2)));
     const boxes = ['First side', 'Second side'].map((label) =>
-      h('div', { class: 'side', role: 'group', 'aria-label': label }),
+      cueScrolling(h('div', { class: 'side', role: 'group', 'aria-label': label })),
     );
     const split = button(send, '', { class: 'button split' });
     const heal = button(send, 'merge', { class: 'button primary heal' }, icon('heal'), 'Heal');
