@@ -51,8 +51,12 @@ export function createSheet({ opener, sheet, ends }) {
   arrange();
 }
 
+/** Between the view tabs and the controls that follow them. */
+const HEAD_GAP_PX = 12;
+
 /**
- * The page's controls lie over both ends of the element's header. This keeps the element's own controls between them.
+ * The page's controls lie over both ends of the element's header. This keeps the element's own controls between them,
+ * and makes the scenario picker leave them room.
  * @param {HTMLElement} start
  * @param {HTMLElement} end
  */
@@ -62,6 +66,16 @@ export function reserveHeader(start, end) {
     document.body.style.setProperty('--head-end', `${end.offsetWidth}px`);
   });
   for (const part of [start, end]) sizes.observe(part, { box: 'border-box' });
+  const middleOf = (/** @type {Element | null} */ element) =>
+    /** @type {HTMLElement[]} */ ([...(element?.shadowRoot?.querySelectorAll('.head > .view-tabs, .head-end') ?? [])]);
+  const middles = new ResizeObserver(() => {
+    const parts = middleOf(document.getElementById('lab')).filter((part) => part.offsetWidth > 0);
+    const width = parts.reduce((sum, part) => sum + part.offsetWidth, HEAD_GAP_PX * Math.max(0, parts.length - 1));
+    requestAnimationFrame(() => start.parentElement?.style.setProperty('--head-middle', `${width}px`));
+  });
+  document.addEventListener('lab-ready', ({ target }) => {
+    for (const part of middleOf(/** @type {Element} */ (target))) middles.observe(part);
+  });
 }
 
 /**
