@@ -4,6 +4,7 @@
 
 import { button, h, icon, keep, once, setAttribute, setText, svg } from '../dom.js';
 import { chipLabels, termClass } from '../parts/chip.js';
+import { textWidth } from '../parts/column-plan.js';
 
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
 /** @typedef {import('../../engine/messages.js').Row} Row */
@@ -22,6 +23,9 @@ const BADGES = {
 };
 /** From this radius on, in em, a disc has room for the term below the name. */
 const TWO_LINES_RADIUS = 1.9;
+/** The width that the term may take, in radii, and its font size. Where it would be smaller, only its number is shown. */
+const TERM_CHORD = 1.2;
+const TERM_SIZE = { usual: 0.8, least: 0.62 };
 /** A longer role is set smaller. */
 const ROLE_CHARS_MAX = 10;
 /** Smaller discs are too small as touch targets; the table has the same menus. */
@@ -113,7 +117,10 @@ export function drawNodes(list, data, layout, send) {
       const inDisc = fitName(row.name, labels.get(row.name) ?? row.name, layout.radius);
       setText(name, inDisc.text);
       /** @type {HTMLElement} */ (name).style.fontSize = `${inDisc.size.toFixed(2)}em`;
-      setText(sub, layout.radius >= TWO_LINES_RADIUS ? termText : '');
+      const termSize = Math.min(TERM_SIZE.usual, (TERM_CHORD * layout.radius) / textWidth(termText));
+      const isShort = termSize < TERM_SIZE.least;
+      setText(sub, layout.radius < TWO_LINES_RADIUS ? '' : isShort ? String(number) : termText);
+      /** @type {HTMLElement} */ (sub).style.fontSize = isShort ? '' : `${termSize.toFixed(2)}em`;
       setText(role, layout.hasLabels ? word : '');
       role.classList.toggle('is-long', word.length > ROLE_CHARS_MAX);
       // For voice control, the accessible name begins with the visible text.
@@ -153,7 +160,7 @@ function fitName(name, short, radius) {
   // A large disc breaks a name at its hyphen.
   const lines = radius >= TWO_LINES_RADIUS ? name.split(/(?<=-)/) : [name];
   const size = lines.length > 2 ? 0 : Math.min(lines.length > 1 ? radius * 0.35 : largest, ...lines.map(sizeOf));
-  return size >= Math.min(0.66, largest) ? { text: name, size } : { text: short, size: sizeOf(short) };
+  return size >= 0.66 ? { text: name, size } : { text: short, size: sizeOf(short) };
 }
 
 function nodeParts() {
