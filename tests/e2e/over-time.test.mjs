@@ -132,3 +132,41 @@ eachBrowser('an embed’s verdict covers no node, and its violation is not clipp
   assert.ok(verdict.top + verdict.height / 2 <= picture.top, 'the verdict is above the picture');
   assert.ok(violation.bottom <= story.bottom);
 });
+
+/** The names and vertical positions of the rows in each card that is built. @param {Page} page */
+function rowsOfCards(page) {
+  return ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.moment tbody')].map(({ rows }) =>
+      [...rows].map((row) => ({ name: row.querySelector('th')?.textContent, top: row.getBoundingClientRect().top })),
+    ),
+  );
+}
+
+eachBrowser('the tables of 25 nodes show the leader and the failing node, and all on request', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`, { width: 1366, height: 700 });
+  await explore(page);
+  const nodes = Array.from({ length: 25 }, (_, node) => `n${node + 1}`).join(' ');
+  const script = `protocol raft\nnodes ${nodes}\nspacing 0ms\nat 10ms force no_leader at n24
+expect at 1s role n19 is leader\nrun 1s\nverdict broken`;
+  await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
+  await showFailure(page);
+  assert.match(await textOf(page, '.moment.is-failing tr:has(.tone-leader) th'), /^n24/);
+  assert.ok((await textsOf(page, '.moment.is-failing tbody th')).includes('n19'));
+  assert.match(await textOf(page, '.moment.is-failing .more-rows'), /^\d+ more nodes$/);
+  await press(page, '.moment.is-failing .more-rows');
+  assert.equal((await textsOf(page, '.moment.is-failing tbody th')).length, 25);
+});
+
+eachBrowser('the cards of a broadcast draw its tree, and their rows line up', async ({ open }) => {
+  const page = await open(`${PAGE}#pocket/p-32d-all-but-clean-up`, { width: 1440, height: 900 });
+  await showFailure(page);
+  await drawn(page);
+  const [first, ...others] = (await rowsOfCards(page)).slice(-4);
+  for (const rows of others) assert.deepEqual(rows, first);
+  assert.equal(others.length, 3);
+  const reached = await ask(page, ({ lab }) =>
+    lab.diagrams().flatMap(({ body }) => (body.kind === 'tree' ? body.nodes.filter((node) => node.parent) : [])),
+  );
+  assert.ok(reached.length > 8);
+  assert.equal((await textsOf(page, '.moment.is-failing .connection.is-tree')).length, reached.length);
+});

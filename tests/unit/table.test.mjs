@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { freshColumns, noteUsedColumns, shownColumns } from '../../www/element/columns.js';
 import { drawnFrame, styledMessages, styledSetup } from '../../www/engine/appearance.js';
-import { placeTree } from '../../www/view/diagrams.js';
+import { placeTree } from '../../www/view/picture/tree.js';
 import { chipLabels } from '../../www/view/parts/chip.js';
 import { createSurvey, observe, planColumns } from '../../www/view/parts/column-plan.js';
 import { rowGroups } from '../../www/view/parts/row-groups.js';

@@ -2,6 +2,7 @@
  * Feeds the Over time view: the tables of the shown branch, and the explanation of its failure.
  */
 
+import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns, shownColumns } from './columns.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
 import { remedyAt, violationAt, withoutRepeats } from './violation.js';
@@ -9,24 +10,24 @@ import { tablesOf } from '../run/tables.js';
 import { plainly } from '../text/expectations.js';
 import { count, grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
-import { NODES_MAX, renderCluster } from '../view/cluster.js';
+import { NODES_MAX } from '../view/cluster.js';
 import { renderOverTime } from '../view/over-time.js';
+import { failedIn, rankByStory, withNamed } from '../view/parts/relevance.js';
 import { renderState } from '../view/state.js';
 import { renderViolation } from '../view/violation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 
-/** How many recent messages to fetch for a card's picture. */
-const MESSAGES = 40;
-/** With more nodes than this, a card's picture has no space for messages. */
-const MESSAGE_NODES_MAX = 3;
-
 /** How many tables decide the columns of all cards, besides the first that fails. Large clusters get half as many. */
-const SAMPLES = 6;
+const SAMPLES = 12;
 const LARGE_NODES = 12;
 
-/** @typedef {{edition: string, samples: Frame[], columns: number[]}} Plan */
+/**
+ * `ranks` orders the columns by their part in the story. `tree` places the nodes of all pictures that show it.
+ * @typedef {{edition: string, samples: Frame[], columns: number[], ranks: Map<number, number>,
+ *   tree: ReturnType<typeof treeAt>}} Plan
+ */
 /** @type {WeakMap<object, Plan>} */
 const plans = new WeakMap();
 
@@ -62,6 +63,7 @@ export function drawOverTime(scene) {
     size,
     ...columns,
   ].join();
+  const frame = failure === undefined ? null : frameToExplain(scene, failure);
   const explanation = renderOverTime(
     layout.panes['over-time'],
     {
@@ -71,6 +73,7 @@ export function drawOverTime(scene) {
       edition,
       canGoOn: !showsTrace(lab) && !status.isQuiet && (lab.setup.endMs === null || isUnrecorded),
       hasPictures,
+      named: frame ? failedIn(frame, lab.setup.columns) : undefined,
       fill: (index, hosts) => {
         const [since = 0, frame = 0] = [tables[index - 1], tables[index]];
         const plan = planOf(scene, edition, tables, failures[0]);
@@ -79,7 +82,6 @@ export function drawOverTime(scene) {
     },
     send,
   );
-  const frame = failure === undefined ? null : frameToExplain(scene, failure);
   const violation = frame && violationAt(scene, frame, plainly);
   renderViolation(
     explanation,
@@ -104,14 +106,18 @@ function planOf({ lab, layout, shown, model }, edition, tables, failure) {
   if (known?.edition === edition) return known;
   const length = model.frame.rows.length > LARGE_NODES ? SAMPLES / 2 : SAMPLES;
   const spread = Array.from({ length }, (_, place) => Math.ceil(((place + 1) * tables.length) / length) - 1);
-  const samples = [...new Set([...spread, tables.indexOf(failure ?? -1)])]
+  const told = [...new Set([...spread, tables.indexOf(failure ?? -1)])]
     .filter((index) => index >= 0)
-    .map((index) => lab.frame({ since: tables[index - 1] ?? 0, frame: tables[index] ?? 0 }));
+    .map((index) => ({ since: tables[index - 1] ?? 0, frame: tables[index] ?? 0 }))
+    .map((table) => ({ frame: lab.frame(table), caption: lab.caption(table) }));
+  const samples = told.map(({ frame }) => frame);
   for (const frame of samples) noteUsedColumns({ shown, model: { frame } });
   const plan = {
     edition,
     samples,
     columns: shownColumns({ lab, shown, model: { frame: samples.at(-1) ?? model.frame } }),
+    ranks: rankByStory(lab.setup.columns, told),
+    tree: treeAt(lab, failure ?? tables.at(-1) ?? 0),
   };
   plans.set(layout, plan);
   return plan;
@@ -130,7 +136,7 @@ function frameToExplain({ lab, layout, model }, at) {
  * @param {Scene} scene
  * @param {{since: number, frame: number, isFirstFailure: boolean, hasPictures: boolean, plan: Plan}} table
  * @param {import('../view/over-time.js').CardHosts} hosts
- * @returns {import('../view/over-time.js').CardHead}
+ * @returns {import('../view/over-time.js').Card}
  */
 function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }, hosts) {
   const { lab, shown, send } = scene;
@@ -141,13 +147,12 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }
   const when = timeless ? `Step ${grouped(at)}` : clockOf(lab)(frame.timeMs);
   const still = { setup, frame, caption: when, isInteractive: false, isCompact: true };
   const wishes = { columns: plan.columns, isNamed: shown.named.length > 0, choice: shown.columnChoice };
-  renderState(hosts.table, { ...still, ...wishes, samples: () => plan.samples }, send);
-  if (hasPictures) {
-    const messages =
-      frame.inFlight > 0 && frame.rows.length <= MESSAGE_NODES_MAX ? lab.messages(MESSAGES, { frame: at }) : [];
-    const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
-    renderCluster(hosts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
-  }
+  /** @type {import('../view/over-time.js').Card['drawTable']} */
+  const drawTable = (nodes, named) => {
+    const ranks = withNamed(plan.ranks, setup.columns, named);
+    renderState(hosts.table, { ...still, ...wishes, nodes, ranks, samples: () => plan.samples }, send);
+  };
+  const hasTree = hasPictures && drawCardPicture(hosts.picture, lab, still, plan.tree, send);
   const start = since === 0 ? 'the start' : timeless ? `step ${grouped(since)}` : clockOf(lab)(caption.sinceMs);
   const names = frame.rows.map(({ name }) => name);
   const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
@@ -156,10 +161,15 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }
   const brief = violation && isFirstFailure ? withoutRepeats(caption, violation, true) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: label, isTitled: true });
 
+  const card = { when, frame, caption, hasTree, drawTable };
   if (!violation)
     return setup.properties.length > 0
-      ? { when, status: 'No violation', kind: 'fine' }
-      : { when, status: '', kind: '' };
+      ? { ...card, status: 'No violation', kind: 'fine' }
+      : { ...card, status: '', kind: '' };
   const news = violation.kind === 'assertion' ? 'Assertion fails' : 'Invariant violated';
-  return { when, status: frame.mark === 'failure' ? news : 'Still violated', kind: isFirstFailure ? 'failing' : 'bad' };
+  return {
+    ...card,
+    status: frame.mark === 'failure' ? news : 'Still violated',
+    kind: isFirstFailure ? 'failing' : 'bad',
+  };
 }

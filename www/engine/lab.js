@@ -269,7 +269,7 @@ function queries(core) {
     overTime: (from, count) => core.overTime(from, count),
     story: (from, count) => core.story(from, count),
     messages: (count, { frame } = {}) => at(frame, () => styledMessages(core, count)),
-    diagrams: () => core.diagrams?.() ?? [],
+    diagrams: ({ frame } = {}) => at(frame, () => core.diagrams?.() ?? []),
     choices: (count) => core.choices(count),
     marks: (from) => labelledMarks(core, from),
     neighbour: (by, unit) => core.neighbour(by, unit),

@@ -76,7 +76,7 @@
  * @property {(options?: {since?: number, frame?: number}) => Caption} caption - describes what happened after
  *   `since`, up to `frame`; the defaults are those of `frame()`
  * @property {() => number[]} tables - the key frames of the branch that Over time shows as tables
- * @property {() => Diagram[]} diagrams - the protocol's diagrams for the current frame
+ * @property {(by?: {frame?: number}) => Diagram[]} diagrams - the protocol's diagrams, by default of the current frame
  * @property {(conditions: string[]) => void} compute - sets the computed columns, which are appended to
  *   `setup.columns` and show whether a condition holds at each node; an invalid condition changes nothing
  * @property {(relation: string, options?: {frame?: number, since?: number}) => Grid} grid

@@ -26,6 +26,8 @@ export { hasNewLeader } from './picture/nodes.js';
  * @property {boolean} isInteractive
  * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'appearance'>} [setup]
  * @property {import('../engine/messages.js').Grid | null} [links] - the relation whose pairs are connections
+ * @property {import('./picture/ground.js').Connection[]} [lines] - drawn in addition to those connections
+ * @property {((size: import('./picture/layout.js').Size) => Layout) | undefined} [arrange] - replaces the ring of nodes
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so the timeout rings are not updated
  * @property {boolean} [isCompact] - a still image without legend, for a small card
  */
@@ -142,11 +144,12 @@ function draw(picture) {
   const hasLegend = !isCompact && size.height >= LEGEND_FROM_HEIGHT;
   const height = size.height - (hasLegend ? LEGEND_HEIGHT : 0);
   const layoutKey = `${size.width} ${height} ${sides.join('|')}`;
-  const layout = (layoutKey === picture.layoutKey && picture.layout) || layOut(sides, { width: size.width, height });
+  const layout =
+    data.arrange?.(size) ?? ((layoutKey === picture.layoutKey && picture.layout) || layOut(sides, { ...size, height }));
   Object.assign(picture, { layout, layoutKey });
   const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
   const cuts = cutLinks(frame.cuts).filter(({ from, to }) => !down.has(from) && !down.has(to));
-  const connections = connectionsOf(data.links, frame.rows);
+  const connections = [...connectionsOf(data.links, frame.rows), ...(data.lines ?? [])];
   once(picture.ground, `${layoutKey}${JSON.stringify([cuts, connections])}`, () => {
     container.style.setProperty('--height', `${height}em`);
     setAttribute(container, 'data-parted', layout.regions.length > 0);

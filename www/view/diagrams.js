@@ -7,6 +7,7 @@ import { nodeSet } from './parts/cells.js';
 import { chip, chipLabels } from './parts/chip.js';
 import { SLOTS_MAX, textWidth } from './parts/column-plan.js';
 import { wireDiagram } from './parts/wire.js';
+import { placeTree } from './picture/tree.js';
 
 /** @typedef {import('../engine/messages.js').Diagram} Diagram */
 /** @template K @typedef {Extract<Diagram['body'], {kind: K}>} Body */
@@ -116,28 +117,6 @@ function phases({ nodes, phases: all }, labels) {
   const head = h('tr', {}, ...[corner, ...heads].map((content) => h('th', { scope: 'col' }, content)));
   const look = { class: hasTimes ? 'phases timed' : 'phases', 'data-is-all': nodes.length === labels.size };
   return h('table', look, h('thead', {}, head), h('tbody', {}, ...rows));
-}
-
-/**
- * Places the nodes that are connected to the root: leaves side by side, and each parent in the middle of its children.
- * @param {Body<'tree'>['nodes']} nodes
- * @returns {Map<string, {lane: number, level: number}>}
- */
-export function placeTree(nodes) {
-  /** @type {ReturnType<typeof placeTree>} */
-  const places = new Map();
-  let leaves = 0;
-  /** @param {string} name @param {number} level @returns {number} */
-  const place = (name, level) => {
-    places.set(name, { lane: 0, level });
-    const children = nodes.filter((node) => node.parent === name && !places.has(node.name));
-    const lanes = children.map((child) => place(child.name, level + 1));
-    const lane = lanes.length > 0 ? (Math.min(...lanes) + Math.max(...lanes)) / 2 : leaves++;
-    places.set(name, { lane, level });
-    return lane;
-  };
-  if (nodes[0]) place(nodes[0].name, 0);
-  return places;
 }
 
 /** Lengths are pixels at the tree's natural size. @param {Body<'tree'>} body */

@@ -2,14 +2,22 @@
  * Over time: a strip of successive tables with Back and Forward, above a container for a violation's explanation.
  *
  * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
- * the picture, the table and the caption into them.
+ * the picture, the table and the caption into them. All cards have the same rows, at the same heights. Where the strip
+ * is too short for them, it shows fewer rows, and at last no pictures, before it lets a caption scroll out of view.
  */
 
-import { button, h, icon, keep, setAttribute, setText } from './dom.js';
+import { button, h, icon, keep, once, setAttribute, setText, show } from './dom.js';
+import { chooseRows } from './parts/relevance.js';
+import { cueScrolling } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {{picture: HTMLElement, table: HTMLElement, caption: HTMLElement}} CardHosts */
 /** @typedef {{when: string, status: string, kind: 'fine' | 'bad' | 'failing' | ''}} CardHead */
+/**
+ * `drawTable` draws the rows of the given nodes, and prefers the columns of the given ids.
+ * @typedef {CardHead & import('./parts/relevance.js').Told & {hasTree: boolean,
+ *   drawTable: (nodes: readonly string[], columns: readonly string[]) => void}} Card
+ */
 
 /**
  * @typedef {object} OverTimeData
@@ -19,13 +27,21 @@ import { button, h, icon, keep, setAttribute, setText } from './dom.js';
  * @property {string} edition - changes whenever a table of the same frame would look different
  * @property {boolean} canGoOn - the run can continue beyond its last table
  * @property {boolean} hasPictures
- * @property {(index: number, hosts: CardHosts) => CardHead} fill
+ * @property {import('./parts/relevance.js').Named | undefined} [named] - shown in preference to other rows and columns
+ * @property {(index: number, hosts: CardHosts) => Card} fill
  */
 
 /**
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
- *   revealed: string}} Strip
+ *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean}} Strip
  */
+
+/** How many rows a table has at most where there is room, and where there is none. */
+const ROWS_MAX = 9;
+const ROWS_MIN = 5;
+
+/** @type {WeakMap<Element, Card & {index: number}>} */
+const cards = new WeakMap();
 
 /** @type {WeakMap<HTMLElement, Strip>} */
 const strips = new WeakMap();
@@ -50,11 +66,19 @@ export function cardsInView({ left, width, pitch }, total) {
 export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
   if (!strip) {
-    const made = { ...build(host, send), data, send, pitch: 0, inset: 0, width: 0, revealed: '' };
+    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false };
+    const made = { ...build(host, send), ...fitting, data, send, pitch: 0, inset: 0, width: 0, revealed: '' };
     made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
-    new ResizeObserver(() => {
-      if (measure(made)) requestAnimationFrame(() => draw(made));
-    }).observe(made.scroller);
+    const sizes = new ResizeObserver(() =>
+      requestAnimationFrame(() => {
+        measure(made);
+        draw(made);
+        fit(made);
+      }),
+    );
+    for (const part of [host, made.scroller, made.ruler]) sizes.observe(part);
+    // Tables also redraw by themselves, once they know their width.
+    new MutationObserver(() => fit(made)).observe(made.track, { childList: true, subtree: true });
     strips.set(host, made);
     strip = made;
   }
@@ -76,18 +100,17 @@ function build(host, send) {
     explanation: h('div', { hidden: true }),
   };
   const { back, range, forward, ruler, track, empty, explanation } = parts;
-  const scroller = h('div', { class: 'strip-view' }, ruler, track);
+  const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track));
   host.replaceChildren(h('div', { class: 'strip-nav' }, back, range, forward), scroller, empty, explanation);
-  return { ...parts, scroller };
+  return { ...parts, host, scroller };
 }
 
-/** Measures the card geometry, and returns whether it changed. @param {Strip} strip */
+/** Measures the card geometry. @param {Strip} strip */
 function measure(strip) {
   const { width: pitch } = strip.ruler.getBoundingClientRect();
   const { clientWidth: width } = strip.scroller;
-  if (pitch === strip.pitch && width === strip.width) return false;
+  if (pitch === strip.pitch && width === strip.width) return;
   Object.assign(strip, { pitch, width, inset: strip.ruler.offsetLeft, revealed: '' });
-  return true;
 }
 
 /** @param {Strip} strip */
@@ -99,6 +122,12 @@ function draw(strip) {
   setAttribute(strip.back, 'aria-disabled', current <= 0);
   setAttribute(strip.forward, 'aria-disabled', current === tables.length - 1 && !canGoOn);
   if (strip.width === 0) return;
+  const fitted = JSON.stringify([edition, strip.data.named, strip.width, innerHeight]);
+  if (fitted !== strip.fitted) {
+    Object.assign(strip, { fitted, rowsMax: ROWS_MAX });
+    strip.track.classList.remove('is-short');
+    strip.host.style.removeProperty('--needed');
+  }
   const wanted = `${edition}.${current}.${tables[current]}`;
   if (wanted !== strip.revealed) reveal(strip);
   strip.revealed = wanted;
@@ -140,6 +169,7 @@ function drawCards(strip) {
   );
   const first = Math.max(0, Math.min(tables.length - capacityOf(strip), Math.round(left / pitch))) + 1;
   const last = Math.min(tables.length, first + capacityOf(strip) - 1);
+  drawTables(strip, first - 1, last - 1);
   const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;
   setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
   const pointer = (explained + 0.5) * pitch - left;
@@ -147,8 +177,75 @@ function drawCards(strip) {
   explanation.toggleAttribute('data-points', pointer > inset && pointer < width - 3 * inset);
 }
 
+/** The cards that exist, each with its element. @param {Strip} strip */
+function cardsOf({ track }) {
+  return [...track.children].flatMap((element) => {
+    const card = cards.get(element);
+    return card ? [{ ...card, element }] : [];
+  });
+}
+
+/**
+ * Gives all cards the rows that matter most to those in view.
+ * @param {Strip} strip
+ * @param {number} first - the index of the first card in view
+ * @param {number} last
+ */
+function drawTables(strip, first, last) {
+  const { current, named } = strip.data;
+  const all = cardsOf(strip);
+  const inView = all.filter(({ index }) => index >= first && index <= last);
+  inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
+  const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
+  // The named nodes leave a row for the leader.
+  const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, (named?.nodes.length ?? 0) + 1));
+  // The button would take the place of a single hidden row.
+  const isFoldable = total > room + 1;
+  const most = isFoldable && !strip.hasAllRows ? room : Infinity;
+  strip.rows = chooseRows(inView, most, { named: named?.nodes, before: strip.rows });
+  for (const { element, frame, drawTable } of all) {
+    const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
+    once(more, `${strip.fitted} ${isFoldable} ${strip.rows}`, () => {
+      drawTable(strip.rows, named?.columns ?? []);
+      const hidden = frame.rows.filter(({ name }) => !strip.rows.includes(name));
+      const failed = hidden.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).length;
+      const words = `${hidden.length} more ${hidden.length === 1 ? 'node' : 'nodes'}`;
+      show(more, isFoldable && (strip.hasAllRows || hidden.length > 0));
+      setText(more, strip.hasAllRows ? 'Fewer nodes' : failed > 0 ? `${words}, ${failed} failing` : words);
+      setAttribute(more, 'aria-expanded', String(strip.hasAllRows));
+    });
+  }
+}
+
+/**
+ * Lines up the rows of all cards, widens the cards for their required columns, and saves height if the strip overflows.
+ * @param {Strip} strip
+ */
+function fit(strip) {
+  const { host, track, scroller, explanation } = strip;
+  const tables = [...track.querySelectorAll('table')];
+  if (scroller.clientWidth === 0) return;
+  for (const { rows } of tables) for (const row of rows) row.style.height = '';
+  const heights = tables.map(({ rows }) => [...rows].map((row) => row.getBoundingClientRect().height));
+  const excess = Math.max(0, ...tables.map((table) => table.offsetWidth - (table.parentElement?.clientWidth ?? 0)));
+  const width = track.firstElementChild?.getBoundingClientRect().width ?? 0;
+  for (const { rows } of tables)
+    for (const [place, row] of [...rows].entries())
+      row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
+  if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
+
+  const overflow = scroller.scrollHeight - scroller.clientHeight;
+  if (overflow <= 1 || strip.hasAllRows) return;
+  const rowsMax = Math.max(ROWS_MIN, strip.rows.length - 1 - Math.ceil(overflow / (heights[0]?.at(-1) || 1)));
+  if (rowsMax < strip.rowsMax) drawCards(Object.assign(strip, { rowsMax }));
+  // The table cannot stand in for a tree.
+  const isNeeded = explanation.hidden || cardsOf(strip).some(({ hasTree }) => hasTree);
+  if (!isNeeded && scroller.scrollHeight > scroller.clientHeight + 1) track.classList.add('is-short');
+}
+
 /** @param {HTMLElement} card @param {number} index @param {Strip} strip */
-function fillCard(card, index, { data, send }) {
+function fillCard(card, index, strip) {
+  const { data, send } = strip;
   const hosts = {
     picture: h('div', { class: 'moment-picture' }),
     table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
@@ -156,8 +253,14 @@ function fillCard(card, index, { data, send }) {
   };
   const head = button(send, { do: 'seek', frame: data.tables[index] ?? 0 }, { class: 'moment-head' });
   card.className = 'card moment';
-  card.append(head, ...(data.hasPictures ? [hosts.picture] : []), hosts.table, hosts.caption);
-  const { when, status, kind } = data.fill(index, hosts);
+  const more = h('button', { type: 'button', class: 'more-rows' });
+  more.addEventListener('click', () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows })));
+  const rows = h('div', {}, cueScrolling(hosts.table), more);
+  card.append(head, ...(data.hasPictures ? [hosts.picture] : []), rows, hosts.caption);
+  const filled = data.fill(index, hosts);
+  const { when, status, kind, hasTree } = filled;
+  cards.set(card, { ...filled, index });
+  card.classList.toggle('has-tree', hasTree);
   card.classList.toggle('is-failing', kind === 'failing');
   head.append(
     h('span', { class: 'moment-number', text: index + 1 }),

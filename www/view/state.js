@@ -35,6 +35,7 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {Set<string>} [differs] - cells that differ from another run, as "node:column", by numbers or by name and id
  * @property {() => Frame[]} [samples] - frames of the whole run, to find the widths of columns before they are needed;
  *   compact tables with the same samples have the same columns
+ * @property {readonly string[]} [nodes] - a compact table has only these rows; one that has not started is blank
  * @property {boolean} [isInteractive] - a node's name opens its menu
  * @property {boolean} [hasColumnMenu]
  * @property {HTMLElement} [footHost] - where the legend goes, if not below the table in its host
@@ -189,7 +190,8 @@ function draw(host, state) {
   const absent = data.isSkimmed ? state.rows.filter(({ node }) => !nodes.has(node)) : [];
   state.rows = [...frame.rows, ...absent];
   const drawWhenVisible = state.inView.begin(state.rows.length);
-  const groups = isCompact ? [{ title: '', rows: frame.rows }] : rowGroups(frame);
+  const chosen = data.nodes?.map((name) => frame.rows.find((row) => row.name === name) ?? '') ?? frame.rows;
+  const groups = isCompact ? [{ title: '', rows: chosen }] : rowGroups(frame);
   /** @type {(Row | string)[]} */
   const lines = groups.flatMap(({ title, rows }) => (title ? [title, ...rows] : rows));
   lines.push(...absent);
@@ -197,7 +199,8 @@ function draw(host, state) {
     /** @type {HTMLElement} */ (table.tBodies[0]),
     lines,
     (line, place) => (typeof line === 'string' ? `side ${place}` : line.node),
-    (line) => (typeof line === 'string' ? h('tr', { class: 'side-heading' }, h('td')) : h('tr', { part: 'row' })),
+    (line) =>
+      typeof line === 'string' ? h('tr', { class: line && 'side-heading' }, h('td')) : h('tr', { part: 'row' }),
     (tr, line) => {
       if (typeof line === 'string') {
         setAttribute(/** @type {Element} */ (tr.firstChild), 'colspan', slots.length + 1);
@@ -208,7 +211,7 @@ function draw(host, state) {
     },
   );
   drawFoot(host, state);
-  if (!isCompact && !data.isPlaying && !data.isSkimmed) revealChange(host, state);
+  if ((!isCompact || failed.length > 0) && !data.isPlaying && !data.isSkimmed) revealChange(host, state);
 }
 
 /** @param {Table} state @param {number} nameWidth */

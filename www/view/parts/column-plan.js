@@ -38,6 +38,7 @@
  * @property {number[]} columns - the non-empty columns, or those that the author named
  * @property {boolean} [isNamed] - the author named the columns, in this order
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
+ * @property {Map<number, number>} [ranks] - for a compact table: ranks that replace the protocol's
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -149,7 +150,10 @@ function measure({ widths }, kind, index, cell) {
 export function planColumns(setup, survey, wishes, rows, hostWidth) {
   const { isCompact = false, isNarrow = false } = wishes;
   const isTight = isCompact || isNarrow;
-  const longestName = Math.min(TEXT_MAX / 2, Math.max(isCompact ? 0 : 2.6, ...survey.names.map(textWidth)));
+  // A node's status is written below its name, unless its role shows it.
+  const hasRole = setup.columns.some(({ kind }) => kind === 'role');
+  const hasStatus = !isCompact || rows.some(({ status }) => status === 'paused' || (status !== 'running' && !hasRole));
+  const longestName = Math.min(TEXT_MAX / 2, Math.max(hasStatus ? 2.6 : 0, ...survey.names.map(textWidth)));
   const nameWidth = longestName * survey.scale + (isTight ? 1.15 : 1.6);
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
@@ -250,9 +254,10 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
         ({ cells, status, statusWas }) =>
           ((status === 'running' && statusWas !== 'absent') || kind === 'role') && cells[index]?.isChanged,
       );
-      if (isChanged && !isDetail) own = 0.5 + Math.min(own, 10) / 100;
+      if (wishes.ranks?.has(index)) own = wishes.ranks.get(index) ?? own;
+      else if (isChanged && !isDetail && !wishes.ranks) own = 0.5 + Math.min(own, 10) / 100;
       else if (kind === 'sequence' && rows.every(({ cells }) => !cells[index]?.values.length)) own = Infinity;
-      if (rows.some(({ cells }) => cells[index]?.isFailed)) own = 0.2;
+      if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 0.2);
     } else {
       if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
       if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;

@@ -8,7 +8,7 @@ import { h, svg } from '../dom.js';
 /** @typedef {import('./layout.js').Cut} Cut */
 /** @typedef {import('./layout.js').Layout} Layout */
 /** @typedef {import('./layout.js').Point} Point */
-/** @typedef {{a: number, b: number, look: 'open' | 'opening' | 'faulty'}} Connection */
+/** @typedef {{a: number, b: number, look: 'open' | 'opening' | 'faulty' | 'closed' | 'tree'}} Connection */
 
 /** With more connections, only those that are opening or faulty are drawn. */
 const CONNECTIONS_MAX = 300;

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { chooseRows, failedIn, rankByStory, withNamed } from '../../www/view/parts/relevance.js';
+
+const COLUMNS = ['role', 'term', 'log', 'commit', 'votes'].map((id) => ({ id, title: id, kind: 'text', rank: 1 }));
+const NAMES = Array.from({ length: 25 }, (_, node) => `n${node + 1}`);
+
+/** A table of 25 nodes. `cells` has the cells that are not plain, by node name and column id. */
+function table(cells, { headline = '', down = '' } = {}) {
+  const rows = NAMES.map((name, node) => ({
+    name,
+    node,
+    status: name === down ? 'crashed' : 'running',
+    statusWas: '',
+    cells: COLUMNS.map(({ id }) => cells[name]?.[id] ?? {}),
+  }));
+  return { frame: { rows }, caption: { headline, text: '' } };
+}
+const inOrder = (ranks) => [...ranks].sort((one, other) => one[1] - other[1]).map(([index]) => COLUMNS[index].id);
+const [FAILED, LEADER, CHANGED] = [{ isFailed: true }, { tone: 'leader' }, { isChanged: true }];
+
+test('twenty failing nodes hide neither the leader, nor the subject of the caption, nor a crashed node', () => {
+  const failing = Object.fromEntries(NAMES.slice(0, 20).map((name) => [name, { log: FAILED }]));
+  const told = table({ ...failing, n25: { role: LEADER } }, { headline: 'n22 votes', down: 'n23' });
+  assert.deepEqual(chooseRows([told], 5), ['n1', 'n2', 'n22', 'n23', 'n25']);
+});
+
+test('named nodes get their rows first, and the rows keep the order of the nodes', () => {
+  const told = table({ n3: { log: FAILED }, n4: { role: LEADER } });
+  assert.deepEqual(chooseRows([told], 3, { named: ['n21', 'nobody', 'n9'] }), ['n3', 'n9', 'n21']);
+  assert.deepEqual(chooseRows([told], 1, { named: ['n21', 'n9'] }), ['n21']);
+});
+
+test('rows stay while nothing needs their place', () => {
+  assert.deepEqual(chooseRows([table({ n7: { term: CHANGED } })], 3, { before: ['n11', 'n12'] }), ['n7', 'n11', 'n12']);
+});
+
+test('named columns rank before those that fail, and those before the ones that a caption names', () => {
+  const told = table({ n1: { term: CHANGED, log: CHANGED, commit: FAILED } }, { headline: 'n1 truncates its log' });
+  const ranks = rankByStory(COLUMNS, [told]);
+  assert.deepEqual(inOrder(ranks), ['commit', 'log', 'term']);
+  assert.deepEqual(inOrder(withNamed(ranks, COLUMNS, ['unknown', 'votes'])), ['votes', 'commit', 'log', 'term']);
+  const required = [...withNamed(ranks, COLUMNS, ['votes', 'role', 'term', 'log'])].filter(([, rank]) => rank === 0);
+  assert.deepEqual(required.map(([index]) => COLUMNS[index].id).sort(), ['role', 'term', 'votes']);
+  assert.deepEqual(failedIn(told.frame, COLUMNS), { nodes: ['n1'], columns: ['commit'] });
+});

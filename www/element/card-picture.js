@@ -1,0 +1,68 @@
+/**
+ * Feeds the picture of a card in Over time: the cluster, or the tree of a broadcast if the protocol draws one.
+ */
+
+import { renderCluster } from '../view/cluster.js';
+import { connectionsOf } from '../view/picture/ground.js';
+import { edgesOf, layOutTree } from '../view/picture/tree.js';
+
+/** @typedef {import('../engine/messages.js').Lab} Lab */
+/** @typedef {import('../engine/messages.js').Frame} Frame */
+/** @typedef {import('../view/picture/ground.js').Connection} Connection */
+
+/** How many recent messages to fetch. */
+const MESSAGES = 40;
+/** With more nodes than this, the picture has no space for messages. */
+const MESSAGE_NODES_MAX = 3;
+/** With more nodes than this, it has no space for closed connections. */
+const CLOSED_NODES_MAX = 9;
+/** Where to look for connections that have closed, as shares of the time since the previous table. */
+const LOOKBACKS = [0.5, 0.9];
+
+/** @param {Lab} lab @param {number} frame */
+export function treeAt(lab, frame) {
+  const diagrams = lab.setup.appearance.hasDiagrams ? lab.diagrams({ frame }) : [];
+  return diagrams.flatMap(({ title, body }) => (body.kind === 'tree' ? [{ title, nodes: body.nodes }] : []))[0];
+}
+
+/**
+ * @param {HTMLElement} host
+ * @param {Lab} lab
+ * @param {{setup: Lab['setup'], frame: Frame, caption: string, isInteractive: boolean, isCompact: boolean}} still
+ * @param {ReturnType<typeof treeAt>} grown - a later state of the tree, so that the nodes stay in place while it grows
+ * @param {import('../view/dom.js').Send} send
+ * @returns {boolean} whether the picture is a tree
+ */
+export function drawCardPicture(host, lab, still, grown, send) {
+  const { frame, setup } = still;
+  const { frame: at, rows, inFlight, timeMs } = frame;
+  const names = rows.map(({ name }) => name);
+  const messages = inFlight > 0 && rows.length <= MESSAGE_NODES_MAX ? lab.messages(MESSAGES, { frame: at }) : [];
+  const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
+  const tree = grown && treeAt(lab, at);
+  const shape = tree && tree.title !== grown?.title ? tree : grown;
+  const lines = shape ? edgesOf(tree?.nodes ?? [], names) : closedConnections(lab, frame, connectionsOf(links, rows));
+  /** @type {import('../view/cluster.js').ClusterData['arrange']} */
+  const arrange = shape && ((size) => layOutTree(shape.nodes, names, size));
+  renderCluster(host, { ...still, messages, links, lines, arrange, atMs: timeMs, rate: 0 }, send);
+  return shape !== undefined;
+}
+
+/**
+ * The connections that were open at or since the previous table, and are gone.
+ * @param {Lab} lab
+ * @param {Frame} frame
+ * @param {Connection[]} present
+ * @returns {Connection[]}
+ */
+function closedConnections(lab, { since, frame, timeMs, rows }, present) {
+  const { linkRelation } = lab.setup;
+  if (!linkRelation || rows.length > CLOSED_NODES_MAX) return [];
+  const sinceMs = lab.frame({ frame: since, isTextOnly: true }).timeMs;
+  const between = LOOKBACKS.map((share) => lab.frameAt(Math.floor(sinceMs + share * (timeMs - sinceMs)), 'all'));
+  const frames = new Set([since, ...between.filter((at) => at > since && at < frame)]);
+  const earlier = [...frames].flatMap((at) => connectionsOf(lab.grid(linkRelation, { frame: at }), rows));
+  const closed = new Map(earlier.filter(({ look }) => look === 'open').map(({ a, b }) => [`${a} ${b}`, { a, b }]));
+  for (const { a, b } of present) closed.delete(`${a} ${b}`);
+  return [...closed.values()].map((ends) => ({ ...ends, look: 'closed' }));
+}
