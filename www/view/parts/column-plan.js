@@ -50,6 +50,8 @@ export const SLOTS_MAX = 7;
 export const LABEL_CHARS_MAX = 14;
 /** The maximum width of a text column. Only longer words are broken. */
 export const TEXT_MAX = 24;
+/** The width of “crashed” below a node's name. */
+const STATUS_WIDTH = 2.6;
 
 const CHIP = 1.68;
 const ARROW = 1.55;
@@ -150,11 +152,9 @@ function measure({ widths }, kind, index, cell) {
 export function planColumns(setup, survey, wishes, rows, hostWidth) {
   const { isCompact = false, isNarrow = false } = wishes;
   const isTight = isCompact || isNarrow;
-  // A node's status is written below its name, unless its role shows it.
-  const hasRole = setup.columns.some(({ kind }) => kind === 'role');
-  const hasStatus = !isCompact || rows.some(({ status }) => status === 'paused' || (status !== 'running' && !hasRole));
-  const longestName = Math.min(TEXT_MAX / 2, Math.max(hasStatus ? 2.6 : 0, ...survey.names.map(textWidth)));
-  const nameWidth = longestName * survey.scale + (isTight ? 1.15 : 1.6);
+  const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...survey.names.map(textWidth)));
+  const widthFor = (/** @type {number} */ text) => text * survey.scale + (isTight ? 1.15 : 1.6);
+  let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, longestName));
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
   let free = hostWidth - nameWidth - 0.4;
@@ -171,6 +171,13 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     chosen.push(slot);
   }
   free -= pinned;
+  // A node's status is written below its name, unless its role shows it.
+  const hasRole = chosen.some(({ kind }) => kind === 'role');
+  if (rows.some(({ status }) => status === 'paused' || (status !== 'running' && !hasRole))) {
+    const more = Math.max(0, widthFor(STATUS_WIDTH) - nameWidth);
+    nameWidth += more;
+    free -= more;
+  }
   // Long texts wrap more before the table scrolls.
   const slack = chosen.reduce((sum, slot) => sum + slot.width - slot.wrapped, 0);
   const squeeze = free < 0 && slack > 0 ? Math.min(1, -free / slack) : 0;

@@ -64,8 +64,13 @@ export function placeFlights({ messages, atMs, frame }, layout) {
   /** @type {Box[]} */
   const taken = [];
   const isFree = (/** @type {Box} */ box) => !taken.some((other) => overlap(box, other));
+  const isInside = (/** @type {Box} */ { x, y, width, height }) =>
+    x >= 0 && y >= 0 && x + width <= layout.width && y + height <= layout.height;
   const isClear = (/** @type {Box} */ box) =>
-    isFree(box) && !labels.some((other) => overlap(box, other)) && places.every((node) => gapTo(box, node) >= radius);
+    isInside(box) &&
+    isFree(box) &&
+    !labels.some((other) => overlap(box, other)) &&
+    places.every((node) => gapTo(box, node) >= radius);
 
   const labelsMax = Math.max(LABELS_MIN, (layout.width * layout.height) / LABEL_AREA);
   const isCrowded = drawn.filter(({ shape }) => shape !== 'heartbeat').length > labelsMax;
