@@ -36,6 +36,7 @@ eachBrowser('the shortest counterexample without a rule is found, played, and fi
     /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /,
   );
   assert.match(lines[1] ?? '', /b votes for a/);
+  assert.doesNotMatch(lines.join('\n'), /no_leader|->/);
   await page.click('.checker-lines li:nth-child(2) button');
   await page.waitForSelector('.checker-roads li:nth-child(5)');
   assert.match(await page.$eval('.checker-roads p', (line) => line.textContent ?? ''), /^Of 5 things .*, 4 still fail/);
@@ -124,7 +125,7 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   });
   assert.match(
     await card.evaluate((line) => line.textContent ?? ''),
-    /Without it: “.+” is violated · 6 steps · [\d,]+ states · proved/,
+    /Without it: “.+” is violated in 6 steps, and no fewer\./,
   );
   await card.evaluate((line) => line.querySelector('button')?.click());
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));

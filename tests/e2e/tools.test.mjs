@@ -94,7 +94,7 @@ eachBrowser('a mission counts actions, gives hints, and compares with par', asyn
   await pressIn('Hint');
   await pressIn('Next hint (2 of 3)');
   await pressIn('Next hint (3 of 3)');
-  assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with: force no_leader at Aïcha');
+  assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with a timeout at Aïcha.');
   await assertAccessible(page, '.mission');
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'nothing overflows');
   const lines = [

@@ -97,7 +97,7 @@ test('a knowledge result names the nodes and the scope', () => {
   assert.equal(described([doubt, doubt, doubt]), 'No node knows that a leads.');
   assert.match(described([doubt, doubt, doubt], false), /^It is not true/);
   const table = { frame: 9, fromFrame: 3, lines: 5, scope: 'timers 1', states: 70 };
-  assert.match(knowledgeWords(table), /up to 5 steps since frame 3\. Scope: timers 1; 70 states/);
+  assert.match(knowledgeWords(table), /up to 5 steps since step 3\. Scope: timers 1; 70 states/);
 });
 
 test('rule cards agree with the counterexample tables', () => {
@@ -127,8 +127,8 @@ test('rule cards agree with the counterexample tables', () => {
   );
   const words = Object.values(ruleResults).map((result) => describeCounterexample(result, titleOf));
   assert.deepEqual(words.slice(0, 2), [
-    '“Election safety” is violated · 6 steps · 4,952 states · proved',
-    '“Election safety” is violated · 1 step · 812 runs · proved',
+    '“Election safety” is violated in 6 steps, and no fewer.',
+    '“Election safety” is violated in 1 step.',
   ]);
   assert.equal(words[2], 'the search found no violation. Its scenario sends 9 messages instead of 5.');
   assert.equal(words[3], '“Election safety” is violated in a scenario that the search does not find.');

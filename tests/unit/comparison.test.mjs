@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { contrastsOf } from '../../www/run/comparison.js';
+import { describeCuts } from '../../www/view/compare.js';
 import { openLab } from '../fixture/core.mjs';
 
 test('two branches are compared from their fork, by the events that only one of them has', async () => {
@@ -39,4 +40,13 @@ test('a comparison with too many key moments says where it is truncated', async 
   const { unlistedFromMs = 0 } = contrastsOf(lab, [0, 0], [1, 1]).at(-1) ?? {};
   assert.ok(unlistedFromMs > 20_000 && unlistedFromMs <= 200_000, `${unlistedFromMs} ms`);
   lab.dispose();
+});
+
+test('a partition is one phrase, and cuts that both runs have are left out', () => {
+  const cutsOf = (text) => text.split(' ').map(([from, to]) => ({ from, to }));
+  const partition = cutsOf('ac ad ae bc bd be ca cb da db ea eb');
+  assert.deepEqual(describeCuts(partition, []), ['a and b are cut off from c, d and e']);
+  assert.deepEqual(describeCuts(cutsOf('ac bc ca cb'), []), ['c is cut off from a and b']);
+  assert.deepEqual(describeCuts([...partition, ...cutsOf('cd ce')], partition), ['c cannot send to d and e']);
+  assert.deepEqual(describeCuts(partition, partition), []);
 });

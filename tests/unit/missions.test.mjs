@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { allMissions, readMission } from '../../xtask/build/missions.mjs';
 import { followMission, missionOf, missionScript, starsFor } from '../../www/run/mission.js';
 import { rulesOff } from '../../www/text/about.js';
-import { doneWords, hintsOf } from '../../www/text/missions.js';
+import { doneWords, foundWords, hintsOf } from '../../www/text/missions.js';
 import { startChecker } from '../fixture/checker.mjs';
 import { openLab } from '../fixture/core.mjs';
 
@@ -140,7 +140,12 @@ test('the final message claims no more than the checker has proved', () => {
   assert.equal(words('raft/1-two-leaders', 8), 'Done with 8 actions. It can be done with 6.');
   assert.match(words('raft/4-stop-raft', 3), /^Done with 3 actions\. Two cuts leave three nodes/);
   const [mission] = missions;
-  assert.equal(mission && hintsOf(mission).at(-1), 'Begin with: force no_leader at Aïcha');
+  assert.equal(mission && hintsOf(mission).at(-1), 'Begin with a timeout at Aïcha.');
+});
+
+test('a mission from the checker names its means in plain words', () => {
+  const { text } = foundWords({ allowed: { force: 2, crash: 1, write: 1 } }, 'Election safety', []);
+  assert.match(text, /Allowed: 2 timeouts, 1 crash, 1\s×\s“write” and any deliveries\.$/);
 });
 
 test('each mission has two hints, and a file without a goal is refused', () => {

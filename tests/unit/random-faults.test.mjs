@@ -128,10 +128,7 @@ test('a cluster that survives random faults is reported as passing', async () =>
   await lab.act(chaosLine(FAULTS));
   const faulted = await runWithFaults(lab, FAULTS.forMs, signal);
   assert.deepEqual([faulted.failure, faulted.open, faulted.passedMs, faulted.isStopped], [null, [], 60_000, false]);
-  assert.match(
-    describeResult(faulted, String),
-    /^No violation for 1 min 00\.0 s: \d+ faults, \d+ changes of leader\.$/,
-  );
+  assert.match(describeResult(faulted, String), /^No violation for 1 min: \d+ faults, \d+ changes of leader\.$/);
   const unsettled = describeResult({ ...faulted, open: ['one_host'] }, () => 'One host');
   assert.match(unsettled, /\. Not converged yet: One host\.$/);
   lab.dispose();

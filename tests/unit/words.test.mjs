@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { suggest } from '../../www/element/suggest.js';
-import { clock, count, nextSpeed, withoutSign, speedWords } from '../../www/text/format.js';
+import { clock, count, left, nextSpeed, withoutSign, speedWords } from '../../www/text/format.js';
 import { openRaft } from '../fixture/core.mjs';
 
 test('times are formatted as on a clock', () => {
@@ -12,6 +12,17 @@ test('times are formatted as on a clock', () => {
   assert.equal(clock(123_450), '2 min 03.4 s');
   assert.equal(clock(4_500_000), '1 h 15 min');
   assert.equal(clock(270_000_000), '75 h');
+});
+
+test('a countdown has no more digits than it needs', () => {
+  assert.deepEqual([420, 12_300, 59_700, 599_000, 600_000, 4_500_000].map(left), [
+    '0.42 s',
+    '12 s',
+    '1 min',
+    '9 min 59 s',
+    '10 min',
+    '1 h 15 min',
+  ]);
 });
 
 test('counts agree with their noun', () => {

@@ -18,7 +18,7 @@ export function drawHandout({ lab, shown, layout, send }) {
     const scene = { lab, shown, model: { frame } };
     noteUsedColumns(scene);
     const table = h('div');
-    const caption = `${index + 1} of ${stops.length} · frame ${at} · ${clockOf(lab)(frame.timeMs)}`;
+    const caption = `${index + 1} of ${stops.length} · step ${at} · ${clockOf(lab)(frame.timeMs)}`;
     const wishes = { columns: shownColumns(scene), isNamed: shown.named.length > 0, choice: shown.columnChoice };
     renderState(table, { setup: lab.setup, frame, caption, ...wishes }, send);
     return h('li', {}, h('p', { text: frame.sentence }), table, h('small', { 'aria-hidden': true, text: caption }));

@@ -57,7 +57,7 @@ export const PANES = {
         relations: lab.setup.relations,
         grid,
         before: hasThumbnails ? gridsBefore(scene, relation.id) : [],
-        when: (frame) => `frame ${frame}`,
+        when: (frame) => `step ${frame}`,
       },
       send,
     );

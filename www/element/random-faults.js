@@ -16,7 +16,7 @@ import {
   shrinkFaults,
   extractFaults,
 } from '../run/random-faults.js';
-import { clock, count, list } from '../text/format.js';
+import { clock, count, left, list } from '../text/format.js';
 import { h, setText, show } from '../view/dom.js';
 
 /**
@@ -247,7 +247,7 @@ async function minimise({ lab, exclusive }, panel, signal) {
     return spelled;
   });
   const all = plan.faults.length;
-  const showProgress = (/** @type {number} */ left) => panel.showProgress(`${left} of ${count(all, 'fault')} left …`);
+  const showProgress = (/** @type {number} */ rest) => panel.showProgress(`${rest} of ${count(all, 'fault')} left …`);
   const short = await shrinkFaults(await opener(lab.setup), plan, signal, showProgress);
   if (!short) return panel.showResult('These faults alone do not reproduce the violation.');
   if (short.faults.length === 0) return panel.showResult('The run also fails without these faults.');
@@ -274,5 +274,5 @@ export function describeResult({ failure, open, faults, elections, passedMs, isS
   const counts = `${count(faults, 'fault')}, ${count(elections, 'change of leader', 'changes of leader')}`;
   if (failure) return `Violated after ${clock(passedMs)}: ${title(failure.property)} (${counts}).`;
   const rest = open.length > 0 ? ` Not converged yet: ${list(open.map(title))}.` : '';
-  return `${isStopped ? 'Stopped; no violation' : 'No violation'} for ${clock(passedMs)}: ${counts}.${rest}`;
+  return `${isStopped ? 'Stopped; no violation' : 'No violation'} for ${left(passedMs)}: ${counts}.${rest}`;
 }

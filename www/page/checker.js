@@ -164,7 +164,7 @@ function renderSchedule(found, { play, compare, share, challenge, setup, rules, 
   const { property, lines, script } = found;
   const item = (/** @type {HuntFound['lines'][number]} */ { words, sentence, without, before }) => {
     const small = h('small', { text: `${without} ` });
-    const line = h('li', {}, h('span', { text: sentence }), ' ', h('code', { text: words }), small);
+    const line = h('li', {}, h('span', { text: sentence, title: words }), ' ', small);
     if (!before || !property) return line;
     const { frame, timeMs, steps, requests } = before;
     const asked = { script, moment: { frame, timeMs }, steps, requests, properties: [property], core: setup.core };
@@ -207,7 +207,7 @@ function createAlternatives(play) {
   const item = (alternative) => {
     const [{ sign, words }, { found }] = [describeAlternative(alternative), alternative];
     const more = h('small', {}, `${words} `, found && press('Play that run', () => play(found.script), 'checker-link'));
-    return h('li', {}, `${sign} ${alternative.sentence} `, h('code', { text: alternative.words }), more);
+    return h('li', { title: alternative.words }, `${sign} ${alternative.sentence} `, more);
   };
   return {
     stop,

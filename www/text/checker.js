@@ -118,8 +118,8 @@ export function factWords({ title, isTrue, doubts }, nodes) {
  * @param {import('../engine/messages.js').Doubt} doubt
  */
 export function doubtWords(node, { frame, lines }) {
-  if (lines === 0) return `At frame ${frame} it was not true, and ${node} was in the same state.`;
-  return `${lengths(lines)} after frame ${frame} it can be untrue, with ${node} in the same state.`;
+  if (lines === 0) return `At step ${frame} it was not true, and ${node} was in the same state.`;
+  return `${lengths(lines)} after step ${frame} it can be untrue, with ${node} in the same state.`;
 }
 
 /**
@@ -128,8 +128,8 @@ export function doubtWords(node, { frame, lines }) {
  */
 export function knowledgeWords({ frame, fromFrame, lines, scope, states }) {
   const length = lines === null ? '' : ` for up to ${lengths(lines)}`;
-  const runs = `runs that leave this one${length} since frame ${fromFrame}`;
-  return `At frame ${frame}, judged by ${runs}. Scope: ${scopeWords(scope)}; ${whole(states)} states.`;
+  const runs = `runs that leave this one${length} since step ${fromFrame}`;
+  return `At step ${frame}, judged by ${runs}. Scope: ${scopeWords(scope)}; ${whole(states)} states.`;
 }
 
 /**

@@ -17,10 +17,8 @@ export function describeCounterexample(result, titleOf) {
     const [, messages = ''] = /( The run sends .*)$/.exec(result.measured) ?? [];
     return `the search found no violation.${messages.replace('The run', 'Its scenario')}`;
   }
-  const [, number = '', what = ''] = /\((\d+) (?:random )?(states|runs)/.exec(result.proof) ?? [];
-  const unit = number === '1' ? what.slice(0, -1) : what;
-  const tried = number === '' ? '' : ` · ${Number(number).toLocaleString('en')} ${unit}`;
-  const isProved = /^(shortest|fewest)/.test(result.proof);
-  const length = result.lines === 0 ? 'no faults needed' : count(result.lines, 'step');
-  return `“${titleOf(result.property)}” is violated · ${length}${tried} · ${isProved ? 'proved' : 'found'}`;
+  const violated = `“${titleOf(result.property)}” is violated`;
+  if (result.lines === 0) return `${violated}, even without faults.`;
+  const isProved = /^(shortest|fewest)/.test(result.proof) && result.lines > 1;
+  return `${violated} in ${count(result.lines, 'step')}${isProved ? ', and no fewer' : ''}.`;
 }

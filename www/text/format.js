@@ -30,12 +30,14 @@ export function clock(timeMs) {
 }
 
 /**
- * Formats a countdown: "0.42 s", "12 s".
+ * Formats a countdown: "0.42 s", "12 s", "9 min 59 s", "10 min".
  * @param {number} leftMs
  */
 export function left(leftMs) {
   const seconds = Math.max(0, leftMs) / 1000;
-  if (seconds >= 60) return clock(Math.round(seconds) * 1000);
+  const whole = Math.round(seconds);
+  if (whole >= HOUR_S) return clock(whole * 1000);
+  if (whole >= 60) return `${Math.floor(whole / 60)} min${whole % 60 === 0 ? '' : ` ${whole % 60} s`}`;
   return seconds < 10 ? `${seconds.toFixed(2)} s` : `${seconds.toFixed(0)} s`;
 }
 

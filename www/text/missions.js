@@ -2,11 +2,24 @@
  * The text of the mission card: score, hints and result.
  */
 
-import { count } from './format.js';
+import { count, list } from './format.js';
 
 /** @typedef {import('../engine/messages.js').Mission} Mission */
 
 const STARS_MAX = 3;
+
+/** The nouns for the script's verbs, in the singular and the plural. @type {Record<string, [string, string]>} */
+const MEANS = {
+  force: ['timeout', 'timeouts'],
+  crash: ['crash', 'crashes'],
+  restart: ['restart', 'restarts'],
+  pause: ['pause', 'pauses'],
+  cut: ['cut', 'cuts'],
+  partition: ['partition', 'partitions'],
+  drop: ['lost message', 'lost messages'],
+  delay: ['delayed message', 'delayed messages'],
+  duplicate: ['duplicated message', 'duplicated messages'],
+};
 
 /** @param {number} stars - 0 for a mission that has not been completed */
 export function starWords(stars) {
@@ -34,8 +47,9 @@ export function doneWords({ par, proof, because }, actions) {
  * @param {Mission} mission
  */
 export function hintsOf({ hints, show }) {
-  const [first = ''] = show;
-  return [...hints, `Begin with: ${first.replace(/^at \S+ /, '')}`];
+  const first = (show[0] ?? '').replace(/^at \S+ /, '');
+  const [, node] = /^force \S+ at (\S+)$/.exec(first) ?? [];
+  return [...hints, node ? `Begin with a timeout at ${node}.` : `Begin with “${first}”.`];
 }
 
 /**
@@ -46,11 +60,14 @@ export function hintsOf({ hints, show }) {
  * @returns {Pick<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
 export function foundWords({ allowed, after }, property, off) {
-  const means = Object.entries(allowed).map(([verb, times]) => `${times}\u00a0×\u00a0“${verb}”`);
+  const means = Object.entries(allowed).map(([verb, times]) => {
+    const nouns = Object.hasOwn(MEANS, verb) ? MEANS[verb] : undefined;
+    return nouns ? count(times, ...nouns) : `${times}\u00a0×\u00a0“${verb}”`;
+  });
   const where = after === undefined ? '' : ' You decide under “What can happen next”; each event counts.';
   return {
     title: `Break “${property}”`,
-    text: `Break “${property}”. Allowed: ${[...means, 'any deliveries'].join(', ')}.${where}`,
+    text: `Break “${property}”. Allowed: ${list([...means, 'any deliveries'])}.${where}`,
     hints: off.map(({ title, breaksWithout }) => `“${title}” is off. ${breaksWithout}`),
     because: 'The checker has found no shorter solution, but there may be one.',
   };

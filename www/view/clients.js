@@ -192,7 +192,7 @@ function faultsOf({ faults, clock }, span, send) {
       h('li', {}, button(send, { do: 'seek', frame }, {}, icon('bolt'), `${clock(timeMs)}: ${words}`)),
     );
   const ticks = [span.first, Math.round((span.first + span.last) / 2), span.last].map((frame) =>
-    h('span', { text: `frame ${frame}` }),
+    h('span', { text: `step ${frame}` }),
   );
   return h(
     'div',

@@ -78,7 +78,7 @@ export function renderCompare(host, data, send) {
   }
   drawMoments(parts.list, data, send);
   const facts = search?.facts.flatMap(([name, text]) => [h('dt', { text: name }), h('dd', { text })]);
-  parts.settings.replaceChildren(...(facts ?? settingRows(one.frame, other.frame, setup)));
+  parts.settings.replaceChildren(...(facts ?? settingRows(one, other, setup)));
   const differs = differingCells(one.frame, other.frame);
   for (const [index, column] of parts.columns.entries())
     drawSide(column, { ...data, sides: index === 0 ? [one, other] : [other, one] }, differs, send);
@@ -140,7 +140,7 @@ function drawSide(parts, data, differs, send) {
   parts.badge.classList.toggle('off', isOff);
   const when = isStepwise ? `Step ${at + 1}` : clock(frame.timeMs);
   setText(parts.place, `${when}${at === firstDifference(data) && data.found.conduct ? ' · first difference' : ''}`);
-  setAttribute(parts.place, 'title', `Go to frame ${frame.frame} of “${name}”`);
+  setAttribute(parts.place, 'title', `Show this moment of “${name}”`);
   onPress(parts.place, send, { do: 'seek', branch: frame.branch, frame: frame.frame });
   const still = { setup, frame, caption: `${name}, ${when}`, isInteractive: false, isCompact: true };
   renderCluster(parts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
@@ -249,19 +249,31 @@ function drawMoments(list, data, send) {
 
 /**
  * The rows for differences in links, rules, parameters and messages.
- * @param {Frame} one
- * @param {Frame} other
+ * @param {Side} one
+ * @param {Side} other
  * @param {CompareData['setup']} setup
  */
 function settingRows(one, other, setup) {
+  const [here, there] = [one.frame, other.frame];
+  /** @param {string} what @param {string | number} own @param {string | number} theirs */
+  const pairOf = (what, own, theirs) =>
+    own === theirs ? [] : [`${what}${own} in “${one.name}”, ${theirs} in “${other.name}”`];
+  /** @param {Frame['params']} own @param {Frame['params']} theirs */
+  const paramsOf = (own, theirs) =>
+    own.flatMap(({ id, title, value }) =>
+      pairOf(`${title}: `, value, theirs.find((param) => param.id === id)?.value ?? value),
+    );
+  /** @param {Side} own @param {Side} theirs */
+  const linksOf = (own, theirs) =>
+    describeCuts(own.frame.cuts, theirs.frame.cuts).map((words) => `In “${own.name}”, ${words}`);
   const kinds = {
-    Links: linksOf(one, other),
+    Links: [...linksOf(one, other), ...linksOf(other, one)],
     Rules: setup.rules.flatMap(({ title }, index) =>
-      pairOf(title, one.rules[index] ? 'on' : 'off', other.rules[index] ? 'on' : 'off'),
+      pairOf(`${title}: `, here.rules[index] ? 'on' : 'off', there.rules[index] ? 'on' : 'off'),
     ),
-    Parameters: paramsOf(one.params, other.params),
-    Network: paramsOf(one.network, other.network),
-    'In flight': pairOf('messages', String(one.inFlight), String(other.inFlight)),
+    Parameters: paramsOf(here.params, there.params),
+    Network: paramsOf(here.network, there.network),
+    'In flight': pairOf('', here.inFlight, there.inFlight),
   };
   return Object.entries(kinds).flatMap(([kind, pairs]) => {
     const text = pairs.slice(0, SETTINGS_MAX).join('; ') + moreOf(pairs, SETTINGS_MAX);
@@ -274,22 +286,35 @@ function moreOf({ length }, shown) {
   return length > shown ? ` (${length - shown} more)` : '';
 }
 
-/** @param {string} what @param {string} here @param {string} there */
-function pairOf(what, here, there) {
-  return here === there ? [] : [`${what}: ${here} versus ${there}`];
-}
-
-/** @param {Frame} one @param {Frame} other */
-function linksOf(one, other) {
-  const [here, there] = [one, other].map((frame) => new Set(frame.cuts.map(({ from, to }) => `${from} → ${to}`)));
-  return [...new Set([...(here ?? []), ...(there ?? [])])].flatMap((link) =>
-    pairOf(link, here?.has(link) ? 'cut' : 'up', there?.has(link) ? 'cut' : 'up'),
-  );
-}
-
-/** @param {import('../engine/messages.js').Param[]} here @param {import('../engine/messages.js').Param[]} there */
-function paramsOf(here, there) {
-  return here.flatMap(({ id, title, value }) =>
-    pairOf(title, value, there.find((one) => one.id === id)?.value ?? value),
-  );
+/**
+ * Describes the cuts that another run does not have, with one phrase for all nodes that have lost the same peers.
+ * @param {{from: string, to: string}[]} cuts
+ * @param {{from: string, to: string}[]} others
+ */
+export function describeCuts(cuts, others) {
+  const keysOf = (/** @type {typeof cuts} */ some) => new Set(some.map(({ from, to }) => `${from}\n${to}`));
+  const shared = keysOf(others);
+  const own = cuts.filter(({ from, to }) => !shared.has(`${from}\n${to}`));
+  const keys = keysOf(own);
+  const lostBy = (/** @type {string} */ node) => own.filter(({ from }) => from === node).map(({ to }) => to);
+  const senders = [...new Set(own.map(({ from }) => from))].map((node) => ({ node, lost: lostBy(node) }));
+  const order = senders.sort((one, other) => other.lost.length - one.lost.length).map(({ node }) => node);
+  /** @type {Map<string, {nodes: string[], peers: string[], isMutual: boolean}>} */
+  const groups = new Map();
+  for (const [place, { node, lost }] of senders.entries()) {
+    const mutual = lost.filter((peer) => keys.has(`${peer}\n${node}`));
+    // A link that is cut both ways is described from the end that has lost more peers.
+    const untold = mutual.filter((peer) => order.indexOf(peer) > place);
+    const oneWay = lost.filter((peer) => !mutual.includes(peer));
+    for (const peers of [untold, oneWay].filter(({ length }) => length > 0)) {
+      const isMutual = peers === untold;
+      const key = `${isMutual} ${peers}`;
+      groups.set(key, { nodes: [...(groups.get(key)?.nodes ?? []), node], peers, isMutual });
+    }
+  }
+  const names = new Intl.ListFormat('en-GB');
+  return [...groups.values()].map(({ nodes, peers, isMutual }) => {
+    const verb = isMutual ? `${nodes.length === 1 ? 'is' : 'are'} cut off from` : 'cannot send to';
+    return `${names.format(nodes)} ${verb} ${names.format(peers)}`;
+  });
 }

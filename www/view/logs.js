@@ -41,7 +41,7 @@ export function renderLogs(host, data, send) {
     /** @type {Element} */ (table.querySelector('caption')),
     frames === 0
       ? 'Nothing has happened yet.'
-      : `Frames ${from} to ${end} of ${frames}${whose}. Choose a time to go there.`,
+      : `Steps ${from} to ${end} of ${frames}${whose}. Choose a time to go there.`,
   );
   keep(
     /** @type {HTMLElement} */ (table.querySelector('tbody')),
@@ -83,7 +83,7 @@ function build(host, send) {
       h(
         'thead',
         {},
-        h('tr', {}, ...['Time', 'Frame', 'Node', 'What it did and why'].map((text) => h('th', { scope: 'col', text }))),
+        h('tr', {}, ...['Time', 'Step', 'Node', 'What it did and why'].map((text) => h('th', { scope: 'col', text }))),
       ),
       h('tbody'),
     ),
@@ -101,7 +101,7 @@ function lineOf(line, data, send) {
   const go = button(
     send,
     { do: 'seek', frame: line.frame },
-    { class: 'go', title: `go to frame ${line.frame}` },
+    { class: 'go', title: `go to step ${line.frame}` },
     h('span', { class: `mark-sign mark-${line.mark || 'none'}` }, look ? icon(look.shape) : null),
     h('span', { text: data.clock(line.timeMs) }),
     look ? h('span', { class: 'visually-hidden', text: `, ${look.word}` }) : null,

@@ -90,8 +90,8 @@ function drawRow(row, message, data, send) {
         { do: 'seek', frame: message.fateFrame },
         {
           class: 'link',
-          'aria-label': `go to frame ${message.fateFrame}, where it was ${message.fate}`,
-          text: `frame ${message.fateFrame}`,
+          'aria-label': `go to step ${message.fateFrame}, where it was ${message.fate}`,
+          text: `step ${message.fateFrame}`,
         },
       ),
     );
@@ -119,7 +119,7 @@ function drawRow(row, message, data, send) {
       button(
         send,
         { do: 'seek', frame: message.sentFrame },
-        { class: 'link', title: `go to frame ${message.sentFrame}`, text: data.clock(message.sentMs) },
+        { class: 'link', title: `go to step ${message.sentFrame}`, text: data.clock(message.sentMs) },
       ),
     ),
     fate,
