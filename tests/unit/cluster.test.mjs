@@ -7,7 +7,7 @@ import { roleOf, colourOf } from '../../www/view/picture/nodes.js';
 
 const FRAME = { frame: 12, since: 11, rows: [{ name: 'a' }, { name: 'b' }] };
 const at = (x, y) => ({ x, y, isLabelAbove: false });
-const LAYOUT = { places: [at(0, 5), at(20, 5)], radius: 2, hasLabels: true, regions: [] };
+const LAYOUT = { width: 20, height: 10, places: [at(0, 5), at(20, 5)], radius: 2, hasLabels: true, regions: [] };
 /** A desktop column, a phone, an embed, a card of the Over time strip and a whole window, in em. */
 const BOXES = [
   [24, 44],
@@ -131,6 +131,13 @@ test('a heartbeat is a dot, and so is a message whose label would cover a node',
   const near = { ...LAYOUT, places: [at(0, 5), at(9, 5)] };
   const textOf = (label) => placeFlights({ messages: [message({ label })], atMs: 150, frame: FRAME }, near)[0].text;
   assert.deepEqual([textOf('ok'), textOf('entries 120–130')], ['ok', '']);
+});
+
+test('a label neither leaves the picture nor covers the title of a partition’s side', () => {
+  const textIn = (layout) =>
+    placeFlights({ messages: [message({})], atMs: 150, frame: FRAME }, { ...LAYOUT, ...layout })[0];
+  assert.equal(textIn({ height: 6 }).text, '');
+  assert.ok(textIn({ regions: [{ x: 0, y: 4, width: 20, height: 6, members: [0, 1] }] }).y >= 6.3);
 });
 
 test('a node is described by its status if it is down, otherwise by the first cell with a role', () => {

@@ -27,6 +27,8 @@ const PEERS_MAX = 2;
 const WAS_CHARS_MAX = 8;
 /** How many boxes a byte strip has at most; a longer record is scaled down. */
 const BOXES_MAX = 20;
+/** A longer label of a byte strip wraps. */
+const BYTES_LABEL_MAX = 16;
 
 /** @type {Record<string, import('../dom.js').IconName>} */
 const ROLE_ICONS = { candidate: 'flag', joining: 'hourglass', crashed: 'bolt', left: 'exit', bad: 'alert' };
@@ -174,7 +176,8 @@ function bytes({ drawing }, { labels }) {
     }
     start += length;
   }
-  return [labels.size > 2 && chip(peer, labels), h('span', { class: 'bytes' }, ...boxes), label];
+  const words = h('span', { class: label.length > BYTES_LABEL_MAX && 'bytes-words', text: label });
+  return [labels.size > 2 && chip(peer, labels), h('span', { class: 'bytes' }, ...boxes), words];
 }
 
 /** @param {Cell} cell @param {CellContext} context @returns {Content} */

@@ -3,7 +3,7 @@
  * messages; one whose label would overlap something shrinks to a dot. Lengths are in em.
  */
 
-import { labelBox } from './layout.js';
+import { REGION_TITLE, labelBox } from './layout.js';
 
 /** @typedef {import('../../engine/messages.js').Message} Message */
 /** @typedef {import('./layout.js').Box} Box */
@@ -61,6 +61,7 @@ export function placeFlights({ messages, atMs, frame }, layout) {
   const lostCounts = new Map([...losses.values()].map((group) => [group.at(-1), group.length]));
   const drawn = messages.filter((one) => lostCounts.has(one) || one.fate === 'in flight' || one.fate === 'waiting');
   const labels = hasLabels ? places.map((place) => labelBox(place, radius)) : [];
+  labels.push(...regions.map(({ x, y, width }) => ({ x, y, width, height: REGION_TITLE })));
   /** @type {Box[]} */
   const taken = [];
   const isFree = (/** @type {Box} */ box) => !taken.some((other) => overlap(box, other));

@@ -33,7 +33,7 @@ const LABEL_HEIGHT = 1.35;
 const LABEL_HALF_WIDTH = 2.4;
 /** A partition with more sides is drawn as cut links. */
 const SIDES_MAX = 4;
-const REGION_TITLE = 1.5;
+export const REGION_TITLE = 1.5;
 const SAMPLES = 360;
 const WIDE = 1.4;
 const WIDE_FIVE = /** @type {const} */ ([
