@@ -97,13 +97,14 @@ eachBrowser('one button drives the story: an election, a write, a crash and a br
   assert.match((await row(page, 'Aïcha')).join(), /candidate/);
   assert.ok((await textsOf(page, '.marks .tick')).includes('Aïcha crashes'), 'the timeline shows what is to come');
   await follow(page, 'Finish the election');
+  await follow(page, 'Commit a write');
   assert.match((await row(page, 'Aïcha')).join(), /leader.*x=1/);
   await page.click('.guide-back');
-  await follow(page, 'Finish the election');
+  await follow(page, 'Commit a write');
   await follow(page, 'Crash the leader');
   await follow(page, 'Elect a new leader');
   assert.match((await row(page, 'Noé')).join(), /leader.*x=1/);
-  await follow(page, 'Restart Aïcha');
+  await follow(page, 'Bring Aïcha up to date');
   assert.match((await row(page, 'Aïcha')).join(), /follower.*x=2/);
   await follow(page, 'What if Jean had crashed too?');
   assert.match((await row(page, 'Noé')).join(), /leader/);

@@ -98,3 +98,46 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
   );
   assert.deepEqual(cut, []);
 });
+
+/** Waits until the tour's card is idle and has this title. */
+const untilTitled = (page, title) =>
+  page.waitForFunction(
+    (go, wanted) => {
+      const root = document.querySelector('consensus-lab')?.shadowRoot;
+      return root?.querySelector(go) && root.querySelector('.guide-title')?.textContent === wanted;
+    },
+    {},
+    GO,
+    title,
+  );
+
+eachBrowser('a tour’s card follows a reader who moves through the run without its button', async ({ open }) => {
+  const page = await openWith(open, { tour: '7-figure-8' });
+  await untilTitled(page, 'An entry reaches only two nodes');
+  const start = await ask(page, (element) => element.frame);
+  await ask(page, async (element) => {
+    await element.lab.advance({ untilMs: 7900, eventsMax: 1000 });
+    await element.seek(element.lab.frameAt(7900, 'all'));
+  });
+  await untilTitled(page, 'An old entry reaches a majority');
+  await page.$eval('consensus-lab', (element, frame) => element.seek(frame), start);
+  await untilTitled(page, 'An entry reaches only two nodes');
+});
+
+eachBrowser('a tour’s card describes a fix only while its branch is shown', async ({ open }) => {
+  const page = await openWith(open, { tour: '3-why-more-than-half' });
+  const [problem, fix] = ['An isolated leader confirms a write', 'The client has to wait for a majority'];
+  await untilTitled(page, problem);
+  // The fix is replayed to the chapter's moment, wherever the reader has gone.
+  await ask(page, (element) => element.seek(0));
+  await press(page, GO);
+  await untilTitled(page, fix);
+  await ask(page, (element) => element.show(0));
+  await untilTitled(page, problem);
+  await press(page, GO);
+  await untilTitled(page, fix);
+  assert.deepEqual(
+    await ask(page, ({ status }) => [status.branch, status.branches.length, status.timeMs]),
+    [1, 2, 2000],
+  );
+});

@@ -8,6 +8,7 @@ import { namedColumns } from '../../www/element/columns.js';
 import { CHECKS, allTours, readTour } from '../../xtask/build/tours.mjs';
 import { holdsNow, toMoment } from '../../www/run/moment.js';
 import { scriptOf, toursByRule, tryOut, turnOf } from '../../www/run/tour.js';
+import { isPlayedOut } from '../../www/run/tour-progress.js';
 import { tourNamed } from '../../www/element/tour.js';
 import { openLab } from '../fixture/core.mjs';
 
@@ -52,6 +53,9 @@ async function faultsOf(lab, text, conditions = []) {
   return [...(conditions.length > 0 ? [] : ['it has no check']), ...wrong, ...(await falseOf(lab, conditions))];
 }
 
+/** Whether the chapter's button replays the run with other rules. */
+const isFix = ({ tries }) => tries.some((line) => /^(rule|ladder) /.test(line));
+
 /** What is wrong with a chapter: its text when it opens or is skipped to, its button, and the text that follows. */
 async function faultsOfChapter(chapter, next) {
   const open = async () => {
@@ -63,7 +67,16 @@ async function faultsOfChapter(chapter, next) {
   const [opened, lab] = [await open(), await open()];
   const { errorMessage } = namedColumns(lab.setup, chapter.columns);
   const before = await faultsOf(opened, chapter.text, CHECKS.get(chapter)?.text);
+  // `opened` has run to its end by now, and `lab` has not.
+  for (const one of [opened, lab])
+    if (await isPlayedOut(one, chapter, one === opened)) before.push('the card takes its button to be pressed already');
   const after = (await tryOut(lab, chapter, ALIVE)) ? [] : [`“${chapter.see}” is never satisfied`];
+  if (chapter.tries.length > 0 && chapter.tries.every((line) => line.startsWith('play '))) {
+    const { frame } = opened.status();
+    opened.seek(lab.status().frame);
+    if (!(await isPlayedOut(opened, chapter, true))) after.push('the card would not follow a reader who steps there');
+    opened.seek(frame);
+  }
   if (chapter.tries.length > 0) {
     const [text, conditions] = chapter.say
       ? [chapter.say, CHECKS.get(chapter)?.say]
@@ -73,9 +86,9 @@ async function faultsOfChapter(chapter, next) {
     if (assertion && (isChanged || !/violat/.test(text))) after.push(`“${assertion}” fails unexplained`);
     after.push(...(await faultsOf(lab, text, conditions)));
     if (isChanged) {
-      // The verdict on a new branch is about all of it.
+      // The verdict on a new branch is about all of it. No text excuses a violation after a fix.
       lab.seek(lab.status().frames);
-      const atEnd = unexplained(lab, text);
+      const atEnd = unexplained(lab, isFix(chapter) ? '' : text);
       after.push(...atEnd.wrong, ...(atEnd.assertion ? [`“${atEnd.assertion}” fails later`] : []));
     }
   }
@@ -112,7 +125,7 @@ test('a false claim, a missing check and an unnamed violation are all reported',
 
 test('the tours lead from one to the next, and each chapter has a text', () => {
   const ids = new Set(tours.map(({ id }) => id));
-  assert.equal(tours.length, 21);
+  assert.equal(tours.length, 22);
   for (const { id, next, minutes, chapters } of tours) {
     assert.ok(next === '' || ids.has(next), `${id}: there is no tour ${next}`);
     assert.ok(minutes > 0 && chapters.length > 0, id);
@@ -121,13 +134,49 @@ test('the tours lead from one to the next, and each chapter has a text', () => {
   assert.equal(tours.filter(({ next }) => next === '').length, 1, 'one tour is the last');
 });
 
+test('at every key moment of the first tour, its card is true and its button has something left to do', async () => {
+  const { chapters } = tours[0];
+  const lab = await openLab(scenario(chapters[0].scenario), { seed: SEED });
+  const { frames } = await lab.finish();
+  const starts = chapters.map(({ at }) => lab.frameAt(lab.parseMoment(at).value, 'all'));
+  const faults = [];
+  for (let frame = starts[0]; frame <= frames; frame += 1) {
+    if (!lab.frame({ frame }).isKey) continue;
+    const chapter = chapters[starts.findLastIndex((start) => start <= frame)];
+    const isLast = chapter === chapters.at(-1);
+    lab.seek(frame);
+    const wrong = await falseOf(lab, [...CHECKS.get(chapter).text, ...(isLast ? [] : [`not ${chapter.see}`])]);
+    faults.push(...wrong.map((fault) => `${chapter.title}, frame ${frame}: ${fault}`));
+  }
+  lab.dispose();
+  assert.deepEqual(faults, []);
+});
+
+test('the first tour of each protocol begins by playing a run that holds, with messages on their way', async () => {
+  for (const { id, chapters } of tours.filter((tour) => tour.id.includes('/1-'))) {
+    const [first] = chapters;
+    assert.match(scenario(first.scenario), /^verdict +holds/m, id);
+    assert.match(first.tries[0] ?? '', /^play /, id);
+    const lab = await openLab(scenario(first.scenario), { seed: SEED });
+    await toMoment(lab, first.at, ALIVE);
+    const { frame: from } = lab.status();
+    await tryOut(lab, first, ALIVE);
+    const frames = Array.from({ length: lab.status().frame - from + 1 }, (_, step) => from + step);
+    assert.ok(
+      frames.some((frame) => lab.frame({ frame }).inFlight > 0),
+      id,
+    );
+    lab.dispose();
+  }
+});
+
 test('in the first tour the node with the shortest timeout is elected, twice', async () => {
   const lab = await openLab(scenario(tours[0].chapters[0].scenario), { seed: SEED });
   await lab.finish();
   const times = tours[0].chapters.map(({ at }) => lab.parseMoment(at).value);
   for (const [fromMs, untilMs] of [
     [times[0], times[2]],
-    [times[3], times[4]],
+    [times[4], times[5]],
   ]) {
     const rowsAt = (timeMs) => lab.frame({ frame: lab.frameAt(timeMs, 'all') }).rows;
     const leftOf = ({ timers }) => Math.min(...timers.map(({ leftMs }) => leftMs));

@@ -1,10 +1,12 @@
 /**
  * The card of a tour's chapter. Its button changes the run, plays until the effect can be seen, and then describes it.
+ * If the reader moves through the run instead, the card follows.
  */
 
 import { FOLLOW } from '../run/playback.js';
 import { holdsNow, stopTimeMs, toMoment } from '../run/moment.js';
 import { runToCondition, turnOf } from '../run/tour.js';
+import { onlyPlays, placeInTour, playsToEnd } from '../run/tour-progress.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
 
@@ -33,9 +35,11 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  */
 
 /**
- * `tried` is the number of the chapter's `try` lines that have run.
+ * `tried` is the number of the chapter's `try` lines that have run. `outcome` is where a button that changes the run
+ * has led. `isFollowing` is set while the card searches the run for its place.
  * @typedef {{tour: Tour, at: number, owner: Owner, element: ConsensusLab, isBusy: boolean, hasSeen: boolean} &
- *   {tried: number} & ReturnType<typeof partsOf>} Card
+ *   {tried: number, outcome: {branch: number, frame: number} | null, isFollowing: boolean, hasEnded: boolean} &
+ *   ReturnType<typeof partsOf>} Card
  */
 
 function partsOf() {
@@ -57,7 +61,19 @@ function partsOf() {
  */
 export function createTourCard(element, tour, { at, focus }, owner) {
   /** @type {Card} */
-  const card = { tour, at, owner, element, isBusy: true, hasSeen: false, tried: 0, ...partsOf() };
+  const card = {
+    tour,
+    at,
+    owner,
+    element,
+    isBusy: true,
+    hasSeen: false,
+    tried: 0,
+    outcome: null,
+    isFollowing: false,
+    hasEnded: false,
+    ...partsOf(),
+  };
   card.go.addEventListener('click', () => void press(card));
   card.back.addEventListener('click', () => turnTo(card, card.hasSeen ? card.at : card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
@@ -77,6 +93,13 @@ export function createTourCard(element, tour, { at, focus }, owner) {
     card.isBusy = false;
     draw(card);
     if (focus) card[focus].focus({ preventScroll: true });
+    const listening = new AbortController();
+    const onMove = (/** @type {Event} */ { type }) => {
+      card.hasEnded ||= type === 'lab-ended';
+      if (element.lab === lab && card.container.isConnected) void follow(card, lab);
+      else listening.abort();
+    };
+    for (const type of ['lab-framechange', 'lab-ended']) element.addEventListener(type, onMove, listening);
   };
   // The element reports its own load errors.
   element.ready.then(begin, () => {});
@@ -91,6 +114,28 @@ function beforeLatestTable(lab) {
   const { frame, isKey } = lab.frame({ isTextOnly: true });
   const tables = isKey ? [] : lab.tables().filter((table) => table <= frame);
   return tables.at(-2);
+}
+
+/** Shows the text that belongs to the lab's frame. @param {Card} card @param {Lab} lab */
+async function follow(card, lab) {
+  if (card.isBusy || card.isFollowing) return;
+  const { tour, outcome } = card;
+  const { branch, frame } = lab.status();
+  const { hasEnded } = card;
+  card.isFollowing = true;
+  // A result's text is about all of its branch. The lab may be closed during the search.
+  const place = outcome
+    ? { at: card.at, hasSeen: branch === outcome.branch && (branch !== 0 || frame >= outcome.frame) }
+    : await placeInTour(lab, tour.chapters, card).catch(() => null);
+  card.isFollowing = false;
+  if (!place || card.isBusy || card.element.lab !== lab) return;
+  if (place.at !== card.at) {
+    card.tried = 0;
+    void showColumns(card.element, tour.chapters[place.at]?.columns ?? '');
+  }
+  if (place.at !== card.at || place.hasSeen !== card.hasSeen) draw(Object.assign(card, place));
+  const now = lab.status();
+  if (now.branch !== branch || now.frame !== frame || card.hasEnded !== hasEnded) await follow(card, lab);
 }
 
 /** Opens a chapter. @param {Card} card @param {number} at @param {string} [tour] */
@@ -161,8 +206,18 @@ async function press(card) {
   draw(card);
   try {
     const lab = await card.element.ready;
+    if (card.outcome) {
+      // The change has been made before, and the reader has gone back from it.
+      await card.element.show(card.outcome.branch, card.outcome.frame);
+      card.hasSeen = true;
+      return;
+    }
+    // A change has its described effect only at the chapter's own moment, which the reader may have left.
+    if (!onlyPlays(chapter) && card.tried === 0) await goBack(card, lab, chapter);
     const { branch, frame } = lab.status();
     if (!(await tryIt(card, chapter))) return;
+    if (onlyPlays(chapter)) card.hasEnded ||= playsToEnd(chapter);
+    else if (chapter.say !== '') card.outcome = { branch: lab.status().branch, frame: lab.status().frame };
     const since = card.element.branch === branch ? frame : beforeLatestTable(lab);
     if (since !== undefined) await compareWith(card.element, since);
     card.tried = 0;
@@ -175,6 +230,12 @@ async function press(card) {
     card.isBusy = false;
     draw(card);
   }
+}
+
+/** Returns to the chapter's moment in the original run. @param {Card} card @param {Lab} lab @param {Chapter} chapter */
+async function goBack({ element }, lab, { at }) {
+  if (element.branch !== 0) await element.show(0, 0);
+  await jump(element, lab, () => toMoment(lab, at, ALIVE));
 }
 
 /**

@@ -13,12 +13,13 @@
 //   try       rule vote_once on         # a script line, or ladder A5, play until …, seek 4s, view messages
 //   see       end role Michel is leader # what is true afterwards; with `end`, at the end of the run
 //   result    One vote per term         # the title afterwards
-//   say       The text afterwards. It must name every invariant that is still violated.
+//   say       The text afterwards. After a `rule` or `ladder`, nothing may be violated.
 //   check     never role b is leader
 //
 // Each text has a `check` line. Its conditions are search queries, and must be true at the frame where the text is
 // shown. `earlier` and `never` look at the frames up to that one, `later` at those after it, and `end` at the last.
-// Without `result` and `say`, the button leads straight to the next chapter.
+// Without `result` and `say`, the button leads straight to the next chapter. Such chapters share a run, and the card
+// moves between them as the reader moves through it.
 
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
