@@ -90,3 +90,31 @@ eachBrowser('a figure of the handbook becomes live on a phone, and steps through
   await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
   assert.equal(await overflow(page), 0);
 });
+
+eachBrowser('the sentences above a figure follow its frames, and lead to them', async ({ open }) => {
+  const page = await open(`${BOOK}handbook/raft-commit.html`);
+  const lab = await page.$('consensus-lab');
+  await lab.scrollIntoView();
+  const frames = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
+  const isAt = (index) =>
+    page.waitForFunction(
+      (element, frame, at) => {
+        const marks = [...document.querySelector('.moments').children].map((item) => item.ariaCurrent);
+        return element.frame === frame && marks.every((mark, place) => (mark === 'step') === (place === at));
+      },
+      {},
+      lab,
+      frames[index],
+      index,
+    );
+  await isAt(0);
+  await page.waitForSelector('consensus-lab >>> [part~=cell-failed]');
+  await page.click('.moments li:nth-child(3)');
+  await isAt(2);
+  await lab.evaluate((element) => element.step(-1));
+  await isAt(1);
+  await page.focus('.moments button');
+  await page.keyboard.press('Enter');
+  await isAt(0);
+  await assertAccessible(page, '.moments');
+});

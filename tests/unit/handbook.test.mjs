@@ -1,26 +1,38 @@
-// Each figure in the handbook is preceded by a sentence that states its verdict. tests/cli checks that it is true.
+// The handbook's figures, links and generated pages.
 
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
-import { missingVerdicts } from '../../xtask/docs/handbook.mjs';
+import { figureErrors, withMoments } from '../../xtask/docs/figures.mjs';
 import { withLabPage } from '../../xtask/docs/layout.mjs';
 import { messageIn, referencePages, timersIn } from '../../xtask/docs/reference.mjs';
 
 /** @param {string} words */
 const withFigure = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n</consensus-lab>\n`;
 
-test('a verdict before each figure passes, however its lines are wrapped', () => {
-  const text = withFigure('This run holds.') + withFigure('This run\nbreaks; with `a` on, `b` off it holds.');
-  assert.deepEqual(missingVerdicts(text), []);
+const figure = (frames, inside = '') =>
+  `<div class="lab-embed">\n<consensus-lab frame="3" label="Two" frames="${frames}">\n${inside}</consensus-lab>\n</div>\n`;
+const LIST = '<ol>\n<li>One</li>\n<li>Two</li>\n</ol>\n';
+
+test('the list directly above a figure gets its frames, and no other list does', () => {
+  const html = `${LIST}<p>Text</p>\n${LIST}${figure('3,7')}${LIST}${figure('')}`;
+  assert.deepEqual(figureErrors(html), []);
+  const tied = '<ol class="moments">\n<li data-frame="3">One</li>\n<li data-frame="7">Two</li>\n</ol>\n';
+  assert.equal(withMoments(html), `${LIST}<p>Text</p>\n${tied}${figure('3,7')}${LIST}${figure('')}`);
 });
 
-test('a missing, duplicate or uncheckable verdict is reported', () => {
-  for (const words of ['Look:', 'This run breaks. This run holds.', 'This run works.', '```\nThis run holds.\n```'])
-    assert.deepEqual(missingVerdicts(withFigure('This run holds.') + withFigure(words)), [
-      'write one verdict before “Two”: “This run holds.” or “This run breaks.”',
-    ]);
+test('a figure without one sentence for each frame is reported', () => {
+  assert.deepEqual(figureErrors(`${LIST}${figure('3,7,9')}${LIST}<p>Text</p>\n${figure('3,7')}`), [
+    '“Two” has 3 frames, but the numbered list directly above it has 2 items',
+    '“Two” has 2 frames, but the numbered list directly above it has 0 items',
+  ]);
+});
+
+test('a failing run that is shown without a red cell is reported', () => {
+  const script = '<pre>nodes a&#10;verdict    broken, fixed by x&#10;</pre>';
+  assert.deepEqual(figureErrors(figure('', `<td class="failed">1</td>${script}`)), []);
+  assert.deepEqual(figureErrors(figure('', script)), ['“Two” fails, but none of its frames has a red cell']);
 });
 
 test('each figure names the lab’s page', () => {
@@ -51,11 +63,27 @@ test('a link to a missing heading is reported', async () => {
   assert.match(pages[1].html, /href="..\/a.html#a-nodes-id"/);
 });
 
+test('the figures of the Raft course have one cast', () => {
+  const cast = ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom'];
+  const course = chapters().filter(({ part }) => part === 'Raft');
+  const blocks = course.flatMap(({ file }) => [...read(`docs/${file}`).matchAll(/^```consensus-lab (.*?)^```/gms)]);
+  assert.ok(blocks.length > course.length);
+  for (const [, block] of blocks) {
+    const source = /src=(\S+)/.exec(block)?.[1];
+    const script = source ? read(`docs/handbook/${source}`) : block;
+    const names = [...script.matchAll(/^nodes +(.+)|spawn (\S+)/gm)].flatMap(([, all, one]) => one ?? all.split(' '));
+    assert.deepEqual(names, cast.slice(0, Math.max(1, names.length)), source ?? block);
+  }
+});
+
 test('every chapter and reference page is in the table of contents', () => {
   const listed = chapters().map(({ file }) => file);
   for (const folder of ['handbook', 'reference'])
     for (const name of readdirSync(new URL(`../../docs/${folder}`, import.meta.url)))
-      assert.ok(listed.includes(`${folder}/${name}`), `docs/SUMMARY.md lacks ${folder}/${name}`);
+      assert.ok(
+        !name.endsWith('.md') || listed.includes(`${folder}/${name}`),
+        `docs/SUMMARY.md lacks ${folder}/${name}`,
+      );
 });
 
 test('the protocol reference is current', async () => {

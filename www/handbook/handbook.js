@@ -1,9 +1,9 @@
 /**
- * What scripts add to a page of the handbook: the search dialog, and a table of contents that shows the current chapter.
+ * What scripts add to a page of the handbook: the search dialog, a table of contents that shows the current chapter,
+ * and sentences that follow their figure.
  */
 
-// Marks this file as a module for the type checker.
-export {};
+import { tieToFigure } from './moments.js';
 
 /** @template {Element} T @param {string} selector @param {new () => T} type @returns {T} */
 function find(selector, type) {
@@ -77,3 +77,5 @@ const showCurrent = () => {
 };
 contents.addEventListener('toggle', showCurrent);
 showCurrent();
+
+for (const list of document.querySelectorAll('.moments')) tieToFigure(list);

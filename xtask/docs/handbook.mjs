@@ -11,27 +11,12 @@ import { commandLine } from '../build/index.mjs';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, Stop, announced, run, say } from '../shell.mjs';
 import { DOCS, addressOf, brokenAnchors, chapters, renderChapter } from './chapters.mjs';
+import { figureErrors } from './figures.mjs';
 import { documentOf } from './layout.mjs';
 
 const BOOK = path.join(ROOT, 'pkg', 'handbook');
 /** How much of a section's text a search result shows. */
 const EXCERPT_CHARS = 140;
-
-/**
- * Each figure must be preceded by exactly one sentence that states its verdict. The command line checks that such a
- * sentence is true; this checks that it exists.
- * @param {string} text - a chapter with its figures rendered
- * @returns {string[]} an error message for each figure without one
- */
-export function missingVerdicts(text) {
-  const figures = /(.*?)^<div class="lab-embed">.*?label="(.*?)".*?<\/consensus-lab>/gmsy;
-  return [...text.matchAll(figures)].flatMap(([, words = '', title]) => {
-    const prose = words.replace(/^(```|~~~).*?^\1/gms, '').replace(/\s+/g, ' ');
-    const [first = '', ...more] = prose.match(/This run [^.]*\./g) ?? [];
-    const isOne = /^This run (holds|breaks)/.test(first) && more.length === 0;
-    return isOne ? [] : [`write one verdict before “${title}”: “This run holds.” or “This run breaks.”`];
-  });
-}
 
 /**
  * A chapter's Markdown with its figures rendered, and what is wrong with them.
@@ -43,7 +28,7 @@ async function withFigures(file, program) {
   if (!/(```|~~~)\s*consensus-lab/.test(source)) return { text: source, errors: [] };
   const { status, output } = await run(program, ['render', '--blocks', path.join('docs', file)], { mode: 'capture' });
   if (status !== 0) return { text: source, errors: [output.trim()] };
-  return { text: output, errors: missingVerdicts(output).map((words) => `docs/${file}: ${words}`) };
+  return { text: output, errors: [] };
 }
 
 /**
@@ -61,7 +46,7 @@ export async function buildHandbook(program) {
     const { text, errors } = await withFigures(chapter.file, renderer);
     const page = await renderChapter(chapter, text, all);
     done += 1;
-    return { page, errors };
+    return { page, errors: [...errors, ...figureErrors(page.html).map((words) => `docs/${chapter.file}: ${words}`)] };
   };
   const progress = () => `${done} of ${all.length} chapters`;
   const results = await announced('Building the handbook', () => Promise.all(all.map(render)), progress);
