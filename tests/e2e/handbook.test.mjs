@@ -2,8 +2,10 @@
 // To run this file alone, first run `npm run handbook`.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { addressOf, chapters } from '../../xtask/docs/chapters.mjs';
 import { assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, drawn } from './lab.mjs';
 
 const BOOK = '/pkg/handbook/';
 const PHONE = { width: 390, height: 800 };
@@ -59,7 +61,8 @@ eachBrowser(
   'every page of the handbook fits a phone, and its links lead to existing pages and anchors',
   async ({ open, url }) => {
     const page = await open(`${BOOK}glossary.html`, { ...PHONE, before });
-    const targets = new Set([`${url}/pkg/page/`]);
+    const scenarios = JSON.parse(readFileSync(new URL('../../pkg/scenarios.json', import.meta.url), 'utf8'));
+    const targets = new Set([`${url}/pkg/page/`, ...scenarios.map(({ id }) => `${url}/pkg/page/#${id}`)]);
     const links = new Set();
     for (const { file } of chapters()) {
       const address = url + BOOK + addressOf(file);
@@ -69,7 +72,8 @@ eachBrowser(
       for (const id of await page.$$eval('[id]', (all) => all.map(({ id }) => id))) targets.add(`${address}#${id}`);
       for (const href of await page.$$eval('a', (all) => all.map(({ href }) => href))) links.add(decodeURI(href));
     }
-    const internal = [...links].filter((href) => href.startsWith(url));
+    // The links that carry a script for the handbook's plug-in have a test of their own.
+    const internal = [...links].filter((href) => href.startsWith(url) && !href.includes('?plugin='));
     assert.ok(internal.length > chapters().length);
     assert.deepEqual(
       internal.filter((href) => !targets.has(href)),
@@ -117,4 +121,24 @@ eachBrowser('the sentences above a figure follow its frames, and lead to them', 
   await page.keyboard.press('Enter');
   await isAt(0);
   await assertAccessible(page, '.moments');
+});
+
+eachBrowser('a line of the algorithm opens the run that fails without it', async ({ open }) => {
+  const page = await open(`${BOOK}handbook/raft-algorithm.html`);
+  const links = new Map(await page.$$eval('main a', (all) => all.map(({ textContent, href }) => [textContent, href])));
+  for (const [words, protocol, violated] of [
+    ['A long but stale log wins', 'raft', 'leader_completeness'],
+    ['Two candidates vote for each other', 'figure_2', 'election_safety'],
+  ]) {
+    await page.goto(links.get(words));
+    await drawn(page);
+    assert.equal(await ask(page, ({ lab }) => lab.frame().rows.length), 3);
+    await page.keyboard.press('x');
+    await page.waitForSelector('consensus-lab >>> [part~=cell-failed]');
+    const shown = await ask(page, ({ lab }) => [
+      lab.setup.protocol.key,
+      lab.frame().properties.find(({ standing }) => standing === 'broken')?.id,
+    ]);
+    assert.deepEqual(shown, [protocol, violated]);
+  }
 });

@@ -63,6 +63,27 @@ test('a link to a missing heading is reported', async () => {
   assert.match(pages[1].html, /href="..\/a.html#a-nodes-id"/);
 });
 
+test('a link to a scenario opens it in the lab page', async () => {
+  const all = [{ file: 'deep/b.md' }];
+  const { html } = await renderChapter(all[0], '[run](../../tests/scenarios/2pc/a-commit.txt)', all);
+  assert.match(html, /<a href="..\/..\/page\/#2pc\/a-commit">run<\/a>/);
+});
+
+// Other tests check that each of these runs fails as written, and passes with the rules of its verdict switched.
+test('each line of the Raft algorithm links to runs that its own switches fix', () => {
+  const tables = read('docs/handbook/raft-algorithm.md').matchAll(/without it \|\n\|[-|]+\n((?:\|.*\n)+)/g);
+  const cells = [...tables].flatMap(([, rows]) => rows.trim().split('\n')).map((row) => row.split(' | ').at(-1));
+  assert.ok(cells.length > 40);
+  for (const cell of cells) {
+    const links = [...cell.matchAll(/\]\((\S+)\)((?: `\w+`)*)/g)];
+    assert.ok(links.length > 0, cell);
+    for (const [, file, switches] of links) {
+      const [, fix] = /^verdict +broken, fixed (?:by|without) (.+)$/m.exec(read(`docs/handbook/${file}`)) ?? [];
+      assert.deepEqual(switches.match(/\w+/g), fix?.match(/\w+/g), cell);
+    }
+  }
+});
+
 test('the figures of the Raft course have one cast', () => {
   const cast = ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom'];
   const course = chapters().filter(({ part }) => part === 'Raft');

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shell.mjs';
+import { placeInLab } from './runs.mjs';
 
 export const DOCS = path.join(ROOT, 'docs');
 
@@ -67,8 +68,14 @@ export async function renderChapter(chapter, markdown, all) {
   const links = [];
   /** @type {Map<string, number>} */
   const slugs = new Map();
+  /** The file within docs/ that a link names. @param {string} target */
+  const fileOf = (target) => (target ? path.posix.join(path.posix.dirname(chapter.file), target) : chapter.file);
+  /** The links that open in the lab page, and what follows that page's URL. @type {Map<string, string>} */
+  const runs = new Map();
   const marked = new Marked({
-    walkTokens(token) {
+    async: true,
+    async walkTokens(token) {
+      if (token.type === 'link') runs.set(token.href, await placeInLab(fileOf(token.href)));
       // Typographic apostrophes, as in the figures' captions.
       if (token.type === 'text') token.text = token.text.replace(/(?<=\p{L})'/gu, '’');
     },
@@ -83,9 +90,11 @@ export async function renderChapter(chapter, markdown, all) {
       link({ href, tokens }) {
         const words = this.parser.parseInline(tokens);
         if (/^\w+:/.test(href)) return `<a href="${href}">${words}</a>`;
-        const [target, anchor = ''] = href.split('#');
-        const file = target ? path.posix.join(path.posix.dirname(chapter.file), target) : chapter.file;
-        // Files other than chapters are not part of the built handbook, so the link becomes plain text.
+        if (runs.get(href))
+          return `<a href="${addressOf('.', chapter.file) || '.'}/../page/${runs.get(href)}">${words}</a>`;
+        const [target = '', anchor = ''] = href.split('#');
+        const file = fileOf(target);
+        // Files other than chapters and runs are not part of the built handbook, so the link becomes plain text.
         if (!all.some((one) => one.file === file)) return words;
         links.push({ file, anchor });
         return `<a href="${addressOf(file, chapter.file)}${anchor && `#${anchor}`}">${words}</a>`;

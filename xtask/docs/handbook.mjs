@@ -13,6 +13,7 @@ import { ROOT, Stop, announced, run, say } from '../shell.mjs';
 import { DOCS, addressOf, brokenAnchors, chapters, renderChapter } from './chapters.mjs';
 import { figureErrors } from './figures.mjs';
 import { documentOf } from './layout.mjs';
+import { PLUGIN } from './runs.mjs';
 
 const BOOK = path.join(ROOT, 'pkg', 'handbook');
 /** How much of a section's text a search result shows. */
@@ -56,6 +57,7 @@ export async function buildHandbook(program) {
 
   rmSync(BOOK, { recursive: true, force: true });
   for (const page of pages) write(addressOf(page.file), documentOf(page, all));
+  write(PLUGIN, readFileSync(path.join(DOCS, PLUGIN), 'utf8'));
   write(INDEX_FILE, await searchIndex(pages));
   await bundleAssets();
   return all.length;
