@@ -33,7 +33,7 @@ function showFailure(page, script) {
       const lab = await element.ready;
       await element.pause();
       await lab.finish();
-      await element.seek(lab.marks(0).find(({ kind }) => kind === 'failure').frame);
+      await element.seek(lab.mainFailure());
     },
     script,
   );

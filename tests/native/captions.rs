@@ -10,7 +10,7 @@ const CROSSED_DIALS: &str = include_str!("../scenarios/watercraft/w-03-crossed-d
 const ELECTION: &str = "protocol raft\nnodes a b c\nspacing 0ms\nseed 1\nnetwork latency=10ms\nrules -pre_vote\n\
     at 100ms force no_leader at a\n";
 
-fn played(script: &str) -> Box<dyn Lab> {
+pub fn played(script: &str) -> Box<dyn Lab> {
     let limits = Limits { until_ms: read(script).expect("the script is valid").end_ms(), events_max: usize::MAX };
     let mut lab = open(script, Some("7"), false).expect("the script is valid");
     while lab.run(limits).expect("the history limit is not reached") == Progress::Behind {}
@@ -51,7 +51,7 @@ fn routine_traffic_is_one_clause_and_a_long_gap_keeps_its_key_events() {
     let since = lab.frame_at(10_000, Unit::All);
     let short = lab.caption(since, crash);
     assert_eq!(short.headline, "c crashes");
-    assert!(short.text.ends_with("Meanwhile, a sent heartbeats 3 times."), "{}", short.text);
+    assert!(short.text.ends_with("Until then, a sent heartbeats 3 times."), "{}", short.text);
 
     let long = lab.caption(0, usize::MAX);
     assert!(long.steps > 3_000, "{}", long.steps);

@@ -12,6 +12,7 @@ mod captions;
 mod check;
 mod docs;
 mod drawings;
+mod explanations;
 mod golden;
 mod histories;
 mod itchain_latency;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstFailure, verdictOf } from '../../www/run/verdict.js';
+import { verdictOf } from '../../www/run/verdict.js';
 
 /** @typedef {import('../../www/engine/messages.js').Standing} Standing */
 /** @typedef {import('../../www/engine/messages.js').Outcome} Outcome */
@@ -60,8 +60,7 @@ test('the verdict never passes while a property is violated, at any frame', () =
 test('the verdict names the earliest failure', () => {
   assert.equal(verdict({ outcome: BROKEN, last: brokenAt(37) }, 'broken'), 'broken 37: fails at step 37, as intended');
   assert.equal(verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'), 'broken 40: fails at step 40, as intended');
-  assert.equal(firstFailure({ frame: null }, FINE), null);
-  assert.equal(firstFailure({ frame: 0 }, brokenAt(3)), 0);
+  assert.equal(verdict({ outcome: BROKEN, failure: 45 }, 'broken'), 'broken 45: fails at step 45, as intended');
 });
 
 test('a branch that deviates from the script is not an error', () => {

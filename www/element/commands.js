@@ -84,6 +84,18 @@ function seeking({ lab, exclusive, shown, walk, drawing }) {
       }),
     mark: ({ by }) => walk.toMark(by),
     failure: () => walk.toFailure(),
+    explain: async ({ isOpen }) => {
+      if (isOpen) await loadPanes();
+      Object.assign(shown, { isExplained: isOpen, followed: null });
+    },
+    'follow-chain': ({ failure, frame }) => {
+      shown.followed = { branch: lab.status().branch, frame: failure };
+      return walk.seek(frame);
+    },
+    dim: async ({ isOn, failure }) => {
+      Object.assign(shown, { isDimmed: isOn, isExplained: null, tab: 'space-time' });
+      if (failure !== undefined) await walk.seek(failure);
+    },
   });
 }
 

@@ -5,13 +5,13 @@
 import { drawBar } from './bar.js';
 import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
-import { loadedPanes, loadedWorkbench } from './load-parts.js';
+import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
 import { suggest, suggestRepair } from './suggest.js';
 import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
-import { isScriptsRun } from '../run/marks.js';
+import { isScriptsRun, mainFailureOf } from '../run/marks.js';
 import { verdictOf } from '../run/verdict.js';
 import { MARKS } from '../text/format.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
@@ -79,6 +79,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     last,
     isFree: shown.isFree,
     isScript: isScriptsRun(status, shown.hasActions, model.marks),
+    failure: mainFailureOf(lab, model.marks),
   });
   shown.verdicts.set(status.branch, verdict.standing);
   renderOutcome(layout.outcome, verdict, send);
@@ -125,13 +126,14 @@ function drawStory(scene) {
     send,
   );
   const names = frame.rows.map(({ name }) => name);
-  const violation = violationAt(scene, frame, loadedWorkbench()?.plainly);
+  const violation = violationAt(scene, frame);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation, false) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: captionLabel(scene) });
-  renderViolation(hosts.violation, { violation, names, isLine: true }, send);
-  const headline = caption.headline.replace(/ instead of “.*”$/, '');
-  setAttribute(hosts.violation, 'data-narrated', violation?.words.startsWith(`${headline}.`));
+  const isExplained = loadedExplanation()?.(scene, violation) ?? false;
+  renderViolation(hosts.violation, { violation: isExplained ? null : violation, names }, send);
+  setAttribute(hosts.violation, 'data-narrated', violation?.words.startsWith(`${caption.headline}.`));
+  setAttribute(layout.body, 'data-explained', isExplained && (violation?.frame === frame.frame ? 'failure' : 'cause'));
 }
 
 /** The line above the caption, which says what it and the table's marks are compared with. @param {Scene} scene */

@@ -83,7 +83,7 @@ function headOf(send) {
   return { head: h('header', { class: 'head' }, title, tabs, end), title, tabs, moreTabs, outcome, rulesOff };
 }
 
-/** Two columns: the guide, the table's card, diagrams and history; and the picture. */
+/** Two columns: the guide, the table's card, diagrams and history; and the picture. Below them, a failure's explanation. */
 function mainOf() {
   const panes = /** @type {Record<Tab, HTMLElement>} */ ({});
   for (const { id, label } of TABS) panes[id] = pane(id, label);
@@ -98,6 +98,7 @@ function mainOf() {
   const history = h('section', { class: 'card history', 'aria-label': 'History', hidden: true });
   const side = h('div', { class: 'stack side-column' }, framed('picture'));
   const column = h('div', { class: 'stack main-column' }, guide, about, card, diagrams, history);
+  const explanation = h('section', { hidden: true, 'aria-label': 'Explanation of the failure' });
   for (const scroller of [...Object.values(panes), story, column]) cueScrolling(scroller);
   return {
     panes,
@@ -108,7 +109,8 @@ function mainOf() {
     diagrams,
     history,
     side,
-    main: h('div', { class: 'main' }, column, side),
+    explanation,
+    main: h('div', { class: 'main' }, column, side, explanation),
   };
 }
 

@@ -1,6 +1,6 @@
 /**
  * Loads the code and style of the parts that an ordinary embed does not show, and so need not download: the views
- * besides the table and the picture, and for `controls="full"` the tool panel, the history and the protocol diagrams.
+ * besides the table and the picture, the explanation of a failure, and for `controls="full"` the tool panel, the history and the protocol diagrams.
  */
 
 import { withTimeout } from '../engine/engine-error.js';
@@ -15,11 +15,20 @@ export function loadedPanes() {
 
 export async function loadPanes() {
   const load = async () => {
-    const { PANES, loadPaneStyle } = await import('./panes.js');
+    const { PANES, drawExplanation, loadPaneStyle } = await import('./panes.js');
     await loadPaneStyle();
+    explanation = drawExplanation;
     return PANES;
   };
   panes ??= await withTimeout(load(), 'The lab could not be loaded.');
+}
+
+/** @type {typeof import('./panes.js').drawExplanation | null} */
+let explanation = null;
+
+/** The render function of a failure's explanation, or null before the views have loaded. */
+export function loadedExplanation() {
+  return explanation;
 }
 
 /** @param {string} tab - or a value of the `view` attribute */
@@ -27,10 +36,7 @@ export function needsPanes(tab) {
   return !panes && !['', 'state', 'table', 'picture'].includes(tab);
 }
 
-/**
- * @type {{draw: (scene: import('./scene.js').Scene) => void, plainly: typeof import('./workbench.js').plainly,
- *   sheet: CSSStyleSheet} | null}
- */
+/** @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet} | null} */
 let workbench = null;
 
 /** The workbench, or null before it has loaded. */
@@ -40,8 +46,8 @@ export function loadedWorkbench() {
 
 export async function loadWorkbench() {
   const load = async () => {
-    const [{ drawWorkbench, loadWorkbenchStyle, plainly }] = await Promise.all([import('./workbench.js'), loadPanes()]);
-    return { draw: drawWorkbench, plainly, sheet: await loadWorkbenchStyle() };
+    const [{ drawWorkbench, loadWorkbenchStyle }] = await Promise.all([import('./workbench.js'), loadPanes()]);
+    return { draw: drawWorkbench, sheet: await loadWorkbenchStyle() };
   };
   workbench ??= await withTimeout(load(), 'The lab could not be loaded.');
 }

@@ -4,17 +4,17 @@
 
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns, shownColumns } from './columns.js';
+import { drawFailure, failureAt, failureFor } from './explanation.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
-import { remedyAt, violationAt, withoutRepeats } from './violation.js';
+import { violationAt, withoutRepeats } from './violation.js';
+import { mainFailureOf } from '../run/marks.js';
 import { tablesOf } from '../run/tables.js';
-import { plainly } from '../text/expectations.js';
 import { count, grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
 import { NODES_MAX } from '../view/cluster.js';
 import { renderOverTime } from '../view/over-time.js';
 import { failedIn, rankByStory, withNamed } from '../view/parts/relevance.js';
 import { renderState } from '../view/state.js';
-import { renderViolation } from '../view/violation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/messages.js').Frame} Frame */
@@ -22,6 +22,8 @@ import { renderViolation } from '../view/violation.js';
 /** How many tables decide the columns of all cards, besides the first that fails. Large clusters get half as many. */
 const SAMPLES = 12;
 const LARGE_NODES = 12;
+/** How many of the nodes of a failure's chain the tables must show. */
+const NAMED_NODES = 4;
 
 /**
  * `ranks` orders the columns by their part in the story. `tree` places the nodes of all pictures that show it.
@@ -30,9 +32,6 @@ const LARGE_NODES = 12;
  */
 /** @type {WeakMap<object, Plan>} */
 const plans = new WeakMap();
-
-/** The frame that was last explained, by layout. @type {WeakMap<object, {key: string, frame: Frame}>} */
-const explainedFrames = new WeakMap();
 
 /** @param {Scene} scene */
 export function drawOverTime(scene) {
@@ -48,7 +47,14 @@ export function drawOverTime(scene) {
   const tables = tablesOf(lab, status, marks, !isPlaying);
   const current = tables.findLastIndex((frame) => frame <= status.frame);
   const failures = marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame);
-  const failure = failures.find((frame) => frame === tables[current]) ?? failures[0];
+  const main = mainFailureOf(lab, marks);
+  const failure = failureFor(scene, tables[current] ?? 0);
+  const { frame, explanation } = failure === undefined ? {} : failureAt(scene, failure);
+  const turn = explanation?.chain.find(({ instead }) => instead !== '')?.frame ?? Infinity;
+  const turns = [
+    tables.find((table) => table >= turn),
+    ...marks.filter((mark) => mark.isTurningPoint).map((mark) => mark.frame),
+  ];
   const explained = failure === undefined ? -1 : tables.indexOf(failure);
   const hasPictures = shown.canPicture && model.frame.rows.length <= NODES_MAX;
   const columns = [...shown.columnChoice, lab.setup.columns.length, ...shown.named];
@@ -56,15 +62,15 @@ export function drawOverTime(scene) {
   const size = Math.clz32(tables.length);
   const edition = [
     status.branch,
-    failures[0],
+    main,
     failures.length,
+    turns,
     hasPictures,
     isTimeless(scene),
     size,
     ...columns,
   ].join();
-  const frame = failure === undefined ? null : frameToExplain(scene, failure);
-  const explanation = renderOverTime(
+  const host = renderOverTime(
     layout.panes['over-time'],
     {
       tables,
@@ -73,25 +79,33 @@ export function drawOverTime(scene) {
       edition,
       canGoOn: !showsTrace(lab) && !status.isQuiet && (lab.setup.endMs === null || isUnrecorded),
       hasPictures,
-      named: frame ? failedIn(frame, lab.setup.columns) : undefined,
+      named: frame && namedBy(frame, explanation, lab.setup.columns),
       fill: (index, hosts) => {
         const [since = 0, frame = 0] = [tables[index - 1], tables[index]];
-        const plan = planOf(scene, edition, tables, failures[0]);
-        return fillCard(scene, { since, frame, isFirstFailure: frame === failures[0], hasPictures, plan }, hosts);
+        const plan = planOf(scene, edition, tables, main);
+        const [isMain, isTurn] = [frame === main, turns.includes(frame)];
+        return fillCard(scene, { since, frame, isMain, isTurn, hasPictures, plan }, hosts);
       },
     },
     send,
   );
-  const violation = frame && violationAt(scene, frame, plainly);
-  renderViolation(
-    explanation,
-    {
-      violation: frame && violation && { ...violation, frame: frame.frame, remedy: remedyAt(scene, frame) },
-      names: frame?.rows.map(({ name }) => name) ?? [],
-      place: `in table ${grouped(explained + 1)}`,
-    },
-    send,
-  );
+  drawFailure(scene, host, failure, tables);
+}
+
+/**
+ * The rows and columns that show a failure, and those that its chain names.
+ * @param {Frame} frame
+ * @param {import('../engine/shapes.js').Explanation | null | undefined} explanation
+ * @param {Scene['lab']['setup']['columns']} columns
+ */
+function namedBy(frame, explanation, columns) {
+  const failed = failedIn(frame, columns);
+  if (!explanation) return failed;
+  const turn = explanation.chain.find(({ instead }) => instead !== '');
+  const isNamed = (/** @type {string} */ title) =>
+    turn?.detail.includes(`${title}:`) || turn?.instead.includes(`“${title}”`);
+  const named = columns.find(({ id, title }) => !failed.columns.includes(id) && isNamed(title));
+  return { nodes: explanation.nodes.slice(0, NAMED_NODES), columns: [...failed.columns, ...(named ? [named.id] : [])] };
 }
 
 /**
@@ -99,7 +113,7 @@ export function drawOverTime(scene) {
  * @param {Scene} scene
  * @param {string} edition
  * @param {readonly number[]} tables
- * @param {number | undefined} failure - the first frame that fails
+ * @param {number | undefined} failure - the frame of the main failure
  */
 function planOf({ lab, layout, shown, model }, edition, tables, failure) {
   const known = plans.get(layout);
@@ -123,22 +137,13 @@ function planOf({ lab, layout, shown, model }, edition, tables, failure) {
   return plan;
 }
 
-/** @param {Scene} scene @param {number} at */
-function frameToExplain({ lab, layout, model }, at) {
-  const key = `${model.status.branch}.${at}`;
-  const known = explainedFrames.get(layout);
-  const frame = known?.key === key ? known.frame : lab.frame({ frame: at, isTextOnly: true });
-  explainedFrames.set(layout, { key, frame });
-  return frame;
-}
-
 /**
  * @param {Scene} scene
- * @param {{since: number, frame: number, isFirstFailure: boolean, hasPictures: boolean, plan: Plan}} table
+ * @param {{since: number, frame: number, isMain: boolean, isTurn: boolean, hasPictures: boolean, plan: Plan}} table
  * @param {import('../view/over-time.js').CardHosts} hosts
  * @returns {import('../view/over-time.js').Card}
  */
-function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }, hosts) {
+function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }, hosts) {
   const { lab, shown, send } = scene;
   const { setup } = lab;
   const caption = lab.caption({ since, frame: at });
@@ -158,10 +163,11 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }
   const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
   const violation = violationAt(scene, frame);
   // The explanation below the cards has the rest.
-  const brief = violation && isFirstFailure ? withoutRepeats(caption, violation, true) : caption;
+  const brief = violation && isMain ? withoutRepeats(caption, violation, true) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: label, isTitled: true });
 
   const card = { when, frame, caption, hasTree, drawTable };
+  if (!violation && isTurn) return { ...card, status: 'Turning point', kind: 'turn' };
   if (!violation)
     return setup.properties.length > 0
       ? { ...card, status: 'No violation', kind: 'fine' }
@@ -170,6 +176,6 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }
   return {
     ...card,
     status: frame.mark === 'failure' ? news : 'Still violated',
-    kind: isFirstFailure ? 'failing' : 'bad',
+    kind: isMain ? 'failing' : 'bad',
   };
 }

@@ -6,7 +6,6 @@ import { ladderData } from './ladder.js';
 import { PANELS } from './layout.js';
 import { showsTrace, titleOf } from './scene.js';
 import { baselineOf, rulesOf } from '../text/about.js';
-import { plainly } from '../text/expectations.js';
 import { describeCounterexample } from '../text/counterexample.js';
 import { clock, count, left } from '../text/format.js';
 import { renderAssertions, renderInvariants } from '../view/checks.js';
@@ -95,7 +94,7 @@ const SECTIONS = {
       return failed.length === 0 ? '' : count(failed.length, 'failure');
     },
     draw: (body, { lab, model, send }) =>
-      renderAssertions(body, model.status.outcome.expectations, (text) => plainly(text, lab.setup), send),
+      renderAssertions(body, model.status.outcome.expectations, lab.requirements(), send),
   },
   choices: { draw: drawChoices },
 };

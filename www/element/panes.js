@@ -2,8 +2,9 @@
  * The render function of each view besides the table and the picture. load-parts.js loads this on first use.
  */
 
+import { failureAt, failureFor } from './explanation.js';
 import { drawOverTime } from './over-time.js';
-import { clockOf, isInteractive, showsHistory, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { clockOf, isInteractive, showsHistory, showsTrace, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { insertStyle } from './style.js';
 import { keysUpTo } from '../run/marks.js';
 import { count } from '../text/format.js';
@@ -14,6 +15,8 @@ import { renderMessages } from '../view/messages.js';
 import { renderRelations } from '../view/relations.js';
 import { renderSpaceTime } from '../view/space-time.js';
 import { renderSheets } from '../view/sheets.js';
+
+export { drawExplanation } from './explanation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
@@ -33,6 +36,7 @@ export const loadPaneStyle = () =>
   insertStyle(
     fetchCss(
       import.meta.url,
+      'style/explanation.css',
       'style/over-time.css',
       'style/relations.css',
       'style/lists.css',
@@ -112,9 +116,15 @@ export const PANES = {
     const from = Math.max(1, status.frame - DIAGRAM_FRAMES + 1);
     const [first, end] = [keysUpTo(model, from - 1), keysUpTo(model, status.frame)];
     const moments = first < end ? lab.overTime(first, end - first) : [];
+    const failure = failureFor(scene, status.frame);
+    const explanation = shown.isDimmed && failure !== undefined ? failureAt(scene, failure).explanation : null;
     renderSpaceTime(
       pane,
       {
+        dimming:
+          failure !== undefined && !showsTrace(lab)
+            ? { isOn: shown.isDimmed, chain: explanation?.frames ?? null }
+            : null,
         story: storyLog(status.branch, from, status.frame + 1),
         messages: lab.messages(DIAGRAM_MESSAGES),
         from,

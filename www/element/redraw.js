@@ -60,7 +60,9 @@ export function createDrawing(needs) {
     noticesSeen = status.notices.length;
     const isRushing = nodes > RUSH_NODES && model.isPlaying && model.speed === Infinity;
     shown.isSkimmed = isSkimmed || isRushing;
-    keepFocus(root, layout.body, () => drawScene({ lab, layout, shown, send, model, storyLog, forks }));
+    keepFocus(root, layout.body, () =>
+      drawScene({ lab, layout, shown, send, model, storyLog, forks, redraw: request }),
+    );
     reflection.reflect(model, isSkimmed);
     throttle.drew(momentOf(status));
   }

@@ -19,6 +19,9 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {string} sheet
  * @property {string} sheetNode - the node whose rows the sheet shows; '' for all
  * @property {Set<number>} recorded - the branches that "Over time" has run to the end of the scenario
+ * @property {boolean | null} isExplained - whether a failure's chain is open below the table; null for the default
+ * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
+ * @property {boolean} isDimmed - Space-time dims what is not part of the chain
  * @property {number | null} logFrom - the first frame of the event log; null to follow the current frame
  * @property {string} logNode - the node whose steps the event log shows; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that the user has turned on or off
@@ -90,6 +93,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {import('../run/view-model.js').ViewModel} model - a snapshot of the lab, taken when the render began
  * @property {(branch: number, from: number, end: number) => import('../engine/messages.js').StoryLine[]} storyLog
  * @property {Map<number, number>} forks - branch → the time of its fork
+ * @property {() => void} redraw - asks for another render
  */
 
 /**

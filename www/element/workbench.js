@@ -14,8 +14,6 @@ import { fetchCss, lazySheet } from '../view/css.js';
 import { h, icon, once, show } from '../view/dom.js';
 import { renderNodeMenu } from '../view/node-menu.js';
 
-export { plainly } from '../text/expectations.js';
-
 /** @typedef {import('./scene.js').Scene} Scene */
 
 export const loadWorkbenchStyle = lazySheet(() => fetchCss(import.meta.url, 'style/panels.css', 'style/history.css'));

@@ -19,6 +19,7 @@ import {
 } from './cores.js';
 import { abandon, createDrive, dispose, eventsFor, inTurn, runJob, rest, run, sameTurn, takeTurn } from './drive.js';
 import { LabError, guarded } from './error.js';
+import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { captionOf, labelledMarks, tablesOf } from './narration.js';
 import { pluginFor } from './plugins.js';
@@ -264,6 +265,7 @@ function queries(core) {
     caption: ({ since, frame = core.neighbour(0, 'all') } = {}) =>
       captionOf(core, since ?? Math.max(0, frame - 1), frame),
     tables: () => tablesOf(core),
+    ...explaining(core),
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),
     overTime: (from, count) => core.overTime(from, count),

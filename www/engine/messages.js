@@ -76,6 +76,12 @@
  * @property {(options?: {since?: number, frame?: number}) => Caption} caption - describes what happened after
  *   `since`, up to `frame`; the defaults are those of `frame()`
  * @property {() => number[]} tables - the key frames of the branch that Over time shows as tables
+ * @property {() => number | undefined} mainFailure - the frame of the failure that the branch is about
+ * @property {(frame: number) => import('./shapes.js').Explanation | null} failure - what is wrong at the latest failure
+ *   up to a frame, or else at the main one; it has no chain
+ * @property {(frame: number) => Promise<import('./shapes.js').Explanation | null>} explain - the same with its chain,
+ *   computed in slices; null if the branch is left before the work starts
+ * @property {() => string[]} requirements - what each `expect` line requires, as a sentence
  * @property {(by?: {frame?: number}) => Diagram[]} diagrams - the protocol's diagrams, by default of the current frame
  * @property {(conditions: string[]) => void} compute - sets the computed columns, which are appended to
  *   `setup.columns` and show whether a condition holds at each node; an invalid condition changes nothing

@@ -18,7 +18,10 @@ export function labelledMarks(core, from) {
   return core
     .marks(from)
     .map((/** @type {import('./shapes.js').Mark} */ mark, /** @type {number} */ index) =>
-      Object.assign(mark, labels[index] ?? { label: mark.words, isAssertion: false, earlier: [] }),
+      Object.assign(
+        mark,
+        labels[index] ?? { label: mark.words, isAssertion: false, isTurningPoint: false, earlier: [] },
+      ),
     );
 }
 

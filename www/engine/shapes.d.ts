@@ -1076,6 +1076,10 @@ export type MarkLabel = {
    */
   isAssertion: boolean;
   /**
+   * Whether an assertion about a mechanism fails here, before the harm does.
+   */
+  isTurningPoint: boolean;
+  /**
    * The earlier actions of the same moment, such as the other cuts of a partition.
    */
   earlier: Array<Mark>;
@@ -1105,6 +1109,78 @@ export type Caption = {
    * The number of steps between the two frames.
    */
   steps: number;
+};
+
+/**
+ * What is wrong at a frame, and how it happened.
+ */
+export type Explanation = {
+  /**
+   * The frame of the failure.
+   */
+  frame: number;
+  /**
+   * Whether only an assertion of the script fails there, and no invariant.
+   */
+  isAssertion: boolean;
+  /**
+   * What is wrong with the cluster, without a full stop.
+   */
+  headline: string;
+  /**
+   * What should be so, after the invariant's own sentence if that is not the headline.
+   */
+  requirement: string;
+  /**
+   * The events that led to the failure, in the order of time. The last is the failure.
+   */
+  chain: Array<ChainEvent>;
+  /**
+   * The faults without which the run holds, as a sentence. Empty if that is not known.
+   */
+  needs: string;
+  /**
+   * The ids of the rules that prevent the failure when they are switched.
+   */
+  rules: Array<string>;
+  /**
+   * The names of the nodes that the chain is about, the most important first.
+   */
+  nodes: Array<string>;
+  /**
+   * The ids of the columns that it is about.
+   */
+  columns: Array<string>;
+  /**
+   * All frames that its events stand for, and those that sent their messages.
+   */
+  frames: Array<number>;
+};
+
+/**
+ * One line of an [`Explanation`].
+ */
+export type ChainEvent = {
+  /**
+   * The frame at which it happens.
+   */
+  frame: number;
+  /**
+   * Its time, in milliseconds.
+   */
+  timeMs: number;
+  /**
+   * What happens, in sentences.
+   */
+  text: string;
+  /**
+   * The message that caused it and the cells that it changed, or what was awaited. It may be empty.
+   */
+  detail: string;
+  /**
+   * What would have happened instead in a run that holds. Empty except at the turning point.
+   */
+  instead: string;
 };
 
 /**

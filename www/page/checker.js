@@ -14,6 +14,7 @@ import {
   describeAlternatives,
 } from '../text/checker.js';
 import { h, setText, show } from '../view/dom.js';
+import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
@@ -29,6 +30,7 @@ const PARTIAL_RESULT_MS = 6_000;
  * @typedef {object} CheckerOptions
  * @property {HTMLElement} container - an empty section
  * @property {(script: string) => void} play - opens a result
+ * @property {(script: string, frame: number) => void} show - opens a result at a frame
  * @property {(script: string, rules: string[], search: import('../view/compare.js').Search) => void} compare - compares
  *   a result with the rules off and on
  * @property {(script: string) => void} share - opens a result and copies its link
@@ -160,7 +162,8 @@ function createResult(host, search) {
  * @param {Search} search
  * @param {() => HuntKnown} latest - returns the search's latest status
  */
-function renderSchedule(found, { play, compare, share, challenge, setup, rules, showAlternatives }, latest) {
+function renderSchedule(found, search, latest) {
+  const { play, compare, share, challenge, setup, rules, showAlternatives } = search;
   const { property, lines, script } = found;
   const item = (/** @type {HuntFound['lines'][number]} */ { words, sentence, without, before }) => {
     const small = h('small', { text: `${without} ` });
@@ -184,6 +187,7 @@ function renderSchedule(found, { play, compare, share, challenge, setup, rules, 
         lines.length > 0 &&
         press('Make it a mission', () => challenge({ found, ending: latest().ending, setup, rules })),
     ),
+    renderChainOf(script, setup.core, (frame) => search.show(script, frame)),
     h('ol', { class: 'checker-lines' }, ...lines.map(item)),
     h('details', {}, h('summary', { text: 'As a scenario' }), h('pre', {}, h('code', { text: script }))),
   ];

@@ -42,6 +42,7 @@ export function createChecking({ container, opener, shown, run, takeMission, cop
       createChecker({
         container,
         play,
+        show: (script, frame) => void showOutcome(play(script), frame).catch(reportError),
         compare: (script, rules, search) => void compareWith(play(script), rules, search).catch(reportError),
         challenge: (find) => {
           open(false);
@@ -96,14 +97,15 @@ function offerKnowledge(element, notify) {
 }
 
 /**
- * Runs a search result to its end, and shows its first violation if it has one.
+ * Runs a search result to its end, and shows a frame, or else its violation if it has one.
  * @param {ConsensusLab} element
+ * @param {number} [frame]
  */
-async function showOutcome(element) {
+async function showOutcome(element, frame) {
   element.removeAttribute('autoplay');
   const lab = await element.ready;
   await lab.finish();
-  await element.seek(lab.marks(0).find((mark) => mark.kind === 'failure')?.frame ?? '100%');
+  await element.seek(frame ?? lab.mainFailure() ?? '100%');
 }
 
 /**

@@ -190,12 +190,16 @@ async function slides(element, frames) {
     return { frame: lab.frame(), messages: lab.messages(PICTURE_MESSAGES) };
   });
   lab.seek(shown);
+  const explanations = await Promise.all(
+    moments.map(({ frame }) => frame.mark === 'failure' && lab.explain(frame.frame)),
+  );
   const columns = columnsOf(
     lab,
     moments.map(({ frame }) => frame),
   );
   const made = await render(({ tableHtml, pictureSvg }) =>
-    moments.map(({ frame, messages }) => ({
+    moments.map(({ frame, messages }, index) => ({
+      explanation: explanations[index] || null,
       time: clockOf(lab)(frame.timeMs),
       sentence: frame.sentence,
       table: tableHtml(typedCells(lab, frame, columns)),

@@ -25,6 +25,12 @@ export function createMarks(lab) {
     // The last mark moves when another action joins its moment.
     const kept = Math.max(0, Math.min(marks.length, status.marks) - 1);
     const fresh = lab.marks(kept);
+    // A new failure can make a turning point of a failed assertion.
+    const isNewFailure = fresh.some(({ kind }, index) => kind === 'failure' && !marks[kept + index]);
+    if (isNewFailure && marks.some(({ isAssertion }) => isAssertion)) {
+      marks = lab.marks(0);
+      return marks;
+    }
     if (kept + fresh.length !== marks.length || fresh[0]?.frame !== marks[kept]?.frame)
       marks = [...marks.slice(0, kept), ...fresh];
     return marks;
@@ -69,4 +75,17 @@ export function unscripted(marks) {
  */
 export function isScriptsRun({ branch }, hasActions, marks) {
   return branch === 0 && !(hasActions && unscripted(marks).length > 0);
+}
+
+/** @type {WeakMap<object, number | undefined>} */
+const mainFailures = new WeakMap();
+
+/**
+ * The frame of the failure that the branch is about.
+ * @param {Pick<Lab, 'mainFailure'>} lab
+ * @param {readonly Mark[]} marks - the array's identity is the cache key
+ */
+export function mainFailureOf(lab, marks) {
+  if (!mainFailures.has(marks)) mainFailures.set(marks, lab.mainFailure());
+  return mainFailures.get(marks);
 }

@@ -5,7 +5,6 @@
 
 import { runTo } from './journal.js';
 import { eachAction } from './marks.js';
-import { firstFailure } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
@@ -56,7 +55,7 @@ export async function toMoment(lab, words, signal) {
   const { outcome, frames } = await lab.finish();
   lab.seek(frames);
   if (moment.kind === 'end') return true;
-  const failure = firstFailure(outcome, lab.frame().properties);
+  const failure = lab.mainFailure() ?? outcome.frame;
   if (failure !== null) lab.seek(failure);
   return failure !== null;
 }

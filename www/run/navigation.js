@@ -3,7 +3,7 @@
  */
 
 import { runTo } from './journal.js';
-import { firstFailure, isDecided } from './verdict.js';
+import { isDecided } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
@@ -121,7 +121,7 @@ export function createNavigation({ lab, exclusive, pause, unit, note, isFree, on
     const { frame } = lab.status();
     if (!isFree && !isDecided(lab.status().outcome)) await exclusive(() => lab.finish());
     if (signal.aborted) return;
-    const target = failureOf(lab, isFree);
+    const target = lab.mainFailure();
     if (target === undefined) note(isFree ? 'No failure so far.' : 'Nothing fails in this run.');
     await seek(target ?? frame);
   }
@@ -217,12 +217,4 @@ async function goToMark(lab, by, isFree, signal) {
 function markFrom(lab, frame, by) {
   const frames = lab.marks(0).map((mark) => mark.frame);
   return by > 0 ? frames.find((one) => one > frame) : frames.findLast((one) => one < frame);
-}
-
-/** @param {Lab} lab @param {boolean} isFree */
-function failureOf(lab, isFree) {
-  const { outcome, frames } = lab.status();
-  const seen = [...lab.frame().properties, ...lab.frame({ frame: frames }).properties];
-  const broken = firstFailure(isFree ? { frame: null } : outcome, seen);
-  return broken ?? lab.marks(0).find((mark) => mark.kind === 'failure')?.frame;
 }

@@ -19,7 +19,7 @@ const NAMED_MAX = 2;
  * @param {readonly Pick<Standing, 'standing' | 'frame'>[]} properties - from any number of frames
  * @returns {number | null}
  */
-export function firstFailure(outcome, properties) {
+function firstFailure(outcome, properties) {
   const frames = [
     outcome.frame,
     ...properties.map(({ standing, frame }) => (standing === 'broken' ? frame : null)),
@@ -35,15 +35,18 @@ export function firstFailure(outcome, properties) {
  * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
  * @param {boolean} run.isFree - the run has no expectations, so only the current frame counts
  * @param {boolean} run.isScript - the branch is the script's own run
+ * @param {number | undefined} [run.failure] - the frame of the branch's main failure
  * @returns {Verdict}
  */
-export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
+export function verdictOf({ setup, outcome, now, last, isFree, isScript, failure }) {
   const titleOf = (/** @type {Standing} */ { id }) =>
     setup.properties.find((property) => property.id === id)?.title ?? id;
   const seen = isFree ? now : [...now, ...last];
   const broken = [...new Set(seen.filter((one) => one.standing === 'broken').map(titleOf))];
   const isMeasured = !isFree && (outcome.expectations.length > 0 || outcome.standing === 'broken');
-  const frame = firstFailure(isMeasured ? outcome : { frame: null }, seen);
+  const first = firstFailure(isMeasured ? outcome : { frame: null }, seen);
+  // The harm may come after a failed assertion, and a property has time to recover before it counts as violated.
+  const frame = first === null ? null : Math.max(first, isScript || isFree ? (failure ?? 0) : 0);
   if (isMeasured && outcome.standing === 'broken') {
     // The user's actions can fail a script's expectation without violating any property.
     const isSpoilt = !isScript && setup.verdict?.declared !== 'broken' && broken.length === 0;

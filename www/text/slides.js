@@ -3,6 +3,7 @@
  * the notes, and printing gives one slide per page.
  */
 
+import { placeOf } from './chain.js';
 import { escaped } from './tables.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -14,6 +15,7 @@ import { escaped } from './tables.js';
  * @property {number} columns - the table's column count
  * @property {string} picture - as SVG
  * @property {string[]} notes - why it happened
+ * @property {import('../engine/shapes.js').Explanation | null} [explanation] - of a failure; it gets the next slide
  */
 
 /** The priority of each kind of mark; lower is more important. @type {Record<Mark['kind'], number>} */
@@ -71,20 +73,21 @@ show();
  * @param {string} css - inlined as it is
  */
 export function toSlides({ title, link, slides }, css) {
-  const total = slides.length + 1;
-  const pages = slides.map(({ time, sentence, table, columns, picture, notes }, place) =>
-    [
-      '<section>',
-      `<p>${escaped(title)} · ${escaped(time)} · ${place + 1} of ${total}</p>`,
-      `<h1>${escaped(sentence)}</h1>`,
+  const bodies = slides.flatMap(({ time, sentence, table, columns, picture, notes, explanation }) => {
+    const moment = [
+      `<h1>${escaped(explanation ? `${explanation.headline}.` : sentence)}</h1>`,
       `<div class="moment" style="--columns: ${columns}">`,
       table,
       picture,
       '</div>',
       `<aside>${notes.map((note) => `<p>${escaped(note)}</p>`).join('')}</aside>`,
-      '</section>',
-    ].join('\n'),
-  );
+    ];
+    return [moment, ...(explanation ? [chainSlide(explanation)] : [])].map((lines) => ({ time, lines }));
+  });
+  const pages = bodies.map(({ time, lines }, place) => {
+    const head = `<p>${escaped(title)} · ${escaped(time)} · ${place + 1} of ${bodies.length + 1}</p>`;
+    return ['<section>', head, ...lines, '</section>'].join('\n');
+  });
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -101,4 +104,13 @@ ${pages.join('\n')}
 <script>${SCRIPT}</script>
 </html>
 `;
+}
+
+/** @param {import('../engine/shapes.js').Explanation} explanation */
+function chainSlide(explanation) {
+  const lines = explanation.chain.map((event) => {
+    const instead = event.instead === '' ? '' : ` <em>${escaped(event.instead)}</em>`;
+    return `<li><time>${placeOf(explanation, event)}</time> <span>${escaped(event.text)}${instead}</span></li>`;
+  });
+  return ['<h1>How it happened</h1>', '<ol class="chain">', ...lines, '</ol>'];
 }

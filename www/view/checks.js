@@ -40,14 +40,14 @@ export function renderInvariants(host, cards, standings, send) {
 /**
  * @param {HTMLElement} host
  * @param {import('../engine/messages.js').Outcome['expectations']} expectations
- * @param {(text: string) => string} plainly - an `expect` line as a sentence
+ * @param {readonly string[]} requirements - each of them as a sentence
  * @param {Send} send
  */
-export function renderAssertions(host, expectations, plainly, send) {
+export function renderAssertions(host, expectations, requirements, send) {
   const list = host.firstElementChild ?? host.appendChild(h('ul', { class: 'checks' }));
-  const checks = expectations.map((one) => ({
+  const checks = expectations.map((one, index) => ({
     ...one,
-    title: plainly(one.text),
+    title: requirements[index]?.replace(/\.$/, '') ?? one.text,
     words: one.standing === 'broken' ? one.words : '',
     help: `Line ${one.line} of the script: expect ${one.text}`,
   }));

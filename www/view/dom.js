@@ -12,6 +12,8 @@
  *   | {do: 'step', by: number, unit?: 'key' | 'all'}
  *   | {do: 'mark', by: -1 | 1}
  *   | {do: 'failure'}
+ *   | {do: 'explain', isOpen: boolean} | {do: 'follow-chain', failure: number, frame: number}
+ *   | {do: 'dim', isOn: boolean, failure?: number}
  *   | {do: 'play'} | {do: 'pause'} | {do: 'toggle'}
  *   | {do: 'finish'}
  *   | {do: 'replay', line: string}

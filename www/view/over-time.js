@@ -12,7 +12,7 @@ import { cueScrolling } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {{picture: HTMLElement, table: HTMLElement, caption: HTMLElement}} CardHosts */
-/** @typedef {{when: string, status: string, kind: 'fine' | 'bad' | 'failing' | ''}} CardHead */
+/** @typedef {{when: string, status: string, kind: 'fine' | 'turn' | 'bad' | 'failing' | ''}} CardHead */
 /**
  * `drawTable` draws the rows of the given nodes, and prefers the columns of the given ids.
  * @typedef {CardHead & import('./parts/relevance.js').Told & {hasTree: boolean,
@@ -238,8 +238,10 @@ function fit(strip) {
   if (overflow <= 1 || strip.hasAllRows) return;
   const rowsMax = Math.max(ROWS_MIN, strip.rows.length - 1 - Math.ceil(overflow / (heights[0]?.at(-1) || 1)));
   if (rowsMax < strip.rowsMax) drawCards(Object.assign(strip, { rowsMax }));
-  // The table cannot stand in for a tree.
-  const isNeeded = explanation.hidden || cardsOf(strip).some(({ hasTree }) => hasTree);
+  // The table cannot stand in for a tree, so a tree stays for as long as the table is in view.
+  const bottom = (tables[0]?.getBoundingClientRect().bottom ?? 0) + scroller.scrollTop;
+  const isInView = bottom <= scroller.getBoundingClientRect().bottom;
+  const isNeeded = explanation.hidden || (isInView && cardsOf(strip).some(({ hasTree }) => hasTree));
   if (!isNeeded && scroller.scrollHeight > scroller.clientHeight + 1) track.classList.add('is-short');
 }
 
@@ -267,8 +269,8 @@ function fillCard(card, index, strip) {
     h('b', { text: when }),
     h(
       'span',
-      { class: kind === 'fine' ? 'status' : 'status bad' },
-      kind && icon(kind === 'fine' ? 'tick' : 'alert'),
+      { class: { fine: 'status', turn: 'status turn', bad: 'status bad', failing: 'status bad', '': '' }[kind] },
+      kind && icon(kind === 'fine' ? 'tick' : kind === 'turn' ? 'branch' : 'alert'),
       status,
     ),
   );

@@ -3,7 +3,7 @@
  * frames up to the current one. The frame list beside it and the Messages view hold the same information as text.
  */
 
-import { button, h, keep, once, setAttribute, setText, show, svg } from './dom.js';
+import { button, h, keep, onPress, once, setAttribute, setText, show, svg } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Message} Message */
 /** @typedef {import('../engine/messages.js').StoryLine} StoryLine */
@@ -24,6 +24,8 @@ import { button, h, keep, once, setAttribute, setText, show, svg } from './dom.j
  * @property {number} branch
  * @property {Pick<Row, 'node' | 'name' | 'status'>[]} nodes - their state at the last frame
  * @property {Turn[]} turns - in order
+ * @property {{isOn: boolean, chain: number[] | null} | null} dimming - null without a failure; `chain` has the frames
+ *   that stay bright
  * @property {boolean} isNarrow
  * @property {(timeMs: number) => string} clock
  */
@@ -31,7 +33,7 @@ import { button, h, keep, once, setAttribute, setText, show, svg } from './dom.j
 /**
  * A message's arrow. `look` is its outcome, and `frame` is where a click seeks to.
  * @typedef {{id: number, look: 'delivered' | 'lost' | 'under-way', x1: number, y1: number, x2: number, y2: number,
- *   frame: number, words: string}} Arrow
+ *   frame: number, sentFrame: number, words: string}} Arrow
  */
 
 /**
@@ -77,6 +79,7 @@ export function placeArrows({ messages, from, frame, nodes }, lanePx) {
         x2: x1 + (toX - x1) * share,
         y2: y1 + (toY - y1) * share,
         frame: message.fateFrame ?? message.sentFrame,
+        sentFrame: message.sentFrame,
         words,
       },
     ];
@@ -123,7 +126,7 @@ export function placeLines({ from, frame, nodes, turns }, lanePx) {
 export function renderSpaceTime(host, data, send) {
   if (!host.firstChild) {
     host.replaceChildren(
-      h('p', { class: 'help space-time-words' }),
+      h('p', { class: 'help space-time-words' }, h('span'), ' ', button(send, '', { class: 'link dim-toggle' })),
       h('p', { class: 'space-time-said', 'aria-hidden': true }),
       h(
         'div',
@@ -139,8 +142,12 @@ export function renderSpaceTime(host, data, send) {
   if (!words || !said || !diagram || !heads || !list || !container) return;
   const lanePx = data.isNarrow ? LANE_NARROW_PX : LANE_PX;
   const lost = data.messages.filter((message) => message.fate === 'lost').length;
+  const [help, toggle] = /** @type {[HTMLElement, HTMLElement]} */ ([...words.children]);
+  show(toggle, data.dimming !== null);
+  setText(toggle, data.dimming?.isOn ? 'Show everything' : 'Dim what did not lead to the failure');
+  onPress(toggle, send, { do: 'dim', isOn: !data.dimming?.isOn });
   setText(
-    words,
+    help,
     data.story.length === 0
       ? 'Nothing has happened yet.'
       : `Frames ${data.from} to ${data.frame}, the shown one at the bottom. Time runs down. ` +
@@ -170,6 +177,7 @@ export function renderSpaceTime(host, data, send) {
       ),
     (item, one) => {
       item.classList.toggle('is-shown', one.frame === data.frame);
+      item.classList.toggle('is-dim', isDim(data, one.frame));
       setAttribute(
         /** @type {Element} */ (item.firstElementChild),
         'aria-current',
@@ -179,7 +187,7 @@ export function renderSpaceTime(host, data, send) {
   );
   const fates = data.messages.map((message) => `${message.id}${message.fate}`);
   const statuses = data.nodes.map(({ status }) => status);
-  const signature = `${data.branch}.${data.from}.${data.frame}.${lanePx}.${fates}.${statuses}`;
+  const signature = `${data.branch}.${data.from}.${data.frame}.${lanePx}.${fates}.${statuses}.${data.dimming?.chain}`;
   once(container, signature, () => container.replaceChildren(draw(data, lanePx, lost, send, said)));
 }
 
@@ -220,15 +228,23 @@ function draw(data, lanePx, lost, send, said) {
     if (lane >= 0)
       drawing.append(
         svg('circle', {
-          class: `event mark-${mark || 'none'}`,
+          class: `event mark-${mark || 'none'}${isDim(data, frame) ? ' is-dim' : ''}`,
           cx: (lane + 0.5) * lanePx,
           cy: rowY(frame, data.from),
           r: mark === '' ? 3 : 5,
         }),
       );
   }
-  for (const arrow of placeArrows(data, lanePx)) drawing.append(drawArrow(arrow, send, said));
+  for (const arrow of placeArrows(data, lanePx)) {
+    const group = drawing.appendChild(drawArrow(arrow, send, said));
+    group.classList.toggle('is-dim', isDim(data, arrow.frame) || isDim(data, arrow.sentFrame));
+  }
   return drawing;
+}
+
+/** @param {SpaceTimeData} data @param {number} frame */
+function isDim({ dimming }, frame) {
+  return dimming?.chain?.includes(frame) === false;
 }
 
 /** @param {Arrow} arrow @param {Send} send @param {HTMLElement} said */

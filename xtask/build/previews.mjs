@@ -11,7 +11,6 @@ import { LIST } from './scenarios.mjs';
 import { ROOT } from '../shell.mjs';
 import { columnsAt } from '../../www/element/columns.js';
 import { CATALOGUE_SEED } from '../../www/run/open.js';
-import { firstFailure } from '../../www/run/verdict.js';
 import { cellsOf } from '../../www/text/tables.js';
 
 /** @typedef {import('../../www/element/preview.js').Preview} Preview */
@@ -87,6 +86,6 @@ export function previewsOf(core) {
   if (setup.endMs === null || !run(setup.endMs, FRAMES_MAX)) return { '': opening };
   const { frames, outcome } = core.status();
   const end = at(frames);
-  const failure = firstFailure(outcome, core.frame().properties);
+  const failure = core.mainFailure() ?? outcome.frame;
   return { '': opening, end, ...(failure === null ? {} : { 'first-failure': at(failure) }) };
 }

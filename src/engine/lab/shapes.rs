@@ -1,6 +1,7 @@
 //! Generates TypeScript declarations for the types that cross the wasm boundary, and checks the page's copy against
 //! them.
 
+use super::{ChainEvent, Explanation};
 use std::path::Path;
 use std::{env, fs};
 

@@ -57,7 +57,12 @@ impl Writer<'_> {
             let is_marked = record.step.node.is_some_and(|node| failure.cells.contains(&(node, change.column)));
             is_marked && change.now.tone.is_empty() && (is_decisive || !is_rewritten(change))
         };
-        changes.retain(|change| is_bare || is_restart || is_news(change));
+        let is_lost = |change: &Change| {
+            is_restart
+                && change.was.values != change.now.values
+                && (is_decisive || failure.info.columns[change.column].is_durable)
+        };
+        changes.retain(|change| is_bare || is_lost(change) || is_news(change));
         sort_by_key(&mut changes, |change| {
             (is_restart && !change.now.values.is_empty(), !failure.is_about(change.column))
         });

@@ -1,0 +1,125 @@
+//! Every failure explains itself: all broken scenarios and all shipped counterexamples, and a few chains word by word.
+
+use std::path::Path;
+
+use consensus_lab::lab::{Explanation, Lab, diagnose_with};
+
+use crate::captions::played;
+use crate::runs::{in_parallel, scripts};
+use crate::shipped::{read, registry};
+
+const OLD_HOST: &str = include_str!("../scenarios/watercraft/w-09-old-host-asks.txt");
+const VOTE_ONCE: &str = include_str!("../scenarios/raft/r-vote-once.txt");
+const NO_MAJORITY: &str =
+    "protocol raft\nnodes a b c\nseed 1\nat 8s crash a\nat 8s crash b\nat 9s write x=1 at c\nrun 12s\n";
+
+fn explain(lab: &dyn Lab) -> Explanation {
+    let failure = lab.main_failure().expect("the run fails");
+    lab.explainer(failure).and_then(|mut explainer| explainer.advance(usize::MAX)).expect("a failure is explained")
+}
+
+fn texts(explanation: &Explanation) -> Vec<&str> {
+    explanation.chain.iter().map(|event| &*event.text).collect()
+}
+
+/// The names and texts of the broken scenarios and the shipped counterexamples.
+fn failures() -> Vec<(String, String)> {
+    let mut all = scripts();
+    all.retain(|(_, text)| read(text).is_ok_and(|it| it.verdict.is_some_and(|it| it.declared_word() == "broken")));
+    let scenarios = all.len();
+    let entries = |folder: &Path| std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    for path in entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/counterexamples")).flat_map(|it| entries(&it))
+    {
+        all.push((path.display().to_string(), std::fs::read_to_string(&path).expect("the file is text")));
+    }
+    assert!(scenarios > 250 && all.len() > scenarios + 80, "{scenarios} of {}", all.len());
+    all
+}
+
+#[test]
+fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words() {
+    in_parallel(&failures(), |(name, script)| {
+        let mut lab = played(script);
+        let explanation = explain(&*lab);
+        let Explanation { frame, headline, requirement, chain, .. } = &explanation;
+        assert_eq!(lab.main_failure(), Some(*frame), "{name}");
+        assert!(lab.tables().contains(frame), "{name}");
+        lab.seek(*frame, None).expect("the branch exists");
+        assert_eq!(lab.frame(None).mark, "failure", "{name}");
+        assert!(headline.contains(' ') && requirement.ends_with('.'), "{name}: {explanation:?}");
+        assert!((2..=9).contains(&chain.len()), "{name}: {chain:#?}");
+        assert!(
+            chain.is_sorted_by_key(|event| event.frame) && chain.is_sorted_by_key(|event| event.time_ms as u64),
+            "{name}"
+        );
+        assert_eq!(chain.last().map(|event| event.frame), Some(*frame), "{name}");
+        assert!(chain.iter().filter(|event| !event.instead.is_empty()).count() <= 1, "{name}");
+        let has_turning_point = chain.iter().any(|event| !event.instead.is_empty());
+        assert!(has_turning_point || explanation.rules.is_empty(), "{name}: {chain:#?}");
+        let lines = chain.iter().flat_map(|event| [&event.text, &event.detail, &event.instead]);
+        let assertions = read(script).expect("the script is valid").expectations;
+        for text in lines.chain([headline, requirement]) {
+            let syntax = ["expect", " -> ", "everyone is", "nobody is ", "some is", "script", "$", "~", "??"];
+            let mut syntax = syntax.into_iter().chain(assertions.iter().map(|it| &*it.text));
+            let is_in = |words: &&str| text.replace("nexpected", "").replace("nobody is waiting", "").contains(words);
+            assert_eq!(syntax.find(is_in), None, "{name}: {text}");
+        }
+    });
+}
+
+#[test]
+fn the_turning_point_is_where_the_rule_would_have_acted() {
+    let explanation = explain(&*played(VOTE_ONCE));
+    let turn = explanation.chain.iter().find(|event| !event.instead.is_empty()).expect("a rule is off");
+    assert_eq!(turn.text, "Aïcha votes for Jean-Pierre.");
+    let instead = "With the rule on, Aïcha refuses to vote for Jean-Pierre because it has already voted for Michel.";
+    assert_eq!((&*turn.instead, &explanation.rules[..]), (instead, &["vote_once"][..]));
+}
+
+#[test]
+fn the_harm_is_the_failure_and_an_earlier_assertion_is_a_turning_point() {
+    let mut lab = played(OLD_HOST);
+    let (explanation, asserted) = (explain(&*lab), lab.status().outcome.frame.expect("an assertion fails"));
+    assert_eq!(explanation.headline, "a and b are both hosts");
+    assert!(asserted < explanation.frame);
+    let labels = lab.marks(0).into_iter().zip(lab.mark_labels(0));
+    let turns: Vec<_> =
+        labels.filter(|(_, label)| label.is_turning_point).map(|(mark, _)| (mark.frame, mark.kind)).collect();
+    assert!(turns.iter().any(|(frame, kind)| *frame == asserted && *kind != "failure"), "{turns:?}");
+    assert!(lab.tables().contains(&asserted));
+    let awaited = &explanation.chain.last().expect("the chain has an end").detail;
+    assert!(awaited.starts_with("Awaited: b yields"), "{awaited}");
+}
+
+#[test]
+fn without_a_rule_to_blame_the_faults_are_tried() {
+    let explanation = explain(&*played(&format!("{NO_MAJORITY}expect store c is x=1")));
+    assert_eq!(explanation.headline, "At c, “Store” is empty instead of “x=1”");
+    assert_eq!(explanation.requirement, "“Store” should be “x=1” at c in the end.");
+    assert!(texts(&explanation).contains(&"a and b crash."), "{:?}", texts(&explanation));
+    assert!(explanation.needs.contains("crash"), "{}", explanation.needs);
+}
+
+#[test]
+fn an_assertion_may_carry_its_headline_which_an_export_keeps() {
+    for quoted in ["\"The write is \"lost\", or else late.\"", "“The write is \"lost\", or else late”  # why"] {
+        let lab = played(&format!("{NO_MAJORITY}expect store c is x=1 else {quoted}"));
+        assert_eq!(explain(&*lab).headline, "The write is \"lost\", or else late");
+        assert_eq!(explain(&*played(&lab.script())), explain(&*lab));
+        assert_eq!(read(&lab.script()).expect("an export is valid").expectations[0].text, "store c is x=1");
+    }
+    let warnings = diagnose_with(registry(), &format!("{NO_MAJORITY}expect store c is x=1 else \"Write #1 is lost\""));
+    assert!(warnings.iter().any(|it| it.message.contains("no closing quote")), "{warnings:?}");
+}
+
+#[test]
+fn the_work_can_be_sliced_and_the_run_may_move_meanwhile() {
+    let mut lab = played(OLD_HOST);
+    let mut explainer = lab.explainer(usize::MAX).expect("the run fails");
+    let whole = lab.explainer(usize::MAX).and_then(|mut it| it.advance(usize::MAX));
+    lab.seek(0, None).expect("the branch exists");
+    lab.enqueue("spawn z", None).expect("the action is possible");
+    let slices: Vec<_> = (0..10_000).map(|_| explainer.advance(50)).collect();
+    assert!(slices[..3].iter().all(Option::is_none));
+    assert_eq!(slices.into_iter().flatten().collect::<Vec<_>>(), Vec::from_iter(whole));
+}

@@ -1,0 +1,73 @@
+/**
+ * Finds the rule that would prevent a failure.
+ */
+
+import { isScriptsRun } from '../run/marks.js';
+import { rulesOff } from '../text/about.js';
+import { list } from '../text/format.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../engine/messages.js').Frame} Frame */
+
+/** More rules than this are counted instead of named. */
+const NAMED_MAX = 4;
+
+/** @param {string[]} words */
+function some(words) {
+  const shown = NAMED_MAX - 1;
+  return list(words.length > NAMED_MAX ? [...words.slice(0, shown), `${words.length - shown} others`] : words);
+}
+
+/**
+ * The rules that prevent the failure, or else those that the script names as its fix, or else those that are off.
+ * @param {Scene} scene
+ * @param {Frame} frame - a frame with a violation
+ * @param {readonly string[]} proven - the ids of the rules that prevent it when they are switched
+ * @returns {import('../view/explanation.js').Remedy | null}
+ */
+export function remedyAt(scene, frame, proven) {
+  const { lab, model, shown } = scene;
+  const { rules, verdict } = lab.setup;
+  if (rules.length === 0) return null;
+  const isScript = isScriptsRun(model.status, shown.hasActions, model.marks);
+  const declared = rules.flatMap((rule, index) => {
+    const isOn = frame.rules[index];
+    const named = (isScript && (isOn ? verdict?.fixedWithout : verdict?.fixedBy)) || [];
+    return (proven.length > 0 ? proven : named).includes(rule.id) ? [{ ...rule, isOn }] : [];
+  });
+  const suspects =
+    declared.length > 0 ? declared : rulesOff(lab.setup, frame.rules).map((rule) => ({ ...rule, isOn: false }));
+  const [first] = suspects;
+  if (!first) return null;
+  const noun = suspects.length === 1 ? 'rule' : 'rules';
+  const state = first.isOn ? 'off' : 'on';
+  const isMixed = suspects.some(({ isOn }) => isOn !== first.isOn);
+  const verb = first.isOn ? 'cause' : 'prevent';
+  const label =
+    declared.length > 0
+      ? `The ${noun} that ${isMixed ? 'decide' : verb}${suspects.length === 1 ? 's' : ''} it`
+      : `The ${noun} that ${suspects.length === 1 ? 'is' : 'are'} off`;
+  const lines = suspects.map(({ id, isOn }) => `rule ${id} ${isOn ? 'off' : 'on'}`);
+  const command = isScript
+    ? { do: /** @type {const} */ ('replay-with'), lines, name: lines.join(', ') }
+    : undoing(scene, lines);
+  const title = `Replay with the ${noun} ${isMixed ? 'switched' : state}`;
+  return {
+    label,
+    words: suspects.length === 1 ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
+    action:
+      command && shown.controls !== 'none' ? { command, title, help: first.isOn ? '' : first.breaksWithout } : null,
+  };
+}
+
+/**
+ * A replay from the start would lose the user's actions. If one of them disabled the rule, replay without that one.
+ * @param {Scene} scene
+ * @param {string[]} lines - script lines that enable rules
+ * @returns {import('../view/dom.js').Command | null}
+ */
+function undoing({ model: { marks } }, lines) {
+  const line = lines.length === 1 ? lines[0]?.replace(/on$/, 'off') : undefined;
+  const mark = marks.findLast(({ words }) => words === line);
+  return mark ? { do: 'strike', frame: mark.frame, line: mark.words } : null;
+}

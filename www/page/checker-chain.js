@@ -1,0 +1,38 @@
+/**
+ * How the failure of a checker's result happened. The result is played in the page, apart from the shown run.
+ */
+
+import { openLab } from '../engine/lab.js';
+import { placeOf } from '../text/chain.js';
+import { h } from '../view/dom.js';
+
+/**
+ * A section that fills itself once the chain is known. It stays empty for a result that violates nothing.
+ * @param {string} script
+ * @param {import('../engine/messages.js').Setup['core']} core
+ * @param {(frame: number) => void} show
+ */
+export function renderChainOf(script, core, show) {
+  const section = h('section', { class: 'checker-chain' });
+  const fill = async () => {
+    const lab = await openLab(script, { engine: 'in-page', ...(core ? { core } : {}) });
+    const explanation = await lab
+      .finish()
+      .then(() => lab.explain(lab.mainFailure() ?? 0))
+      .finally(lab.dispose);
+    if (!explanation) return;
+    const lines = explanation.chain.map((event) => {
+      const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event) });
+      go.addEventListener('click', () => show(event.frame));
+      const more = [event.detail, event.instead].map((text) => text !== '' && h('small', { text }));
+      return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('span', {}, event.text, ...more));
+    });
+    section.append(
+      h('h3', { text: `How it happened: ${explanation.headline}` }),
+      h('ol', {}, ...lines),
+      h('h3', { text: 'Every step' }),
+    );
+  };
+  fill().catch((error) => section.append(h('p', { text: `This result could not be explained: ${error.message}` })));
+  return section;
+}
