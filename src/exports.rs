@@ -13,6 +13,7 @@ pub mod wasm_checker {
     use consensus_lab_wasm::support::*;
 
     consensus_lab_wasm::export_checker!(crate::protocol::registry());
+    consensus_lab_wasm::export_explainer!(crate::protocol::registry());
 }
 
 #[cfg(feature = "editor")]
@@ -30,7 +31,11 @@ pub mod wasm_editor {
 pub mod wasm {
     use consensus_lab_wasm::support::*;
 
-    consensus_lab_wasm::export_core!(crate::protocol::registry(), open, cfg!(feature = "runs"));
+    /// The checker's modules explain the failures of the others, but have no protocol over sockets.
+    const EXPLAINS: bool =
+        cfg!(any(feature = "watercraft-sockets", feature = "raft-sockets", feature = "itchain-sockets"));
+
+    consensus_lab_wasm::export_core!(crate::protocol::registry(), open, cfg!(feature = "runs"), EXPLAINS);
 
     #[cfg(feature = "runs")]
     fn open(

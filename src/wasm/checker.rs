@@ -1,8 +1,8 @@
 //! Bindings for the model checker. It is a separate wasm module, loaded only when a search starts.
 //!
 //! It takes an `Asked` object (see `www/engine/messages.js`) and returns `Known` objects. Bad input throws an object
-//! with the fields of `Diagnostic`. ITF export lives here too, because this module has all protocols and viewing a run
-//! does not need it.
+//! with the fields of `Diagnostic`. ITF export and the chains of failures live here too, because viewing a run does not
+//! need them.
 
 /// Exports `Checker` and `toItf`.
 #[doc(hidden)]
@@ -71,6 +71,49 @@ macro_rules! export_checker {
                     }
                     Work::Knowledge(it) => shown(it.known()),
                 }
+            }
+        }
+    };
+}
+
+/// Exports `Explainer`, for the cores that leave the chain of a failure to another module in order to stay small.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! export_explainer {
+    ($registry:expr) => {
+        /// Plays a script, and then explains one of its failures.
+        #[wasm_bindgen(js_name = Explainer, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub struct ScriptExplainer {
+            /// Until it has been played.
+            lab: Option<Box<dyn Lab>>,
+            limits: Limits,
+            frame: usize,
+            work: Option<lab::Explainer>,
+        }
+
+        #[wasm_bindgen(js_class = Explainer, wasm_bindgen = $crate::support::wasm_bindgen)]
+        impl ScriptExplainer {
+            /// The script is played until `until_ms`, and the latest failure up to `frame` is explained.
+            #[wasm_bindgen(constructor)]
+            pub fn new(script: &str, until_ms: f64, frame: f64) -> Result<ScriptExplainer, JsValue> {
+                install_panic_hook();
+                let lab = lab::open_script($registry, script, Some("1"), false).map_err(|error| diagnostic(&error))?;
+                let limits = Limits { until_ms: whole(until_ms), events_max: 64 };
+                Ok(Self { lab: Some(lab), limits, frame: position(frame), work: None })
+            }
+
+            /// As `Core.explained`.
+            pub fn explained(&mut self, slice_ms: f64) -> Result<JsValue, JsValue> {
+                let began_ms = now_ms();
+                while let Some(lab) = &mut self.lab {
+                    let progress = lab.run(self.limits).map_err(|error| diagnostic(&error))?;
+                    if !matches!(progress, Progress::Events | Progress::Behind) {
+                        (self.work, self.lab) = (lab.explainer(self.frame), None);
+                    } else if now_ms() - began_ms >= slice_ms {
+                        return Ok(JsValue::UNDEFINED);
+                    }
+                }
+                explained(&mut self.work, slice_ms)
             }
         }
     };

@@ -1,5 +1,6 @@
 //! Conversions between Rust and JavaScript values, the clock, and the panic hook.
 
+use consensus_lab_engine::lab::Explainer;
 use std::panic;
 use std::sync::Once;
 
@@ -100,4 +101,20 @@ pub fn protocols_of(registry: &crate::Registry) -> Result<js_sys::Array, JsValue
 /// What the module for traces throws when it is given a script.
 pub fn only_traces() -> JsValue {
     diagnostic(&Diagnostic::plain("This module reads traces, not scripts."))
+}
+
+/// Works on an explanation for about `slice_ms`: `undefined` until it is done, and `null` if none is in progress.
+pub fn explained(work: &mut Option<Explainer>, slice_ms: f64) -> Result<JsValue, JsValue> {
+    const STEPS: usize = 16;
+    let began_ms = now_ms();
+    while let Some(explainer) = work {
+        if let Some(explanation) = explainer.advance(STEPS) {
+            *work = None;
+            return shown(&explanation);
+        }
+        if now_ms() - began_ms >= slice_ms {
+            return Ok(JsValue::UNDEFINED);
+        }
+    }
+    Ok(JsValue::NULL)
 }

@@ -4,11 +4,14 @@
 //! has panicked or is out of memory.
 
 /// Exports `Core` and the functions that need no run. `$open` has the signature of `lab::open_with`. Unless
-/// `$reads_scripts` is true, the scenario language is not linked.
+/// `$reads_scripts` is true, the scenario language is not linked, and unless `$explains` is, a failure gets no chain.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! export_core {
     ($registry:expr, $open:expr, $reads_scripts:expr) => {
+        $crate::export_core!($registry, $open, $reads_scripts, $reads_scripts);
+    };
+    ($registry:expr, $open:expr, $reads_scripts:expr, $explains:expr) => {
         /// A run of a script. Long operations are time-sliced.
         #[wasm_bindgen(js_name = Core, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub struct Core {
@@ -185,21 +188,18 @@ macro_rules! export_core {
                 summary
             }
 
+            /// Whether this module computes chains. Otherwise the checker's `Explainer` does.
+            pub fn explains(&self) -> bool {
+                $explains
+            }
+
             /// Works on the explanation for about `slice_ms`. Returns `undefined` until it is done, and `null` if none
             /// is in progress.
             pub fn explained(&mut self, slice_ms: f64) -> Result<JsValue, JsValue> {
-                const STEPS: usize = 16;
-                let began_ms = now_ms();
-                let Some(mut explainer) = self.explainer.take() else { return Ok(JsValue::NULL) };
-                loop {
-                    if let Some(explanation) = explainer.advance(STEPS) {
-                        return shown(&explanation);
-                    }
-                    if now_ms() - began_ms >= slice_ms {
-                        self.explainer = Some(explainer);
-                        return Ok(JsValue::UNDEFINED);
-                    }
+                if const { !$explains } {
+                    return Ok(JsValue::NULL);
                 }
+                explained(&mut self.explainer, slice_ms)
             }
 
             /// What each `expect` line requires, as a sentence.

@@ -2,6 +2,7 @@
 #![cfg(feature = "cli")]
 
 mod aliases;
+mod explanations;
 mod inputs;
 mod invariants;
 mod language;

@@ -37,6 +37,8 @@ eachBrowser('the shortest counterexample without a rule is found, played, and fi
   );
   assert.match(lines[1] ?? '', /b votes for a/);
   assert.doesNotMatch(lines.join('\n'), /no_leader|->/);
+  await page.waitForSelector('.checker-chain .is-turn');
+  assert.match(await page.$eval('.checker-chain', (chain) => chain.textContent), /both led in term.*With the rule on/);
   await page.click('.checker-lines li:nth-child(2) button');
   await page.waitForSelector('.checker-roads li:nth-child(5)');
   assert.match(await page.$eval('.checker-roads p', (line) => line.textContent ?? ''), /^Of 5 things .*, 4 still fail/);

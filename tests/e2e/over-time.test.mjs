@@ -21,10 +21,11 @@ eachBrowser('the first failing table is marked and explained, and its rule can b
   const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
   await showFailure(page);
   assert.equal(await textOf(page, '.moment.is-failing .sentence'), 'c and d do not use the same connection');
-  assert.equal(await textOf(page, '.explanation h3'), 'No deaf pair');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
+  assert.equal(await textOf(page, '.explanation h3'), 'Messages between c and d may never arrive');
   assert.match(
     await textOf(page, '.explanation'),
-    /What went wrong.*The cells that show it.*The rule that prevents it/,
+    /“No deaf pair” is violated.*do not use the same connection.*How it happened.*The rule that prevents it/,
   );
   await assertAccessible(page, 'consensus-lab');
   const pin = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.timeline-pin.now')?.dataset.number);
@@ -49,6 +50,7 @@ eachBrowser('the first failing table is marked and explained, and its rule can b
   await until(page, (element) => element.lab?.frame().mark === 'failure');
 
   await view(page, 'state');
+  await press(page, '.explanation-close');
   assert.match(await textOf(page, '.story .violation'), /^“No deaf pair” is violated\. c and d/);
   await view(page, 'over-time');
   await press(page, '.explanation .button');
@@ -93,7 +95,7 @@ eachBrowser('a step between key moments has a row in the history while it is sho
 
 eachBrowser('a failed assertion is said once, in plain words; a late violation names its start', async ({ open }) => {
   const storyAtFailure = async (scenario) => {
-    const page = await open(`${PAGE}#${scenario}`);
+    const page = await open(`${PAGE}#${scenario}`, { width: 700, height: 900 });
     await explore(page);
     return ask(page, async (element) => {
       await element.pause();
@@ -107,8 +109,8 @@ eachBrowser('a failed assertion is said once, in plain words; a late violation n
     });
   };
   const story = await storyAtFailure('watercraft/w-08-take-over');
-  assert.match(story, /d shows “e” in Knows instead of “c e”\..*An assertion fails\. Expected: Knows of d is c e,/);
-  assert.doesNotMatch(story, /knows d is|shows.*shows/);
+  assert.match(story, /c and d are both hosts\..*An assertion fails\. “Knows” should be “c e” at d from 8\.5 s on\./);
+  assert.doesNotMatch(story, /knows d is|both hosts.*both hosts/);
   assert.match(await storyAtFailure('pocket/p-31a-eight-who'), /stopped holding at step 9 and did not recover/);
 });
 

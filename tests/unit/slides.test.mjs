@@ -31,3 +31,17 @@ test('a run’s text is escaped in slides', () => {
   assert.equal(text.match(/<script>/g)?.length, 1);
   assert.match(text, /1 of 2/);
 });
+
+test('a failure’s slide is followed by its chain, as text', () => {
+  const chain = [
+    { frame: 3, timeMs: 100, text: 'a <votes>.', detail: '', instead: 'With the rule on, <it> refuses.' },
+    { frame: 4, timeMs: 200, text: 'b wins.', detail: '', instead: '' },
+  ];
+  const explanation = { headline: 'Two <leaders>', chain };
+  const slide = { time: '0.20 s', sentence: 'b wins.', table: '', columns: 1, picture: '', notes: [], explanation };
+  const text = toSlides({ title: 'Votes', link: '', slides: [slide] }, '');
+  assert.match(
+    text,
+    /1 of 3.*Two &lt;leaders&gt;.*2 of 3.*0\.10 s.*a &lt;votes&gt;\. <em>With the rule on, &lt;it&gt;/s,
+  );
+});

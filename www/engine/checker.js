@@ -3,6 +3,7 @@
  * is cancelled. The worker and its module are loaded on first use.
  */
 
+import { IN_SECOND, checkerFiles } from './checker-files.js';
 import { pluginFiles } from './plugin-files.js';
 import { whatRuns } from './script-head.js';
 
@@ -25,19 +26,17 @@ import { whatRuns } from './script-head.js';
  */
 
 const LOST = 'The checker could not be loaded. Check the connection and try again.';
-const MODULE = new URL('../../pkg/checker/core_bg.wasm', import.meta.url);
-/** The glue of the second module, and the protocols that it has instead of the first. */
-const SECOND = { glue: new URL('../../pkg/checker-2/core.js', import.meta.url), protocols: ['itchain', 'pocket'] };
+const MODULE = checkerFiles('').module;
 
 /**
  * Tells the worker which module to load.
  * @param {{core?: Custom, protocol?: string, script?: string}} question
  */
 export function sourceOf({ core, protocol, script = '' }) {
-  if (typeof core === 'object') return { module: MODULE.href, plugin: core, files: pluginFiles() };
-  const isSecond = SECOND.protocols.includes(whatRuns(script).protocol ?? protocol ?? '');
-  const glue = core || (isSecond && SECOND.glue.href);
-  return { module: MODULE.href, ...(glue && { core: glue }) };
+  if (typeof core === 'object') return { module: MODULE, plugin: core, files: pluginFiles() };
+  const key = whatRuns(script).protocol ?? protocol ?? '';
+  const glue = core || (IN_SECOND.includes(key) && checkerFiles(key).glue);
+  return { module: MODULE, ...(glue && { core: glue }) };
 }
 
 /** @returns {Worker} */

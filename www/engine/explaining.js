@@ -1,7 +1,10 @@
 /**
  * Explanations of failures from a core. A trace has none, and neither has a custom core that was built before they
- * existed.
+ * existed. Most built-in cores have only the headline, and the checker's module is loaded for the chain.
  */
+
+import { checkerFiles } from './checker-files.js';
+import { guarded } from './error.js';
 
 /** @typedef {import('./shapes.js').Explanation} Explanation */
 
@@ -22,20 +25,47 @@ export function explaining(core) {
         : core.marks(0).find((/** @type {{kind: string}} */ { kind }) => kind === 'failure')?.frame,
     failure: (frame) => core.explain?.(frame, false) ?? null,
     requirements: () => core.requirements?.() ?? [],
-    explain(frame) {
+    async explain(frame) {
+      if (!core.explain?.(frame, false)) return null;
+      if (!core.explains()) return fromChecker(core, frame);
       const { branch } = core.status();
-      const work = async () => {
-        if (core.status().branch !== branch || !core.explain?.(frame, true)) return null;
-        for (;;) {
-          await new Promise((resolve) => setTimeout(resolve));
-          /** @type {Explanation | null | undefined} */
-          const explanation = core.explained(SLICE_MS);
-          if (explanation !== undefined) return explanation;
-        }
-      };
+      const work = async () => (core.status().branch === branch && core.explain(frame, true) ? inSlices(core) : null);
       const result = queue.then(work, work);
       queue = result;
       return result;
     },
   };
+}
+
+/** @param {{explained: (sliceMs: number) => Explanation | null | undefined}} explainer */
+async function inSlices(explainer) {
+  for (;;) {
+    await new Promise((resolve) => setTimeout(resolve));
+    const explanation = guarded(() => explainer.explained(SLICE_MS));
+    if (explanation !== undefined) return explanation;
+  }
+}
+
+/** By the URL of the glue. @type {Map<string, Promise<typeof import('../../pkg/checker/core.js')>>} */
+const checkers = new Map();
+
+/** Plays the current branch again in the checker's module. @param {import('./drive.js').Core} core @param {number} frame */
+async function fromChecker(core, frame) {
+  const [{ protocol, endMs }, script] = [core.setup(), core.script()];
+  const { frame: failure } = core.explain(frame, false);
+  const untilMs = Math.max(endMs ?? 0, core.story(failure, 1)[0].timeMs);
+  const { glue, module } = checkerFiles(protocol.key);
+  const load = async () => {
+    const checker = await import(glue);
+    await checker.default({ module_or_path: module });
+    return checker;
+  };
+  const loading = checkers.get(glue) ?? load();
+  checkers.set(glue, loading);
+  const { Explainer } = await loading.catch(() => {
+    checkers.delete(glue);
+    throw new Error('Its code could not be loaded. Check your connection.');
+  });
+  const explainer = guarded(() => new Explainer(script, untilMs, failure));
+  return inSlices(explainer).finally(() => explainer.free());
 }

@@ -38,6 +38,7 @@ export const RESPONSIVENESS = [
   playing,
   spawning,
   searching,
+  explaining,
   arriving,
 ];
 
@@ -123,6 +124,32 @@ async function searching(page, url) {
     rows.push(row(`searching 10,000 frames for “${words}”`, await cost(search), 300));
   }
   return rows;
+}
+
+/** A write is lost to a minority after a long run with faults and a rule off. @param {Page} page @param {string} url */
+async function explaining(page, url) {
+  await visit(page, url, { nodes: 5, engine: 'in-page' });
+  const faults = [5, 15, 25, 35].map((at) => `at ${at}s crash a\nat ${at + 2}s restart a\n`).join('');
+  const script =
+    'protocol raft\nnodes a b c d e\nseed 7\nrules -pre_vote\nparams heartbeat=50ms no_leader=150ms spread=150ms\n' +
+    `${faults}at 60s crash a\nat 60s crash b\nat 60s crash c\n` +
+    'at 61s write x=1 at d\nrun 62s\nexpect store d is x=1';
+  const frames = await page.$eval(
+    'consensus-lab',
+    async (/** @type {any} */ one, text) => {
+      one.script = text;
+      const lab = await one.ready;
+      await one.pause();
+      await lab.finish();
+      await one.seek(0);
+      return lab.mainFailure();
+    },
+    script,
+  );
+  await new Promise((settled) => setTimeout(settled, SETTLE_MS));
+  const cost = await stopwatch(page);
+  const explain = () => page.$eval('consensus-lab', (/** @type {any} */ one, at) => one.lab.explain(at), frames);
+  return [row(`explaining a failure at frame ${frames.toLocaleString('en')}`, await cost(explain), 1000)];
 }
 
 /** @param {Page} page @param {string} url */

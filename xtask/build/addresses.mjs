@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PKG, WWW } from './files.mjs';
 import { TRACE } from './module-list.mjs';
+import { CHECKERS } from './modules.mjs';
 import { PREVIEWS } from './previews.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, Stop } from '../shell.mjs';
@@ -32,6 +33,12 @@ export function withAddresses(modules) {
   const pluginFiles = [...readFileSync(PLUGIN_FILES, 'utf8').matchAll(/(\w+): new URL\('(?:\.\/|.*\/pkg\/)(.+?)'/g)];
   const cores = objectOf([
     ...modules.map((key) => [key, addressOf(`wasm/${key}/core_bg.wasm`)]),
+    ...Object.entries(CHECKERS).flatMap(([folder, protocols]) =>
+      protocols.flatMap((protocol) => [
+        [`${protocol}-checker`, addressOf(`${folder}/core_bg.wasm`)],
+        [`${protocol}-glue`, addressOf(`${folder}/core.js`)],
+      ]),
+    ),
     ...pluginFiles.map(([, name, file = '']) => [`${PLUGINS}-${name}`, addressOf(file)]),
   ]);
   const transports = JSON.stringify(Object.fromEntries(all.map(({ id, text }) => [id, whatRuns(text).transport])));
@@ -48,6 +55,10 @@ export const TRANSPORTS = ${transports};`,
       plugin.onLoad({ filter: /[\\/]engine[\\/]plugin-files\.js$/ }, () => ({
         contents: `import { addressOf } from './bundled-address.js';
 export const pluginFiles = () => (${objectOf(pluginFiles.map(([, name = '']) => [name, `addressOf('${PLUGINS}-${name}').href`]))});`,
+      }));
+      plugin.onLoad({ filter: /[\\/]engine[\\/]checker-files\.js$/ }, () => ({
+        contents: `import { addressOf } from './bundled-address.js';
+export const checkerFiles = (key) => ({ glue: addressOf(key + '-glue').href, module: addressOf(key + '-checker').href });`,
       }));
       plugin.onResolve({ filter: /^folder:/ }, ({ path: name }) => ({ path: name.split(':')[1], namespace: 'folder' }));
       plugin.onLoad({ filter: /./, namespace: 'folder' }, ({ path: folder }) => {

@@ -36,11 +36,11 @@ const EDITOR = 'editor';
 /** One core for all protocols. It goes into the single file, which would otherwise have the engine once for each. */
 export const ALL = 'all-protocols';
 /**
- * The checker's modules, with the protocols of each; www/engine/checker.js chooses among them. One module for all would
+ * The checker's modules, with the protocols of each; www/engine/checker-files.js chooses among them. One module for all would
  * be a large download, and one for each protocol would repeat the engine four times in the package.
  * @type {Record<string, string[]>}
  */
-const CHECKERS = { checker: ['watercraft', 'raft'], 'checker-2': ['itchain', 'pocket'] };
+export const CHECKERS = { checker: ['watercraft', 'raft'], 'checker-2': ['itchain', 'pocket'] };
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 /** Further inputs of a `dist` module. */

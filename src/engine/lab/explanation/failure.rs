@@ -111,19 +111,6 @@ impl Failure {
             }
             _ => return None,
         };
-        // "a" is an article, too.
-        let is_node =
-            |(before, word): &(&str, &str)| *word != "a" || !["is", "has", "gave", "without"].contains(before);
-        let words: Vec<&str> = words_of(&fact).collect();
-        let named = std::iter::once("").chain(words.iter().copied()).zip(words.iter().copied()).filter(is_node);
-        let named = named.filter_map(|(_, word)| roster.find(word)).filter(|_| cells.is_empty());
-        for node in cells.iter().map(|(node, _)| *node).chain(named) {
-            if !nodes.contains(&node) {
-                nodes.push(node);
-            }
-        }
-        values.retain(|value| roster.find(value).is_none());
-        values.extend(values_in(&fact, &|word| roster.find(word).is_some()));
         let (first, rest) = fact.split_once(". ").unwrap_or((&fact, ""));
         let is_same = |it: &&FailedAssertion| it.frame == frame && it.property().is_none_or(|its| its == index);
         let sentence = assertion.or(keys.failed.iter().filter(|it| it.is_recorded).find(is_same));
@@ -154,6 +141,25 @@ impl Failure {
             info,
             fact: fact.clone(),
         })
+    }
+
+    /// Adds the nodes and values that its cells and its sentence name.
+    pub fn read_names(&mut self) {
+        let Self { world, fact, cells, nodes, values, .. } = self;
+        let roster = world.roster();
+        // "a" is an article, too.
+        let is_node =
+            |(before, word): &(&str, &str)| *word != "a" || !["is", "has", "gave", "without"].contains(before);
+        let words: Vec<&str> = words_of(fact).collect();
+        let named = std::iter::once("").chain(words.iter().copied()).zip(words.iter().copied()).filter(is_node);
+        let named = named.filter_map(|(_, word)| roster.find(word)).filter(|_| cells.is_empty());
+        for node in cells.iter().map(|(node, _)| *node).chain(named) {
+            if !nodes.contains(&node) {
+                nodes.push(node);
+            }
+        }
+        values.retain(|value| roster.find(value).is_none());
+        values.extend(values_in(fact, &|word| roster.find(word).is_some()));
     }
 
     /// The explanation without its chain.

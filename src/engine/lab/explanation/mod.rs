@@ -97,17 +97,19 @@ impl Explanation {
 /// An explanation in progress. It has its own copy of the run, which may go on meanwhile.
 pub struct Explainer {
     summary: Explanation,
-    fuel: Fuel,
+    /// The work is created by `advance`, so that a module that never calls it does not link the chain's code.
+    input: Option<(Scenario, Timeline<Erased>, Failure)>,
     work: Option<Pin<Box<dyn Future<Output = Explanation>>>>,
+    fuel: Fuel,
 }
 
 impl Explainer {
-    /// Starts to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails.
+    /// Prepares to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails.
     pub(super) fn begin(scenario: &Scenario, keys: KeyFrames<'_>, frame: usize) -> Option<Self> {
         let failure = Failure::find(keys, frame)?;
-        let (summary, fuel) = (failure.summary(), Fuel::default());
-        let work = explain(scenario.clone(), keys.timeline.clone(), failure, fuel.clone());
-        Some(Self { summary, fuel, work: Some(Box::pin(work)) })
+        let summary = failure.summary();
+        let input = Some((scenario.clone(), keys.timeline.clone(), failure));
+        Some(Self { summary, input, work: None, fuel: Fuel::default() })
     }
 
     /// What is wrong, without the chain. It needs no simulation.
@@ -117,6 +119,9 @@ impl Explainer {
 
     /// Simulates at most `steps_max` steps. Returns the result once, when it is complete.
     pub fn advance(&mut self, steps_max: usize) -> Option<Explanation> {
+        if let Some((scenario, timeline, failure)) = self.input.take() {
+            self.work = Some(Box::pin(explain(scenario, timeline, failure, self.fuel.clone())));
+        }
         self.fuel.0.set(steps_max);
         let Poll::Ready(done) = self.work.as_mut()?.as_mut().poll(&mut Context::from_waker(Waker::noop())) else {
             return None;
@@ -136,7 +141,8 @@ impl Fuel {
     }
 }
 
-async fn explain(scenario: Scenario, timeline: Timeline<Erased>, failure: Failure, fuel: Fuel) -> Explanation {
+async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Failure, fuel: Fuel) -> Explanation {
+    failure.read_names();
     let past = record::replay(&scenario, &timeline, &failure, &fuel).await;
     let mut reruns = Reruns::new(&scenario, &timeline, &failure, &past, &fuel);
     let fix = turning::find_fix(&mut reruns).await;

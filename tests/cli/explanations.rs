@@ -1,0 +1,82 @@
+//! Each command that reports a failure says how it happened, as text and as JSON.
+
+use serde_json::Value;
+
+use super::{call, folder, out};
+
+const VOTE_ONCE: &str = "tests/scenarios/raft/r-vote-once.txt";
+const TURN: &str = "With the rule on, ";
+
+/// A lock server without notes. It forgets the holder in a crash.
+const LOCK: &str = r#"
+export default {
+  name: 'lock',
+  init: () => ({ holder: null, holds: false }),
+  requests: { acquire: (ctx) => ctx.tell(ctx.nodes[0], 'Ask') },
+  on: {
+    Ask(ctx, state, _body, from) {
+      if (state.holder === null) ctx.tell(from, 'Grant');
+      state.holder ??= from;
+    },
+    Grant(_ctx, state) { state.holds = true; },
+  },
+};
+"#;
+
+fn first_json(args: &[&str]) -> Value {
+    let text = out(&call(args));
+    serde_json::from_str(text.lines().next().unwrap_or_default()).unwrap_or_else(|error| panic!("{error}: {text}"))
+}
+
+fn assert_explained(explanation: &Value) {
+    let chain = explanation["chain"].as_array().unwrap_or_else(|| panic!("{explanation}"));
+    assert!(
+        chain.iter().any(|event| event["instead"].as_str().is_some_and(|it| it.starts_with(TURN))),
+        "{explanation}"
+    );
+    assert_eq!(explanation["rules"][0], "vote_once");
+}
+
+#[test]
+fn run_explains_a_declared_failure_of_a_single_file_or_on_request() {
+    assert!(out(&call(&["run", VOTE_ONCE])).contains("> 0.11 s  Aïcha votes for Jean-Pierre."));
+    assert!(!out(&call(&["run", VOTE_ONCE, VOTE_ONCE])).contains(TURN));
+    assert_eq!(out(&call(&["run", "--explain", VOTE_ONCE, VOTE_ONCE])).matches(TURN).count(), 2);
+    assert_explained(&first_json(&["run", "--json", VOTE_ONCE])["explanation"]);
+}
+
+#[test]
+fn find_and_swarm_explain_in_comments_so_that_their_output_still_runs() {
+    let find = ["find", "--protocol", "raft", "--off", "vote_once"];
+    let swarm = ["swarm", "--protocol", "raft", "--transport", "direct", "--rules=-vote_once", "--seed", "13"];
+    for args in [&find[..], &swarm[..]] {
+        let text = out(&call(args));
+        assert!(text.contains("# How it happened:") && text.contains(TURN), "{text}");
+        let file = folder("explained", &[("found.txt", &text)]).join("found.txt");
+        assert!(out(&call(&["run", &file.to_string_lossy()])).contains("❌ broken"));
+        assert_explained(&first_json(&[args, &["--json"]].concat())["explanation"]);
+    }
+}
+
+#[test]
+fn render_explains_a_moment_that_is_a_failure_and_no_other() {
+    let render = |at, format| out(&call(&["render", "--at", at, "--as", format, VOTE_ONCE]));
+    for format in ["html", "markdown"] {
+        assert!(render("first-failure", format).contains(TURN) && !render("3", format).contains(TURN));
+    }
+    assert_explained(
+        &first_json(&["render", "--at", "first-failure", "--as", "json", VOTE_ONCE])["moments"][0]["explanation"],
+    );
+}
+
+#[test]
+fn a_plug_in_without_notes_is_explained_by_its_messages_and_cells() {
+    let script = "protocol lock\nnodes a b c\nat 1s acquire at b\nat 2s crash a\nat 2.1s restart a\nat 3s acquire at c\nrun 4s\n\
+        expect from 0s not holds b c is true\n";
+    let folder = folder("no-notes", &[("lock.js", LOCK), ("run.txt", script)]);
+    let path = |name| folder.join(name).to_string_lossy().into_owned();
+    let text = out(&call(&["run", "--plugin", &path("lock.js"), &path("run.txt")]));
+    for line in ["a gets Ask from b and replies Grant.", "a crashes and restarts", "Holder: b → none", "One crash."] {
+        assert!(text.contains(line), "{line}: {text}");
+    }
+}
