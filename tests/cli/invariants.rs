@@ -87,6 +87,17 @@ fn vr_acknowledgement_notices_an_answer_before_the_commit() {
     assert_notices("vr", "acknowledgement", edit, "nodes a b c; at 1ms write x at a; run 100ms");
 }
 
+/// Only A stores the first block. In this variant it crashes for good, and so leaves every peer table.
+#[test]
+fn itchain_same_blocks_notices_a_conflict_with_a_node_that_has_crashed() {
+    let scenario = include_str!("../scenarios/itchain/i-39c-promises.txt");
+    let (lines, _) = scenario.split_once("\nexpect").expect("the scenario has expectations");
+    assert!(lines.contains("cut A"), "{lines}");
+    let end = "expect not peers F has A\nexpect broken property same_blocks\nverdict broken, fixed by keep_promises";
+    let output = call_with(&["run", "-"], &format!("{}\n{end}\n", lines.replace("cut A", "crash A")));
+    assert_eq!(output.status.code(), Some(0), "{}{}", out(&output), errors(&output));
+}
+
 const PREPARE: &str = "Prepare(ctx, s, { ballot }, from) {";
 
 #[test]

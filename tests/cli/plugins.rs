@@ -288,3 +288,70 @@ fn the_audit_restores_the_globals_of_a_module() {
     let output = with_plugin("globals", module, &["run", "-"], "protocol toy\nnodes a b c\nrun 1s\n");
     assert_passes(&output);
 }
+
+#[test]
+fn the_audit_accepts_a_module_that_sets_up_its_memory_on_first_use() {
+    let module = wasm(
+        r#"{"interface":1,"name":"toy"}"#,
+        r#"{"state":0,"effects":[]}"#,
+        &[
+            // If the word at 4096 is 0, points it to 4100, and that word to the answer. Then follows both pointers.
+            0x41, 0x80, 32, 0x28, 2, 0, 0x45, 0x04, 0x40, //
+            0x41, 0x80, 32, 0x41, 0x84, 32, 0x36, 2, 0, 0x41, 0x84, 32, 0x41, 0x80, 8, 0x36, 2, 0, 0x0b, //
+            0x41, 0x80, 32, 0x28, 2, 0, 0x28, 2, 0, 0x0f,
+        ],
+    );
+    assert_passes(&with_plugin("pointers", module, &["run", "-"], "protocol toy\nnodes a b c\nrun 1s\n"));
+}
+
+#[test]
+fn a_module_that_calls_an_import_is_told_which() {
+    // One section per line. Of the two imports, `lab_call` calls the second.
+    let module = b"\0asm\x01\0\0\0\
+        \x01\x0c\x02\x60\x01\x7f\x01\x7f\x60\x02\x7f\x7f\x01\x7f\
+        \x02\x16\x02\x03env\x04exit\0\0\x03env\x03log\0\x01\
+        \x03\x03\x02\0\x01\
+        \x05\x03\x01\0\x01\
+        \x07\x21\x03\x06memory\x02\0\x09lab_alloc\0\x02\x08lab_call\0\x03\
+        \x0a\x0f\x02\x04\0\x41\0\x0b\x08\0\x20\0\x20\x01\x10\x01\x0b";
+    assert_fails_with(&with_plugin("import", module, &["run", "-"], ""), "called the import “env.log”");
+}
+
+#[test]
+fn a_module_that_needs_its_start_function_gets_a_hint() {
+    // One section per line. `_start` does nothing, and `lab_call` returns an empty answer.
+    let module = b"\0asm\x01\0\0\0\
+        \x01\x0f\x03\x60\x01\x7f\x01\x7f\x60\x02\x7f\x7f\x01\x7f\x60\0\0\
+        \x03\x04\x03\0\x01\x02\
+        \x05\x03\x01\0\x01\
+        \x07\x2a\x04\x06memory\x02\0\x09lab_alloc\0\0\x08lab_call\0\x01\x06_start\0\x02\
+        \x0a\x0e\x03\x04\0\x41\x08\x0b\x04\0\x41\0\x0b\x02\0\x0b";
+    assert_fails_with(&with_plugin("start", module, &["run", "-"], ""), "exports _start, which the lab does not call");
+    let library = with_plugin("start", wasm("", "", &[]), &["run", "-"], "");
+    assert_fails_with(&library, "malformed answer");
+    assert!(!errors(&library).contains("_start"), "{}", errors(&library));
+}
+
+/// The invariant `unseen` holds until the observer has seen a node that has counted.
+const OBSERVER: &str = "history: { n: 0 }, observe(h, e) { if (e.state?.n) h.n = 1; },
+    invariants: { unseen: (_, { history }) => history.n === 0 },";
+
+#[test]
+fn the_observer_sees_a_step_that_a_crash_cuts_short() {
+    let code = toy("", "s.n++; ctx.broadcast('Ping'); ctx.broadcast('Ping')", OBSERVER);
+    let script = "protocol toy\nnodes a b\nnetwork latency=10ms\nat 1s crash b after 1 message\nat 1s poke at a\n\
+                  at 1005ms crash a\nrun 2s\nexpect from 0s property unseen\nverdict broken\n";
+    assert_passes(&with_plugin("cut-short", code, &["run", "-"], script));
+}
+
+#[test]
+fn observes_durable_hides_a_state_until_it_is_on_disk() {
+    let run = |flag: bool, lines: &str| {
+        let code = toy("", "ctx.save({ n: ++s.n })", &format!("{OBSERVER} observesDurable: {flag}"));
+        let head = "protocol toy\nnodes a b\nat 500ms disk latency=500ms\nat 1s poke at a\nrun 3s";
+        with_plugin("durable", code, &["run", "-"], &format!("{head}\n{lines}\nverdict holds\n"))
+    };
+    assert_passes(&run(false, "expect at 1.3s not property unseen"));
+    assert_passes(&run(true, "expect at 1.3s n b is 1\nexpect at 1.3s property unseen\nexpect not property unseen"));
+    assert_passes(&run(true, "at 1.3s crash b\nat 1.4s restart b\nexpect from 0s property unseen"));
+}

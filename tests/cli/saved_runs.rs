@@ -85,6 +85,26 @@ fn a_run_plays_with_its_recorded_settings() {
     assert_eq!((status, &report["others"]), (Some(0), &Value::Null), "{report}");
 }
 
+/// The releases before the rule `durable_view` always saved the view number, and their runs do not list the rule.
+#[test]
+fn a_vr_run_from_before_durable_view_plays_with_that_rule_on() {
+    let script = include_str!("../scenarios/vr/r-durable-view.txt").replace("rules      -durable_view\n", "");
+    let script = script.replace("broken, fixed by durable_view", "holds");
+    let standing = |rule: &str| {
+        let text = changed("raft-fig-8", |run| {
+            run["script"] = json!(script);
+            run["settings"] = json!(format!("rules +latest_log +leave_old_view +recover_first +keep_log{rule}"));
+            // Without columns, the fingerprints of the fixture are not compared.
+            run["columns"] = Value::Null;
+            run["branches"] = json!([{ "frames": 30 }]);
+            run["frame"] = json!(0);
+        });
+        report(&text).1["given"]["standing"].take()
+    };
+    assert_eq!(standing(""), "holds");
+    assert_eq!(standing(" -durable_view"), "broken");
+}
+
 #[test]
 fn an_action_that_cannot_be_repeated_is_named() {
     let (status, output) =

@@ -5,6 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
 import { figureErrors, withMoments } from '../../xtask/docs/figures.mjs';
+import { buildHandbook } from '../../xtask/docs/handbook.mjs';
 import { withLabPage } from '../../xtask/docs/layout.mjs';
 import { messageIn, referencePages, timersIn } from '../../xtask/docs/reference.mjs';
 
@@ -143,4 +144,20 @@ fn timer_word(timer: &Timer) -> String {
   assert.deepEqual([messageIn('PreVote', source), messageIn('Vote', source)], ['A trial vote.', 'A vote.']);
   assert.throws(() => messageIn('Ping', source), /The message Ping needs a comment/);
   assert.throws(() => timersIn(source.replace('    /// The tick.\n', '')), /Timer::Tick needs a doc comment/);
+});
+
+test('the build says that it has begun, and every 15 seconds how many chapters are done', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const lines = [];
+  const write = process.stdout.write.bind(process.stdout);
+  t.mock.method(process.stdout, 'write', (text, ...rest) => {
+    // The test runner reports through the same stream.
+    if (!String(text).startsWith('· ')) return write(text, ...rest);
+    if (lines.push(text) === 1) queueMicrotask(() => t.mock.timers.tick(30_000));
+    return true;
+  });
+  // Without a command line no figure is drawn, and the build stops before it writes a file.
+  await assert.rejects(buildHandbook('./no-such-program'), /invalid figures/);
+  const progress = `· Building the handbook … \\d+ of ${chapters().length} chapters, .+\n`;
+  assert.match(lines.join(''), new RegExp(`^· Building the handbook …\n(${progress}){2}· Building the handbook: done`));
 });

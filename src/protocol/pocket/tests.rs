@@ -1,5 +1,6 @@
 //! Step-level tests of a node over sockets: commands are bounded, and every write reports its outcome.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use super::adapter::null_sink::Send;
@@ -10,7 +11,7 @@ use super::wire::Wire;
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload};
 use super::wire::handshake::{self, hello};
 use super::*;
-use crate::node::{Answer, Connection, Context, Effect, Event, Protocol, start, step};
+use crate::node::{Answer, ClusterView, Connection, Context, Effect, Event, Finding, Protocol, start, step};
 use crate::wire::domain_message::TEXT_CHARS_MAX;
 use consensus_lab_testing::bench::{answer, roster, rules_without, timers};
 
@@ -60,6 +61,24 @@ impl Bench {
     fn order(&mut self, order: Order) -> Vec<Effect<Pocket>> {
         self.event(Event::Request(Request::Net(order)))
     }
+}
+
+/// The ids of the properties that a node with an open socket violates after an edit of its network module.
+pub(crate) fn violated_after(edit: impl FnOnce(&mut net::Net)) -> Vec<&'static str> {
+    let Bench { ctx, mut state } = Bench::open(&[]);
+    edit(&mut state.net);
+    let cluster = ClusterView {
+        running: vec![(ctx.me, &state)],
+        reaches: &|_, _| true,
+        seen: &Observer::default(),
+        roster: &ctx.roster,
+        rules: &ctx.rules,
+        params: &ctx.params,
+        since: None,
+        groups: OnceCell::new(),
+    };
+    let violated = Pocket::properties().iter().filter(|it| matches!((it.check)(&cluster), Finding::Broken { .. }));
+    violated.map(|property| property.id).collect()
 }
 
 fn refused(sentence: &str) -> Option<Answer> {

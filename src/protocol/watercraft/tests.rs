@@ -301,6 +301,35 @@ fn a_register_is_accepted_only_from_the_host() {
 }
 
 #[test]
+fn known_host_notices_a_member_whose_host_is_not_among_its_peers() {
+    let mut run = cluster(&[&["b", "c"], &["d"]], &[]);
+    run_until(&mut run, 600);
+    let (c, d) = (id(&run, "c"), id(&run, "d"));
+    let property = WaterCraft::properties().iter().find(|property| property.id == "known_host").expect("it exists");
+    let check = |state: &State, since| {
+        (property.check)(&ClusterView {
+            running: vec![(id(&run, "b"), run.state("b")), (c, state), (d, run.state("d"))],
+            reaches: &|_, _| true,
+            seen: &run.seen,
+            roster: run.world.roster(),
+            rules: run.world.rules(),
+            params: run.world.params(),
+            since,
+            groups: OnceCell::new(),
+        })
+    };
+    let mut astray = run.state("c").clone();
+    astray.host = d;
+    let why = Note::UnknownHost { node: c, host: d };
+    let violation = Finding::Broken { why, cells: vec![(c, "host"), (c, "knows")] };
+    // The full check, and the incremental one after a step of c.
+    for since in [None, Some((c, &Finding::Holds))] {
+        assert_eq!(check(run.state("c"), since), Finding::Holds);
+        assert_eq!(check(&astray, since), violation);
+    }
+}
+
+#[test]
 fn an_intermittently_unreachable_host_is_not_replaced() {
     let mut run = cluster(&[&["b", "c", "d", "e", "f"]], &[]);
     run_until(&mut run, 3_000);

@@ -239,3 +239,41 @@ impl Net {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::violated_after;
+    use crate::wire::chunk_reader::Packet;
+
+    #[test]
+    fn called_once_notices_a_callback_that_is_repeated_or_missing() {
+        assert!(violated_after(|net| assert_eq!(net.callbacks(), (1, 0))).is_empty());
+        // An open socket that was reported open twice, never, or was reported closed.
+        for counts in [(2, 0), (0, 0), (1, 1)] {
+            assert_eq!(violated_after(|net| (net.opened_count, net.closed_count) = counts), ["called_once"]);
+        }
+        let closed = |times| violated_after(|net| (net.sockets, net.closed_count) = (SortedMap::new(), times));
+        assert!(closed(1).is_empty());
+        assert_eq!(closed(2), ["called_once"]);
+    }
+
+    #[test]
+    fn bounded_buffers_notices_one_item_too_many_in_the_sink_or_at_a_socket() {
+        let socket = |net: &Net| *net.sockets.keys().next().expect("a socket is open");
+        let sink = |len| {
+            violated_after(|net| {
+                net.sink.resize(len, Arrived { socket: socket(net), from: NodeId(1), packet: Packet::default() });
+            })
+        };
+        let queue = |len| {
+            violated_after(|net| {
+                let pooled = net.sockets.get_mut(&socket(net)).expect("it exists");
+                pooled.waiting.resize(len, QueuedWrite::raw("x", None));
+            })
+        };
+        assert!(sink(SINK_MAX).is_empty() && queue(WAITING_MAX).is_empty());
+        assert_eq!(sink(SINK_MAX + 1), ["bounded_buffers"]);
+        assert_eq!(queue(WAITING_MAX + 1), ["bounded_buffers"]);
+    }
+}
