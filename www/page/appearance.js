@@ -67,9 +67,12 @@ export function reserveHeader(start, end) {
   });
   for (const part of [start, end]) sizes.observe(part, { box: 'border-box' });
   const middleOf = (/** @type {Element | null} */ element) =>
-    /** @type {HTMLElement[]} */ ([...(element?.shadowRoot?.querySelectorAll('.head > .view-tabs, .head-end') ?? [])]);
+    /** @type {HTMLElement[]} */ ([...(element?.shadowRoot?.querySelectorAll('.view-tabs, .head-end') ?? [])]);
   const middles = new ResizeObserver(() => {
-    const parts = middleOf(document.getElementById('lab')).filter((part) => part.offsetWidth > 0);
+    // In a narrow window, the tabs are not in the header.
+    const parts = middleOf(document.getElementById('lab')).filter(
+      (part) => part.closest('.head') && part.offsetWidth > 0,
+    );
     const width = parts.reduce((sum, part) => sum + part.offsetWidth, HEAD_GAP_PX * Math.max(0, parts.length - 1));
     requestAnimationFrame(() => start.parentElement?.style.setProperty('--head-middle', `${width}px`));
   });
