@@ -167,7 +167,9 @@ function drawCards(strip) {
       setAttribute(card, 'aria-current', index === current ? 'step' : null);
     },
   );
-  const first = Math.max(0, Math.min(tables.length - capacityOf(strip), Math.round(left / pitch))) + 1;
+  // At the end of the strip, the last card is whole and the first may be cut.
+  const start = Math.max(Math.round(left / pitch), capacityOf({ ...strip, width: left + width }) - capacityOf(strip));
+  const first = Math.max(0, Math.min(tables.length - capacityOf(strip), start)) + 1;
   const last = Math.min(tables.length, first + capacityOf(strip) - 1);
   drawTables(strip, first - 1, last - 1);
   const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;

@@ -121,7 +121,7 @@ export function windowOf(rows, column, capacity, start = null) {
       const { entry, struck, isChanged } = changeAt(sequences, index);
       if (isChanged) changed = Math.max(changed, index);
       if (struck) overwritten = Math.min(overwritten, index);
-      if (struck && entry) wide.add(index);
+      if (struck && entry && capacity > 1) wide.add(index);
     }
   }
   if (first === Infinity) first = 1;
@@ -183,11 +183,12 @@ export function sequenceCell(row, column, { indices, wide, conflict }, words) {
     if (entry || struck) say(` ${words.indexPrefix}${index}: `);
     const lacks = index === violated?.index && !struck && violated.entry.isCommitted && !isSame(entry, violated.entry);
     if (lacks && (!entry || wide.includes(index))) note(`lacks ${shortened(violated.entry.label)} `, 'lacks');
-    if (struck) {
+    if (struck && (!entry || wide.includes(index))) {
       slot.append(entryBox(struck, index, 'struck'));
       say(entry ? ' overwritten by ' : ' removed');
     }
-    if (struck && entry) slot.append(h('span', { class: 'to', 'aria-hidden': true, text: '→' }));
+    if (struck && entry && wide.includes(index))
+      slot.append(h('span', { class: 'to', 'aria-hidden': true, text: '→' }));
     if (entry) {
       slot.append(entryBox(entry, index, entry.isCommitted ? 'committed' : ''));
       say(` ${entry.isCommitted ? words.committedLabel : words.pendingLabel}.`);
