@@ -94,8 +94,13 @@ fn itchain_same_blocks_notices_a_conflict_with_a_node_that_has_crashed() {
     let (lines, _) = scenario.split_once("\nexpect").expect("the scenario has expectations");
     assert!(lines.contains("cut A"), "{lines}");
     let end = "expect not peers F has A\nexpect broken property same_blocks\nverdict broken, fixed by keep_promises";
-    let output = call_with(&["run", "-"], &format!("{}\n{end}\n", lines.replace("cut A", "crash A")));
-    assert_eq!(output.status.code(), Some(0), "{}{}", out(&output), errors(&output));
+    // The others may also give it up for good.
+    for closing in ["", "BCDEFG"] {
+        let closes: String = closing.chars().map(|node| format!("\nat 2.026s close A at {node}")).collect();
+        let script = format!("{}\n{end}\n", lines.replace("cut A", &format!("crash A{closes}")));
+        let output = call_with(&["run", "-"], &script);
+        assert_eq!(output.status.code(), Some(0), "{}{}", out(&output), errors(&output));
+    }
 }
 
 const PREPARE: &str = "Prepare(ctx, s, { ballot }, from) {";

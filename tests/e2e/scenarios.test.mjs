@@ -182,7 +182,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
     assert.match(
       await textOf(page, '.compare p'),
-      /^Different settings from the start; the nodes first act differently at frame \d+ of “main” and frame \d+ of /,
+      /^Different settings from the start; the nodes first act differently at step \d+ of “main” and step \d+ of /,
     );
     assert.match(await textOf(page, '.compare-place'), /^\d.* · first difference$/);
     const [, frame = ''] = /at frame (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];

@@ -126,11 +126,10 @@ fn a_long_caption_drops_its_remark_and_minor_causes_before_any_event() {
     let mut lab =
         played(&format!("{}at 1s write x=1 to a\nat 2s crash d\nrun 3s", ELECTION.replace("a b c", "a b c d")));
     let [appended, committed, crashed] = [1_000, 1_020, 2_000].map(|time_ms| lab.frame_at(time_ms, Unit::Key));
-    assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Its memory is gone; its disk is intact.");
+    assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
     assert_eq!(
         lab.caption(appended, crashed).paragraph(),
-        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 and confirmed “write x=1”. \
-         Meanwhile, b, c and d learned that index 1 was committed."
+        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 and confirmed “write x=1”."
     );
     assert_eq!(lab.caption(0, 4).headline, "All nodes come online");
 
@@ -145,15 +144,18 @@ fn a_failed_assertion_says_what_was_found_instead() {
     let mut lab = played(&format!("{ELECTION}at 1s crash c\nrun 2s\nexpect at 1s role b is leader"));
     let failure = lab.marks(0).iter().find(|mark| mark.kind == "failure").expect("it fails").frame;
     let caption = lab.caption(failure - 1, failure);
-    assert_eq!(caption.headline, "b shows “○ follower” in Role instead of “leader”");
-    assert!(caption.text.starts_with("The script expects “at 1s role b is leader”."), "{}", caption.text);
+    assert_eq!(caption.headline, "At b, “Role” is “○ follower” instead of “leader”");
+    assert!(!caption.text.contains("role b is"), "{}", caption.text);
 }
 
 #[test]
 fn raw_bytes_are_told_as_what_the_nodes_write_and_receive() {
     let mut lab = played(include_str!("../scenarios/pocket/p-08-pieces.txt"));
     let [since, frame] = [700, 800].map(|time_ms| lab.frame_at(time_ms, Unit::All));
-    assert_eq!(lab.caption(since, frame).paragraph(), "a writes 6 bytes to b. At 0.71 s, b received 5 bytes from a.");
+    assert_eq!(
+        lab.caption(since, frame).paragraph(),
+        "a writes a payload of 6 bytes to b. At 0.71 s, b received 5 bytes from a."
+    );
     let labels: Vec<String> = lab.mark_labels(0).into_iter().map(|it| it.label).collect();
     assert!(labels.iter().any(|label| label == "3 bytes sent"), "{labels:?}");
     assert!(!labels.iter().any(|label| label.starts_with("Request")), "{labels:?}");

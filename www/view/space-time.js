@@ -132,7 +132,7 @@ export function renderSpaceTime(host, data, send) {
         'div',
         { class: 'space-time', part: 'space-time' },
         h('div', { class: 'lane-heads', 'aria-hidden': true }),
-        h('ol', { class: 'space-time-frames', 'aria-label': 'Frames' }),
+        h('ol', { class: 'space-time-frames', 'aria-label': 'Steps' }),
         h('div', { class: 'space-time-room' }),
       ),
     );
@@ -150,7 +150,7 @@ export function renderSpaceTime(host, data, send) {
     help,
     data.story.length === 0
       ? 'Nothing has happened yet.'
-      : `Frames ${data.from} to ${data.frame}, the shown one at the bottom. Time runs down. ` +
+      : `Steps ${data.from} to ${data.frame}, the shown one at the bottom. Time runs down. ` +
           `Arrows are messages: ✕ where one was lost, dashed while in flight. Click anything to go there.`,
   );
   show(diagram, data.story.length > 0);

@@ -124,18 +124,18 @@ impl<P: Presentation> Session<P> {
         let set = frame.filter(|frame| conduct.is_none_or(|conduct| conduct != [*frame; 2]));
         let when = match set {
             Some(1) => "from the start".to_owned(),
-            Some(frame) => format!("from frame {frame} on"),
+            Some(frame) => format!("from step {frame} on"),
             None => String::new(),
         };
         let words = match (frame, conduct) {
             (None, _) => format!("“{one}” and “{other}” are identical up to the end of the shorter one."),
             (_, Some([here, there])) if set.is_some() => format!(
-                "Different settings {when}; the nodes first act differently at frame {here} of “{one}” and frame {there} of “{other}”."
+                "Different settings {when}; the nodes first act differently at step {here} of “{one}” and step {there} of “{other}”."
             ),
             (_, None) => {
                 format!("Different settings {when}; the nodes behave identically up to the end of the shorter branch.")
             }
-            (Some(frame), _) => format!("“{one}” and “{other}” are identical up to frame {}.", frame - 1),
+            (Some(frame), _) => format!("“{one}” and “{other}” are identical up to step {}.", frame - 1),
         };
         Difference { frame, conduct, words }
     }

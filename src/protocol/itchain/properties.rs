@@ -81,6 +81,9 @@ pub struct Observer {
     /// The pools of crashed nodes at the time of their crash.
     resting: SortedMap<NodeId, SortedSet<TransactionId>>,
     pools: SortedMap<NodeId, SortedSet<TransactionId>>,
+    /// The peers that each node has ever had or wanted. One that has crashed or been dropped leaves the peer table, but
+    /// its blocks still count.
+    met: SortedSet<(NodeId, NodeId)>,
 }
 
 impl Observer {
@@ -103,8 +106,15 @@ impl Observer {
         }
     }
 
+    fn have_met(&self, one: NodeId, other: NodeId) -> bool {
+        one == other || self.met.contains(&(one.min(other), one.max(other)))
+    }
+
     fn observe_state(&mut self, node: NodeId, state: &State) {
         self.resting.remove(&node);
+        for peer in state.peers.table().iter().chain(state.gateway.wanted.iter()) {
+            self.met.insert((node.min(*peer), node.max(*peer)));
+        }
         let own = &state.blockchain.chain;
         let follows = self.longest.is_empty() || agree(&self.longest, own) == Some(true);
         if follows && own.len() > self.longest.len() {
@@ -238,10 +248,9 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         let chain = &state.blockchain.chain;
         let differs = |(other, theirs): &&(NodeId, &State)| {
             // Networks that have never met need not agree.
-            let know = has_met(state, other) || has_met(theirs, node);
-            know && agree(chain, &theirs.blockchain.chain) == Some(false)
+            seen.have_met(*node, *other) && agree(chain, &theirs.blockchain.chain) == Some(false)
         };
-        let before = |holder: &NodeId| *holder == *node || has_met(state, holder);
+        let before = |holder: &NodeId| seen.have_met(*node, *holder);
         let why = if let Some((other, theirs)) = cluster.running.iter().find(differs) {
             let height = chain.height().min(theirs.blockchain.chain.height());
             Note::BlocksDiffer { one: *node, other: *other, height }
@@ -253,12 +262,6 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         return Finding::Broken { why, cells: vec![(*node, "height"), (*node, "chain")] };
     }
     Finding::Holds
-}
-
-/// Whether a node belongs to this one's network. One that has crashed or is cut off leaves the peer table, but its
-/// blocks still count.
-fn has_met(state: &State, other: &NodeId) -> bool {
-    state.peers.table().contains(other) || state.gateway.wanted.contains(other)
 }
 
 /// Whether a node must be rechecked. If the property held before, only the node that changed can violate it.

@@ -133,8 +133,14 @@ fn write_text(writer: &Writer<'_>, found: &Found, others: &[&Event], steps: usiz
     } else if omitted > 0 {
         sentences.push(format!("{} are omitted.", count_of(omitted as u64, "event")));
     }
-    if has_room && (is_alone || chars + length_of(&sentences) <= ROUTINE_UNTIL_CHARS) {
-        sentences.extend(writer.routine(if is_alone { others } else { &[] }, &found.lost));
+    // After other events, routine traffic is worth a sentence only if it fills most of the time.
+    if has_room && (is_alone || !found.is_complete || chars + length_of(&sentences) <= ROUTINE_UNTIL_CHARS) {
+        let (routine, opening) = match (is_alone, found.is_complete) {
+            (true, _) => (others, "Until then"),
+            (false, false) => (others, "All along"),
+            (false, true) => (&[][..], "In all"),
+        };
+        sentences.extend(writer.routine(routine, &found.lost, opening));
     }
     if lead.importance <= Importance::Routine && steps > 1 && sentences.is_empty() {
         sentences.push("Only routine messages were exchanged.".to_owned());
@@ -299,7 +305,7 @@ impl Writer<'_> {
     }
 
     /// One sentence about periodic traffic and lost messages.
-    fn routine(&self, ranked: &[&Event], lost: &[Cause]) -> Option<String> {
+    fn routine(&self, ranked: &[&Event], lost: &[Cause], opening: &str) -> Option<String> {
         let kinds = if self.is_terse { usize::from(lost.is_empty() || !self.is_complete) } else { ROUTINE_MAX };
         let routine = ranked.iter().filter(|event| event.importance == Importance::Routine).take(kinds);
         let mut clauses: Vec<String> = routine.map(|event| self.clause(event, Tense::Past, Start::Clause)).collect();
@@ -318,7 +324,6 @@ impl Writer<'_> {
                 (if self.is_complete { "" } else { "at least " }, if lost.len() == 1 { "was" } else { "were" });
             clauses.push(format!("{least}{} {verb} lost{place}", count_of(lost.len() as u64, "message")));
         }
-        let opening = if ranked.is_empty() { "In all" } else { "Until then" };
         match &clauses[..] {
             [] => None,
             [only] => Some(format!("{opening}, {only}.")),
