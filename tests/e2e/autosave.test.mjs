@@ -1,10 +1,10 @@
-// The run that the lab page saves in the browser: a reload restores it, bad stored data is handled, and embeds save
-// nothing.
+// The runs that the lab page saves in the browser: a reload restores them in every tab, bad stored data is handled, and
+// embeds save nothing.
 
 import assert from 'node:assert/strict';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, textOf, until } from './lab.mjs';
+import { ask, choose, drop, early, storedRuns, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -51,52 +51,49 @@ async function actByHand(page) {
   });
 }
 
-/** The contents of the page's storage. @param {Page} page @returns {Promise<Record<string, unknown>>} */
-function stored(page) {
-  return page.evaluate(async () => {
-    if (!(await indexedDB.databases()).some(({ name }) => name === 'consensus-lab')) return {};
-    const request = (/** @type {IDBRequest<any>} */ one) =>
-      new Promise((done, fail) =>
-        Object.assign(one, { onsuccess: () => done(one.result), onerror: () => fail(one.error) }),
-      );
-    const base = await request(indexedDB.open('consensus-lab'));
-    const runsStore = base.transaction('runs').objectStore('runs');
-    const [keys, values] = await Promise.all([request(runsStore.getAllKeys()), request(runsStore.getAll())]);
-    base.close();
-    return Object.fromEntries(
-      keys
-        .map((/** @type {string} */ key, /** @type {number} */ index) => [key, values[index]])
-        .filter((/** @type {unknown[]} */ [, value]) => value !== null),
-    );
-  });
-}
-
-/** Writes foreign data to the page's storage. @param {Page} page @param {string} text */
+/** Replaces the text of the only stored run. @param {Page} page @param {string} text */
 async function spoil(page, text) {
   await page.evaluate(async (garbage) => {
-    const request = (/** @type {IDBRequest<any>} */ one) =>
-      new Promise((done, fail) =>
-        Object.assign(one, { onsuccess: () => done(one.result), onerror: () => fail(one.error) }),
-      );
-    const base = await request(indexedDB.open('consensus-lab'));
-    await request(base.transaction('runs', 'readwrite').objectStore('runs').put(garbage, 'run'));
-    base.close();
+    const { createStore, entries, set } = await import('/pkg/lib/idb-keyval.js');
+    const store = createStore('consensus-lab', 'runs');
+    const [[key, entry]] = await entries(store);
+    await set(key, { ...entry, text: garbage, savedAt: Date.now() }, store);
   }, text);
 }
 
 /** Waits until the store holds the shown moment. @param {Page} page */
 async function untilStored(page) {
   const { frame, branch } = await standing(page);
-  for (;;) {
-    const { run } = await stored(page);
-    if (typeof run === 'string') {
-      const record = JSON.parse(run.slice(run.indexOf('\n')));
-      const address = await page.evaluate(() => location.hash);
-      if (record.frame === frame && record.branch === branch && record.address === address && address !== '')
-        return run;
-    }
-    await page.evaluate(() => new Promise((done) => requestAnimationFrame(done)));
-  }
+  const address = new URL(await ask(page, (element) => element.toURL())).hash;
+  return untilStoredRun(page, (text) => {
+    const record = JSON.parse(text.slice(text.indexOf('\n')));
+    return record.frame === frame && record.branch === branch && record.address === address;
+  });
+}
+
+/** Opens the list of the other runs, and returns its labels once it has `count`. @param {Page} page */
+async function listed(page, count) {
+  await untilHead(page);
+  await page.locator('#scenario').click();
+  await page.locator('[data-shelf="runs"]').click();
+  const labels = () => [...document.querySelectorAll('#scenarios :has(> .discard)')].map((one) => one.dataset.words);
+  await until(page, new Function(`return (${labels})().length === ${count}`));
+  return page.evaluate(labels);
+}
+
+/** Opens a run from that list. @param {Page} page @param {string} words - a part of its label */
+async function openListed(page, words) {
+  await page.evaluate(() => void (window.before = document.querySelector('#lab')));
+  await page.locator(`#scenarios :has(> .discard)[data-words*="${words}"]`).click();
+  await until(page, (element) => element !== window.before);
+}
+
+/** Another tab of the same browser. @param {Page} first @param {string} url */
+async function newTab(first, url) {
+  const page = await first.browserContext().newPage();
+  page.setDefaultTimeout(first.getDefaultTimeout());
+  await page.goto(url);
+  return page;
 }
 
 /** Reloads the page as on a later visit, without the write on unload. @param {Page} page @param {string} url */
@@ -172,7 +169,7 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
   await until(page, (element) => element.status?.branches.length === 1);
   await untilNotice(
     page,
-    /^The stored run cannot be continued: it is damaged: its checksum does not match\. A new run has started; the stored one can be downloaded\./,
+    /^The stored run cannot be continued: it is damaged: its checksum does not match\. It can be downloaded\./,
   );
   await assertAccessible(page, '#kept');
   await page.evaluate(() => {
@@ -190,7 +187,9 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
   await untilNotice(page, /cannot be continued/);
   await page.locator('#kept-forget').click();
   await page.waitForFunction(() => document.querySelector('#kept')?.checkVisibility() === false);
-  assert.equal('refused' in (await stored(page)), false);
+  await page.reload();
+  await untilHead(page);
+  assert.equal(await noticeText(page), '');
 });
 
 eachBrowser('a saved run that diverges opens, reports where, and keeps the original', async ({ open, url }) => {
@@ -212,7 +211,7 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   assert.match(await textOf(page, '.notice'), /differs from the saved one from frame 16 on/);
   await untilNotice(page, /The original can be downloaded/);
   await untilStored(page);
-  assert.equal((await stored(page)).refused.thing, forged);
+  assert.ok((await storedRuns(page)).includes(forged));
 });
 
 eachBrowser.main(
@@ -255,35 +254,149 @@ eachBrowser('a link takes precedence over the saved run, which can still be rest
   await untilStored(page);
   await comeBack(page, link);
   assert.equal((await standing(page)).frame, 5);
-  await untilNotice(page, /^“[^”]+” is saved in this browser as you left it\. The link was opened instead\./);
-  await page.locator('#kept-go-on').click();
+  assert.equal(await noticeText(page), '');
+  await listed(page, 1);
+  await openListed(page, '3 branches');
   await until(page, (element) => element.status?.branches.length === 3);
   assert.deepEqual(await standing(page), before);
   assert.equal(await noticeText(page), '');
   assert.match(link, new RegExp(`^${url}`));
 });
 
+eachBrowser.main('an edited run behind the shown one survives a reload, until it is discarded', async ({ open }) => {
+  const page = await open();
+  await actByHand(page);
+  const before = await standing(page);
+  await choose(page, 'raft/fig-8');
+  await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
+  await page.reload();
+  assert.match(await ask(page, ({ lab }) => lab.setup.title), /Figure 8/);
+  assert.match((await listed(page, 1))[0], /3 branches, 4 actions/);
+  await openListed(page, '3 branches');
+  assert.deepEqual(await standing(page), before);
+  await choose(page, 'raft/fig-8');
+  await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
+  await page.reload();
+  await listed(page, 1);
+  await page.locator('#scenarios .discard').click();
+  await untilStoredRun(page, (text, _, all) => all.length === 1 && text.includes('Figure 8'));
+  await page.reload();
+  await listed(page, 0);
+});
+
+eachBrowser('an edited run that makes room for newer ones stays in the list', async ({ open }) => {
+  const page = await open();
+  await actByHand(page);
+  const before = await standing(page);
+  for (let count = 0; count < 8; count += 1) {
+    await choose(page, 'raft/fig-8');
+    await ask(page, (element) => element.pause());
+  }
+  assert.equal(await page.$$eval('consensus-lab', (all) => all.length), 8);
+  await listed(page, 8);
+  await openListed(page, '3 branches');
+  assert.deepEqual(await standing(page), before);
+});
+
+eachBrowser('each tab keeps its own run, and a later tab finds those of the closed ones', async ({ open, url }) => {
+  const first = await open();
+  await actByHand(first);
+  const ofFirst = await standing(first);
+  await untilStored(first);
+  const second = await newTab(first, url + PAGE);
+  assert.equal(await ask(second, ({ lab }) => lab.setup.title), 'First steps', 'the other tab’s run stays there');
+  await ask(second, (element) => element.seek(30).then(() => element.act('crash Zoé')));
+  const ofSecond = await standing(second);
+  await second.reload();
+  assert.deepEqual(await standing(second), ofSecond);
+  await listed(second, 0);
+  await first.bringToFront();
+  await first.reload();
+  assert.deepEqual(await standing(first), ofFirst);
+
+  await untilStored(first);
+  for (const tab of [first, second]) await tab.goto(`${url}/tests/fixture/blank.html`);
+  const third = await newTab(first, `${url}${PAGE}#raft/fig-8`);
+  await listed(third, 2);
+  await openListed(third, 'First steps');
+  assert.deepEqual(await standing(third), ofSecond);
+  await listed(third, 2);
+  await openListed(third, '3 branches');
+  assert.deepEqual(await standing(third), ofFirst);
+});
+
+eachBrowser('an unedited run leaves no notice and no entry in the list', async ({ open, url }) => {
+  const page = await open(`${PAGE}#raft/fig-8`);
+  await ask(page, (element) => element.seek(40));
+  await untilStored(page);
+  await comeBack(page, `${url}${PAGE}#raft/r-no-op`);
+  await listed(page, 0);
+  assert.equal(await noticeText(page), '');
+});
+
+eachBrowser('a slow lock or a failed write does not end the saving', async ({ open }) => {
+  const before = early(() => {
+    navigator.locks.request = (_, options) =>
+      new Promise((__, refuse) => options.signal?.addEventListener('abort', refuse));
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = () => {
+      IDBObjectStore.prototype.put = put;
+      throw new DOMException('full', 'QuotaExceededError');
+    };
+  });
+  const page = await open(LIVE, { before });
+  await until(page, () => document.querySelector('#keep').title.includes('storage is full'));
+  await actByHand(page);
+  await untilStored(page);
+  await until(page, () => document.querySelector('#keep').checked);
+});
+
 eachBrowser(
-  'a second tab reports that the first owns the saved run, and does not overwrite it',
-  async ({ open, url }) => {
-    const first = await open();
-    await actByHand(first);
-    await untilStored(first);
-    const before = await stored(first);
-    const showsNotSaved = () =>
-      document.querySelector('#keep[disabled]')?.getAttribute('title')?.includes('are not saved');
-    const second = await first.browserContext().newPage();
-    second.setDefaultTimeout(first.getDefaultTimeout());
-    await second.goto(url + PAGE);
-    await second.waitForFunction(showsNotSaved);
-    await ask(second, (element) => element.act('merge'));
-    await second.reload();
-    await second.waitForFunction(showsNotSaved);
-    assert.deepEqual(await stored(second), before);
-    await second.close();
-    await first.reload();
-    await until(first, (element) => (element.status?.branches.length ?? 0) > 1);
+  'a reload keeps the place in a tour or a mission, and the presentation',
+  async ({ open }) => {
+    const page = await open(LIVE);
+    await page.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]);
+    const idle = '#lab[ready] > .guide:not(:has([data-playing]))';
+    const place = async () => {
+      await page.waitForSelector(idle);
+      return { card: await page.$eval(idle, (card) => card.textContent), ...(await standing(page)) };
+    };
+    const assertKept = async () => {
+      const before = await place();
+      await page.reload();
+      assert.deepEqual(await place(), before);
+      return before.card;
+    };
+    await choose(page, 'tour raft/4-one-vote-each');
+    const cards = new Set();
+    for (let presses = 0; presses < 3; presses += 1) {
+      const card = await assertKept();
+      cards.add(card);
+      await page.click(`${idle} .guide-go`);
+      await page.waitForFunction(
+        (part, old) => (document.querySelector(part)?.textContent ?? old) !== old,
+        {},
+        idle,
+        card,
+      );
+    }
+    assert.equal(cards.size, 3);
+    await assertKept();
+    await listed(page, 0);
+
+    await choose(page, 'mission raft/1-two-leaders');
+    await page.waitForSelector('#lab[ready] > .mission');
+    await ask(page, (element) => element.act(`force no_leader at ${element.lab.frame().rows[0].name}`));
+    await assertKept();
+
+    await choose(page, 'raft/r-no-op');
+    await until(page, (element) => element.lab && !element.querySelector('.guide'));
+    await page.click('#present');
+    await page.waitForSelector('#lab[data-present]');
+    await page.reload();
+    await page.waitForSelector(':root[data-present] #lab[data-present][ready]');
   },
+  { browsers: ['chromium'] /* Firefox cannot emulate reduced motion. */ },
 );
 
 eachBrowser('turning saving off deletes the saved run and saves nothing more', async ({ open, url }) => {
@@ -293,14 +406,14 @@ eachBrowser('turning saving off deletes the saved run and saves nothing more', a
   await page.locator('#set-up').click();
   await page.locator('#keep').click();
   await page.waitForFunction(
-    () => document.querySelector('#said')?.textContent === 'Saving is off; the saved run was deleted.',
+    () => document.querySelector('#said')?.textContent === 'Saving is off; the stored runs were deleted.',
   );
-  assert.deepEqual(await stored(page), {});
+  assert.deepEqual(await storedRuns(page), []);
   await comeBack(page, `${url}${LIVE}`);
   assert.equal(await page.$eval('#keep', (box) => /** @type {HTMLInputElement} */ (box).checked), false);
   await actByHand(page);
   await comeBack(page, `${url}/tests/fixture/blank.html`);
-  assert.deepEqual(await stored(page), {});
+  assert.deepEqual(await storedRuns(page), []);
 });
 
 eachBrowser('an embedded element saves nothing', async ({ open, url }) => {
@@ -336,7 +449,7 @@ eachBrowser('without browser storage the page shows a notice and keeps working',
     checked: /** @type {HTMLInputElement} */ (element).checked,
     disabled: /** @type {HTMLInputElement} */ (element).disabled,
   }));
-  assert.deepEqual(box, { checked: false, disabled: true });
+  assert.deepEqual(box, { checked: false, disabled: false });
   await ask(page, (element) => element.play());
   await until(page, (element) => !element.paused);
 });

@@ -291,6 +291,29 @@ export async function drop(page, text, others = []) {
   );
 }
 
+/** The texts of the runs that are stored in the browser. @param {Page} page @returns {Promise<string[]>} */
+export function storedRuns(page) {
+  return page.evaluate(async () => {
+    const { createStore, values } = await import('/pkg/lib/idb-keyval.js');
+    return (await values(createStore('consensus-lab', 'runs'))).map((entry) => entry.text);
+  });
+}
+
+/**
+ * Waits until the browser has stored a run, and returns its text.
+ * @param {Page} page
+ * @param {(text: string, index: number, all: string[]) => boolean} isWanted
+ */
+export async function untilStoredRun(page, isWanted) {
+  const endMs = Date.now() + page.getDefaultTimeout();
+  while (Date.now() < endMs) {
+    const found = (await storedRuns(page)).find(isWanted);
+    if (found !== undefined) return found;
+    await sleep(50);
+  }
+  throw new Error(`Timed out waiting for a stored run: ${isWanted}`);
+}
+
 /**
  * Plays at top speed and measures the page's typical and tail response times, and the virtual time covered. Times are
  * relative to a fixed workload run in the same period, so they do not depend on the machine's speed or load. `npm run

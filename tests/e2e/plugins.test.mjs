@@ -8,8 +8,8 @@ import { readLink, writeLink } from '../../www/run/link.js';
 import { targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
-import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, openChecker, press, textOf, until, untilHead } from './lab.mjs';
+import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, choose, openChecker, press, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -74,14 +74,6 @@ const runOut = (page) =>
     await element.lab.advance({ untilMs: 10_000, eventsMax: 1000 });
     await element.seek(Number.MAX_SAFE_INTEGER);
     return element.frame;
-  });
-
-/** @param {Page} page */
-const savedRun = (page) =>
-  page.evaluate(async () => {
-    const { get, createStore } = await import('/pkg/lib/idb-keyval.js');
-    await new Promise((later) => setTimeout(later, 100));
-    return (await get('run', createStore('consensus-lab', 'runs'))) ?? '';
   });
 
 /** A link to the end of `POKE`. @param {string} js */
@@ -163,7 +155,7 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   await untilText(page, '#plugin-status', /line \d+: SyntaxError/);
   assert.deepEqual(await shown(), [frame, 'crashed', good]);
 
-  while (!(await savedRun(page)).includes('chief'));
+  await untilStoredRun(page, (text) => text.includes('chief'));
   await page.reload();
   await untilHead(page);
   assert.deepEqual(await shown(), [frame, 'crashed', good]);
@@ -192,7 +184,7 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   const own = toy('s.n += 1');
   await dropFile(reader, 'toy.js', own);
   await untilProtocol(reader, 'toy');
-  while (!(await savedRun(reader)).includes('toy'));
+  await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
   scene.asked.length = 0;
   await reader.evaluate((fragment) => location.assign(fragment), hash);
   await untilProtocol(reader, 'mine');
@@ -204,8 +196,6 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await edit(reader, `${STARTER}// edited`);
   await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));
   assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
-  await reader.evaluate(() => dispatchEvent(new Event('pagehide')));
-  assert.match(await savedRun(reader), /"name":"toy"/);
   assert.equal(await reader.evaluate(() => localStorage.getItem('consensus-lab.plugin')), own);
   assert.deepEqual(
     scene.asked.filter((file) => file.includes('checker')),
@@ -214,7 +204,10 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await reader.reload();
   await untilHead(reader);
   assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
-  await untilText(reader, '#kept-words', /is saved in this browser as you left it/);
+  await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
+  await reader.goto(`${scene.url}/tests/fixture/blank.html`);
+  await reader.goto(scene.url + PAGE);
+  assert.equal(await textOf(reader, '.foreign-code'), '', 'the next visit does not run the link’s code');
 });
 
 eachBrowser(
@@ -353,7 +346,10 @@ eachBrowser.main('the terminal replays the page’s run of a plug-in with the sa
     writeFileSync(run, saved.text);
     writeFileSync(plugin, source);
     const args = ['run', ...(source ? ['--plugin', plugin] : []), run];
-    const { status, stdout, stderr } = spawnSync(path.join(target, 'debug', 'consensus-lab'), args, { cwd: ROOT });
+    const { status, stdout, stderr } = spawnSync(path.join(target, 'debug', 'consensus-lab'), args, {
+      cwd: ROOT,
+      timeout: HANG_MS,
+    });
     return `${status} ${stdout}${stderr}`;
   };
   assert.match(replay(js), /^0 passed/);

@@ -43,4 +43,27 @@ for (const { release, links, records } of releases) {
     await untilHead(page);
     assert.equal(await page.$eval('#kept', (offer) => offer.hidden), true);
   });
+
+  eachBrowser(`the runs that ${release} had set aside are offered`, async ({ open, url }) => {
+    const [aside, refused] = records.filter(({ name }) => /raft|watercraft/.test(name));
+    const page = await open('/tests/fixture/blank.html');
+    await page.evaluate(
+      async (values) => {
+        const { createStore, setMany } = await import('/pkg/lib/idb-keyval.js');
+        await setMany(Object.entries(values), createStore('consensus-lab', 'runs'));
+        localStorage.setItem('consensus-lab.stored', 'yes');
+      },
+      { run: null, aside: aside.text, refused: { thing: refused.text, words: 'It was refused.' } },
+    );
+    await page.goto(url + PAGE);
+    await untilHead(page);
+    await page.evaluate(() => void (window.before = document.querySelector('#lab').lab));
+    assert.equal(await page.$eval('#kept-words', (words) => words.textContent), 'It was refused.');
+    await page.locator('#kept-go-on').click();
+    await assertOpens(page, refused);
+    await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
+    await page.locator('#scenarios [data-id="stored aside"]').click();
+    await assertOpens(page, aside);
+  });
 }

@@ -18,7 +18,11 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 const TO_THE_END = 4;
 const ALIVE = new AbortController().signal;
 
-/** A chapter index and the focused button. @typedef {{at: number, focus: Button | null}} Bookmark */
+/** What a card needs to continue after a reload. @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried'>} Progress */
+/**
+ * A chapter index and the focused button.
+ * @typedef {{at: number, focus: Button | null, progress?: Partial<Progress>}} Bookmark
+ */
 /** @typedef {(typeof BUTTONS)[number]} Button */
 const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
 
@@ -27,6 +31,7 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  * @typedef {object} Owner
  * @property {Tour[]} tours
  * @property {(tour: string, place: Bookmark) => void} turn - opens another chapter's run, with a new card
+ * @property {(progress: Progress) => void} [onProgress]
  * @property {(at: number) => void} [done] - called when a chapter is completed
  * @property {() => void} [library] - opens the library; without it the card cannot be closed, as it could not be
  *   reopened
@@ -55,7 +60,7 @@ function partsOf() {
  * @param {Bookmark} place
  * @param {Owner} owner
  */
-export function createTourCard(element, tour, { at, focus }, owner) {
+export function createTourCard(element, tour, { at, focus, progress }, owner) {
   /** @type {Card} */
   const card = { tour, at, owner, element, isBusy: true, hasSeen: false, tried: 0, ...partsOf() };
   card.go.addEventListener('click', () => void press(card));
@@ -65,6 +70,7 @@ export function createTourCard(element, tour, { at, focus }, owner) {
   card.end.addEventListener('click', () => card.container.remove());
   card.own.addEventListener('click', () => handOver(element, card.container));
   show(card.end, owner.library !== undefined);
+  Object.assign(card, progress);
   draw(card);
   const begin = (/** @type {Lab} */ lab) => {
     const [before, chapter] = [tour.chapters[at - 1], tour.chapters[at]];
@@ -107,6 +113,7 @@ function draw(card) {
   const { tour, at, owner, element, go, more, isBusy, hasSeen } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
+  owner.onProgress?.({ at, hasSeen, tried: card.tried });
   drawGuide(card, {
     count: chapter.part === '' ? `${tour.title} · ${at + 1} of ${tour.chapters.length}` : tour.title,
     title: hasSeen ? chapter.result : chapter.title,

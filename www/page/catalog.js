@@ -27,6 +27,8 @@ export const AGAIN = 'again';
 export const FILE = 'file';
 /** The entry that opens the editor for a plug-in. */
 export const NEW_PROTOCOL = 'new protocol';
+/** The prefix of a stored run's entry. */
+export const STORED = 'stored ';
 /** The tour that the page opens with, and its scenario. */
 export const FIRST_STEPS = 'raft/1-first-steps';
 export const STORY = 'raft/story-first-steps';
@@ -77,9 +79,10 @@ export async function fetchTours(catalog) {
  * @param {Catalog} catalog
  * @param {import('../engine/messages.js').Setup | undefined} setup - the current run's setup, if it has opened
  * @param {import('./runs.js').Run[]} others
+ * @param {import('./stored-runs.js').StoredRun[]} stored - the edited runs that are not open
  * @returns {import('./picker.js').Group[]}
  */
-export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others) {
+export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others, stored) {
   // The shown protocol comes first, and within a protocol its stories.
   const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
     (protocol === setup?.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
@@ -88,10 +91,14 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
   const titleOf = (/** @type {Scenario} */ { protocol, group }) =>
     `${setup?.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
   const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
+  const closed = stored.map((run) => ({ id: STORED + run.key, words: storedWords(run), search: '', isOpen: true }));
   /** @param {import('./picker.js').PickerTab} tab @param {import('./picker.js').Group[]} groups */
   const on = (tab, groups) => groups.flatMap((group) => (group.entries.length === 0 ? [] : [{ ...group, tab }]));
   return [
-    ...on('runs', [{ title: 'Open runs', entries: open }]),
+    ...on('runs', [
+      { title: 'Open runs', entries: open },
+      { title: 'Stored in this browser', entries: closed },
+    ]),
     {
       title: '',
       entries: [
@@ -128,6 +135,18 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
       })),
     ),
   ];
+}
+
+/** @param {import('./stored-runs.js').StoredRun} run */
+function storedWords({ record: { title, branches, actions, removed = [] }, entry: { savedAt, about } }) {
+  const [kept, changes] = [branches.length - removed.length, actions.filter((one) => one.do !== 'rename').length];
+  const holds = [
+    kept > 1 && count(kept, 'branch', 'branches'),
+    changes > 0 && count(changes, 'action'),
+    about.draft && 'your unsaved script',
+    savedAt > 0 && new Date(savedAt).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' }),
+  ];
+  return [title, holds.filter(Boolean).join(', ')].filter(Boolean).join(' · ');
 }
 
 /** The label of a hidden open run. @param {import('./runs.js').Run} run */

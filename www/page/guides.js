@@ -11,10 +11,35 @@ import { CATALOGUE_SEED } from '../run/open.js';
  * @typedef {object} Page
  * @property {import('./catalog.js').Catalog} catalog
  * @property {() => import('../element.js').ConsensusLab} shown
+ * @property {() => import('./runs.js').Run} shownRun
  * @property {(script: string, options: {scenario: string, seed?: string, startAt: string}) => void} run
  * @property {() => void} library - opens the library
  * @property {() => void} onDone - refreshes the library's progress indicators
+ * @property {() => void} onMove - the shown run's `guide` has changed
  */
+
+/**
+ * The place of a run in a tour or a mission. `lines` are the actions of the tour's buttons.
+ * @typedef {{tour: string, lines: string[], place: Partial<import('../element/tour-card.js').Progress>}
+ *   | {mission: import('../engine/messages.js').Mission, isShown: boolean}} Guide
+ */
+
+/** @param {import('../engine/messages.js').Tour} tour */
+const linesOf = ({ chapters }) => chapters.flatMap(({ tries }) => tries);
+
+/** Shows the card of a stored run, which the shown element is opening. @param {Page} page @param {Guide} guide */
+export async function resumeGuide(page, guide) {
+  const run = page.shownRun();
+  if ('tour' in guide && guide.tour === FIRST_STEPS) return guideFirstSteps(page);
+  run.element.setAttribute('data-guided', '');
+  if ('mission' in guide) return startMission(page, guide.mission, { run, isShown: guide.isShown });
+  if (await fetchTours(page.catalog)) page.onDone();
+  const tour = page.catalog.tours.find(({ id }) => id === guide.tour);
+  const { at = 0 } = guide.place;
+  // A later version may have changed the tour.
+  if (tour?.chapters[at]?.scenario === run.scenario)
+    await showCard(page, run, tour, { at, focus: null, progress: guide.place });
+}
 
 /** Opens the introductory scenario at its start. @param {Page} page */
 export async function startHere(page) {
@@ -26,7 +51,8 @@ export async function startHere(page) {
 
 /** Adds the first-steps guide to the introductory scenario. @param {Page} page */
 export async function guideFirstSteps(page) {
-  const element = page.shown();
+  const run = page.shownRun();
+  const { element } = run;
   // Do not bring back a guide that the user has closed.
   if (element.hasAttribute('data-guided')) return;
   element.setAttribute('data-guided', '');
@@ -36,6 +62,7 @@ export async function guideFirstSteps(page) {
   /** @type {import('../engine/messages.js').Tour | undefined} */
   const tour = inPage ? JSON.parse(inPage) : page.catalog.tours.find(({ id }) => id === FIRST_STEPS);
   if (!tour) return;
+  run.guide = { tour: FIRST_STEPS, lines: linesOf(tour), place: {} };
   const firstSteps = createFirstSteps(element, tour.chapters, {
     onNext: () => void takeTour(page, tour.next),
     onLibrary: page.library,
@@ -55,7 +82,7 @@ export async function guideFirstSteps(page) {
  * @param {import('../element/tour-card.js').Bookmark} [place]
  */
 export async function takeTour(page, id, place = { at: 0, focus: null }) {
-  const { catalog, library } = page;
+  const { catalog } = page;
   if (await fetchTours(catalog)) page.onDone();
   const { tours } = catalog;
   const tour = tours.find((one) => one.id === id);
@@ -63,21 +90,32 @@ export async function takeTour(page, id, place = { at: 0, focus: null }) {
   if (!tour || !chapter || id === FIRST_STEPS) return startHere(page);
   const found = (await catalog.listing).find((one) => one.id === chapter.scenario);
   if (!found) throw new Error(`There is no scenario “${chapter.scenario}”.`);
-  const [{ createTourCard }, { scriptOf }] = await Promise.all([
-    import('../element/tour-card.js'),
-    import('../run/tour.js'),
-  ]);
-  const element = openGuided(page, scriptOf(found.text, chapter), found.id, chapter.at);
-  const card = createTourCard(element, tour, place, {
-    tours,
-    library,
+  const { scriptOf } = await import('../run/tour.js');
+  await showCard(page, openGuided(page, scriptOf(found.text, chapter), found.id, chapter.at), tour, place);
+}
+
+/**
+ * @param {Page} page
+ * @param {import('./runs.js').Run} run
+ * @param {import('../engine/messages.js').Tour} tour
+ * @param {import('../element/tour-card.js').Bookmark} place
+ */
+async function showCard(page, run, tour, place) {
+  const { createTourCard } = await import('../element/tour-card.js');
+  const card = createTourCard(run.element, tour, place, {
+    tours: page.catalog.tours,
+    library: page.library,
     turn: (next, to) => void takeTour(page, next, to).then(() => card.remove()),
     done: (at) => {
-      noteChapter(id, at);
+      noteChapter(tour.id, at);
       page.onDone();
     },
+    onProgress: (progress) => {
+      run.guide = { tour: tour.id, lines: linesOf(tour), place: progress };
+      page.onMove();
+    },
   });
-  element.append(card);
+  run.element.append(card);
 }
 
 /**
@@ -98,14 +136,32 @@ export async function takeSlides(page, scenario) {
  * @param {string | import('./missions.js').Find} wanted - a mission id, or a checker result to build a mission from
  */
 export async function takeMission(page, wanted) {
+  const mission =
+    typeof wanted === 'string'
+      ? page.catalog.missions.find(({ id }) => id === wanted)
+      : (await import('./missions.js')).missionFrom(wanted);
+  if (mission) await startMission(page, mission);
+}
+
+/**
+ * @param {Page} page
+ * @param {import('../engine/messages.js').Mission} mission
+ * @param {{run: import('./runs.js').Run, isShown: boolean}} [stored] - the run to continue
+ */
+async function startMission(page, mission, stored) {
+  const [panels] = await Promise.all([import('./missions.js'), fetchTours(page.catalog)]);
   const { missions } = page.catalog;
-  const place = missions.findIndex((one) => one.id === wanted);
-  const panels = await import('./missions.js');
-  const mission = typeof wanted === 'string' ? missions[place] : panels.missionFrom(wanted);
-  if (!mission) return;
   const { id } = mission;
-  await panels.takeMission(mission, {
-    open: (script, at) => openGuided(page, script, `mission ${id}`, at),
+  const place = missions.findIndex((one) => one.id === id);
+  let continued = stored?.run;
+  /** @type {import('./missions.js').Page} */
+  const owner = {
+    open: (script, at, isShown) => {
+      const run = continued ?? openGuided(page, script, `mission ${id}`, at);
+      continued = undefined;
+      run.guide = { mission, isShown };
+      return run.element;
+    },
     done: (stars) => {
       if (place < 0) return;
       noteStars(id, stars);
@@ -113,7 +169,8 @@ export async function takeMission(page, wanted) {
     },
     next: () => void takeMission(page, missions[(place + 1) % missions.length]?.id ?? ''),
     library: page.library,
-  });
+  };
+  await panels.takeMission(mission, owner, stored?.isShown);
 }
 
 /**
@@ -123,10 +180,10 @@ export async function takeMission(page, wanted) {
  * @param {string} scenario - its id in the library
  * @param {string} startAt
  */
-function openGuided({ run, shown }, script, scenario, startAt) {
+function openGuided({ run, shown, shownRun }, script, scenario, startAt) {
   run(script, { scenario, seed: CATALOGUE_SEED, startAt });
   const element = shown();
   element.removeAttribute('autoplay');
   element.setAttribute('data-guided', '');
-  return element;
+  return shownRun();
 }

@@ -15,7 +15,7 @@ import { CATALOGUE_SEED } from '../run/open.js';
 import { isLink } from '../run/link.js';
 import { restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
-import { guideFirstSteps, startHere, takeMission, takeSlides, takeTour } from './guides.js';
+import { guideFirstSteps, resumeGuide, startHere, takeMission, takeSlides, takeTour } from './guides.js';
 import { createLooks, createSheet, reserveHeader } from './appearance.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createPicker } from './picker.js';
@@ -23,7 +23,17 @@ import { createPlugins } from './plugins.js';
 import { createRuns } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
 import { createSharing } from './sharing.js';
-import { AGAIN, FILE, NEW_PROTOCOL, STORY, emptyCatalog, fetchScenarios, fetchTours, groupsOf } from './catalog.js';
+import {
+  AGAIN,
+  FILE,
+  NEW_PROTOCOL,
+  STORED,
+  STORY,
+  emptyCatalog,
+  fetchScenarios,
+  fetchTours,
+  groupsOf,
+} from './catalog.js';
 import { handOver } from '../view/guide.js';
 
 /** @typedef {import('../run/open.js').Scenario} Scenario */
@@ -36,7 +46,8 @@ const scenarioMenu = createPicker({
   container: byId('scenarios'),
   onChoose: (id) => void choose(id),
   onDiscard: (id) => {
-    runs.discard(runOf(id));
+    if (id.startsWith(STORED)) autosave.discard(id.slice(STORED.length));
+    else runs.discard(runOf(id));
     void listScenarios();
   },
 });
@@ -76,7 +87,15 @@ const catalog = emptyCatalog();
 // Fetched early, so that the picker is complete when the first run opens.
 fetchScenarios(catalog, notify);
 /** @type {import('./guides.js').Page} */
-const guided = { catalog, shown, run, library: () => scenarioMenu.open('tours'), onDone: () => void listScenarios() };
+const guided = {
+  catalog,
+  shown,
+  shownRun: runs.shown,
+  run,
+  library: () => scenarioMenu.open('tours'),
+  onDone: () => void listScenarios(),
+  onMove: () => autosave.changed(),
+};
 const sharing = createSharing(
   {
     more: byId('share-more'),
@@ -138,12 +157,18 @@ const autosave = createAutosave({
     goOn: byId('kept-go-on'),
     download: byId('kept-download'),
     forget: byId('kept-forget'),
+    later: byId('kept-later'),
   },
-  shown,
-  // A visitor who only saw the first screen gets it again.
-  isWorthIt: () => (!shown().isFree && (shown().status?.timeMs ?? 0) > 0) || hasUserState(runs.shown()),
-  onGoOn: (record, past) => run(record.script, { past }),
-  notify: (words) => notify(words),
+  runs,
+  isFirstScreen: ({ scenario, element }) => scenario === STORY && element.status?.timeMs === 0,
+  open: (script) => run(script),
+  onRestore: ({ scenario = null, isEdited = false, draft = null, guide = null, isPresented }, isReload) => {
+    Object.assign(runs.shown(), { scenario, isEdited, draft: runs.shown().draft ?? draft, guide });
+    if (guide) void resumeGuide(guided, guide);
+    if (isPresented && isReload) shown().ready.then(sharing.resumePresenting, () => {});
+  },
+  onList: () => void listScenarios(),
+  notify,
 });
 const past = autosave.past();
 shown().past = past;
@@ -160,8 +185,6 @@ const LIVE_NAMES = ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé'];
 /** The menu's entry for a run that is neither the live cluster nor one of the scenarios. */
 const OWN = 'own';
 
-/** An untouched live cluster that ran for less than this is not worth keeping. */
-const WORTH_KEEPING_MS = 10_000;
 /** How long a toast is shown. */
 const TOAST_MS = 6000;
 
@@ -246,13 +269,12 @@ function scenarioOf(scenarios, setup) {
 /** Fills the menu. */
 async function listScenarios() {
   await catalog.listing;
-  scenarioMenu.fill(groupsOf(catalog, shown().lab?.setup, runs.others()));
+  scenarioMenu.fill(groupsOf(catalog, shown().lab?.setup, runs.others(), autosave.stored()));
 }
 
 /** The header's controls are disabled until a run has opened. */
 function enable() {
-  for (const tool of document.querySelectorAll(':is(.page-head, .sheet) [disabled]:not(#keep)'))
-    tool.removeAttribute('disabled');
+  for (const tool of document.querySelectorAll(':is(.page-head, .sheet) [disabled]')) tool.removeAttribute('disabled');
 }
 
 /**
@@ -273,18 +295,6 @@ function run(text, { scenario = null, isEdited = false, seed = null, past = null
   // An element opens its run only near the viewport.
   if (shown().getBoundingClientRect().bottom <= 0 || shown().getBoundingClientRect().top >= innerHeight)
     shown().scrollIntoView();
-}
-
-/**
- * Whether closing a run would lose something: actions, branches, an edited script or a random seed.
- * @param {import('./runs.js').Run} run
- */
-function hasUserState({ element, isEdited, draft }) {
-  const { lab } = element;
-  if (!lab || isEdited || draft !== null || element.hasActions) return true;
-  const { branches, endMs } = lab.status();
-  if (branches.length > 1) return true;
-  return lab.setup.seedWasDrawn && (!element.isFree || endMs >= WORTH_KEEPING_MS);
 }
 
 /** @param {string} text @param {{isEdited?: boolean, isUpToCaret?: boolean}} [options] */
@@ -347,6 +357,7 @@ async function openSavedRun(text) {
     throw new Error(`This saved run cannot be opened: ${why}`);
   };
   run(record.script, { plugin, past: { record: Promise.resolve(record), refuse: fail } });
+  runs.shown().hasWork = true;
 }
 
 /** A trace can be neither edited nor checked. */
@@ -461,7 +472,7 @@ function clusterNames() {
 }
 
 /**
- * the id of a scenario or an open run; '' for the live cluster
+ * Opens an entry of the picker.
  * @param {string} id - the id of a scenario or an open run; '' for the live cluster
  */
 async function choose(id) {
@@ -470,6 +481,7 @@ async function choose(id) {
     history.pushState({ run: runs.shown().id }, '', await shown().toURL());
     return;
   }
+  if (id.startsWith(STORED)) return autosave.open(id.slice(STORED.length));
   if (id === FILE || id === NEW_PROTOCOL) {
     if (id === FILE) byId('file').click();
     else void plugins.create();
@@ -547,9 +559,7 @@ byId('explore').addEventListener('click', async () => {
   const card = /** @type {HTMLElement | null} */ (element.querySelector(':scope > [slot="guide"]'));
   if (card) handOver(element, card);
 });
-byId('kept-later').addEventListener('click', () => {
-  byId('kept').hidden = true;
-});
+byId('scenario').addEventListener('focus', autosave.refresh);
 byId('protocol-name').addEventListener('click', () => byId('scenario').click());
 for (const [id, by] of /** @type {const} */ ([
   ['previous', -1],
@@ -561,7 +571,7 @@ const showBranchOf = followBranches(runs.shown);
 // Back and Forward go through the runs and branches that were shown. A closed run is reopened from its address.
 window.addEventListener('popstate', ({ state }) => {
   if (state?.run === undefined || (switchTo(state.run) && showBranchOf(state))) return;
-  autosave.stop();
+  autosave.leave();
   location.reload();
 });
 document.addEventListener('lab-address', (event) => {

@@ -14,7 +14,7 @@ import { drawGuide, guideCard } from '../view/guide.js';
  * Callbacks from the page. `open` shows a script's run at a moment, `done` records the stars earned, and `next` starts
  * the next mission.
  * @typedef {object} Page
- * @property {(script: string, at: string) => ConsensusLab} open
+ * @property {(script: string, at: string, isShown: boolean) => ConsensusLab} open
  * @property {(stars: number) => void} done
  * @property {() => void} next
  * @property {() => void} library
@@ -64,7 +64,7 @@ export function missionFrom({ found, ending, setup, rules }) {
  */
 export async function takeMission(mission, page, isShown = false) {
   const wasHere = document.activeElement?.closest('.mission') !== null;
-  const element = page.open(missionScript(mission, isShown), mission.from);
+  const element = page.open(missionScript(mission, isShown), mission.from, isShown);
   /** @type {Panel} */
   const panel = { mission, isShown, hints: 0, ...partsOf() };
   const life = new AbortController();

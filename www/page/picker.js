@@ -108,7 +108,10 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     /** @param {Group[]} groups */
     fill(groups) {
       picker.groups = groups;
-      if (isOpen(picker)) open(picker, typed(picker));
+      const id = picker.active?.dataset['id'];
+      if (!isOpen(picker)) return;
+      open(picker, typed(picker));
+      activate(picker, optionsOf(picker).find((option) => option.dataset['id'] === id) ?? picker.active);
     },
     /** @param {PickerTab} tab */
     open(tab) {
@@ -181,7 +184,10 @@ function countWords(groups, left, tab) {
   const words = {
     tours: `${some} tours and missions.`,
     scenarios: `${some} scenarios. ${signs}`,
-    runs: some === 0 ? 'No other run is open.' : `Other open runs: ${some}.`,
+    runs:
+      some === 0
+        ? 'No other run is open.'
+        : `Other runs: ${some}. An edited run stays in this browser until you discard it.`,
   };
   return `${words[tab]} Type to search all; ← → change the tab.`;
 }

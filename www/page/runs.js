@@ -6,17 +6,31 @@
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 
 /**
- * The page's metadata about a run.
- * @typedef {object} Run
- * @property {number} id
- * @property {ConsensusLab} element
+ * What the page knows about a run besides its record. It is stored with the run.
+ * @typedef {object} About
  * @property {string | null} scenario - the id that it was opened with; '' for the live cluster; null until it is
  *   determined after opening
  * @property {boolean} isEdited - the user wrote its script
  * @property {string | null} draft - the editor's text when the run was left, if that differed from its script
+ * @property {import('./guides.js').Guide | null} guide - the tour or mission that it belongs to
+ * @property {boolean} isPresented - it was shown as slides
  */
 
-/** Each open run has its own workers, so the oldest is closed beyond this number. */
+/**
+ * `hasWork`: it is known to have the user's work. `given`: the number of actions with which it opened. `address`: the
+ * URL fragment from when it was last shown.
+ * @typedef {Omit<About, 'isPresented'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
+ *   address: string}} Run
+ */
+
+/**
+ * `onClose` is also called for a run that makes room for a newer one, which the user has not discarded.
+ * @typedef {{onHide: (run: Run) => void, onClose: (run: Run, isDiscarded: boolean) => void}} Listener
+ */
+
+const NEW_RUN = { scenario: null, isEdited: false, draft: null, guide: null, hasWork: false, given: null, address: '' };
+
+/** Each open run has its own workers, so beyond this number the oldest is closed, and remains only in the store. */
 const RUNS_MAX = 8;
 /** A run with more nodes terminates its workers when it is hidden. */
 const NODES_KEPT_MAX = 8;
@@ -45,10 +59,16 @@ const REFLECTED = [
  */
 export function createRuns(first, id) {
   /** @type {Run} */
-  let shown = { id, element: first, scenario: null, isEdited: false, draft: null };
+  let shown = { ...NEW_RUN, id, element: first };
   let lastId = id;
   /** All open runs, oldest first. */
   let all = [shown];
+  /** @type {Listener | null} */
+  let listener = null;
+  document.addEventListener('lab-ready', ({ target }) => {
+    const run = all.find(({ element }) => element === target);
+    if (run) run.given ??= actionsOf(run).length;
+  });
 
   /**
    * @param {string | null} text - the script, or null to open the run that the URL names
@@ -68,7 +88,8 @@ export function createRuns(first, id) {
     if (text !== null) element.script = text;
     lastId += 1;
     const last = shown;
-    shown = { id: lastId, element, scenario, isEdited, draft: null };
+    listener?.onHide(last);
+    shown = { ...NEW_RUN, id: lastId, element, scenario, isEdited };
     all.push(shown);
     if (last.element.lab) {
       putAside(last.element);
@@ -77,10 +98,10 @@ export function createRuns(first, id) {
     } else {
       // It never opened.
       last.element.replaceWith(element);
-      all = all.filter((run) => run !== last);
+      close(last, false);
     }
     const [oldest] = all;
-    if (all.length > RUNS_MAX && oldest) discard(oldest.id);
+    if (all.length > RUNS_MAX && oldest) close(oldest, false);
   }
 
   /**
@@ -92,6 +113,7 @@ export function createRuns(first, id) {
     const wanted = all.find((run) => run.id === id);
     if (!wanted) return false;
     if (wanted === shown) return true;
+    listener?.onHide(shown);
     putAside(shown.element);
     shown.element.before(wanted.element);
     wanted.element.id = 'lab';
@@ -103,12 +125,50 @@ export function createRuns(first, id) {
   /** Closes a hidden run. @param {number} id */
   function discard(id) {
     const run = all.find((one) => one.id === id);
-    if (!run || run === shown) return;
+    if (run && run !== shown) close(run, true);
+  }
+
+  /** @param {Run} run @param {boolean} isDiscarded */
+  function close(run, isDiscarded) {
+    listener?.onClose(run, isDiscarded);
     run.element.remove();
     all = all.filter((one) => one !== run);
   }
 
-  return { shown: () => shown, others: () => all.filter((run) => run !== shown).toReversed(), open, show, discard };
+  return {
+    shown: () => shown,
+    others: () => all.filter((run) => run !== shown).toReversed(),
+    open,
+    show,
+    discard,
+    listen(/** @type {Listener} */ given) {
+      listener = given;
+    },
+  };
+}
+
+/** @param {Run} run */
+function actionsOf({ element }) {
+  return /** @type {import('../run/journal.js').JournalledLab | null} */ (element.lab)?.actions() ?? [];
+}
+
+/**
+ * Whether closing a run would lose something: the user's script, or an action that no tour's button has made.
+ * @param {Run} run
+ */
+export function hasWork(run) {
+  const { guide, given } = run;
+  const lines = guide && 'tour' in guide ? guide.lines : null;
+  const isOwn = (/** @type {import('../run/record.js').Action} */ action) =>
+    lines === null ||
+    (action.do === 'act' ? !(lines.includes(action.line) || action.line.startsWith('rule ')) : action.do === 'strike');
+  const actions = given === null ? [] : actionsOf(run).slice(given);
+  return run.hasWork || run.isEdited || run.draft !== null || actions.some(isOwn);
+}
+
+/** @param {Run} run @returns {About} */
+export function aboutOf({ scenario, isEdited, draft, guide, element }) {
+  return { scenario, isEdited, draft, guide, isPresented: element.hasAttribute('data-present') };
 }
 
 /** @param {ConsensusLab} element */

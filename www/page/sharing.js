@@ -61,7 +61,8 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
     const columns = (table?.querySelectorAll('thead th').length ?? 0) - 1;
     document.documentElement.toggleAttribute('data-landscape', columns > PORTRAIT_COLUMNS_MAX);
   });
-  return { copyLink };
+  const resumePresenting = () => import('./present.js').then(({ present }) => present(shown, notify));
+  return { copyLink, resumePresenting };
 }
 
 /**

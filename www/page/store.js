@@ -1,47 +1,135 @@
 /**
- * The IndexedDB store for saved runs. `idb-keyval` is loaded on first use. Errors have messages that complete a
- * sentence for the user.
+ * The runs that are stored in the browser, one IndexedDB entry each. `idb-keyval` is loaded on first use. Errors have
+ * messages that complete a sentence for the user.
  */
 
 /**
- * `run` is the last saved run, `aside` a run that a link replaced, and `refused` a run that could not be restored, with
- * the reason.
- * @typedef {'run' | 'aside' | 'refused'} Key
+ * @typedef {object} Entry
+ * @property {1} format
+ * @property {unknown} text - a saved run; not trusted
+ * @property {number} savedAt - in milliseconds since 1970
+ * @property {boolean} hasWork - the user has edited it; otherwise it is only a place to return to
+ * @property {boolean} isShown - its tab was showing it
+ * @property {Partial<import('./runs.js').About>} about
+ * @property {string} [problem] - why it could not be continued as it was
  */
 
-/** The timeout for store operations, which never complete in some browsers. */
-const TIMEOUT_MS = 3000;
+/** How long the page waits for the store to be read, which never completes in some browsers. */
+const TIMEOUT_MS = 10_000;
+/** The localStorage key that is set before the first write, so that first-time visitors skip opening IndexedDB. */
+const STORED = 'consensus-lab.stored';
+/** The localStorage prefix of entries that were saved while a page closed, when IndexedDB may not finish a write. */
+const UNWRITTEN = 'consensus-lab.unwritten.';
+/** The sessionStorage key under which version 0.1.0 kept such a run. */
+const OLD_UNWRITTEN = 'consensus-lab.last';
 
 /** @type {Promise<{library: typeof import('idb-keyval'), store: import('idb-keyval').UseStore}> | null} */
 let opening = null;
 
-function open() {
-  opening ??= import('idb-keyval').then((library) => ({
-    library,
-    store: library.createStore('consensus-lab', 'runs'),
-  }));
-  return opening;
+/** @template T @param {(opened: Awaited<NonNullable<typeof opening>>) => Promise<T>} work */
+async function withStore(work) {
+  try {
+    opening ??= import('idb-keyval').then((library) => ({
+      library,
+      store: library.createStore('consensus-lab', 'runs'),
+    }));
+    return await work(await opening);
+  } catch (error) {
+    // The next operation opens a new connection.
+    opening = null;
+    throw new Error(messageOf(error));
+  }
+}
+
+export const isUsed = () => setting(STORED) !== null;
+
+/** All entries by key, the latest first. @returns {Promise<Map<string, Entry>>} */
+export async function load() {
+  const unwritten = unwrittenEntries();
+  const found = await withTimeout(withStore(({ library, store }) => library.entries(store)));
+  const entries = new Map(
+    found.flatMap(([key, value]) => (value === null ? [] : [[String(key), entryOf(String(key), value)]])),
+  );
+  const newer = unwritten.filter(([key, { savedAt }]) => savedAt >= (entries.get(key)?.savedAt ?? 0));
+  for (const [key, entry] of newer) entries.set(key, entry);
+  if (newer.length > 0) await put(Object.fromEntries(newer));
+  for (const [key] of unwritten) setSetting(UNWRITTEN + key, null);
+  setSetting(OLD_UNWRITTEN, null, 'sessionStorage');
+  return new Map([...entries].sort(([, one], [, other]) => other.savedAt - one.savedAt));
+}
+
+/** @returns {[string, Entry][]} */
+function unwrittenEntries() {
+  try {
+    const keys = Object.keys(localStorage).filter((name) => name.startsWith(UNWRITTEN));
+    const values = keys.map((name) => [name.slice(UNWRITTEN.length), JSON.parse(setting(name) ?? '')]);
+    const old = setting(OLD_UNWRITTEN, 'sessionStorage');
+    return [...values, ...(old ? [['run', old]] : [])].map(([key, value]) => [key, entryOf(key, value)]);
+  } catch {
+    return [];
+  }
 }
 
 /**
- * Reads the given keys. A missing value is undefined or null.
- * @param {Key[]} keys
- * @returns {Promise<unknown[]>}
+ * Earlier versions had three keys: `run` for the last shown run, `aside` for one that a link had replaced, and
+ * `refused` for one that could not be continued, as `{thing, words}`.
+ * @param {string} key
+ * @param {any} value
+ * @returns {Entry}
  */
-export function take(keys) {
-  return withTimeout(open().then(({ library, store }) => library.getMany(keys, store)));
+function entryOf(key, value) {
+  if (value?.format === 1) return value;
+  const entry = { format: /** @type {const} */ (1), savedAt: 0, hasWork: true, isShown: key === 'run', about: {} };
+  if (key !== 'refused') return { ...entry, text: value };
+  const problem = typeof value?.words === 'string' ? value.words : 'A stored run could not be continued.';
+  return { ...entry, text: value?.thing ?? value, problem };
 }
 
 /**
- * Writes several keys atomically.
- * @param {Partial<{[key in Key]: unknown}>} values - null clears a key
+ * Writes several entries atomically.
+ * @param {Record<string, Entry | null>} entries - null deletes an entry
  */
-export function put(values) {
-  return withTimeout(open().then(({ library, store }) => library.setMany(Object.entries(values), store)));
+export function put(entries) {
+  setSetting(STORED, 'yes');
+  return withStore(({ library, store }) =>
+    store('readwrite', (runs) => {
+      for (const [key, entry] of Object.entries(entries)) {
+        if (entry) runs.put(entry, key);
+        else runs.delete(key);
+      }
+      return library.promisifyRequest(runs.transaction);
+    }),
+  );
+}
+
+/** Writes an entry synchronously, for the next `load`. @param {string} key @param {Entry} entry */
+export function putWhileClosing(key, entry) {
+  setSetting(UNWRITTEN + key, JSON.stringify(entry));
 }
 
 export function empty() {
-  return withTimeout(open().then(({ library, store }) => library.clear(store)));
+  setSetting(STORED, null);
+  for (const [key] of unwrittenEntries()) setSetting(UNWRITTEN + key, null);
+  return withStore(({ library, store }) => library.clear(store));
+}
+
+/** @param {string} name @param {'localStorage' | 'sessionStorage'} [area] */
+export function setting(name, area = 'localStorage') {
+  try {
+    return window[area].getItem(name);
+  } catch {
+    return null;
+  }
+}
+
+/** @param {string} name @param {string | null} value @param {'localStorage' | 'sessionStorage'} [area] */
+export function setSetting(name, value, area = 'localStorage') {
+  try {
+    if (value === null) window[area].removeItem(name);
+    else window[area].setItem(name, value);
+  } catch {
+    // Storage is unavailable or full, which leaves only what IndexedDB has.
+  }
 }
 
 /** @template T @param {Promise<T>} work @returns {Promise<T>} */
@@ -50,13 +138,7 @@ async function withTimeout(work) {
   const late = new Promise((_, reject) => {
     timer = window.setTimeout(() => reject(new Error('the browser’s store does not answer')), TIMEOUT_MS);
   });
-  try {
-    return /** @type {T} */ (await Promise.race([work, late]));
-  } catch (error) {
-    throw new Error(messageOf(error));
-  } finally {
-    clearTimeout(timer);
-  }
+  return /** @type {T} */ (await Promise.race([work, late]).finally(() => clearTimeout(timer)));
 }
 
 /** @param {unknown} error */
