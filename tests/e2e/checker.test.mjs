@@ -85,6 +85,20 @@ eachBrowser('a counterexample can be compared with the fixed run and turned into
   assert.deepEqual(await textsOf(page, '.compare .darts .is-labelled'), ['✓ yes', '✕ no']);
   assert.deepEqual(await textsOf(page, '.compare-later .role'), ['leader', 'leader', 'leader', 'candidate']);
   await assertAccessible(page);
+  const seen = (/** @type {typeof page} */ one) =>
+    textsOf(one, '.compare h3, .compare-place, .place, .differences, .rules-off b');
+  const recipient = await open(PAGE + new URL(await ask(page, (element) => element.toURL())).hash);
+  for (const visit of ['link', 'reload']) {
+    if (visit === 'reload') await recipient.reload();
+    await until(recipient, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
+    await settle(recipient);
+    assert.deepEqual(await seen(recipient), await seen(page), visit);
+  }
+  await press(recipient, '.compare-head button');
+  await until(recipient, () => location.hash.startsWith('#v2.'));
+  assert.deepEqual(await textsOf(recipient, '.place > span'), ['Step 5', 'of 6']);
+  assert.match(await textOf(recipient, '.outcome-room .outcome'), /fails at step 6/);
+  await recipient.close();
   // The player moves both sides.
   await ask(page, (element) => element.step(1));
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts .is-violated[aria-current]'));

@@ -55,10 +55,15 @@ eachBrowser.main('a scenario that breaks is marked where it breaks, and one pres
   );
   await tool(page, 'check');
   await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
-  assert.ok(
-    (await textsOf(page, '.checks .broken .link')).includes(`Go to step ${first}`),
-    'the list of expectations leads to the same frame',
-  );
+  const linked = await ask(page, async (element) => {
+    const frames = [];
+    for (const link of element.shadowRoot.querySelectorAll('.checks .broken .link')) {
+      link.click();
+      frames.push(await element.pause().then(() => element.frame));
+    }
+    return frames;
+  });
+  assert.ok(linked.includes(first), 'the list of expectations leads to the same frame');
   assert.match(await textOf(page, '.try'), /^Turn on “.*” and replay$/);
   await press(page, '.try');
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);

@@ -2,12 +2,16 @@
 // says from which frame on.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { captureLink, captureRun } from '../../www/run/capture.js';
+import { stepsOf } from '../../www/run/comparison.js';
 import { runTo, withJournal } from '../../www/run/journal.js';
 import { readLink, writeLink } from '../../www/run/link.js';
 import { openWanted } from '../../www/run/open.js';
 import { readRecord } from '../../www/run/record.js';
+import { startOfSteps } from '../../www/run/steps.js';
+import { rulesOff } from '../../www/text/about.js';
 import { openLab } from '../fixture/core.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
 
@@ -148,4 +152,56 @@ test('a saved run that differs opens with all branches, and names the one that d
   const cut = await openRecord({ ...record, actions: [{ ...crash, line: 'restart b' }, rename] });
   assert.match(cut.notices.join(), /^The last 2 of its 2 actions could not be repeated\. /);
   assert.deepEqual(shownBy(cut.lab).rows, shownBy(lab).rows);
+});
+
+const built = (name) => JSON.parse(readFileSync(new URL(`../../pkg/${name}.json`, import.meta.url), 'utf8'));
+const counterexamples = Object.values(built('harms').raft).filter(({ script }) => script);
+const offIn = (lab) => rulesOff(lab.setup, lab.frame().rules).map(({ id }) => id);
+
+test('a link has the same rules off as its run, also one that lists every rule as version 0.1.0 did', async () => {
+  const scenarios = built('scenarios').filter(({ id }) => /^raft\/(fig-|r-|a-s0)|^watercraft\/w-0/.test(id));
+  assert.ok(scenarios.length > 20 && counterexamples.length > 20);
+  for (const { text, script = text } of [...scenarios, ...counterexamples]) {
+    const lab = await played(script, 3);
+    // The old form of this line fits a rule set better than the defaults.
+    const forms = /^rules +none/m.test(script) ? [{}] : [{}, { script: lab.script() }];
+    for (const form of forms) {
+      const linked = await reopened(lab, () => form);
+      assert.deepEqual([offIn(linked.lab), linked.notices], [offIn(lab), []], lab.setup.title);
+      linked.lab.dispose();
+    }
+    lab.dispose();
+  }
+});
+
+test('a counterexample has the checker’s number of steps in its run, its comparison and its links', async () => {
+  const stepsIn = (lab) => lab.status().frames - startOfSteps(lab.setup.script, lab.marks(0));
+  for (const rule of ['vote_once', 'own_term_commit', 'entry_term', 'incremental']) {
+    const { script, lines } = built('harms').raft[rule];
+    const lab = withJournal(await openLab(script));
+    const inLink = async () => stepsIn((await open({ fragment: await captureLink(lab, VIEW) })).lab);
+    await lab.finish();
+    assert.deepEqual([stepsIn(lab), await inLink()], [lines, lines], rule);
+    lab.seek(0);
+    await lab.act(`rule ${rule} on`);
+    await lab.finish();
+    assert.equal(await inLink(), stepsIn(lab), `${rule} on`);
+    assert.equal(stepsOf(lab, [0, 1], (await lab.compare(0, 1)).conduct).length, lines, rule);
+  }
+});
+
+test('a link to a comparison has both branches, and a malformed one is refused', async () => {
+  const lab = await played(RAFT, 30, 20);
+  await lab.act('crash a');
+  const comparison = { a: 0, b: 1, at: 0, search: { title: 'Counterexample', facts: [['Searched', '9 states']] } };
+  const fragment = await captureLink(lab, VIEW, comparison);
+  assert.match(fragment, /^#v4\./);
+  const opened = await open({ fragment });
+  assert.deepEqual([shownBy(opened.lab), opened.notices], [shownBy(lab), []]);
+  assert.deepEqual({ ...opened.comparison, run: '' }, { ...comparison, run: '' });
+  const { kept } = await readLink(fragment);
+  for (const wrong of [{ a: -1 }, { run: 'x' }, { search: { title: 'x', facts: [[{}, 1]] } }, { search: 1 }]) {
+    const damaged = await writeLink({ ...kept, comparison: { ...kept.comparison, ...wrong } });
+    await assert.rejects(open({ fragment: damaged }), /link/);
+  }
 });

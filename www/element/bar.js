@@ -6,6 +6,7 @@ import { clockOf, frameOf, isInteractive, isStill, isTimeless, placeOf, termColu
 import { axisOf, momentAt, positionOf } from '../run/axis.js';
 import { createEras } from '../run/eras.js';
 import { FOLLOW } from '../run/playback.js';
+import { countedSteps, stepOf } from '../run/steps.js';
 import { stopsOf } from '../run/stops.js';
 import { tablesOf } from '../run/tables.js';
 import { MARKS, SPEEDS, clock, grouped, rateWords, speedWords } from '../text/format.js';
@@ -34,11 +35,15 @@ export function drawBar(scene) {
   const stops = stopsOf(shown, status);
   const slide = stops.findIndex(({ frame }) => frame === status.frame) + 1;
   const steps = comparedSteps(scene);
+  const planned = (status.branch === 0 && countedSteps(scene.lab.setup.script)?.count) || 0;
   const [step, total] = steps
     ? [new Set(steps.filter((frame) => frame <= status.frame)).size, new Set(steps).size]
-    : [status.frame, status.frames];
+    : [stepOf(status.frame, model.start), Math.max(planned, stepOf(status.frames, model.start))];
+  const isCounted = model.start > 0 && status.timeMs <= (scene.lab.setup.endMs ?? 0);
   const [time, place] =
-    steps || isTimeless(scene) ? [`Step ${grouped(step)}`, `of ${grouped(total)}`] : [clock(nowMs), frameOf(scene)];
+    steps || isCounted || isTimeless(scene)
+      ? [`Step ${grouped(step)}`, `of ${grouped(total)}`]
+      : [clock(nowMs), frameOf(scene)];
   renderPlayer(
     layout.player,
     {

@@ -236,7 +236,7 @@ function tools({ root, signal, lab, exclusive, shown, layout, playback, walk, ac
   return /** @satisfies {Partial<Handlers>} */ ({
     find: async () => (await search()).toggle(),
     hit: async ({ by }) => (await search()).toHit(by),
-    compare: async ({ a, b, search }) => (await comparison()).compare(a, b, search),
+    compare: async ({ a, b, search, at }) => (await comparison()).compare(a, b, search, at),
     'compare-at': async ({ at }) => (await comparison()).goTo(at),
     shake: lazily(({ buildRandomFaults }) => buildRandomFaults({ ...run, actions, drawing, send, signal })),
   });

@@ -63,15 +63,17 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
      * @param {number} a
      * @param {number} b
      * @param {Compared['search']} search
+     * @param {number} [wanted] - the index of the moment to show
      */
-    async compare(a, b, search) {
+    async compare(a, b, search, wanted) {
       playback.pause();
       await exclusive(async () => {
         const branches = [a, b];
         const found = await lab.compare(a, b);
         const steps = stepsOf(lab, branches, found.conduct);
         const moments = steps ?? contrastsOf(lab, branches, found.conduct);
-        const at = steps?.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) ?? 0;
+        const differs = steps?.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) ?? 0;
+        const at = wanted !== undefined && moments[wanted] ? wanted : Math.max(0, differs);
         const violations = inEach(lab, branches, (_, { frames }) => {
           const all = violatedAt(lab.setup, lab.frame({ frame: frames }));
           const first = all.find(({ frame }) => frame === all.at(-1)?.frame);
@@ -92,6 +94,7 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
 function draw({ root, lab, shown, layout, send }, compared) {
   const { branches, moments, at, violations, isStepwise } = compared;
   const { setup } = lab;
+  shown.comparison = { a: branches[0] ?? 0, b: branches[1] ?? 0, at, search: compared.search };
   const failing = isStepwise ? moments.findIndex(({ frames }) => frames[0] === violations[0]?.frame) : -1;
   const sides = inEach(lab, branches, (side, status) => {
     const { frame } = lab.seek(moments[at]?.frames[side] ?? 0);

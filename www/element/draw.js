@@ -12,6 +12,7 @@ import { suggest, suggestRepair } from './suggest.js';
 import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { isScriptsRun } from '../run/marks.js';
+import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';
 import { MARKS } from '../text/format.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
@@ -77,6 +78,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     outcome: status.outcome,
     now: frame.properties,
     last,
+    start: model.start,
     isFree: shown.isFree,
     isScript: isScriptsRun(status, shown.hasActions, model.marks),
   });
@@ -115,6 +117,7 @@ function drawStory(scene) {
     layout.story,
     {
       narrated,
+      start: model.start,
       isSkimmed: shown.isSkimmed,
       suggestions: suggestionsOf(scene),
       struck: shown.struck.get(model.status.branch) ?? null,
@@ -139,7 +142,7 @@ function captionLabel(scene) {
   const { caption, frame } = scene.model;
   if (caption.steps === 0) return frame.frame === 0 ? 'At the start' : 'At this step';
   if (caption.steps === frame.frame) return 'Since the start';
-  if (isTimeless(scene)) return `Since step ${frame.since}`;
+  if (isTimeless(scene)) return `Since step ${stepOf(frame.since, scene.model.start)}`;
   return `Since the previous ${caption.steps === 1 ? 'step' : 'table'}, at ${clockOf(scene.lab)(caption.sinceMs)}`;
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { hasHistory, isTimeless, lookOf, termColumn } from './scene.js';
+import { stepOf } from '../run/steps.js';
 import { keysUpTo } from '../run/marks.js';
 import { clock } from '../text/format.js';
 import { show } from '../view/dom.js';
@@ -82,7 +83,9 @@ export function drawHistory(scene) {
       hasTerms: termColumn(lab.setup) >= 0,
       earlier: from > 0 ? (marks[from - 1]?.frame ?? null) : null,
       later: from + WINDOW < status.keys ? (marks[from + WINDOW]?.frame ?? null) : null,
-      when: isTimeless(scene) ? (entry) => `step ${entry.frame}` : (entry) => clock(entry.timeMs),
+      when: isTimeless(scene)
+        ? (entry) => `step ${stepOf(entry.frame, scene.model.start)}`
+        : (entry) => clock(entry.timeMs),
       look: lookOf,
     },
     send,

@@ -4,6 +4,7 @@
 
 import { noteUsedColumns, shownColumns } from './columns.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { stepOf } from '../run/steps.js';
 import { remedyAt, violationAt, withoutRepeats } from './violation.js';
 import { tablesOf } from '../run/tables.js';
 import { plainly } from '../text/expectations.js';
@@ -138,7 +139,7 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }
   const caption = lab.caption({ since, frame: at });
   const frame = lab.frame({ since, frame: at });
   const timeless = isTimeless(scene) || showsTrace(lab);
-  const when = timeless ? `Step ${grouped(at)}` : clockOf(lab)(frame.timeMs);
+  const when = timeless ? `Step ${grouped(stepOf(at, scene.model.start))}` : clockOf(lab)(frame.timeMs);
   const still = { setup, frame, caption: when, isInteractive: false, isCompact: true };
   const wishes = { columns: plan.columns, isNamed: shown.named.length > 0, choice: shown.columnChoice };
   renderState(hosts.table, { ...still, ...wishes, samples: () => plan.samples }, send);
@@ -148,7 +149,12 @@ function fillCard(scene, { since, frame: at, isFirstFailure, hasPictures, plan }
     const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
     renderCluster(hosts.picture, { ...still, messages, links, atMs: frame.timeMs, rate: 0 }, send);
   }
-  const start = since === 0 ? 'the start' : timeless ? `step ${grouped(since)}` : clockOf(lab)(caption.sinceMs);
+  const start =
+    since === 0
+      ? 'the start'
+      : timeless
+        ? `step ${grouped(stepOf(since, scene.model.start))}`
+        : clockOf(lab)(caption.sinceMs);
   const names = frame.rows.map(({ name }) => name);
   const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
   const violation = violationAt(scene, frame);

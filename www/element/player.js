@@ -6,6 +6,7 @@ import { aim, aimAtPauses, dropAim } from './goal.js';
 import { showsTrace } from './scene.js';
 import { note } from './view-state.js';
 import { isScriptsRun } from '../run/marks.js';
+import { startOfSteps } from '../run/steps.js';
 import { nextStop, stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
 
@@ -89,6 +90,7 @@ function announceEnd({ lab, shown, emit, reflection }) {
   emit('lab-ended', { outcome });
   const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
   const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
-  reflection.add(`End of the scenario: ${verdictOf(seen).words}.`);
+  const start = startOfSteps(lab.setup.script, lab.marks(0));
+  reflection.add(`End of the scenario: ${verdictOf({ ...seen, start }).words}.`);
   shown.isFollowing = true;
 }

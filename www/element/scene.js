@@ -2,6 +2,7 @@
  * The state that rendering depends on, and helpers that the renderers share.
  */
 
+import { stepOf } from '../run/steps.js';
 import { MARKS, clock, grouped } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -26,6 +27,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} isNamedByGuide - `named` comes from the guide, and ends with it
  * @property {{branches: number[], frames: number[][], labels: string[]} | null} steps - the steps of the compared
  *   counterexample, each with its frame in both branches and its label in the first
+ * @property {import('../run/link.js').Comparison | null} comparison - the one that was last drawn
  * @property {string[]} computed - the conditions of computed columns, which follow the others in `setup`
  * @property {string} columnError - the error for the last condition entered, or ''
  * @property {Set<number>} usedColumns - the columns that have had content
@@ -196,7 +198,8 @@ export function placeOf(scene) {
 }
 
 /** "step 37 of 112". The total is left out while it is not known. @param {Pick<Scene, 'model'>} scene */
-export function frameOf({ model: { status, isToRun } }) {
+export function frameOf({ model: { status, isToRun, start } }) {
+  if (start > 0) return `step ${stepOf(status.frame, start)}`;
   return `step ${grouped(status.frame)}${isToRun && status.frame === status.frames ? '' : ` of ${grouped(status.frames)}`}`;
 }
 
@@ -204,9 +207,9 @@ export function frameOf({ model: { status, isToRun } }) {
  * What the table's marks are compared with, if that is not the previous step.
  * @param {Pick<Scene, 'lab' | 'model'>} scene
  */
-export function sinceOf({ lab, model: { frame, sinceMs } }) {
+export function sinceOf({ lab, model: { frame, sinceMs, start } }) {
   if (sinceMs === null) return '';
-  const step = `step ${grouped(frame.since)}`;
+  const step = `step ${grouped(stepOf(frame.since, start))}`;
   return `since ${showsTrace(lab) ? step : `${clock(sinceMs)} (${step})`}`;
 }
 

@@ -114,6 +114,10 @@ export function createStage(host, root, given, opened, signal) {
   // `controls` or `view` may have been set while the run was opening.
   if (!loadedWorkbench()) needWorkbench();
   needPanes();
+  const { comparison } = opened;
+  const { branch, branches } = lab.status();
+  if (comparison && branches[comparison.a] && branches[comparison.b] && [comparison.a, comparison.b].includes(branch))
+    void send({ do: 'compare', ...comparison });
   if (host.autoplay && !opened.isPlaced && !isStill()) player.play();
   return {
     lab,
@@ -149,7 +153,8 @@ function assemble(host, root, options, opened, signal) {
   const shown = createShown(opened, options);
   const exclusive = createQueue();
   const forks = opened.traces?.forks ?? new Map();
-  const link = () => exclusive(() => captureLink(lab, shown));
+  const link = () => exclusive(() => captureLink(lab, shown, comparison()));
+  const comparison = () => (layout.compare.hidden ? null : shown.comparison);
   const unit = () => shown.unit;
   const emit = (/** @type {string} */ name, detail = {}) =>
     host.dispatchEvent(new CustomEvent(name, { detail, bubbles: true, composed: true }));
@@ -200,6 +205,7 @@ function assemble(host, root, options, opened, signal) {
   /** @param {Command} command @returns {Promise<unknown>} the error, if the command was refused */
   async function send(command) {
     let refused = null;
+    const compared = comparison();
     try {
       await runCommand(command);
     } catch (error) {
@@ -209,6 +215,7 @@ function assemble(host, root, options, opened, signal) {
       showError(error);
     }
     if (!signal.aborted) await exclusive(drawing.draw).catch(showError);
+    if (comparison() !== compared) reflection.settle();
     return refused;
   }
 

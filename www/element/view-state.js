@@ -33,6 +33,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     named: [],
     isNamedByGuide: false,
     steps: null,
+    comparison: null,
     computed: restoreComputed(lab),
     columnError: '',
     usedColumns: new Set(),

@@ -4,6 +4,7 @@
 
 import { clockOf, isTimeless, showsTrace } from './scene.js';
 import { isScriptsRun } from '../run/marks.js';
+import { stepOf } from '../run/steps.js';
 import { rulesOff } from '../text/about.js';
 import { grouped, list } from '../text/format.js';
 
@@ -63,7 +64,7 @@ export function violationAt(scene, frame, plainly) {
   // A property that has time to recover stops holding before it counts as violated.
   const since = latest?.frame ?? 0;
   const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= since) ?? frame);
-  const step = `step ${grouped(start.frame)}`;
+  const step = `step ${grouped(stepOf(start.frame, model.start))}`;
   const common = {
     cells: failedCells(lab.setup, frame),
     frame: start.frame,

@@ -17,7 +17,7 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
   async function copyLink() {
     const url = await shown().toURL();
     const others = (shown().status?.branches.length ?? 1) - 1;
-    const rest = others === 0 ? '' : ' It contains only the shown branch.';
+    const rest = others === 0 ? '' : ` It contains ${url.includes('#v4.') ? 'all branches' : 'only the shown branch'}.`;
     if (await copy(url)) {
       notify(`Copied the link to this moment.${rest}`);
     } else {

@@ -3,6 +3,7 @@
  */
 
 import { keysUpTo } from './marks.js';
+import { startOfSteps } from './steps.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
@@ -92,10 +93,11 @@ const STEPS_MAX = 60;
  * @returns {Contrast[] | null}
  */
 export function stepsOf(lab, branches, conduct) {
-  const [own = [], others = []] = inEach(lab, branches, (_, { frames }) => {
+  const starts = inEach(lab, branches, () => startOfSteps(lab.setup.script, lab.marks(0)));
+  const [own = [], others = []] = inEach(lab, branches, (side, { frames }) => {
     /** @type {import('../engine/messages.js').Frame[]} */
     const steps = [];
-    for (let at = frames; at > 0 && steps.length <= STEPS_MAX; at -= 1) {
+    for (let at = frames; at > (starts[side] ?? 0) && steps.length <= STEPS_MAX; at -= 1) {
       const step = lab.frame({ frame: at });
       const isSetup = step.line.startsWith('rule ') || step.rows.some(({ statusWas }) => statusWas === 'absent');
       if (isSetup || step.timeMs !== (steps[0] ?? step).timeMs) break;
@@ -104,7 +106,9 @@ export function stepsOf(lab, branches, conduct) {
     return steps;
   });
   const hasDifference = own.some(({ frame }) => frame === conduct?.[0]);
-  if (own.length < 2 || own.length > STEPS_MAX || !hasDifference || own[0]?.timeMs !== others[0]?.timeMs) return null;
+  // The checker's steps are listed also if the start states differ.
+  const isListed = starts[0] ? own.length > 0 : own.length > 1 && hasDifference;
+  if (!isListed || own.length > STEPS_MAX || own[0]?.timeMs !== others[0]?.timeMs) return null;
   let next = 0;
   return own.map(({ frame, timeMs, line, sentence }) => {
     const match = others.findIndex((step, at) => at >= next && step.line === line);

@@ -20,6 +20,11 @@ import { isTrail } from './fingerprints.js';
  * @property {boolean} isFree - the cluster ran without a scenario
  * @property {Seen} seen
  * @property {import('./plugin-code.js').StoredPlugin} [plugin]
+ * @property {Comparison & {run: string}} [comparison] - `run` is a saved run, which has the other branch
+ */
+/**
+ * Two branches that are shown side by side, and the index of the shown moment.
+ * @typedef {{a: number, b: number, at: number, search?: {title: string, facts: [string, string][]}}} Comparison
  */
 /**
  * `frames` is the recorded length of the branch, `isEnded` whether all expectations were decided, `branch` the branch
@@ -28,9 +33,11 @@ import { isTrail } from './fingerprints.js';
  */
 /** @typedef {{kept: Kept} | {error: string}} Reading */
 
-/** The newest format. It adds `plugin`, and a run without one is written as format 2, which older versions read. */
-export const FORMAT = 3;
-export const formatOf = (/** @type {{plugin?: unknown}} */ { plugin }) => (plugin ? FORMAT : 2);
+/** Format 3 adds `plugin`, and format 4, which only links have, `comparison`. */
+export const [PLUGIN_FORMAT, FORMAT] = [3, 4];
+/** The oldest format that has all the fields, so that older versions read what they can. */
+export const formatOf = (/** @type {{plugin?: unknown, comparison?: unknown}} */ { plugin, comparison }) =>
+  comparison ? FORMAT : plugin ? PLUGIN_FORMAT : 2;
 /** The prefix of a link of any format, possibly truncated. */
 const PREFIX = /^v(\d*)(?:\.|$)/;
 /** Limits on the length of a fragment and on its decompressed size. */
@@ -105,7 +112,9 @@ export async function readLink(fragment) {
 export async function linkAt(url, { frame, fingerprint }) {
   const [page = '', fragment = ''] = url.split('#');
   const reading = await readLink(fragment);
-  return reading && 'kept' in reading ? page + (await writeLink({ ...reading.kept, frame, fingerprint })) : url;
+  return reading && 'kept' in reading
+    ? page + (await writeLink({ ...reading.kept, frame, fingerprint, comparison: undefined }))
+    : url;
 }
 
 /**
@@ -122,11 +131,12 @@ function fromFormat1([version, script, frame, , unit, isFree, seen]) {
  * @returns {Reading}
  */
 function validated(
-  { version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen, plugin },
+  { version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen, plugin, comparison },
   format,
 ) {
   const isValid =
     hasValidPlugin(plugin, format) &&
+    (format === FORMAT ? isComparison(comparison) : comparison === undefined) &&
     [version, script, fingerprint].every((text) => typeof text === 'string') &&
     (settings === null || typeof settings === 'string') &&
     Number.isSafeInteger(frame) &&
@@ -135,14 +145,21 @@ function validated(
     (trail === null || isTrail(trail));
   if (!isValid) return { error: 'This link does not point into a run.' };
   const view = { unit: unit === 'all' ? unit : 'key', isFree: isFree === true, seen: seenOf(seen, frame) };
-  return {
-    kept: { version, script, settings, frame, columns, fingerprint, trail, ...view, ...(plugin && { plugin }) },
-  };
+  const added = { ...(plugin && { plugin }), ...(comparison && { comparison }) };
+  return { kept: { version, script, settings, frame, columns, fingerprint, trail, ...view, ...added } };
 }
 
-/** Format 3 has a plug-in, and no other has. @param {any} plugin @param {number} format */
+/** @param {any} comparison */
+function isComparison({ run, a, b, at, search }) {
+  const texts = search
+    ? [run, search.title, ...search.facts.flatMap((/** @type {unknown[]} */ fact) => [fact[0], fact[1]])]
+    : [run];
+  return [a, b, at].every((one) => Number.isInteger(one) && one >= 0) && texts.every((one) => typeof one === 'string');
+}
+
+/** Format 3 has a plug-in, and format 4 may have one. @param {any} plugin @param {number} format */
 export function hasValidPlugin(plugin, format) {
-  if (format < FORMAT) return plugin === undefined;
+  if (plugin === undefined || format < PLUGIN_FORMAT) return plugin === undefined && format !== PLUGIN_FORMAT;
   const hasCode = plugin?.js === undefined ? Number.isInteger(plugin?.crc32) : typeof plugin.js === 'string';
   return hasCode && /^[\w-]{1,40}$/.test(plugin.name ?? '') && [undefined, 'link', 'file'].includes(plugin.from);
 }

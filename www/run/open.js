@@ -10,6 +10,7 @@ import { readText } from '../engine/text-file.js';
 import { EngineError, withTimeout } from '../engine/engine-error.js';
 import { readLink } from './link.js';
 import { readPlugin, restorePlugin } from './plugin-code.js';
+import { readRecord } from './record.js';
 import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -67,6 +68,7 @@ import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
  * @property {boolean} isPlaced - a specific moment was requested
  * @property {boolean} isLinked - it came from a link or saved run, so it may contain user actions
  * @property {boolean} isFree - the cluster runs without a scenario
+ * @property {import('./link.js').Comparison} [comparison] - to be shown
  * @property {import('./journal.js').Traces | null} traces - the branch metadata of a restored run
  */
 
@@ -88,7 +90,8 @@ export async function openWanted(given, signal) {
     try {
       const opened = await reopen(engine, wanted, record, signal, (lab) => reopenRecord(lab, record, signal));
       if (opened.notices.length > 0) wanted.past?.onDiffer?.();
-      return opened;
+      const linked = await readLink(record.address);
+      return { ...opened, comparison: linked && 'kept' in linked ? linked.kept.comparison : undefined };
     } catch (error) {
       if (signal.aborted) throw error;
       wanted.past?.refuse(messageOf(error));
@@ -103,7 +106,14 @@ export async function openWanted(given, signal) {
     link.plugin.from = 'link';
   }
   try {
-    return await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
+    const { comparison, plugin } = link;
+    if (!comparison)
+      return await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
+    const saved = readRecord(comparison.run);
+    if ('error' in saved) throw new Error(`Its comparison cannot be opened: ${saved.error}.`);
+    // Only the link's own code has been allowed.
+    const run = { ...saved.record, plugin };
+    return { ...(await reopen(engine, wanted, run, signal, (lab) => reopenRecord(lab, run, signal))), comparison };
   } catch (error) {
     // A core that failed to load says nothing about the link, and can be tried again.
     if (signal.aborted || error instanceof EngineError) throw error;
@@ -140,9 +150,15 @@ export async function loadEngine() {
 async function reopen(engine, wanted, { script, settings, seed, plugin: stored }, signal, play) {
   const plugin = restorePlugin(stored, wanted.plugin);
   const options = { ...engineOptions({ ...wanted, plugin, seed: seed ?? null }, signal), settings };
-  const lab = withJournal(await engine.openLab(script, options));
+  const lab = await engine.openLab(script, options);
   try {
-    return await play(lab);
+    // A saved run has a seed, and the script as it was written.
+    if (seed === undefined && /^rules +(none|[+-])/m.test(script))
+      lab.setup.script = await import('./rule-set.js').then(
+        ({ withRuleSet }) => withRuleSet(lab),
+        () => lab.setup.script,
+      );
+    return await play(withJournal(lab));
   } catch (error) {
     lab.dispose();
     throw error;

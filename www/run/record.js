@@ -5,7 +5,7 @@
  */
 
 import { isTrail } from './fingerprints.js';
-import { FORMAT, crc32, formatOf, hasValidPlugin } from './link.js';
+import { PLUGIN_FORMAT, crc32, formatOf, hasValidPlugin } from './link.js';
 
 /**
  * A user action, with the branch and frame at which it happened and the recorded length of the branch at that time.
@@ -72,7 +72,7 @@ export function readRecord(stored) {
   const head = /^consensus-lab run (\d+) (\d+) ([0-9a-f]{8})(?:\n|$)/.exec(stored);
   if (!head) return { error: 'it is not a saved run' };
   const [line, kind, length, sum] = head;
-  if (Number(kind) > FORMAT) return { error: `it has format ${kind}, which needs a newer version of the lab` };
+  if (Number(kind) > PLUGIN_FORMAT) return { error: `it has format ${kind}, which needs a newer version of the lab` };
   if (Number(kind) === 0) return { error: 'it is not a saved run' };
   // An editor may have added a line ending to a downloaded file.
   const body = stored.slice(line.length).trimEnd();

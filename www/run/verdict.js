@@ -3,6 +3,7 @@
  * the first failure.
  */
 
+import { stepOf } from './steps.js';
 import { list, withoutSign } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Outcome} Outcome */
@@ -35,28 +36,30 @@ export function firstFailure(outcome, properties) {
  * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
  * @param {boolean} run.isFree - the run has no expectations, so only the current frame counts
  * @param {boolean} run.isScript - the branch is the script's own run
+ * @param {number} [run.start] - the frame after which steps are counted
  * @returns {Verdict}
  */
-export function verdictOf({ setup, outcome, now, last, isFree, isScript }) {
+export function verdictOf({ setup, outcome, now, last, isFree, isScript, start = 0 }) {
   const titleOf = (/** @type {Standing} */ { id }) =>
     setup.properties.find((property) => property.id === id)?.title ?? id;
   const seen = isFree ? now : [...now, ...last];
   const broken = [...new Set(seen.filter((one) => one.standing === 'broken').map(titleOf))];
   const isMeasured = !isFree && (outcome.expectations.length > 0 || outcome.standing === 'broken');
   const frame = firstFailure(isMeasured ? outcome : { frame: null }, seen);
+  const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
     // The user's actions can fail a script's expectation without violating any property.
     const isSpoilt = !isScript && setup.verdict?.declared !== 'broken' && broken.length === 0;
     if (isSpoilt && outcome.expectations.some((one) => one.standing === 'broken' && one.frame === frame))
-      return { standing: 'broken', words: `the script expected something else at step ${frame}`, frame };
-    return { standing: 'broken', words: `fails at step ${frame}${declared(setup, 'broken', isScript)}`, frame };
+      return { standing: 'broken', words: `the script expected something else at step ${step}`, frame };
+    return { standing: 'broken', words: `fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
     const names = broken.length > NAMED_MAX ? `${broken.length} properties` : list(broken);
     const but = isMeasured && outcome.standing === 'holds' ? 'assertions passed, but ' : '';
     return {
       standing: 'broken',
-      words: `${but}${names} failed at step ${frame}`,
+      words: `${but}${names} failed at step ${step}`,
       frame,
     };
   }

@@ -4,6 +4,7 @@
  */
 
 import { keysUpTo } from './marks.js';
+import { startOfSteps } from './steps.js';
 import { stopsOf } from './stops.js';
 import { isDecided } from './verdict.js';
 
@@ -16,6 +17,7 @@ import { isDecided } from './verdict.js';
  * @typedef {object} ViewModel
  * @property {Status} status
  * @property {Mark[]} marks
+ * @property {number} start - the frame after which steps are counted
  * @property {Frame} frame - the current frame; each cell's `was` is its value at `frame.since`
  * @property {Frame} narrated - the shown frame, or while the run plays the last key frame before it
  * @property {import('../engine/messages.js').Caption} caption - describes the steps from `frame.since` to `narrated`
@@ -87,6 +89,7 @@ export function createViewModel() {
     return Object.freeze({
       status,
       marks,
+      start: startOfSteps(lab.setup.script, marks),
       frame,
       narrated,
       last: end.properties,

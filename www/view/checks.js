@@ -76,7 +76,7 @@ function drawChecks(list, checks, statuses, send) {
           words === '' ? ' ' : h('span', { class: 'words', text: ` ${words} ` }),
           failedAt === null
             ? null
-            : button(send, { do: 'seek', frame: failedAt }, { class: 'link', text: `Go to step ${failedAt}` }),
+            : button(send, { do: 'seek', frame: failedAt }, { class: 'link', text: 'Go to that step' }),
         );
         item.replaceChildren(icon(SIGNS[standing]), text);
       });

@@ -240,7 +240,7 @@ function describeChosen({ flights, chosen, list, said, data, send }) {
   const [words, go] = /** @type {HTMLElement[]} */ ([...said.children]);
   if (!flight || !words || !go) return;
   setText(words, `${describeFlight(flight, data.atMs)}.`);
-  setText(go, `Sent in step ${flight.message.sentFrame}`);
+  setText(go, 'Show when it was sent');
   onPress(go, send, { do: 'seek', frame: flight.message.sentFrame });
 }
 

@@ -50,7 +50,7 @@
  *   | {do: 'ask', name: string}
  *   | {do: 'strike', frame: number, line: string}
  *   | {do: 'rename', branch: number, name: string}
- *   | {do: 'compare', a: number, b: number, search?: import('./compare.js').Search}
+ *   | {do: 'compare', a: number, b: number, at?: number, search?: import('./compare.js').Search}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}
  *   | {do: 'more-views'}
  *   | {do: 'compare-at', at: number}

@@ -18,7 +18,7 @@ export function renderOutcome(host, { standing, words, frame }, send) {
     host.replaceChildren(
       frame === null
         ? h('span', look, ...parts)
-        : button(send, { do: 'seek', frame }, { ...look, title: `Go to step ${frame}` }, ...parts),
+        : button(send, { do: 'seek', frame }, { ...look, title: 'Go to the failure' }, ...parts),
     );
   });
 }

@@ -12,6 +12,7 @@ import { button, h, icon, keep, onPress, once, setAttribute, setText, show, unfo
 /**
  * @typedef {object} StoryData
  * @property {Frame} narrated - the frame to detail: the current one, or the last key frame during playback
+ * @property {number} [start] - the frame after which steps are counted
  * @property {Suggestion[]} suggestions
  * @property {{words: string, name: string, branch: number, frame: number} | null} branched - the branch that was just
  *   left
@@ -79,11 +80,11 @@ function drawSuggestions(host, { suggestions }, send) {
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
-function drawReasons(host, { narrated }, send) {
+function drawReasons(host, { narrated, start = 0 }, send) {
   const { branch, frame, sentence, reasons } = narrated;
   once(host, `${branch}.${frame}.${reasons.length}`, () => {
     const items = [{ text: sentence, frame: null }, ...reasons].map(({ text, frame: from }) =>
-      h('li', {}, ...(from === null ? [text] : withLink(text, from, send))),
+      h('li', {}, ...(from === null ? [text] : withLink(text, from, start, send))),
     );
     host.replaceChildren(...items);
   });
@@ -93,11 +94,15 @@ function drawReasons(host, { narrated }, send) {
  * A reason, with a link to the frame that caused it.
  * @param {string} text
  * @param {number} frame
+ * @param {number} start
  * @param {Send} send
  */
-function withLink(text, frame, send) {
+function withLink(text, frame, start, send) {
   const words = text.replace(` (frame ${frame})`, '').replace(/\.$/, '');
-  return [`${words} `, h('span', { class: 'bracket' }, '(', linkTo(frame, `step ${frame}`, send), ')')];
+  return [
+    `${words} `,
+    h('span', { class: 'bracket' }, '(', linkTo(frame, `step ${Math.max(0, frame - start)}`, send), ')'),
+  ];
 }
 
 /** @param {number} frame @param {string} text @param {Send} send */
