@@ -113,9 +113,9 @@ eachBrowser('one button drives the story: an election, a write, a crash and a br
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
   await page.click('#explore');
-  assert.equal(await page.$('[slot="guide"]'), null);
+  assert.equal(await page.$('#lab > [slot="guide"]'), null);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try:last-child')?.checkVisibility());
-  assert.deepEqual(await textsOf(page, '.try'), ['Write x=3 through Aïcha', 'Split 3 | 2']);
+  assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Aïcha', 'Split 3 | 2']);
 });
 
 for (const [width, height] of [

@@ -90,3 +90,9 @@ eachBrowser('a figure of the handbook becomes live on a phone, and steps through
   await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
   assert.equal(await overflow(page), 0);
 });
+
+eachBrowser('the handbook’s folder leads to its first chapter', async ({ open }) => {
+  const page = await open(BOOK);
+  await page.waitForSelector('h1');
+  assert.ok(page.url().endsWith(BOOK + addressOf(chapters()[0].file)), page.url());
+});

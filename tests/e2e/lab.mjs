@@ -206,10 +206,10 @@ export async function view(page, tab) {
   await press(page, `.view-menu [data-view="${tab}"]`);
 }
 
-/** Leaves tour mode, if a guide is showing. @param {Page} page */
+/** Removes the guide, if one is showing. Unlike *Explore freely*, this keeps the script. @param {Page} page */
 export async function explore(page) {
   await untilHead(page);
-  await page.$eval('button#explore', (button) => document.querySelector('#lab > [slot="guide"]') && button.click());
+  await page.evaluate(() => document.querySelector('#lab > [slot="guide"]')?.remove());
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }
 

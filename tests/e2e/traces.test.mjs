@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../www/text/tables.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, textOf, until } from './lab.mjs';
+import { ask, drop, textOf, textsOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -51,6 +51,7 @@ eachBrowser('Raft’s invariants are checked on a log of etcd’s raft', async (
   });
   await until(page, (element) => element.hasAttribute('failed'));
   assert.match(await textOf(page, '.story'), /Two leaders in term 2: 1 at line \d+, and 3 at line 20\./);
+  assert.deepEqual([...new Set(await textsOf(page, '.pane-state .role'))].sort(), ['follower', 'leader']);
 });
 
 eachBrowser('an invalid file is reported with the error’s position, and the run is kept', async ({ open }) => {
@@ -79,8 +80,9 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
   const page = await open(PAGE);
   const looping = (await sample(page, 'cases/itf-two-change.itf.json')).replace('{', '{"loop": 0, ');
   await drop(page, looping, ['second.json', 'third.json']);
-  await until(page, (element) => element.lab?.setup.module === 'trace');
-  assert.match(await page.$eval('#said', (said) => said.textContent), /Not opened: second\.json, third\.json/);
+  await until(page, () => document.querySelector('#said').textContent.startsWith('Opened 3 files.'));
+  const titles = await page.$$eval('consensus-lab', (all) => all.slice(0, 3).map(({ lab }) => lab.setup.title));
+  assert.deepEqual(titles, ['dropped.txt', 'second.json', 'third.json']);
   assert.equal(await textOf(page, '.title'), 'dropped.txt');
   assert.match(await textOf(page, '.notices'), /repeats from state 0.*whether it is a counterexample/);
   await ask(page, (element) => element.seek(2));

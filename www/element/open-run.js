@@ -49,6 +49,7 @@ export async function openRun(host, given, show, signal) {
   nameTrace(
     opened.lab.setup,
     host.dataset['file'] ??
+      (await wanted.past?.record)?.title ??
       wanted.src
         ?.replace(/[?#].*/, '')
         .split('/')

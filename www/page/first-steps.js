@@ -15,7 +15,7 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 /** Shown once the user has changed the run, so that the chapters may no longer apply. */
 const OWN = {
   title: 'This is your own run now',
-  text: 'The script still writes x=1 and crashes Aïcha. For a run without a script, choose “Live cluster” in the list.',
+  text: 'The script still writes x=1 and crashes Aïcha. “Play with this cluster” continues without it.',
 };
 
 /** Playback speeds: slow enough to follow messages in flight, and faster when there are none. */
@@ -76,7 +76,7 @@ export function createFirstSteps(element, chapters, { onNext, onLibrary, onDone 
   element.addEventListener('lab-ready', () => draw(Object.assign(guide, { columns: '' })));
   draw(guide);
   element.append(guide.container);
-  return { next: () => next(guide) };
+  return { card: guide.container, next: () => next(guide) };
 }
 
 /** The step that the current time belongs to. @param {Guide} guide */

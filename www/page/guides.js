@@ -12,7 +12,9 @@ import { CATALOGUE_SEED } from '../run/open.js';
  * @property {import('./catalog.js').Catalog} catalog
  * @property {() => import('../element.js').ConsensusLab} shown
  * @property {() => import('./runs.js').Run} shownRun
- * @property {(script: string, options: {scenario: string, seed?: string, startAt: string}) => void} run
+ * @property {(script: string, options: {scenario: string, seed?: string, startAt: string, isNext?: boolean}) =>
+ *   void} run
+ * @property {() => void} playFreely - continues the shown run without its script
  * @property {() => void} library - opens the library
  * @property {() => void} onDone - refreshes the library's progress indicators
  * @property {() => void} onMove - the shown run's `guide` has changed
@@ -71,6 +73,7 @@ export async function guideFirstSteps(page) {
       page.onDone();
     },
   });
+  onClosed(firstSteps.card, () => leaveTour(page, run, firstSteps.card));
   // Handle clicks on the static placeholder's button while the lab is still loading.
   element.querySelector('.opening button')?.addEventListener('click', () => void firstSteps.next());
 }
@@ -90,8 +93,29 @@ export async function takeTour(page, id, place = { at: 0, focus: null }) {
   if (!tour || !chapter || id === FIRST_STEPS) return startHere(page);
   const found = (await catalog.listing).find((one) => one.id === chapter.scenario);
   if (!found) throw new Error(`There is no scenario “${chapter.scenario}”.`);
-  const { scriptOf } = await import('../run/tour.js');
+  const [{ scriptOf }] = await Promise.all([import('../run/tour.js'), import('../element/tour-card.js')]);
   await showCard(page, openGuided(page, scriptOf(found.text, chapter), found.id, chapter.at), tour, place);
+}
+
+/** Calls `then` after one of a card's buttons has closed it. @param {Element} card @param {() => void} then */
+function onClosed(card, then) {
+  card.addEventListener('click', () => card.isConnected || then());
+}
+
+/**
+ * The tour stays open behind the free run, so that Back returns to it.
+ * @param {Page} page
+ * @param {import('./runs.js').Run} run
+ * @param {Element} card
+ */
+function leaveTour(page, { element }, card) {
+  element.append(card);
+  if (element.lab) page.playFreely();
+  else
+    element.ready.then(
+      () => element === page.shown() && page.playFreely(),
+      () => {},
+    );
 }
 
 /**
@@ -105,7 +129,12 @@ async function showCard(page, run, tour, place) {
   const card = createTourCard(run.element, tour, place, {
     tours: page.catalog.tours,
     library: page.library,
-    turn: (next, to) => void takeTour(page, next, to).then(() => card.remove()),
+    turn: async (next, to) => {
+      await takeTour(page, next, to);
+      // The element reports its own errors.
+      await page.shown().ready.catch(() => {});
+      card.remove();
+    },
     done: (at) => {
       noteChapter(tour.id, at);
       page.onDone();
@@ -115,6 +144,7 @@ async function showCard(page, run, tour, place) {
       page.onMove();
     },
   });
+  onClosed(card, () => leaveTour(page, run, card));
   run.element.append(card);
 }
 
@@ -162,6 +192,10 @@ async function startMission(page, mission, stored) {
       run.guide = { mission, isShown };
       return run.element;
     },
+    onEnd: () => {
+      page.shownRun().guide = null;
+      page.onMove();
+    },
     done: (stars) => {
       if (place < 0) return;
       noteStars(id, stars);
@@ -181,7 +215,7 @@ async function startMission(page, mission, stored) {
  * @param {string} startAt
  */
 function openGuided({ run, shown, shownRun }, script, scenario, startAt) {
-  run(script, { scenario, seed: CATALOGUE_SEED, startAt });
+  run(script, { scenario, seed: CATALOGUE_SEED, startAt, isNext: shownRun().guide !== null });
   const element = shown();
   element.removeAttribute('autoplay');
   element.setAttribute('data-guided', '');

@@ -11,7 +11,8 @@ import { loadDraft } from './draft.js';
 import { createEditor } from './editor.js';
 import { createAutosave } from './autosave.js';
 import { showsTrace } from '../element/scene.js';
-import { CATALOGUE_SEED } from '../run/open.js';
+import { CATALOGUE_SEED, notFound } from '../run/open.js';
+import { freePlayFrom } from '../run/free-play.js';
 import { isLink } from '../run/link.js';
 import { restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
@@ -34,7 +35,6 @@ import {
   fetchTours,
   groupsOf,
 } from './catalog.js';
-import { handOver } from '../view/guide.js';
 
 /** @typedef {import('../run/open.js').Scenario} Scenario */
 
@@ -94,6 +94,7 @@ const guided = {
   run,
   library: () => scenarioMenu.open('tours'),
   onDone: () => void listScenarios(),
+  playFreely,
   onMove: () => autosave.changed(),
 };
 const sharing = createSharing(
@@ -103,8 +104,14 @@ const sharing = createSharing(
     setUp: byId('set-up'),
     presenter: byId('present'),
   },
-  { shown, scenario: plainScenario, notify, openSlides: () => takeSlides(guided, plainScenario()) },
+  { shown, scenario: plainScenario, notify, openSlides: () => takeSlides(guided, plainScenario()), restart },
 );
+/** Goes to the start of the shown run's tour, or else to the moment at which the run opens. */
+function restart() {
+  const { guide, element } = runs.shown();
+  if (guide && 'tour' in guide) void takeTour(guided, guide.tour);
+  else if (element.lab) void element.seek(element.lab.opening());
+}
 /** Moves into the Check tab of whichever run is shown. */
 const findButton = /** @type {HTMLElement} */ (
   /** @type {HTMLTemplateElement} */ (byId('for-checking')).content.firstElementChild
@@ -135,12 +142,14 @@ if (query.core) shown().setAttribute(queried, query.core);
 else if (isLink(location.hash)) shown().pluginCode = plugins.own();
 
 /** An address may name a scenario, or the live cluster: `#raft/fig-8`, `#live`. */
-const NAMED = /^#(live|[a-z]+\/[\w-]+)$/;
+const NAMED = /^#(live|[\w-]+\/[\w-]+)$/;
+/** The address's name, which may be no scenario's; '' for none. */
+const nameInAddress = () => (isLink(location.hash) ? '' : location.hash.slice(1));
 
 /** Points the shown element, which has not opened yet, at the scenario that the address names. */
 function followNamedAddress() {
-  const named = location.hash === '' && query.core ? 'live' : NAMED.exec(location.hash)?.[1];
-  if (named === undefined) return;
+  const named = location.hash === '' && query.core ? 'live' : nameInAddress();
+  if (named === '') return;
   for (const name of ['scenario', 'start-at']) shown().removeAttribute(name);
   if (named !== 'live') shown().setAttribute('scenario', named);
   shown().setAttribute('autoplay', '');
@@ -281,20 +290,37 @@ function enable() {
  * Opens another run. The shown one stays open behind it.
  * @param {string} text
  * @param {{scenario?: string | null, isEdited?: boolean, seed?: string | null, past?: import('../run/open.js').Past |
- *   null, startAt?: string, plugin?: import('../engine/plugins.js').Plugin}} [options]
+ *   null, startAt?: string, isNext?: boolean, plugin?: import('../engine/plugins.js').Plugin}} [options]
  */
-function run(text, { scenario = null, isEdited = false, seed = null, past = null, startAt = '', plugin } = {}) {
+function run(text, { scenario = null, isEdited = false, seed = null, past = null, startAt = '', isNext, plugin } = {}) {
   byId('diagnostic').hidden = true;
   // A script that is being run is no longer a draft.
   runs.shown().draft = text === editor.text() ? null : editor.draft();
   const startsAtOnce = scenario === '' && past === null && nodesOf(text).length > ONE_BY_ONE_MAX;
   // An empty script would open the plug-in, and not the default protocol.
   plugin ??= text.trim() === '' ? undefined : pagePlugin();
-  runs.open(text, { scenario, isEdited, seed, past, plugin, startAt: startAt || (startsAtOnce ? '0s' : '') });
+  runs.open(text, { scenario, isEdited, seed, past, plugin, isNext, startAt: startAt || (startsAtOnce ? '0s' : '') });
   history.pushState({ run: runs.shown().id }, '', location.pathname + location.search);
   // An element opens its run only near the viewport.
   if (shown().getBoundingClientRect().bottom <= 0 || shown().getBoundingClientRect().top >= innerHeight)
     shown().scrollIntoView();
+}
+
+/** Continues the shown moment as a run without a script. */
+function playFreely() {
+  const { lab, shownView } = shown();
+  if (!lab || !shownView) return;
+  const record = freePlayFrom(/** @type {import('../run/journal.js').JournalledLab} */ (lab), shownView);
+  const refuse = (/** @type {string} */ why) => {
+    throw new Error(`The run cannot be continued without its script: ${why}`);
+  };
+  run(record.script, { scenario: OWN, past: { record: Promise.resolve(record), refuse }, isNext: true });
+  const element = shown();
+  element.addEventListener(
+    'lab-ready',
+    () => /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus(),
+    { once: true },
+  );
 }
 
 /** @param {string} text @param {{isEdited?: boolean, isUpToCaret?: boolean}} [options] */
@@ -319,44 +345,41 @@ function switchTo(id) {
 }
 
 /**
- * Opens the user's file: a saved run, a trace, or a script.
+ * Opens the user's file: a saved run, a trace, or a script. Throws if it is invalid, and the shown run stays.
  * @param {string} text
  * @param {string} name
  */
 async function openFile(text, name) {
-  if (isSavedRun(text)) return openSavedRun(text);
-  const found = await examine(text);
-  if ('error' in found) {
-    editor.showError({ message: found.error, detail: null });
-    return;
+  if (isSavedRun(text)) await openSavedRun(text);
+  else {
+    const found = await examine(text);
+    if ('error' in found) throw new Error(found.error);
+    run(text, { isEdited: true, scenario: OWN });
+    shown().dataset['file'] = name;
+    // A trace opens paused at its first state.
+    if (found.isTrace) shown().removeAttribute('autoplay');
   }
-  run(text, { isEdited: true, scenario: OWN });
-  shown().dataset['file'] = name;
-  // A trace opens paused at its first state.
-  if (found.isTrace) shown().removeAttribute('autoplay');
 }
 
 /** @param {string} text */
 async function openSavedRun(text) {
-  const refuse = (/** @type {string} */ why) =>
-    editor.showError({ message: `This saved run cannot be opened: ${why.replace(/\.$/, '')}.`, detail: null });
+  /** @type {(why: string) => never} */
+  const refuse = (why) => {
+    throw new Error(`This saved run cannot be opened: ${why.replace(/\.$/, '')}.`);
+  };
   const reading = readRecord(text);
-  if ('error' in reading) return refuse(reading.error);
+  if ('error' in reading) refuse(reading.error);
   const { record } = reading;
   let plugin;
   try {
     plugin = record.plugin && restorePlugin({ ...record.plugin, from: 'file' }, plugins.own());
   } catch (error) {
-    return refuse(/** @type {Error} */ (error).message);
+    refuse(/** @type {Error} */ (error).message);
   }
-  // An invalid file must not replace the shown run.
   const stored = { settings: record.settings, seed: record.seed, ...(plugin && { core: plugin }) };
   const found = await examine(record.script, stored);
-  if ('error' in found) return refuse(found.error);
-  const fail = (/** @type {string} */ why) => {
-    throw new Error(`This saved run cannot be opened: ${why}`);
-  };
-  run(record.script, { plugin, past: { record: Promise.resolve(record), refuse: fail } });
+  if ('error' in found) refuse(found.error);
+  run(record.script, { plugin, past: { record: Promise.resolve(record), refuse } });
   runs.shown().hasWork = true;
 }
 
@@ -534,8 +557,10 @@ document.addEventListener('lab-error', (event) => {
 });
 receiveFiles({
   field: byId('file'),
-  onFile: (text, name) => void openFile(text, name),
-  onPlugin: (file) => void plugins.openFile(file),
+  onFile: openFile,
+  onPlugin: plugins.openFile,
+  // The element reports its own errors.
+  untilOpen: () => shown().ready.catch(() => {}),
   notify,
   showError: (message) => editor.showError({ message, detail: null }),
 });
@@ -553,11 +578,8 @@ byId('start-here').addEventListener('click', () => {
   byId('more-tools').hidePopover();
   void startHere(guided);
 });
-byId('explore').addEventListener('click', async () => {
-  const element = shown();
-  await element.pause();
-  const card = /** @type {HTMLElement | null} */ (element.querySelector(':scope > [slot="guide"]'));
-  if (card) handOver(element, card);
+byId('explore').addEventListener('click', () => {
+  /** @type {HTMLElement | null} */ (shown().querySelector(':scope > .guide .guide-head button'))?.click();
 });
 byId('scenario').addEventListener('focus', autosave.refresh);
 byId('protocol-name').addEventListener('click', () => byId('scenario').click());
@@ -587,6 +609,8 @@ document.addEventListener('lab-address', (event) => {
   } else if (location.hash !== '' && shown().lab) {
     // A fragment that names no run must not restart the shown one.
     event.preventDefault();
+    const ids = catalog.listed.map(({ id }) => id);
+    void notFound('scenario', nameInAddress(), ids).then(({ message }) => editor.showError({ message, detail: null }));
   }
   history.replaceState({ ...history.state, run: runs.shown().id }, '');
 });

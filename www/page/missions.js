@@ -15,6 +15,7 @@ import { drawGuide, guideCard } from '../view/guide.js';
  * the next mission.
  * @typedef {object} Page
  * @property {(script: string, at: string, isShown: boolean) => ConsensusLab} open
+ * @property {() => void} onEnd - the user has closed the card
  * @property {(stars: number) => void} done
  * @property {() => void} next
  * @property {() => void} library
@@ -71,6 +72,7 @@ export async function takeMission(mission, page, isShown = false) {
   panel.end.addEventListener('click', () => {
     life.abort();
     panel.container.remove();
+    page.onEnd();
   });
   panel.ask.addEventListener('click', () => {
     panel.hints += 1;

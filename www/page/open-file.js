@@ -1,4 +1,4 @@
-/** Opens a file that is dropped on the page or chosen in a dialog. Nothing is uploaded. */
+/** Opens the files that are dropped on the page or chosen in a dialog. Nothing is uploaded. */
 
 import { pageCore } from './core-query.js';
 import { showsTrace } from '../element/scene.js';
@@ -7,33 +7,52 @@ import { diagnosticOf, loadEngine, messageOf } from '../run/open.js';
 
 /** Larger files are rejected without being read. */
 const BYTES_MAX = 64 * 2 ** 20;
+/** More files would push the first ones out of the open runs. */
+const FILES_MAX = 8;
+
+const isPlugin = (/** @type {File} */ { name }) => /\.(m?js|wasm)$/i.test(name);
 
 /**
  * @param {object} options
  * @param {HTMLInputElement} options.field - the file input
- * @param {(text: string, name: string) => void} options.onFile
- * @param {(file: File) => void} options.onPlugin
+ * @param {(text: string, name: string) => Promise<void>} options.onFile - rejects if the file is invalid
+ * @param {(file: File) => Promise<unknown>} options.onPlugin
+ * @param {() => Promise<unknown>} options.untilOpen - waits for the shown run
  * @param {(words: string) => void} options.notify
  * @param {(words: string) => void} options.showError
  */
-export function receiveFiles({ field, onFile, onPlugin, notify, showError }) {
-  /** @param {File | null | undefined} file */
-  const read = async (file) => {
-    if (!file) return;
-    if (file.size > BYTES_MAX) {
-      showError(`${file.name} is ${Math.ceil(file.size / 2 ** 20)} MB; the limit is 64 MB.`);
-      return;
+export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showError }) {
+  /** @param {File} file */
+  const open = async (file) => {
+    if (file.size > BYTES_MAX)
+      throw new Error(`${file.name} is ${Math.ceil(file.size / 2 ** 20)} MB; the limit is 64 MB.`);
+    await (isPlugin(file) ? onPlugin(file) : onFile(await readText(file, file.name), file.name));
+  };
+  /** @param {File[]} files */
+  const openAll = async (files) => {
+    /** @type {string[]} */
+    const errors = [];
+    // The first file is opened last, so that it is the shown one. The others may need a plug-in.
+    const taken = files.slice(0, FILES_MAX).toReversed();
+    for (const file of [...taken.filter(isPlugin), ...taken.filter((one) => !isPlugin(one))]) {
+      try {
+        await open(file);
+        if (files.length > 1) await untilOpen();
+      } catch (error) {
+        const words = error instanceof DOMException ? `${file.name} cannot be read.` : messageOf(error);
+        errors.push(files.length > 1 && !words.includes(file.name) ? `${file.name}: ${words}` : words);
+      }
     }
-    if (/\.(m?js|wasm)$/i.test(file.name)) return onPlugin(file);
-    try {
-      onFile(await readText(file, file.name), file.name);
-    } catch (error) {
-      showError(error instanceof DOMException ? `${file.name} cannot be read.` : messageOf(error));
-    }
+    const opened = taken.length - errors.length;
+    if (opened > 1) notify(`Opened ${opened} files. The others are in the list, under “Open runs”.`);
+    const left = files.slice(FILES_MAX).map(({ name }) => name);
+    if (left.length > 0) errors.push(`At most ${FILES_MAX} files open at once. Not opened: ${left.join(', ')}.`);
+    // Showing a run clears the error panel.
+    if (errors.length > 0) setTimeout(() => showError(errors.join(' ')));
   };
   const hasFile = (/** @type {DragEvent} */ event) => event.dataTransfer?.types.includes('Files') ?? false;
   field.addEventListener('change', () => {
-    void read(field.files?.[0]);
+    void openAll([...(field.files ?? [])]);
     // The same file may be chosen again.
     field.value = '';
   });
@@ -48,10 +67,7 @@ export function receiveFiles({ field, onFile, onPlugin, notify, showError }) {
       event.preventDefault();
       // Otherwise the script editor would insert the file's text.
       event.stopPropagation();
-      const [first, ...others] = event.dataTransfer?.files ?? [];
-      if (others.length > 0)
-        notify(`One file opens at a time. Not opened: ${others.map(({ name }) => name).join(', ')}.`);
-      void read(first);
+      void openAll([...(event.dataTransfer?.files ?? [])]);
     },
     { capture: true },
   );

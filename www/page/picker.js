@@ -121,7 +121,7 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     /** The id of the scenario `by` positions from the selected one. @param {number} by */
     neighbour(by) {
       const entries = picker.groups.flatMap((group) => group.entries);
-      const ids = entries.filter(({ id }) => /^[a-z]+\//.test(id)).map(({ id }) => id);
+      const ids = entries.filter(({ id }) => /^\w+\//.test(id)).map(({ id }) => id);
       const at = ids.indexOf(picker.chosen.id);
       return ids[at < 0 && by < 0 ? ids.length - 1 : (at + by + ids.length) % ids.length] ?? '';
     },
@@ -287,6 +287,8 @@ function choose(picker, option) {
   picker.chosen = { id, words: option.dataset['words'] ?? '' };
   close(picker);
   picker.field.dataset['id'] = id;
+  // The next keys are for the run.
+  picker.field.blur();
   picker.onChoose(id);
 }
 

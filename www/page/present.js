@@ -18,9 +18,10 @@ let end = null;
  * Starts or ends a presentation.
  * @param {() => ConsensusLab} shown - a tour replaces the element from chapter to chapter
  * @param {(words: string) => void} notify
+ * @param {() => void} restart - goes to the first slide
  * @returns {boolean} whether it has started
  */
-export function present(shown, notify) {
+export function present(shown, notify, restart) {
   if (end) {
     end();
     return false;
@@ -67,6 +68,7 @@ export function present(shown, notify) {
     const by = STEPS[event.key];
     if (event.key === 'Escape') end?.();
     else if (event.key === 'b') document.documentElement.toggleAttribute('data-blank');
+    else if (event.key === 'Home') restart();
     else if (event.key === 'n') showNotes();
     else if (by !== undefined) void turnSlide(shown(), by);
     else return;
@@ -102,5 +104,6 @@ async function turnSlide(element, by) {
     lab.seek(frame);
     if (!lab.marks(0).some((mark) => mark.frame > frame && mark.timeMs <= endMs)) return;
   }
-  await element.step(by);
+  // Frame 0 has no nodes.
+  if (by > 0 || lab.neighbour(by, 'key') > 0) await element.step(by);
 }

@@ -73,10 +73,10 @@ export function createRuns(first, id) {
   /**
    * @param {string | null} text - the script, or null to open the run that the URL names
    * @param {Pick<Run, 'scenario' | 'isEdited'> & {seed: string | null, past: import('../run/open.js').Past | null,
-   *   startAt: string, plugin?: import('../engine/plugins.js').Plugin}} options - `seed`: used unless the script sets one; `past`: a saved run to restore; `startAt`:
-   *     the moment to pause at, or '' to play from the start
+   *   startAt: string, isNext?: boolean, plugin?: import('../engine/plugins.js').Plugin}} options - `seed`: used unless the script sets one; `past`: a saved run to restore; `startAt`:
+   *     the moment to pause at, or '' to play from the start; `isNext`: the shown run stays in view until this one has opened
    */
-  function open(text, { scenario, isEdited, seed, past, startAt, plugin }) {
+  function open(text, { scenario, isEdited, seed, past, startAt, isNext = false, plugin }) {
     const element = /** @type {ConsensusLab} */ (shown.element.cloneNode(false));
     for (const name of REFLECTED) element.removeAttribute(name);
     element.toggleAttribute('autoplay', startAt === '');
@@ -91,8 +91,10 @@ export function createRuns(first, id) {
     listener?.onHide(last);
     shown = { ...NEW_RUN, id: lastId, element, scenario, isEdited };
     all.push(shown);
+    for (const run of all) release(run.element);
     if (last.element.lab) {
       putAside(last.element);
+      if (isNext) keepInView(last.element, element);
       // The shown element comes first in the document.
       last.element.before(element);
     } else {
@@ -116,6 +118,7 @@ export function createRuns(first, id) {
     listener?.onHide(shown);
     putAside(shown.element);
     shown.element.before(wanted.element);
+    for (const run of all) release(run.element);
     wanted.element.id = 'lab';
     wanted.element.hidden = false;
     shown = wanted;
@@ -169,6 +172,21 @@ export function hasWork(run) {
 /** @param {Run} run @returns {About} */
 export function aboutOf({ scenario, isEdited, draft, guide, element }) {
   return { scenario, isEdited, draft, guide, isPresented: element.hasAttribute('data-present') };
+}
+
+/**
+ * Until the next element has opened, page.css shows an inert one in its place, although it is hidden.
+ * @param {ConsensusLab} element
+ * @param {ConsensusLab} next
+ */
+function keepInView(element, next) {
+  element.inert = true;
+  for (const type of ['lab-ready', 'lab-error']) next.addEventListener(type, () => release(element), { once: true });
+}
+
+/** @param {ConsensusLab} element */
+function release(element) {
+  element.inert = false;
 }
 
 /** @param {ConsensusLab} element */

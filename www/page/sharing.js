@@ -11,9 +11,10 @@ const PORTRAIT_COLUMNS_MAX = 6;
 /**
  * @param {Record<'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - the menu opens below `more`, or below
  *   `setUp` where the header has no space for `more`
- * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'notify'> & {openSlides: () => Promise<void>}} page
+ * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'notify'> & {openSlides: () => Promise<void>,
+ *   restart: () => void}} page
  */
-export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, notify, openSlides }) {
+export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, notify, openSlides, restart }) {
   async function copyLink() {
     const url = await shown().toURL();
     const others = (shown().status?.branches.length ?? 1) - 1;
@@ -44,7 +45,8 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
   async function presentRun() {
     const { present } = await import('./present.js');
     await openSlides();
-    if (present(shown, notify)) notify('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
+    if (present(shown, notify, restart))
+      notify('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
   }
 
   presenter.addEventListener('click', () => void presentRun());
@@ -61,7 +63,7 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
     const columns = (table?.querySelectorAll('thead th').length ?? 0) - 1;
     document.documentElement.toggleAttribute('data-landscape', columns > PORTRAIT_COLUMNS_MAX);
   });
-  const resumePresenting = () => import('./present.js').then(({ present }) => present(shown, notify));
+  const resumePresenting = () => import('./present.js').then(({ present }) => present(shown, notify, restart));
   return { copyLink, resumePresenting };
 }
 

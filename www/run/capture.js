@@ -48,7 +48,7 @@ export async function captureLink(lab, { unit, isFree, tab, hasActions, removed 
  * @param {string} written
  * @param {string} own
  */
-function withRulesOf(written, own) {
+export function withRulesOf(written, own) {
   const words = /^[ \t]*rules[ \t]+([^#\r\n]*)/m.exec(own)?.[1];
   if (words === undefined) return written;
   const line = `rules      ${/^(ladder|default)\b/.test(words) ? '' : 'default '}${words.trim()}\n`;

@@ -71,9 +71,16 @@ export async function buildHandbook(program) {
 
   rmSync(BOOK, { recursive: true, force: true });
   for (const page of pages) write(addressOf(page.file), documentOf(page, all));
+  write('index.html', redirectTo(addressOf(all[0]?.file ?? '')));
   write(INDEX_FILE, await searchIndex(pages));
   await bundleAssets();
   return all.length;
+}
+
+/** A page that leads to another on any static host. @param {string} address */
+function redirectTo(address) {
+  const head = `<meta charset="utf-8"><title>Handbook</title><meta http-equiv="refresh" content="0; url=${address}">`;
+  return `<!doctype html>\n<html lang="en">${head}<a href="${address}">Handbook</a></html>\n`;
 }
 
 /** @param {string} file - within the book @param {string} text */

@@ -60,11 +60,12 @@ function spoken(words) {
 /** A node that is down shows that instead of a role. @param {Cell} cell @param {CellContext} context */
 function role(cell, { row, isRoomy }) {
   const isDown = row.status === 'crashed' || row.status === 'left';
-  const word = isDown ? row.status : (cell.values[0] ?? cell.text);
+  // The text of a role may start with a symbol.
+  const plain = (/** @type {string} */ text) => text.replace(/^[^\p{L}\p{N}]+ /u, '');
+  const word = isDown ? row.status : plain(cell.values[0] ?? cell.text);
   const tone = isDown ? row.status : cell.tone;
   const wasDown = row.statusWas === 'crashed' || row.statusWas === 'left';
-  // The text of a role may start with a symbol.
-  const was = wasDown ? row.statusWas : (cell.was?.replace(/^[^\p{L}\p{N}]+ /u, '') ?? null);
+  const was = wasDown ? row.statusWas : typeof cell.was === 'string' ? plain(cell.was) : null;
   const sign = tone === 'leader' ? h('span', { class: 'crown' }, icon('crown')) : icon(ROLE_ICONS[tone] ?? 'ring');
   return [
     isSomething(was) && was !== word && wasPart(was, !isRoomy),
