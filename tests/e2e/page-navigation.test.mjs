@@ -24,7 +24,7 @@ eachBrowser('exploring drops the tour’s script, survives a reload, and Back re
   await ask(page, (element) => element.seek('34%'));
   const before = await ask(page, moment);
   const assertFree = async () => {
-    await until(page, (element) => element.isFree && !element.querySelector('.guide'));
+    await until(page, (element) => element.isFree && !element.querySelector(':scope > .guide'));
     assert.deepEqual(await ask(page, moment), before);
     assert.doesNotMatch(await ask(page, (element) => element.script), /crash|expect/);
   };

@@ -190,6 +190,14 @@ test('a counterexample has the checker’s number of steps in its run, its compa
   }
 });
 
+test('the link of a counterexample without comments, as version 0.1.0 made it, does not count the nodes’ starts', async () => {
+  const { script, lines } = built('harms').raft.vote_once;
+  const lab = withJournal(await openLab(script));
+  await lab.finish();
+  const { lab: linked } = await reopened(lab, () => ({ script: lab.script() }));
+  assert.equal(linked.frame().frame - startOfSteps(linked.setup.script, linked.marks(0)), lines);
+});
+
 test('a link to a comparison has both branches, and a malformed one is refused', async () => {
   const lab = await played(RAFT, 30, 20);
   await lab.act('crash a');

@@ -13,6 +13,7 @@ import {
   describeAlternative,
   describeAlternatives,
 } from '../text/checker.js';
+import { withStepCount } from '../text/counted-script.js';
 import { h, setText, show } from '../view/dom.js';
 import { createForm } from './checker-form.js';
 
@@ -145,8 +146,10 @@ function createResult(host, search) {
     setText(head, `${sign} ${title}`);
     setText(proof, `${words} ${effortWords(known)}`);
     show(purpose, !known.found && cards.length > 0);
-    if (known.found && known.found.script !== drawn)
-      schedule.replaceChildren(...renderSchedule(known.found, search, () => latest));
+    if (known.found && known.found.script !== drawn) {
+      const script = withStepCount(known.found, titleOf(known.found.property));
+      schedule.replaceChildren(...renderSchedule({ ...known.found, script }, search, () => latest));
+    }
     [drawn, other] = [known.found?.script ?? '', known.other?.script ?? ''];
     show(others, other !== '');
     setText(othersText, known.other ? othersWords(known.others, titleOf(known.other.property)) : '');

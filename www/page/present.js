@@ -88,7 +88,7 @@ export function present(shown, notify, restart) {
 
 /** @param {ConsensusLab} element @param {1 | -1} by */
 async function turnSlide(element, by) {
-  const guide = element.querySelector('.guide:not(.mission)');
+  const guide = element.querySelector(':scope > .guide:not(.mission)');
   if (guide) {
     const button = guide.querySelector(by > 0 ? '.guide-go' : '.guide-back');
     // The last slide stays, instead of opening the next tour.

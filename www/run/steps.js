@@ -6,7 +6,7 @@
 /** @typedef {import('../engine/messages.js').Mark} Mark */
 
 /** The checker's first comment. The link of a changed branch has another line above it. */
-const HEAD = /^(# In the original run:\n)?# \S+ is violated after (\d+) steps?\./;
+const HEAD = /^(# In the original run:\n)?# .+ is violated after (\d+) steps?\./;
 
 /**
  * @param {string} script
@@ -14,17 +14,19 @@ const HEAD = /^(# In the original run:\n)?# \S+ is violated after (\d+) steps?\.
  *   null unless time stands still
  */
 export function countedSteps(script) {
-  const [, isChanged, steps = '0'] = HEAD.exec(script) ?? [];
-  if (steps === '0') return null;
+  const [, isChanged, steps] = HEAD.exec(script) ?? [];
+  // A link of version 0.1.0 may have only the checker's title.
+  if (!steps && !/^title +Without .* breaks\n/.test(script)) return null;
+  const isExact = steps && !isChanged;
   const end = /^run +(\S+)/m.exec(script)?.[1];
   const actions = script.split('\n').flatMap((text, at) => {
     const [, time, verb = ''] = /^at +(?:frame )?(\S+) +(\S+)/.exec(text) ?? [];
-    return time && !(isChanged && /^(rule|spawn)$/.test(verb)) ? [{ line: at + 1, time }] : [];
+    return time && (isExact || !/^(rule|spawn)$/.test(verb)) ? [{ line: at + 1, time }] : [];
   });
   // A changed branch may have lost or gained steps, so there the start state's actions are counted.
-  const place = isChanged ? Number(/reaches it with (\d+) action/.exec(script)?.[1] ?? 0) : -Number(steps);
-  const first = actions.at(place);
-  return first && first.time === end ? { count: isChanged ? 0 : Number(steps), line: first.line } : null;
+  const before = Number(/reaches it with (\d+) action/.exec(script)?.[1] ?? 0);
+  const first = steps ? actions.at(isExact ? -steps : before) : actions.find(({ time }) => time === end);
+  return first && first.time === end ? { count: isExact ? Number(steps) : 0, line: first.line } : null;
 }
 
 /**
