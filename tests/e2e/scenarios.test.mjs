@@ -134,7 +134,7 @@ eachBrowser(
     await page.waitForFunction(() => !/^[✗✓]/.test(document.querySelector('input#scenario')?.value ?? ''));
     assert.equal((await look()).isOpen, 'false');
     assert.ok(second.active.endsWith((await look()).value), second.active);
-    assert.equal(await page.evaluate(() => document.activeElement?.id), 'scenario');
+    assert.equal(await page.evaluate(() => document.activeElement?.localName), 'body', 'keys go to the run');
     // A protocol's rule descriptions are searchable once it has been loaded.
     await choose(page, 'raft/a-s13-late-node-refused');
     await until(page, (element) => element.lab?.setup.protocol.key === 'raft');
