@@ -4,7 +4,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { captureLink, captureRun } from '../../www/run/capture.js';
+import { captureLink } from '../../www/run/capture-link.js';
+import { captureRun } from '../../www/run/capture.js';
 import { stepsOf } from '../../www/run/comparison.js';
 import { runTo, withJournal } from '../../www/run/journal.js';
 import { readLink, writeLink } from '../../www/run/link.js';

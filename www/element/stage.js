@@ -19,7 +19,7 @@ import { isStill } from './scene.js';
 import { createShown, note, tabOf } from './view-state.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
-import { captureLink } from '../run/capture.js';
+import { captureLink } from '../run/capture-link.js';
 import { diagnosticOf, messageOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
 import { createPlayback } from '../run/playback.js';

@@ -3,7 +3,7 @@
  * actions, so nothing happens unasked later, also not after going back, and no assertion judges the run.
  */
 
-import { withRulesOf } from './capture.js';
+import { withRulesOf } from './capture-link.js';
 
 /** @typedef {import('./record.js').Record} Record */
 

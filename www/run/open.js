@@ -10,7 +10,6 @@ import { readText } from '../engine/text-file.js';
 import { EngineError, withTimeout } from '../engine/engine-error.js';
 import { readLink } from './link.js';
 import { readPlugin, restorePlugin } from './plugin-code.js';
-import { readRecord } from './record.js';
 import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -109,6 +108,7 @@ export async function openWanted(given, signal) {
     const { comparison, plugin } = link;
     if (!comparison)
       return await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
+    const { readRecord } = await withTimeout(import('./record.js'), 'The comparison could not be loaded.');
     const saved = readRecord(comparison.run);
     if ('error' in saved) throw new Error(`Its comparison cannot be opened: ${saved.error}.`);
     // Only the link's own code has been allowed.

@@ -29,7 +29,7 @@ const CHUNKS = {
   panes: ['element/panes.js'],
   workbench: ['element/workbench.js'],
   diagrams: ['element/diagrams.js'],
-  extras: ['element/extras.js'],
+  extras: ['element/extras.js', 'run/capture.js', 'run/record.js'],
 };
 const BASES = { stage: 'open', panes: 'stage', workbench: 'panes', diagrams: 'stage', extras: 'stage' };
 

@@ -38,6 +38,8 @@ const CHUNKS = {
     'element/stage.js',
     'element/panes.js',
     'element/workbench.js',
+    'run/capture.js',
+    'run/record.js',
     'view/guide.js',
     'text/missions.js',
     'page/core-query.js',

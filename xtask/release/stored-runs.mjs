@@ -96,8 +96,8 @@ export async function writeStoredRuns(folder) {
   // The page fetches its cores, and Node's fetch does not read files.
   const { fetch } = globalThis;
   globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
-  const [{ openLab }, { withJournal }, { captureLink, captureRun }] = await Promise.all(
-    ['engine/lab.js', 'run/journal.js', 'run/capture.js'].map(load),
+  const [{ openLab }, { withJournal }, { captureLink }, { captureRun }] = await Promise.all(
+    ['engine/lab.js', 'run/journal.js', 'run/capture-link.js', 'run/capture.js'].map(load),
   );
   mkdirSync(path.join(folder, 'records'), { recursive: true });
   const links = [];
