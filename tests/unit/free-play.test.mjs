@@ -21,7 +21,10 @@ async function leave(lab) {
   return reopenRecord(withJournal(await openLab(script, { seed, settings })), record, alive());
 }
 
-const shown = (lab) => ({ frame: lab.frame().frame, fingerprint: lab.frame().fingerprint });
+function shown(lab) {
+  const { frame, timeMs, fingerprint, rows } = lab.frame();
+  return { frame, timeMs, fingerprint, cells: rows.map(({ cells }) => cells.map(({ text }) => text)) };
+}
 
 for (const { id, chapters } of allTours()) {
   test(`free play starts at the shown moment of ${id}`, async () => {
