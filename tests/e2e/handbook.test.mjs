@@ -142,3 +142,9 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
     assert.deepEqual(shown, [protocol, violated]);
   }
 });
+
+eachBrowser('the handbook’s folder leads to its first chapter', async ({ open }) => {
+  const page = await open(BOOK);
+  await page.waitForSelector('h1');
+  assert.ok(page.url().endsWith(BOOK + addressOf(chapters()[0].file)), page.url());
+});

@@ -206,10 +206,10 @@ export async function view(page, tab) {
   await press(page, `.view-menu [data-view="${tab}"]`);
 }
 
-/** Leaves tour mode, if a guide is showing. @param {Page} page */
+/** Removes the guide, if one is showing. Unlike *Explore freely*, this keeps the script. @param {Page} page */
 export async function explore(page) {
   await untilHead(page);
-  await page.$eval('button#explore', (button) => document.querySelector('#lab > [slot="guide"]') && button.click());
+  await page.evaluate(() => document.querySelector('#lab > [slot="guide"]')?.remove());
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }
 
@@ -289,6 +289,29 @@ export async function drop(page, text, others = []) {
     text,
     ['dropped.txt', ...others],
   );
+}
+
+/** The texts of the runs that are stored in the browser. @param {Page} page @returns {Promise<string[]>} */
+export function storedRuns(page) {
+  return page.evaluate(async () => {
+    const { createStore, values } = await import('/pkg/lib/idb-keyval.js');
+    return (await values(createStore('consensus-lab', 'runs'))).map((entry) => entry.text);
+  });
+}
+
+/**
+ * Waits until the browser has stored a run, and returns its text.
+ * @param {Page} page
+ * @param {(text: string, index: number, all: string[]) => boolean} isWanted
+ */
+export async function untilStoredRun(page, isWanted) {
+  const endMs = Date.now() + page.getDefaultTimeout();
+  while (Date.now() < endMs) {
+    const found = (await storedRuns(page)).find(isWanted);
+    if (found !== undefined) return found;
+    await sleep(50);
+  }
+  throw new Error(`Timed out waiting for a stored run: ${isWanted}`);
 }
 
 /**

@@ -79,7 +79,7 @@ export function drawFailure(scene, host, at, tables) {
       violation: { ...violation, frame: frame.frame },
       explanation,
       remedy: remedyAt(scene, frame, explanation?.rules ?? []),
-      places: explanation?.chain.map((event) => placeOf(explanation, event)) ?? [],
+      places: explanation?.chain.map((event) => placeOf(explanation, event, scene.model.start)) ?? [],
       names: frame.rows.map(({ name }) => name),
       tables: tables ?? tablesOf(scene.lab, scene.model.status, scene.model.marks, false),
       isBesideTables: tables !== undefined,

@@ -8,6 +8,7 @@ import { drawFailure, failureAt, failureFor } from './explanation.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
+import { stepOf } from '../run/steps.js';
 import { tablesOf } from '../run/tables.js';
 import { count, grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
@@ -149,7 +150,7 @@ function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }
   const caption = lab.caption({ since, frame: at });
   const frame = lab.frame({ since, frame: at });
   const timeless = isTimeless(scene) || showsTrace(lab);
-  const when = timeless ? `Step ${grouped(at)}` : clockOf(lab)(frame.timeMs);
+  const when = timeless ? `Step ${grouped(stepOf(at, scene.model.start))}` : clockOf(lab)(frame.timeMs);
   const still = { setup, frame, caption: when, isInteractive: false, isCompact: true };
   const wishes = { columns: plan.columns, isNamed: shown.named.length > 0, choice: shown.columnChoice };
   /** @type {import('../view/over-time.js').Card['drawTable']} */
@@ -158,7 +159,7 @@ function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }
     renderState(hosts.table, { ...still, ...wishes, nodes, ranks, samples: () => plan.samples }, send);
   };
   const hasTree = hasPictures && drawCardPicture(hosts.picture, lab, still, plan.tree, send);
-  const start = since === 0 ? 'the start' : timeless ? `step ${grouped(since)}` : clockOf(lab)(caption.sinceMs);
+  const start = since === 0 ? 'the start' : timeless ? `step ${grouped(stepOf(since, scene.model.start))}` : clockOf(lab)(caption.sinceMs);
   const names = frame.rows.map(({ name }) => name);
   const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
   const violation = violationAt(scene, frame);

@@ -3,6 +3,7 @@
  */
 
 import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { stepOf } from '../run/steps.js';
 import { grouped } from '../text/format.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -68,7 +69,7 @@ export function violationAt(scene, frame) {
   const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= since) ?? frame);
   const found = summaryAt(scene, start.frame);
   const summary = found?.frame === start.frame ? found : null;
-  const step = `step ${grouped(start.frame)}`;
+  const step = `step ${grouped(stepOf(start.frame, model.start))}`;
   const common = {
     frame: start.frame,
     when: isTimeless(scene) || showsTrace(lab) ? step : `${clockOf(lab)(start.timeMs)} · ${step}`,

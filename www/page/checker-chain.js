@@ -3,6 +3,7 @@
  */
 
 import { openLab } from '../engine/lab.js';
+import { startOfSteps } from '../run/steps.js';
 import { placeOf } from '../text/chain.js';
 import { h } from '../view/dom.js';
 
@@ -16,13 +17,14 @@ export function renderChainOf(script, core, show) {
   const section = h('section', { class: 'checker-chain' });
   const fill = async () => {
     const lab = await openLab(script, { engine: 'in-page', ...(core ? { core } : {}) });
-    const explanation = await lab
-      .finish()
-      .then(() => lab.explain(lab.mainFailure() ?? 0))
-      .finally(lab.dispose);
+    const explain = async () => {
+      await lab.finish();
+      return { explanation: await lab.explain(lab.mainFailure() ?? 0), start: startOfSteps(script, lab.marks(0)) };
+    };
+    const { explanation, start } = await explain().finally(lab.dispose);
     if (!explanation) return;
     const lines = explanation.chain.map((event) => {
-      const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event) });
+      const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event, start) });
       go.addEventListener('click', () => show(event.frame));
       const more = [event.detail, event.instead].map((text) => text !== '' && h('small', { text }));
       return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('span', {}, event.text, ...more));

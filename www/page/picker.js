@@ -108,7 +108,10 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     /** @param {Group[]} groups */
     fill(groups) {
       picker.groups = groups;
-      if (isOpen(picker)) open(picker, typed(picker));
+      const id = picker.active?.dataset['id'];
+      if (!isOpen(picker)) return;
+      open(picker, typed(picker));
+      activate(picker, optionsOf(picker).find((option) => option.dataset['id'] === id) ?? picker.active);
     },
     /** @param {PickerTab} tab */
     open(tab) {
@@ -118,7 +121,7 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     /** The id of the scenario `by` positions from the selected one. @param {number} by */
     neighbour(by) {
       const entries = picker.groups.flatMap((group) => group.entries);
-      const ids = entries.filter(({ id }) => /^[a-z]+\//.test(id)).map(({ id }) => id);
+      const ids = entries.filter(({ id }) => /^\w+\//.test(id)).map(({ id }) => id);
       const at = ids.indexOf(picker.chosen.id);
       return ids[at < 0 && by < 0 ? ids.length - 1 : (at + by + ids.length) % ids.length] ?? '';
     },
@@ -181,7 +184,10 @@ function countWords(groups, left, tab) {
   const words = {
     tours: `${some} tours and missions.`,
     scenarios: `${some} scenarios. ${signs}`,
-    runs: some === 0 ? 'No other run is open.' : `Other open runs: ${some}.`,
+    runs:
+      some === 0
+        ? 'No other run is open.'
+        : `Other runs: ${some}. An edited run stays in this browser until you discard it.`,
   };
   return `${words[tab]} Type to search all; ← → change the tab.`;
 }
@@ -281,6 +287,8 @@ function choose(picker, option) {
   picker.chosen = { id, words: option.dataset['words'] ?? '' };
   close(picker);
   picker.field.dataset['id'] = id;
+  // The next keys are for the run.
+  picker.field.blur();
   picker.onChoose(id);
 }
 

@@ -87,10 +87,10 @@ impl Explanation {
         lab.explainer(lab.main_failure()?)?.advance(usize::MAX)
     }
 
-    /// The place of an event: its time, or its step where time stands still.
+    /// The place of an event: its time, or its frame where time stands still.
     pub fn place(&self, event: &ChainEvent) -> String {
         let is_timeless = self.chain.iter().all(|other| other.time_ms == 0.0);
-        if is_timeless { format!("step {}", event.frame) } else { clock(event.time_ms as u64) }
+        if is_timeless { format!("frame {}", event.frame) } else { clock(event.time_ms as u64) }
     }
 }
 
