@@ -340,7 +340,7 @@ export class ConsensusLab extends withProperties(Base) {
     this.#end(new DOMException('The core crashed.', 'AbortError'));
     this.#resetReady();
     this.#showError(broken, [
-      { words: `Resume from frame ${record.frame}`, go: resume },
+      { words: `Resume from step ${record.frame}`, go: resume },
       { words: 'Start over', go: () => this.#restart() },
     ]);
   }

@@ -208,7 +208,7 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   await spoil(page, forged);
   await page.goto(`${url}${PAGE}`, { waitUntil: 'load' });
   await until(page, (element) => element.status?.branches.length === 3);
-  assert.match(await textOf(page, '.notice'), /differs from the saved one from frame 16 on/);
+  assert.match(await textOf(page, '.notice'), /differs from the saved one from step 16 on/);
   await untilNotice(page, /The original can be downloaded/);
   await untilStored(page);
   assert.ok((await storedRuns(page)).includes(forged));

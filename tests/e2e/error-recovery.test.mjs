@@ -132,7 +132,7 @@ eachBrowser('a link to a distant frame shows progress, and can be stopped', asyn
     seen,
   });
   const page = await open(`${PLAIN}${link}`);
-  assert.match(await panelOf(page), /^Replaying: frame \d+ of 1000000\. ?Stop here/);
+  assert.match(await panelOf(page), /^Replaying: step \d+ of 1000000\. ?Stop here/);
   await choose(page, 'Stop here');
   const { frame, frames } = await ask(page, (element) => element.lab?.status() ?? { frame: 0, frames: 0 });
   assert.ok(frame > 0 && frames < 1_000_000, `frame ${frame} of ${frames}`);
@@ -179,7 +179,7 @@ eachBrowser('after running out of memory a fresh core resumes the run where it w
     await panelOf(page),
     /^The lab has run out of memory and cannot continue\. The run so far is not lost\./,
   );
-  await choose(page, 'Resume from frame');
+  await choose(page, 'Resume from step');
   const after = await ask(
     page,
     (element, frame) => {

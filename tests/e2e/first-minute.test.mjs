@@ -213,7 +213,7 @@ eachBrowser('the story stops once the user changes the run', async ({ open }) =>
   });
   assert.match((await guide(page)).text, /^The script still writes/);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
-  assert.match(verdict ?? '', /^the script expected something else at step \d+$/);
+  assert.match(verdict ?? '', /^nothing broken so far|: not yet$/);
 });
 
 eachBrowser(

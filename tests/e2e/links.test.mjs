@@ -57,7 +57,7 @@ eachBrowser('an invalid link shows an error instead of a run, and keeps the URL'
 eachBrowser('a link whose run differs opens, and says from which frame on', async ({ open }) => {
   const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
   const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')));
-  assert.equal(await textOf(page, '.notice span'), 'This run differs from the linked one from frame 12 on.');
+  assert.equal(await textOf(page, '.notice span'), 'This run differs from the linked one from step 12 on.');
   assert.equal(await ask(page, (element) => element.frame), 60);
 });
 

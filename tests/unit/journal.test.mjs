@@ -193,7 +193,7 @@ test('a run that is long enough stays at its shown frame, and an idle one ends',
 test('a replay stops at the first action that cannot be repeated, and says why', async () => {
   const record = { ...recordOf(await playedLab()), removed: [1] };
   const act = { do: 'act', branch: 0, frame: 10, frames: 5, line: 'crash c', timeMs: null };
-  const reason = 'actions could not be repeated. The run does not reach frame 10 as it did.';
+  const reason = 'actions could not be repeated. The run does not reach step 10 as it did.';
   for (const [actions, expected] of [
     [record.actions, { failure: '', branch: 1 }],
     [[act, ...record.actions], { failure: `The last 3 of its 3 ${reason}`, branch: 0 }],

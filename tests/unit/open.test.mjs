@@ -31,7 +31,7 @@ test('progress is reported, and cancelling shows the frame reached so far', asyn
     [1_000_000, 1_000_000, 1_000_000],
   );
   assert.ok(frame > 0 && frame < 1_000, `frame ${frame}`);
-  assert.deepEqual(notices, [`The link leads to frame 1000000, but this run was stopped at frame ${frame}.`]);
+  assert.deepEqual(notices, [`The link leads to step 1000000, but this run was stopped at step ${frame}.`]);
 });
 
 test('without cancelling, the linked moment is reached', async () => {

@@ -94,7 +94,7 @@ test('a link whose run differs opens and names the first frame that does, before
       script: `${script}at frame 37 pause b\n`,
     }));
     const versions = `It was made with version 0.0.1; this is version ${lab.setup.version}.`;
-    assert.deepEqual(opened.notices, [`This run differs from the linked one from frame 37 on. ${versions}`]);
+    assert.deepEqual(opened.notices, [`This run differs from the linked one from step 37 on. ${versions}`]);
     assert.equal(opened.lab.status().frame, shown);
   }
 });
@@ -103,14 +103,14 @@ test('in a long run the difference is narrowed down, and the link stays short', 
   const lab = await played(RAFT, 5000);
   assert.ok((await captureLink(lab, VIEW)).length < 2000);
   const { notices } = await reopened(lab, ({ script }) => ({ script: `${script}at frame 1000 crash b\n` }));
-  assert.deepEqual(notices, ['This run differs from the linked one from a frame between 993 and 1008 on.']);
+  assert.deepEqual(notices, ['This run differs from the linked one from a step between 993 and 1008 on.']);
 });
 
 test('a run that now ends before the linked frame says so', async () => {
   const lab = await played(RAFT, 80);
   const crashes = 'at frame 30 crash a\nat frame 31 crash b\nat frame 32 crash c\n';
   const { notices } = await reopened(lab, ({ script }) => ({ script: script + crashes }));
-  assert.match(notices[0], /^This run differs .* from frame 30 on\. The link leads to frame 80, but this run ends at/);
+  assert.match(notices[0], /^This run differs .* from step 30 on\. The link leads to step 80, but this run ends at/);
 });
 
 test('an expectation that this version rejects is a warning, and an action that it rejects is an error', async () => {
@@ -147,7 +147,7 @@ test('a saved run that differs opens with all branches, and names the one that d
   let calls = 0;
   const [crash, rename] = record.actions;
   const other = await openRecord({ ...record, actions: [{ ...crash, line: 'crash c' }, rename] }, () => calls++);
-  assert.deepEqual(other.notices, ['The branch “without b” differs from the saved one from frame 21 on.']);
+  assert.deepEqual(other.notices, ['The branch “without b” differs from the saved one from step 21 on.']);
   assert.deepEqual([shownBy(other.lab), calls], [shownBy(lab), 1]);
 
   const cut = await openRecord({ ...record, actions: [{ ...crash, line: 'restart b' }, rename] });

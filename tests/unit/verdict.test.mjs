@@ -74,11 +74,10 @@ test('a branch that deviates from the script is not an error', () => {
 
 test('an expectation missed because of the user’s actions is not blamed on the protocol', () => {
   const missed = expectations.map((one) => ({ ...one, standing: /** @type {const} */ ('broken'), frame: 40 }));
-  const run = { outcome: { ...BROKEN, expectations: missed }, isScript: false };
-  assert.equal(verdict(run), 'broken 40: the script expected something else at step 40');
-  assert.match(verdict({ ...run, last: brokenAt(50) }), /fails at step 40/);
-  assert.match(verdict({ ...run, isScript: true }), /fails at step 40/);
-  assert.match(verdict(run, 'broken'), /fails at step 40, as intended/);
+  const run = { outcome: { ...BROKEN, expectations: missed }, isScript: false, isChanged: true };
+  assert.equal(verdict(run), 'holds null: nothing broken so far');
+  assert.match(verdict({ ...run, last: brokenAt(50) }), /failed at step 50/);
+  assert.match(verdict({ ...run, isChanged: false }), /fails at step 40/);
 });
 
 test('a cluster without a leader is not reported as healthy', () => {

@@ -65,7 +65,7 @@ export async function openRun(host, given, show, signal) {
     throw error;
   });
   if (stops.length < frames.length && !watcher.isCancelled())
-    opened.notices.push(`This run ends before frame ${frames[stops.length]}.`);
+    opened.notices.push(`This run ends before step ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };
 }
 
@@ -151,7 +151,7 @@ function watcherOf(show) {
         isCancelled = true;
       };
       panel ??= show({ words: 'Stop here', go });
-      panel.firstElementChild?.replaceChildren(`Replaying: frame ${frames} of ${target}.`);
+      panel.firstElementChild?.replaceChildren(`Replaying: step ${frames} of ${target}.`);
     },
   };
 }

@@ -159,7 +159,12 @@ function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }
     renderState(hosts.table, { ...still, ...wishes, nodes, ranks, samples: () => plan.samples }, send);
   };
   const hasTree = hasPictures && drawCardPicture(hosts.picture, lab, still, plan.tree, send);
-  const start = since === 0 ? 'the start' : timeless ? `step ${grouped(stepOf(since, scene.model.start))}` : clockOf(lab)(caption.sinceMs);
+  const start =
+    since === 0
+      ? 'the start'
+      : timeless
+        ? `step ${grouped(stepOf(since, scene.model.start))}`
+        : clockOf(lab)(caption.sinceMs);
   const names = frame.rows.map(({ name }) => name);
   const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
   const violation = violationAt(scene, frame);

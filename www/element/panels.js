@@ -2,6 +2,7 @@
  * Draws the tool panel: the status of the invariants, and the visible sections of the selected tab.
  */
 
+import { isChanged } from '../run/marks.js';
 import { ladderData } from './ladder.js';
 import { PANELS } from './layout.js';
 import { showsTrace, titleOf } from './scene.js';
@@ -88,7 +89,8 @@ const SECTIONS = {
   },
   rules: { isOffered: ({ lab }) => lab.setup.rules.length > 0, draw: drawRules },
   checks: {
-    isOffered: ({ model, shown }) => !shown.isFree && model.status.outcome.expectations.length > 0,
+    isOffered: ({ model, shown }) =>
+      !shown.isFree && model.status.outcome.expectations.length > 0 && !isChanged(shown.hasActions, model.marks),
     note: ({ model }) => {
       const failed = model.status.outcome.expectations.filter(({ standing }) => standing === 'broken');
       return failed.length === 0 ? '' : count(failed.length, 'failure');

@@ -20,7 +20,7 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 const TO_THE_END = 4;
 const ALIVE = new AbortController().signal;
 
-/** What a card needs to continue after a reload. @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried'>} Progress */
+/** What a card needs to continue after a reload. @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried' | 'outcome' | 'hasEnded'>} Progress */
 /**
  * A chapter index and the focused button.
  * @typedef {{at: number, focus: Button | null, progress?: Partial<Progress>}} Bookmark
@@ -158,7 +158,7 @@ function draw(card) {
   const { tour, at, owner, element, go, more, isBusy, hasSeen } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
-  owner.onProgress?.({ at, hasSeen, tried: card.tried });
+  owner.onProgress?.({ at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded });
   drawGuide(card, {
     count: chapter.part === '' ? `${tour.title} · ${at + 1} of ${tour.chapters.length}` : tour.title,
     title: hasSeen ? chapter.result : chapter.title,

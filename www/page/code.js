@@ -107,7 +107,7 @@ class Frame extends GutterMarker {
   }
 
   toDOM() {
-    const title = `Go to frame ${this.frame}, which this line produced`;
+    const title = `Go to step ${this.frame}, which this line produced`;
     return Object.assign(document.createElement('span'), { textContent: String(this.frame), title });
   }
 }

@@ -130,7 +130,7 @@ export async function firstDifference(lab, branch, { columns, frames, trail, sho
   return reached < frames ? { first, last: reached + 1 } : null;
 }
 
-/** "from frame 37 on" @param {FrameRange} range */
+/** "from step 37 on" @param {FrameRange} range */
 export function fromFrame({ first, last }) {
-  return first === last ? `from frame ${first} on` : `from a frame between ${first} and ${last} on`;
+  return first === last ? `from step ${first} on` : `from a step between ${first} and ${last} on`;
 }

@@ -148,7 +148,7 @@ async function redo(lab, action, { forks, struck }, signal) {
   signal.throwIfAborted();
   const before = lab.seek(action.frame, action.branch);
   if (before.frame !== action.frame || before.frames !== action.frames)
-    throw new Error(`The run does not reach frame ${action.frame} as it did.`);
+    throw new Error(`The run does not reach step ${action.frame} as it did.`);
   if (action.do === 'act') {
     const { branch } = await lab.act(action.line, action.timeMs === null ? {} : { timeMs: action.timeMs });
     if (branch !== action.branch) forks.set(branch, before.timeMs);

@@ -89,3 +89,12 @@ export function mainFailureOf(lab, marks) {
   if (!mainFailures.has(marks)) mainFailures.set(marks, lab.mainFailure());
   return mainFailures.get(marks);
 }
+
+/**
+ * Whether the user has changed the run by more than switching rules. The script's assertions then say nothing about it.
+ * @param {boolean} hasActions - whether the user may have changed the run
+ * @param {Mark[]} marks
+ */
+export function isChanged(hasActions, marks) {
+  return hasActions && unscripted(marks).some(({ words }) => !words.startsWith('rule '));
+}

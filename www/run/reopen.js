@@ -40,7 +40,7 @@ export async function reopenLink(lab, link, signal, watcher) {
   }
   if (status.frame !== frame) {
     const ends = isStopped ? 'was stopped' : 'ends';
-    notices.push(`The link leads to frame ${frame}, but this run ${ends} at frame ${status.frame}.`);
+    notices.push(`The link leads to step ${frame}, but this run ${ends} at step ${status.frame}.`);
   }
   const combined = joined(notices, link.version, isStopped || columns === null ? link.version : lab.setup.version);
   return { lab, notices: combined, unit, tab: seen.tab, isPlaced: true, isLinked: true, isFree, traces: null };

@@ -36,25 +36,22 @@ function firstFailure(outcome, properties) {
  * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
  * @param {boolean} run.isFree - the run has no expectations, so only the current frame counts
  * @param {boolean} run.isScript - the branch is the script's own run
+ * @param {boolean} [run.isChanged] - the user has changed the run, so its assertions do not judge it
  * @param {number} [run.start] - the frame after which steps are counted
  * @param {number | undefined} [run.failure] - the frame of the branch's main failure
  * @returns {Verdict}
  */
-export function verdictOf({ setup, outcome, now, last, isFree, isScript, start = 0, failure }) {
+export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChanged = false, start = 0, failure }) {
   const titleOf = (/** @type {Standing} */ { id }) =>
     setup.properties.find((property) => property.id === id)?.title ?? id;
   const seen = isFree ? now : [...now, ...last];
   const broken = [...new Set(seen.filter((one) => one.standing === 'broken').map(titleOf))];
-  const isMeasured = !isFree && (outcome.expectations.length > 0 || outcome.standing === 'broken');
+  const isMeasured = !isFree && !isChanged && (outcome.expectations.length > 0 || outcome.standing === 'broken');
   const first = firstFailure(isMeasured ? outcome : { frame: null }, seen);
   // The harm may come after a failed assertion, and a property has time to recover before it counts as violated.
   const frame = first === null ? null : Math.max(first, isScript || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
-    // The user's actions can fail a script's expectation without violating any property.
-    const isSpoilt = !isScript && setup.verdict?.declared !== 'broken' && broken.length === 0;
-    if (isSpoilt && outcome.expectations.some((one) => one.standing === 'broken' && one.frame === frame))
-      return { standing: 'broken', words: `the script expected something else at step ${step}`, frame };
     return { standing: 'broken', words: `fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
