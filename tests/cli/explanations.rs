@@ -53,7 +53,7 @@ fn find_and_swarm_explain_in_comments_so_that_their_output_still_runs() {
         let text = out(&call(args));
         assert!(text.contains("# How it happened:") && text.contains(TURN), "{text}");
         let file = folder("explained", &[("found.txt", &text)]).join("found.txt");
-        assert!(out(&call(&["run", &file.to_string_lossy()])).contains("❌ broken"));
+        assert!(out(&call(&["run", &file.to_string_lossy()])).contains("both led in term 1"));
         assert_explained(&first_json(&[args, &["--json"]].concat())["explanation"]);
     }
 }

@@ -147,7 +147,7 @@ eachBrowser(
         const { sentence, timeMs } = /** @type {any} */ (element).lab.frame();
         return [timeMs, sentence];
       });
-    assert.deepEqual(await where(), [2000, 'Jean crashes. Its memory is gone; its disk is intact.']);
+    assert.deepEqual(await where(), [2000, 'Jean crashes. Whatever it has not written to disk is lost.']);
     const untilShown = (/** @type {string} */ line) =>
       page.waitForFunction(
         (text) => document.querySelector('#code')?.shadowRoot?.querySelector('.cm-line.shown')?.textContent === text,

@@ -190,7 +190,7 @@ eachBrowser(
       /^Different settings from the start; the nodes first act differently at step \d+ of “main” and step \d+ of /,
     );
     assert.match(await textOf(page, '.compare-place'), /^\d.* · first difference$/);
-    const [, frame = ''] = /at frame (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
+    const [, frame = ''] = /at step (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
     assert.equal((await textsOf(page, '.compare .differs')).length, 2, 'one cell differs, on each side');
     await press(page, '.compare-place');
     await until(page, (element) => element.branch === 0);

@@ -49,7 +49,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
       place: element.shadowRoot?.querySelector('.place .where')?.textContent?.split(' · ')[0],
     }));
   const here = await picture();
-  assert.match(here.outcome ?? '', /broken|holds/);
+  assert.match(here.verdict ?? '', /broken|holds/);
   await page.locator('#share-more').click();
   await page.locator('#share').click();
   await page.waitForFunction(() =>

@@ -475,7 +475,8 @@ eachBrowser('key moments are exported as offline slides with keyboard navigation
   await slides.keyboard.press('PageDown');
   assert.match((await shown()).join(), /^1: /);
   await slides.keyboard.press('End');
-  assert.match((await shown()).join(), new RegExp(`^${chosen - 1}: `));
+  assert.match((await shown()).join(), new RegExp(`^${chosen}: `), 'the failure has a second slide');
+  assert.match(text, /How it happened.*With the rule on/s);
   assert.match(await slides.$eval('.end a', (link) => /** @type {HTMLAnchorElement} */ (link).href), /#/);
   await slides.keyboard.press('Home');
   await slides.keyboard.press('n');

@@ -19,7 +19,7 @@ test('a missed expectation is marked', async () => {
   const rows = await rowsOf('nodes a b c\nat 1s crash b\nrun 2s\nexpect at 1.5s role a is leader');
   assert.match(
     rows,
-    /^1.00\ss ✗\|a shows “○ follower” in Role instead of “leader”.*b crashed.*\|follower\|crashed\|follower$/m,
+    /^1.00\ss ✗\|At a, “Role” is “○ follower” instead of “leader”.*b crashed.*\|follower\|crashed\|follower$/m,
   );
 });
 

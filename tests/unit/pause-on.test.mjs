@@ -76,7 +76,7 @@ test('a story’s suggested moments are its turning points, not the votes of its
   lab.dispose();
   assert.deepEqual(subjects(said), [
     'Aïcha becomes leader',
-    'Aïcha crashes. Its',
+    'Aïcha crashes. Whatever',
     'Noé becomes leader',
     'Aïcha restarts from',
   ]);

@@ -38,6 +38,7 @@ test('a message is drawn from its sender at the send frame to its receiver at th
     x2: 150,
     y2: 98,
     frame: 13,
+    sentFrame: 11,
     words: 'PING a → b: delivered',
   });
 });

@@ -22,6 +22,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {Set<number>} recorded - the branches that "Over time" has run to the end of the scenario
  * @property {boolean | null} isExplained - whether a failure's chain is open below the table; null for the default
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
+ * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain
  * @property {number | null} logFrom - the first frame of the event log; null to follow the current frame
  * @property {string} logNode - the node whose steps the event log shows; '' for all

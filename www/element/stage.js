@@ -116,8 +116,12 @@ export function createStage(host, root, given, opened, signal) {
   needPanes();
   const { comparison } = opened;
   const { branch, branches } = lab.status();
-  if (comparison && branches[comparison.a] && branches[comparison.b] && [comparison.a, comparison.b].includes(branch))
-    void send({ do: 'compare', ...comparison });
+  if (comparison && branches[comparison.a] && branches[comparison.b] && [comparison.a, comparison.b].includes(branch)) {
+    // Until it is open, the address must not be rewritten without it.
+    const { a, b, at, search } = comparison;
+    Object.assign(shown, { comparison: { a, b, at, search }, isComparing: true });
+    void send({ do: 'compare', ...comparison }).then(() => Object.assign(shown, { isComparing: false }));
+  }
   if (host.autoplay && !opened.isPlaced && !isStill()) player.play();
   return {
     lab,
@@ -154,7 +158,7 @@ function assemble(host, root, options, opened, signal) {
   const exclusive = createQueue();
   const forks = opened.traces?.forks ?? new Map();
   const link = () => exclusive(() => captureLink(lab, shown, comparison()));
-  const comparison = () => (layout.compare.hidden ? null : shown.comparison);
+  const comparison = () => (layout.compare.hidden && !shown.isComparing ? null : shown.comparison);
   const unit = () => shown.unit;
   const emit = (/** @type {string} */ name, detail = {}) =>
     host.dispatchEvent(new CustomEvent(name, { detail, bubbles: true, composed: true }));

@@ -29,6 +29,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     recorded: new Set(),
     isExplained: null,
     followed: null,
+    isComparing: false,
     isDimmed: false,
     logFrom: null,
     logNode: '',

@@ -128,7 +128,10 @@ impl Expectation {
                 let is_wanted = matches!(who, Who::Nobody(_)) == self.is_negated;
                 let wanted = predicate(*relation, values, is_wanted);
                 if is_wanted && !matches!(who, Who::Nodes(_) | Who::Everyone(_)) {
-                    return format!("“{title}” should {wanted} at some node, but there is none");
+                    return match relation {
+                        Operator::Is => format!("No node’s “{title}” is {}", quoted_values(values)),
+                        _ => format!("“{title}” should {wanted} at some node, but does so at none"),
+                    };
                 }
                 let alike = offenders.iter().filter(|(node, _)| shown(*node).as_ref() == Some(&first));
                 let names: Vec<String> = alike.map(|(node, _)| world.roster().name(*node).to_owned()).collect();

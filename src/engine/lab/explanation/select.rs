@@ -35,6 +35,9 @@ const ALONG_MESSAGE: f32 = 0.85;
 const ALONG_NODE: f32 = 0.7;
 /// The number of first and of last mentions of a value that count as relevant.
 const MENTIONS: usize = 2;
+/// The number of the failure's values that are looked for, and of crashes whose restart is.
+const VALUES_MAX: usize = 8;
+const CRASHES_MAX: usize = 16;
 /// In a run with no more requests than this, each is relevant.
 const FEW_REQUESTS: usize = 2;
 
@@ -88,7 +91,7 @@ fn seeds(records: &[Record], failure: &Failure, weights: &[f32]) -> Vec<f32> {
             seeds[index] = seeds[index].max(seed);
         }
     }
-    for value in &failure.values {
+    for value in failure.values.iter().take(VALUES_MAX) {
         let is_hit = |index: &usize| weights[*index] >= DEED && mentions(&records[*index], failure, value);
         let (first, last) = ((0..records.len()).filter(is_hit), (0..records.len()).rev().filter(is_hit));
         for index in first.take(MENTIONS).chain(last.take(MENTIONS)) {
@@ -153,7 +156,11 @@ fn scores(records: &[Record], failure: &Failure, anchors: &[usize], turn: Option
     let mut reach = seeds(records, failure, &weights);
     anchors.iter().for_each(|index| reach[*index] = 1.0);
     let mut at_node = vec![0.3_f32; failure.world.roster().len()];
-    failure.nodes.iter().for_each(|node| at_node[node.index()] = 0.7);
+    for node in &failure.nodes {
+        if let Some(carried) = at_node.get_mut(node.index()) {
+            *carried = 0.7;
+        }
+    }
     let mut scores = vec![0.0; records.len()];
     for (index, record) in records.iter().enumerate().rev() {
         let is_deed = weights[index] >= DEED;
@@ -335,15 +342,18 @@ pub(super) fn choose(records: &[Record], failure: &Failure, turn: Option<&Turn>,
         }
     }
     // A node that has crashed must not act again without a word.
-    for index in chooser.items.concat() {
-        let Record { step, .. } = &records[index];
-        let (Action::Crash { node, .. } | Action::Wipe { node }) = step.action else { continue };
+    let crashed = |index: usize| match records[index].step.action {
+        Action::Crash { node, .. } | Action::Wipe { node } => Some((index, node)),
+        _ => None,
+    };
+    for (index, node) in chooser.items.concat().into_iter().filter_map(crashed).take(CRASHES_MAX) {
         let restarts = |other: &usize| records[*other].kind == Kind::Repair && records[*other].step.node == Some(node);
         let Some(restart) = (index..records.len()).find(restarts).filter(|it| !chooser.taken[*it]) else { continue };
+        let Some((_, item, _)) = candidates.iter().find(|(_, item, _)| item.contains(&restart)) else { continue };
         let mut items = chooser.items.clone();
-        items.push(vec![restart]);
+        items.push(item.clone());
         if joined(records, items).len() + extra_lines <= LINES + 1 {
-            chooser.push(vec![restart]);
+            chooser.push(item.clone());
         }
     }
     joined(records, chooser.items)
