@@ -88,7 +88,7 @@ fn the_harm_is_the_failure_and_an_earlier_assertion_is_a_turning_point() {
     assert!(turns.iter().any(|(frame, kind)| *frame == asserted && *kind != "failure"), "{turns:?}");
     assert!(lab.tables().contains(&asserted));
     let awaited = &explanation.chain.last().expect("the chain has an end").detail;
-    assert!(awaited.starts_with("Awaited: b yields"), "{awaited}");
+    assert!(awaited.starts_with("What should have happened: b yields"), "{awaited}");
 }
 
 #[test]

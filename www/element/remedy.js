@@ -54,7 +54,11 @@ export function remedyAt(scene, frame, proven) {
   const title = `Replay with the ${noun} ${isMixed ? 'switched' : state}`;
   return {
     label,
-    words: suspects.length === 1 ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
+    words: suspects.length === 1 ? `“${first.title}”.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
+    without:
+      suspects.length > 1 || first.breaksWithout === ''
+        ? ''
+        : `${first.isOn ? '' : 'Without it: '}${first.breaksWithout}`,
     action:
       command && shown.controls !== 'none' ? { command, title, help: first.isOn ? '' : first.breaksWithout } : null,
   };

@@ -14,6 +14,7 @@ import { addendumOf } from './violation.js';
  * @typedef {object} Remedy
  * @property {string} label - "The rule that prevents it"
  * @property {string} words
+ * @property {string} without - what the rule is for
  * @property {{command: import('./dom.js').Command, title: string, help: string} | null} action
  */
 
@@ -105,9 +106,10 @@ function remedyOf({ violation, explanation, remedy, names }, send) {
   ];
   /** @type {HTMLElement[]} */
   const parts = remedy ? part(remedy.label, remedy.words) : [];
+  if (remedy?.without) parts.push(h('p', { class: 'without', text: remedy.without }));
   const action = remedy?.action;
   if (action) parts.push(button(send, action.command, { class: 'button primary', title: action.help }, action.title));
-  if (explanation?.needs) parts.push(...part('Faults that it takes', explanation.needs));
+  if (explanation?.needs) parts.push(...part('Faults needed', explanation.needs));
   const dim = /** @type {const} */ ({ do: 'dim', isOn: true, failure: violation.frame });
   if (explanation) parts.push(button(send, dim, { class: 'link', text: 'Show in Space-time' }));
   return parts.length > 0 ? h('div', { class: 'explanation-remedy' }, ...parts) : null;

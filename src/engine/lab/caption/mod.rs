@@ -166,6 +166,7 @@ pub(super) fn shorten(text: &str) -> String {
     let mut words: Vec<&str> = clause.split(' ').take(LABEL_WORDS_MAX + 1).collect();
     if words.len() > LABEL_WORDS_MAX {
         words.pop();
+        words.truncate(words.iter().position(|word| *word == "that").filter(|at| *at >= 2).unwrap_or(words.len()));
         while words.len() > 2 && words.last().is_some_and(|word| DANGLING.contains(word)) {
             words.pop();
         }

@@ -132,6 +132,14 @@ pub(super) fn deeds_of(record: &Record, is_late: bool, failure: &Failure) -> Vec
         (Action::Fire { timer, .. }, _) if step.node.is_some() => {
             Some((step.node, say("@ ~time out ($0)", &[&Erased::timer_title(timer, failure.world.roster())])))
         }
+        (Action::Partition { groups }, _)
+            if groups.len() == 2 && groups.concat().len() == failure.world.roster().len() =>
+        {
+            Some((
+                None,
+                say("the network ^be partitioned, with $0 on one side and $1 on the other", &[&groups[0], &groups[1]]),
+            ))
+        }
         // The answer names the request.
         (Action::Request { request, .. }, _)
             if step.replies.first().is_some_and(|(it, answer)| {

@@ -91,7 +91,8 @@ impl Failure {
                 cells.extend(marked.iter().filter_map(|(node, id)| Some((*node, column(id)?))));
                 let subject = marked.first().map_or(NodeId(0), |(node, _)| *node);
                 let help = property.help.split_inclusive(". ").next().map(str::trim_end);
-                let requirement = help.map_or_else(|| format!("“{}” should hold.", property.title), str::to_owned);
+                let requirement = help
+                    .map_or_else(|| format!("“{}” should hold.", property.title), |help| format!("Required: {help}"));
                 (Erased::explain(why, subject, roster).trim_end_matches('.').to_owned(), requirement)
             }
             (.., Some(assertion)) => {

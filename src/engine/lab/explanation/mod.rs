@@ -137,7 +137,11 @@ struct Fuel(Rc<Cell<usize>>);
 
 impl Fuel {
     fn spend(&self) -> impl Future<Output = ()> {
-        poll_fn(|_| self.0.get().checked_sub(1).map_or(Poll::Pending, |left| Poll::Ready(self.0.set(left))))
+        poll_fn(|_| {
+            let Some(left) = self.0.get().checked_sub(1) else { return Poll::Pending };
+            self.0.set(left);
+            Poll::Ready(())
+        })
     }
 }
 

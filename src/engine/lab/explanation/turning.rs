@@ -173,6 +173,14 @@ async fn compare(reruns: &mut Reruns<'_>, variant: Variant<'_>, condition: &'sta
             (None, _) => _ = own.pop(),
         }
     };
+    // Of the nodes that would act at this moment, one that shows the failure is the best witness.
+    let index = index.map(|first| {
+        let kinds = |record: &Record| record.notes().map(Erased::note_kind).collect::<Vec<_>>();
+        let at_once = (first..good.len()).take_while(|it| good[*it].step.at_ms <= good[first].step.at_ms + REORDER_MS);
+        let mut alike = at_once.filter(|it| !is_same_event && kinds(&good[*it]) == kinds(&good[first]));
+        let is_witness = |it: &usize| good[*it].step.node.is_some_and(|node| failure.nodes.contains(&node));
+        alike.find(is_witness).filter(|_| good[first].notes().next().is_some()).unwrap_or(first)
+    });
     let awaited = awaited(&good, records, failure).filter(|awaited| index.is_none_or(|index| *awaited > index));
     let awaited = awaited.map(|awaited| good.remove(awaited));
     let instead = match index.map(|index| good.swap_remove(index)) {

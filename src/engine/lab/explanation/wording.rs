@@ -11,16 +11,19 @@ use super::turning::{Faults, Instead, Turn};
 use super::{ChainEvent, Explanation};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
-use crate::model::Model;
+use crate::model::{Model, Presentation};
 use crate::network::{Cause, Envelope};
 use crate::node::NodeId;
 use crate::scenario::{When, envelope_kind};
 use crate::view::{count_of, list_of, say};
+use crate::world::Action;
 
 /// The number of changed cells of one step that a line names.
 const CHANGES_MAX: usize = 3;
 /// A longer message is abbreviated.
 const MESSAGE_CHARS_MAX: usize = 72;
+/// A turning point that recurs this often says so.
+const REPEATS_MIN: usize = 3;
 
 struct Writer<'a> {
     records: &'a [Record],
@@ -120,12 +123,14 @@ impl Writer<'_> {
             (Instead::Otherwise(other), Some(own)) => difference(own, other, failure),
             (_, Some(own)) if own.is_outside() => match &turn.awaited {
                 Some(awaited) => return self.text(deeds_of(awaited, false, failure), &opening),
-                None => return format!("{opening}the run holds."),
+                None => return format!("{opening}nothing fails."),
             },
             _ => Vec::new(),
         };
         if phrases.is_empty() {
-            return format!("{opening}this does not happen.");
+            let is_timer = own.is_some_and(|own| matches!(own.step.action, Action::Fire { .. }));
+            let is_early = is_timer && matches!(turn.instead, Instead::Nothing);
+            return opening + if is_early { "this timer does not run out now." } else { "this does not happen." };
         }
         self.text(phrases.into_iter().map(|phrase| (own.and_then(|own| own.step.node), phrase)).collect(), &opening)
     }
@@ -134,7 +139,15 @@ impl Writer<'_> {
     fn deadline(&self, turn: Option<&Turn>) -> ChainEvent {
         let Failure { frame, world, fact, nodes, .. } = self.failure;
         let awaited = turn.filter(|turn| !matches!(turn.instead, Instead::Nothing)).and_then(|it| it.awaited.as_ref());
-        let mut details = Vec::from_iter(awaited.map(|it| self.text(deeds_of(it, false, self.failure), "Awaited: ")));
+        let mut details = Vec::from_iter(awaited.map(|it| {
+            let text = self.text(deeds_of(it, false, self.failure), "What should have happened: ");
+            match it.received().filter(|_| !is_bare(it, self.failure)) {
+                Some((kind, from)) => {
+                    format!("{}, on {kind} from {}.", text.trim_end_matches('.'), world.roster().name(from))
+                }
+                None => text,
+            }
+        }));
         let node_of = |(it, cause): &(Envelope<_>, Cause)| {
             let is_fault = matches!(cause, Cause::Cut | Cause::Trapped | Cause::Chance | Cause::ByHand | Cause::Full);
             let is_later = turn.is_none_or(|turn| it.sent_frame >= turn.frame as u64);
@@ -162,6 +175,15 @@ impl Writer<'_> {
     }
 }
 
+/// How often the node of a step later takes one with the same kinds of notes.
+fn repeats(records: &[Record], index: usize) -> usize {
+    let kinds = |record: &Record| record.notes().map(Erased::note_kind).collect::<Vec<_>>();
+    let (record, own) = (&records[index], kinds(&records[index]));
+    let is_alike =
+        |other: &&Record| other.step.node == record.step.node && other.kind == Kind::Step && kinds(other) == own;
+    if own.is_empty() { 0 } else { records[index + 1..].iter().filter(is_alike).count() }
+}
+
 /// The faults without which the run holds.
 fn needs(records: &[Record], faults: &Faults) -> String {
     let mut counts: Vec<(&str, u64)> = Vec::new();
@@ -183,12 +205,12 @@ fn needs(records: &[Record], faults: &Faults) -> String {
         0 if records.iter().any(is_faulty) => return String::new(),
         0 => return "None. This order of events is enough.".to_owned(),
         1 => "it",
-        2 => "either",
+        2 => "one or the other",
         _ => "any one of them",
     };
     let mut list = list_of(&counts.iter().map(counted).collect::<Vec<_>>());
     list[..1].make_ascii_uppercase();
-    format!("{list}. Without {without}, the run holds.")
+    format!("{list}. Without {without}, nothing fails.")
 }
 
 pub(super) fn write(
@@ -208,6 +230,11 @@ pub(super) fn write(
         let mut event = writer.event(item, turn.is_some() || cause.as_ref() == Some(*item));
         if let Some(turn) = turn {
             event.instead = writer.instead(turn);
+            // Where nothing happens in time, it is often because the same thing keeps happening. A plug-in's
+            // notes may all be of one kind.
+            if let (None, None, repeats @ REPEATS_MIN..) = (&cause, &failure.info.loaded, repeats(records, item[0])) {
+                event.text = format!("{} This recurs {repeats} times.", event.text);
+            }
         }
         chain.push(event);
     }
