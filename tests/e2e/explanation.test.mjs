@@ -70,3 +70,16 @@ eachBrowser('an embed and a phone show the chain on request, and keep the table 
     assert.ok(table.top >= 0 && table.bottom <= explanation.top && explanation.top < 600, JSON.stringify(explanation));
   }
 });
+
+eachBrowser('a site without the checker’s module still says what is wrong', async ({ open }) => {
+  const page = await open('/tests/fixture/blank.html');
+  await page.evaluate(async () => {
+    const { fetch } = window;
+    window.fetch = (url, ...rest) => (/checker/.test(String(url)) ? Promise.reject(new Error()) : fetch(url, ...rest));
+    await import('/pkg/element.js');
+    document.body.innerHTML =
+      '<consensus-lab scenario="raft/r-vote-once" start-at="first-failure" view="over-time"></consensus-lab>';
+  });
+  await until(page, ({ shadowRoot }) => /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent));
+  assert.equal(await textOf(page, '.explanation h3'), 'Michel and Jean-Pierre both led in term 1');
+});

@@ -4,7 +4,6 @@
 
 import { remedyAt } from './remedy.js';
 import { violationAt } from './violation.js';
-import { note } from './view-state.js';
 import { mainFailureOf } from '../run/marks.js';
 import { tablesOf } from '../run/tables.js';
 import { placeOf } from '../text/chain.js';
@@ -13,7 +12,10 @@ import { renderExplanation } from '../view/explanation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
-/** @typedef {{frame: import('../engine/messages.js').Frame, explanation?: Explanation | null, isAsked?: boolean}} Known */
+/**
+ * @typedef {{frame: import('../engine/messages.js').Frame, explanation?: Explanation | null, error?: string,
+ *   isAsked?: boolean}} Known
+ */
 
 /** How many failures of a run are remembered. */
 const KNOWN_MAX = 16;
@@ -41,10 +43,7 @@ export function failureAt({ lab, model, shown, redraw }, at) {
       // The branch was left before the work began.
       if (!explanation && lab.status().branch !== model.status.branch) all.delete(key);
     };
-    const failed = (/** @type {Error} */ { name, message }) => {
-      known.explanation = null;
-      if (name !== 'AbortError') note(shown, `This failure could not be explained. ${message}`, 'error');
-    };
+    const failed = (/** @type {Error} */ { message }) => Object.assign(known, { explanation: null, error: message });
     lab.explain(at).then(done).catch(failed).then(redraw);
   }
   return known;
@@ -78,6 +77,7 @@ export function drawFailure(scene, host, at, tables) {
     {
       violation: { ...violation, frame: frame.frame },
       explanation,
+      error: known.error ?? '',
       remedy: remedyAt(scene, frame, explanation?.rules ?? []),
       places: explanation?.chain.map((event) => placeOf(explanation, event, scene.model.start)) ?? [],
       names: frame.rows.map(({ name }) => name),

@@ -22,6 +22,7 @@ import { addendumOf } from './violation.js';
  * @typedef {object} ExplanationData
  * @property {import('./violation.js').Violation} violation
  * @property {Explanation | null | undefined} explanation - undefined while it is being computed, null if there is none
+ * @property {string} error - why there is none, if that is a fault
  * @property {string[]} places - when each event of its chain happens
  * @property {Remedy | null} remedy
  * @property {readonly string[]} names - the node names
@@ -74,6 +75,8 @@ function whatOf(data, send) {
 /** @param {ExplanationData} data @param {Send} send */
 function howOf(data, send) {
   const { violation, explanation, names, tables, isBesideTables } = data;
+  if (data.error)
+    return h('p', { class: 'explanation-how help', text: `This failure is not explained. ${data.error}` });
   if (explanation === null || !violation.summary) return null;
   const lines = (explanation?.chain ?? []).map((event, index) => {
     const table = isBesideTables ? tableOf(data, event.frame) : -1;
