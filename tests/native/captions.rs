@@ -129,7 +129,8 @@ fn a_long_caption_drops_its_remark_and_minor_causes_before_any_event() {
     assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
     assert_eq!(
         lab.caption(appended, crashed).paragraph(),
-        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 and confirmed “write x=1”."
+        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 because a majority had stored it. \
+         a confirmed “write x=1”."
     );
     assert_eq!(lab.caption(0, 4).headline, "All nodes come online");
 

@@ -103,6 +103,7 @@ fn come_to_the_same(folder: &str, otherwise: &[&str]) {
 }
 
 const RAFT: &[&str] = &[
+    "fig-2-last-term",
     "a-s11-vote",
     "a-s15-terms",
     "a-s16-stale",

@@ -26,7 +26,7 @@ fn a_scenario_runs_and_renders() {
 #[test]
 fn the_checker_finds_a_counterexample_that_replays() {
     let script = assert_prints("find --protocol election --off vote_once", "", "one_leader breaks");
-    assert!(script.ends_with("broken, fixed by vote_once\n"), "{script}");
+    assert!(script.contains("broken, fixed by vote_once\n# "), "{script}");
     assert_prints("run -", &script, "1 passed, 0 failed");
 }
 

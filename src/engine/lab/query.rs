@@ -222,7 +222,7 @@ mod tests {
 
     #[test]
     fn words_are_found_in_sentences_cells_and_messages() {
-        assert_eq!(found("CRASHES memory"), Ok(vec![3000.0]));
+        assert_eq!(found("CRASHES disk"), Ok(vec![3000.0]));
         assert_eq!(found("“x=1” store").map(|times| times.first().copied()), Ok(Some(2010.0)));
         assert_eq!(found("requestvote to b").map(|times| times.first().copied()), Ok(Some(120.0)));
         assert_eq!(found("nothing says this"), Ok(vec![]));
@@ -235,7 +235,7 @@ mod tests {
         assert_eq!(found("crashes and not mark fault"), Ok(vec![]));
         assert_eq!(found("crashes and not mark leader"), Ok(vec![3000.0]));
         assert!(found("not crashes").is_ok_and(|times| times.len() > 20));
-        assert_eq!(found("“not” crashes"), Ok(vec![]));
+        assert_eq!(found("“not” crashes"), Ok(vec![3000.0]));
     }
 
     #[test]
