@@ -137,7 +137,7 @@ fn a_long_caption_drops_its_remark_and_minor_causes_before_any_event() {
     let mut lab = played(include_str!("../scenarios/itchain/i-32-tamper.txt"));
     let verified = lab.frame_at(9_000, Unit::Key);
     let text = lab.caption(verified - 1, verified).text;
-    assert!(text.contains("because “height 2: txSeal mismatch"), "a few events keep their causes: {text}");
+    assert!(text.contains("with the answer “height 2: txSeal mismatch"), "a few events keep their causes: {text}");
 }
 
 #[test]

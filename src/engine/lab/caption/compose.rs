@@ -249,8 +249,12 @@ impl Writer<'_> {
             let is_key = event.importance >= Importance::Key;
             let has_room = narrated.len() < NARRATED_MAX;
             let length = if has_room { self.clause(event, Tense::Past, Start::Clause).len() } else { 0 };
-            let fits =
-                !self.is_terse || chars + length <= if is_key { KEY_EVENTS_UNTIL_CHARS } else { DETAILS_UNTIL_CHARS };
+            // What the headline's own step answers a client is part of the headline.
+            let is_answer =
+                event.origin == Origin::Reply && event.last.0 == self.lead.last.0 && ranked.len() <= FEW_EVENTS;
+            let fits = !self.is_terse
+                || is_answer
+                || chars + length <= if is_key { KEY_EVENTS_UNTIL_CHARS } else { DETAILS_UNTIL_CHARS };
             if narrated.is_empty() || (has_room && fits) {
                 narrated.push(event);
                 chars += length;
