@@ -8,7 +8,7 @@
 
 import { button, h, icon, keep, once, setAttribute, setText, show } from './dom.js';
 import { chooseRows } from './parts/relevance.js';
-import { cueScrolling } from './parts/scroll-cue.js';
+import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {{picture: HTMLElement, table: HTMLElement, caption: HTMLElement}} CardHosts */
@@ -236,6 +236,7 @@ function fit(strip) {
       row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
   if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
 
+  updateCue(scroller);
   const overflow = scroller.scrollHeight - scroller.clientHeight;
   if (overflow <= 1 || strip.hasAllRows) return;
   const rowsMax = Math.max(ROWS_MIN, strip.rows.length - 1 - Math.ceil(overflow / (heights[0]?.at(-1) || 1)));

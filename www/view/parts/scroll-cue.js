@@ -8,6 +8,14 @@ const SLACK_PX = 4;
 /** A click on the cue, which is about this high, scrolls on. */
 const CUE_PX = 36;
 
+/** @type {WeakMap<HTMLElement, () => void>} */
+const updates = new WeakMap();
+
+/** For content that overflows a child whose own size stays the same. @param {HTMLElement} scroller */
+export function updateCue(scroller) {
+  updates.get(scroller)?.();
+}
+
 /** @param {HTMLElement} scroller */
 export function cueScrolling(scroller) {
   const update = () => {
@@ -23,6 +31,7 @@ export function cueScrolling(scroller) {
     for (const part of [scroller, ...scroller.children]) sizes.observe(part);
   };
   new MutationObserver(watch).observe(scroller, { childList: true });
+  updates.set(scroller, update);
   scroller.addEventListener('scroll', update, { passive: true });
   scroller.addEventListener('click', ({ target, clientY }) => {
     const isOnCue = target === scroller && scroller.getBoundingClientRect().bottom - clientY < CUE_PX;
