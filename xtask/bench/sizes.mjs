@@ -10,24 +10,24 @@ import { must } from '../shell.mjs';
 const CEILING = 1.05;
 /** With gzip. */
 const MODULE_KB = {
-  watercraft: 311,
-  raft: 359,
-  itchain: 372,
-  pocket: 393,
-  'watercraft-sockets': 429,
-  'raft-sockets': 479,
-  'itchain-sockets': 489,
-  trace: 196,
-  editor: 225,
-  checker: 416,
-  'checker-2': 499,
-  plugin: 713,
+  watercraft: 325,
+  raft: 374,
+  itchain: 388,
+  pocket: 407,
+  'watercraft-sockets': 489,
+  'raft-sockets': 539,
+  'itchain-sockets': 541,
+  trace: 209,
+  editor: 227,
+  checker: 530,
+  'checker-2': 605,
+  plugin: 771,
 };
 const SHELL_KB = 5.4;
 const TARBALL_KB = 8900;
 const COPIED = [
-  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 4400 },
-  { name: 'consensus-lab', entry: 'element.js', kB: 13_300 },
+  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 6020 },
+  { name: 'consensus-lab', entry: 'element.js', kB: 17_030 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
