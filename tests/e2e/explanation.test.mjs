@@ -17,7 +17,7 @@ async function atFailure(open, scenario, tab, size = { width: 1440, height: 900 
   return page;
 }
 
-eachBrowser('x goes to the harm, and each line of the chain leads to its table', async ({ open }) => {
+eachBrowser('x goes to the red table, and each line of the chain leads to its table', async ({ open }) => {
   const page = await atFailure(open, 'watercraft/w-09-old-host-asks', 'over-time');
   await untilChain(page);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));

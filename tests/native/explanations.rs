@@ -77,7 +77,7 @@ fn the_turning_point_is_where_the_rule_would_have_acted() {
 }
 
 #[test]
-fn the_harm_is_the_failure_and_an_earlier_assertion_is_a_turning_point() {
+fn an_assertion_that_fails_before_the_violation_is_a_turning_point() {
     let mut lab = played(OLD_HOST);
     let (explanation, asserted) = (explain(&*lab), lab.status().outcome.frame.expect("an assertion fails"));
     assert_eq!(explanation.headline, "a and b are both hosts");

@@ -1076,7 +1076,7 @@ export type MarkLabel = {
    */
   isAssertion: boolean;
   /**
-   * Whether an assertion about a mechanism fails here, before the harm does.
+   * Whether an assertion about a mechanism fails here, before a graver failure.
    */
   isTurningPoint: boolean;
   /**

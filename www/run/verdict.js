@@ -48,7 +48,7 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChang
   const broken = [...new Set(seen.filter((one) => one.standing === 'broken').map(titleOf))];
   const isMeasured = !isFree && !isChanged && (outcome.expectations.length > 0 || outcome.standing === 'broken');
   const first = firstFailure(isMeasured ? outcome : { frame: null }, seen);
-  // The harm may come after a failed assertion, and a property has time to recover before it counts as violated.
+  // A graver failure may follow a failed assertion, and a property has time to recover before it counts as violated.
   const frame = first === null ? null : Math.max(first, isScript || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
