@@ -9,6 +9,7 @@ import { captureRun } from '../../www/run/capture.js';
 import { stepsOf } from '../../www/run/comparison.js';
 import { runTo, withJournal } from '../../www/run/journal.js';
 import { readLink, writeLink } from '../../www/run/link.js';
+import { isChanged } from '../../www/run/marks.js';
 import { openWanted } from '../../www/run/open.js';
 import { readRecord } from '../../www/run/record.js';
 import { startOfSteps } from '../../www/run/steps.js';
@@ -212,5 +213,17 @@ test('a link to a comparison has both branches, and a malformed one is refused',
   for (const wrong of [{ a: -1 }, { run: 'x' }, { search: { title: 'x', facts: [[{}, 1]] } }, { search: 1 }]) {
     const damaged = await writeLink({ ...kept, comparison: { ...kept.comparison, ...wrong } });
     await assert.rejects(open({ fragment: damaged }), /link/);
+  }
+});
+
+test('a run counts as changed for the reader of a link if it did for the sender, also when passed on', async () => {
+  const script = `${RAFT}at 0s chaos seed=1 drop=6 every=100ms for 9s\nrun 10s\nexpect role a is leader\n`;
+  for (const line of ['', 'rule vote_once off', 'crash a']) {
+    let lab = await played(script, 60);
+    if (line) await lab.act(line);
+    for (const who of ['sender', 'reader', 'next reader']) {
+      assert.equal(isChanged(lab, lab.marks(0)), line === 'crash a', `${who} of “${line}”`);
+      ({ lab } = await reopened(lab, () => ({})));
+    }
   }
 });

@@ -81,7 +81,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     start: model.start,
     isFree: shown.isFree,
     isScript: isScriptsRun(status, shown.hasActions, model.marks),
-    isChanged: isChanged(shown.hasActions, model.marks),
+    isChanged: isChanged(lab, model.marks),
     failure: mainFailureOf(lab, model.marks),
   });
   shown.verdicts.set(status.branch, verdict.standing);
@@ -154,7 +154,7 @@ function suggestionsOf(scene) {
   const { lab, shown, model } = scene;
   const { status } = model;
   if (shown.controls === 'none' || shown.isSkimmed) return [];
-  const isBroken = !shown.isFree && status.outcome.standing === 'broken' && !isChanged(shown.hasActions, model.marks);
+  const isBroken = !shown.isFree && status.outcome.standing === 'broken' && !isChanged(lab, model.marks);
   const repairs = isBroken ? suggestRepair(lab.setup, model.frame) : [];
   if (repairs.length > 0) return repairs;
   // Suggest actions only after the scenario has ended or the user has closed its guide.

@@ -89,8 +89,8 @@ const SECTIONS = {
   },
   rules: { isOffered: ({ lab }) => lab.setup.rules.length > 0, draw: drawRules },
   checks: {
-    isOffered: ({ model, shown }) =>
-      !shown.isFree && model.status.outcome.expectations.length > 0 && !isChanged(shown.hasActions, model.marks),
+    isOffered: ({ lab, model, shown }) =>
+      !shown.isFree && model.status.outcome.expectations.length > 0 && !isChanged(lab, model.marks),
     note: ({ model }) => {
       const failed = model.status.outcome.expectations.filter(({ standing }) => standing === 'broken');
       return failed.length === 0 ? '' : count(failed.length, 'failure');

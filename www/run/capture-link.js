@@ -5,7 +5,7 @@
 
 import { withDescription } from '../text/about.js';
 import { writeLink } from './link.js';
-import { isScriptsRun } from './marks.js';
+import { CHANGED, isChanged, isScriptsRun } from './marks.js';
 import { storedPlugin } from './plugin-code.js';
 import { isDecided } from './verdict.js';
 
@@ -21,8 +21,9 @@ import { isDecided } from './verdict.js';
 export async function captureLink(lab, { unit, isFree, tab, hasActions, removed }, comparison = null) {
   const status = lab.status();
   const { branch, frame, frames } = status;
-  const isChanged = !isScriptsRun(status, hasActions, lab.marks(0));
-  const script = withDescription(withRulesOf(lab.script(), lab.setup.script), lab.setup.script, isChanged);
+  const [marks, own] = [lab.marks(0), lab.setup.script];
+  const written = withDescription(withRulesOf(lab.script(), own), own, !isScriptsRun(status, hasActions, marks));
+  const script = status.outcome.expectations.length > 0 && isChanged(lab, marks) ? `${written}${CHANGED}\n` : written;
   const { columns, at, trail } = lab.fingerprints;
   const kept = {
     version: lab.setup.version,

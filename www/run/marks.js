@@ -90,11 +90,18 @@ export function mainFailureOf(lab, marks) {
   return mainFailures.get(marks);
 }
 
+/** A link writes the user's actions into its script, where only this comment tells them from the author's. */
+export const CHANGED = '# This run was changed by hand. While this line is here, the page ignores the assertions.';
+
 /**
- * Whether the user has changed the run by more than switching rules. The script's assertions then say nothing about it.
- * @param {boolean} hasActions - whether the user may have changed the run
+ * Whether the user, or the sender of a link, has changed the run by more than switching rules. The script's assertions
+ * then say nothing about it.
+ * @param {Pick<import('./journal.js').JournalledLab, 'setup' | 'actions'>} lab
  * @param {Mark[]} marks
  */
-export function isChanged(hasActions, marks) {
-  return hasActions && unscripted(marks).some(({ words }) => !words.startsWith('rule '));
+export function isChanged(lab, marks) {
+  const isChange = (/** @type {string} */ line) => !line.startsWith('rule ');
+  // The faults that a `chaos` line draws have no script line either.
+  const hasActed = lab.actions().some((action) => action.do === 'act' && isChange(action.line));
+  return lab.setup.script.includes(CHANGED) || (hasActed && unscripted(marks).some(({ words }) => isChange(words)));
 }

@@ -49,7 +49,7 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChang
   const isMeasured = !isFree && !isChanged && (outcome.expectations.length > 0 || outcome.standing === 'broken');
   const first = firstFailure(isMeasured ? outcome : { frame: null }, seen);
   // A graver failure may follow a failed assertion, and a property has time to recover before it counts as violated.
-  const frame = first === null ? null : Math.max(first, isScript || isFree ? (failure ?? 0) : 0);
+  const frame = first === null ? null : Math.max(first, (isScript && !isChanged) || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
     return { standing: 'broken', words: `fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
