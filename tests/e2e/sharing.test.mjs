@@ -24,7 +24,7 @@ eachBrowser.main('a link leads another reader to the same moment', async ({ open
   assert.match(other.url(), /#v2\./);
 });
 
-eachBrowser('a link restores the verdict, branch, view and recorded length', async ({ open }) => {
+eachBrowser('a link restores the verdict, branch, view and recorded length', async ({ open, url }) => {
   const page = await open();
   await choose(page, 'watercraft/w-03-crossed-dials');
   await until(page, (element) => element.lab?.setup.endMs);
@@ -37,8 +37,8 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
     await element.seek('40%');
   });
   await view(page, 'over-time');
-  const picture = () =>
-    ask(page, (element) => ({
+  const picture = (of) =>
+    ask(of, (element) => ({
       outcome: element.shadowRoot?.querySelector('.outcome')?.className,
       verdict: element.outcome?.words,
       expectations: element.outcome?.expectations.map((one) => one.standing),
@@ -48,7 +48,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
       tab: element.shadowRoot?.querySelector('.tab[aria-pressed="true"]')?.textContent,
       place: element.shadowRoot?.querySelector('.place .where')?.textContent?.split(' · ')[0],
     }));
-  const here = await picture();
+  const here = await picture(page);
   assert.match(here.verdict ?? '', /broken|holds/);
   await page.locator('#share-more').click();
   await page.locator('#share').click();
@@ -56,11 +56,11 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
     /^(Copied|Not copied).* contains only the shown branch/.test(document.querySelector('#said')?.textContent ?? ''),
   );
   const link = await ask(page, (element) => element.toURL());
-  await page.goto('about:blank');
-  await page.goto(link);
-  assert.deepEqual(await picture(), here);
+  // The sender's own browser would continue its stored run instead of reading the link.
+  const reader = await open(link.slice(url.length));
+  assert.deepEqual(await picture(reader), here);
   // The header stays empty until it can show the right run.
-  const head = await page.waitForFunction(() => {
+  const head = await reader.waitForFunction(() => {
     const nodes = /** @type {HTMLInputElement} */ (document.querySelector('#nodes'));
     const menu = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
     return nodes.value === '' && menu.value === '' ? null : [nodes.value, menu.value];

@@ -89,7 +89,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
 
 /**
  * @typedef {object} Scene
- * @property {Lab} lab
+ * @property {import('../run/journal.js').JournalledLab} lab
  * @property {Layout} layout
  * @property {Shown} shown
  * @property {Send} send
