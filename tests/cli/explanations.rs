@@ -61,9 +61,10 @@ fn find_and_swarm_explain_in_comments_so_that_their_output_still_runs() {
 #[test]
 fn render_explains_a_moment_that_is_a_failure_and_no_other() {
     let render = |at, format| out(&call(&["render", "--at", at, "--as", format, VOTE_ONCE]));
-    for format in ["html", "markdown"] {
+    for format in ["html", "markdown", "svg"] {
         assert!(render("first-failure", format).contains(TURN) && !render("3", format).contains(TURN));
     }
+    assert!(render("first-failure", "svg").contains(">0.11 s: Aïcha votes for Michel.</text>"));
     assert_explained(
         &first_json(&["render", "--at", "first-failure", "--as", "json", VOTE_ONCE])["moments"][0]["explanation"],
     );

@@ -75,15 +75,24 @@ pub fn markdown(figure: &Figure) -> String {
     format!("{out}\n{}\n", escape_markdown(&figure.verdict))
 }
 
-/// One SVG file. Tables, and several moments of any view, are stacked with their sentences.
+/// One SVG file. Tables, and several moments of any view, are stacked with their sentences. The chain of each failure
+/// follows them.
 pub fn svg(figure: &Figure, view: View) -> String {
-    let drawing = match (figure.moments.as_slice(), view) {
+    let mut drawing = match (figure.moments.as_slice(), view) {
         ([capture], View::Picture | View::SpaceTime) => draw(figure, capture, view),
         (all, _) => Drawing::stack(all.iter().map(|capture| {
             (draw(figure, capture, view), capture.caption.headline.as_str(), figure.place(&capture.frame))
         })),
     };
-    drawing.svg(&label(figure, &figure.moments)) + "\n"
+    let mut label = label(figure, &figure.moments);
+    for capture in &figure.moments {
+        let Some(explanation) = &capture.explanation else { continue };
+        let turns = explanation.chain.iter().map(|event| !event.instead.is_empty());
+        drawing = drawing.with_list(&format!("{}.\n{HOW}", explanation.headline), chain(capture).zip(turns));
+        // A screen reader gets only the label of an image.
+        let _ = write!(label, " {HOW} {}", chain(capture).collect::<Vec<_>>().join(" "));
+    }
+    drawing.svg(&label) + "\n"
 }
 
 /// The properties that are violated at a moment, a sentence each.

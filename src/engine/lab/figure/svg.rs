@@ -67,6 +67,26 @@ impl Drawing {
         Self { width: round(width), height: round(top), body }
     }
 
+    /// Adds a heading and a numbered list below the drawing. An item with `true` is emphasised.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_list(self, heading: &str, items: impl IntoIterator<Item = (String, bool)>) -> Self {
+        const INDENT: f64 = 2.2;
+        let Self { width, height: mut y, mut body } = self;
+        for row in wrap(heading, CAPTION_CHARS, Style::Standalone) {
+            y += LINE;
+            text(&mut body, Point { x: PADDING, y }, "", BOLD, &row);
+        }
+        for (number, (item, is_emphasised)) in (1..).zip(items) {
+            text(&mut body, Point { x: PADDING, y: y + LINE }, "", MUTED, &format!("{number}."));
+            for row in wrap(&item, CAPTION_CHARS, Style::Standalone) {
+                y += LINE;
+                text(&mut body, Point { x: INDENT, y }, "", if is_emphasised { BOLD } else { "" }, &row);
+            }
+        }
+        Self { width: round(width.max(INDENT + CAPTION_CHARS as f64 * CHAR_WIDTH)), height: round(y + PADDING), body }
+    }
+
     /// An SVG file with a white background, the title above the drawing, and the caption and the run's URL below it.
     pub fn sheet(&self, title: &str, caption: &str, url: &str) -> String {
         let width_of = |text: &str| text.chars().count() as f64 * CHAR_WIDTH;
