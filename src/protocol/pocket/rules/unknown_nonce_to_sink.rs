@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "unknown_nonce_to_sink",
     title: "Treat an unknown nonce as a request",
-    source: "Pocket, f0aa9c62",
+    source: "Pocket, commit f0aa9c62",
     breaks_without: "The reader blocks forever waiting for the packet to be claimed, and reads nothing after it.",
     default: true,
 };

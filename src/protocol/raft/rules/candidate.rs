@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "candidate",
     title: "Candidates ask for votes",
-    source: "Raft §5.2; raft-conference, steps A5 and B9",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "An isolated node makes itself leader, so there are two leaders.",
     default: true,
 };

@@ -8,7 +8,7 @@ use crate::numbers::Term;
 pub const CARD: RuleInfo = RuleInfo {
     id: "candidate_steps_down",
     title: "A candidate steps down for a leader",
-    source: "Raft §5.2; raft-conference, steps B10 and B17",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "A candidate remains a candidate forever, even though it hears from a leader.",
     default: true,
 };

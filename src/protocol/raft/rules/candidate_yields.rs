@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "candidate_yields",
     title: "A candidate steps down on a higher term",
-    source: "Raft §5.1; raft-conference, steps A7 and B14",
+    source: "Raft §5.1; the raft-conference talk",
     breaks_without: "Two candidates keep incrementing their terms, and neither votes for the other.",
     default: true,
 };

@@ -8,7 +8,7 @@ use crate::numbers::{Index, Term};
 pub const CARD: RuleInfo = RuleInfo {
     id: "commit",
     title: "Commit entries stored on a majority",
-    source: "Raft §5.3; raft-conference, step B15",
+    source: "Raft §5.3; the raft-conference talk",
     breaks_without: "A leader acknowledges a write that no other node has, and the write is lost.",
     default: true,
 };

@@ -8,7 +8,7 @@ use crate::numbers::Index;
 pub const CARD: RuleInfo = RuleInfo {
     id: "commit_guard",
     title: "Reject a leader with a lower commit index",
-    source: "raft-conference, step B16",
+    source: "The raft-conference talk",
     breaks_without: "In raft-conference, where votes do not compare logs, a node with an empty log wins and a \
                      committed entry is lost.",
     default: false,

@@ -8,7 +8,7 @@ use crate::numbers::Index;
 pub const CARD: RuleInfo = RuleInfo {
     id: "commit_when_equal",
     title: "Commit only when a majority has the whole log",
-    source: "raft-conference, step B15",
+    source: "The raft-conference talk",
     breaks_without: "This is what raft-conference does. With it, a leader that keeps receiving writes commits nothing.",
     default: false,
 };

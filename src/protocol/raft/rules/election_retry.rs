@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "election_retry",
     title: "Retry an election that times out",
-    source: "Raft §5.2; raft-conference, step B13",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "After a split vote, both candidates wait forever.",
     default: true,
 };

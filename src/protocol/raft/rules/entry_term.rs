@@ -8,7 +8,7 @@ use crate::numbers::Term;
 pub const CARD: RuleInfo = RuleInfo {
     id: "entry_term",
     title: "Entries record their term",
-    source: "Raft §5.3; raft-conference, step A9",
+    source: "Raft §5.3; the raft-conference talk",
     breaks_without: "Two different entries at the same index cannot be distinguished.",
     default: true,
 };

@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "follow_any_leader",
     title: "A candidate steps down even for a stale leader",
-    source: "raft-conference, step B10",
+    source: "The raft-conference talk",
     breaks_without: "This is what the code of raft-conference does. With it, a candidate steps down for a leader that \
                      it then rejects.",
     default: false,

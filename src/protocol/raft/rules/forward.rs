@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "forward",
     title: "Forward writes to the leader",
-    source: "raft-conference, steps A3 and B8",
+    source: "The raft-conference talk",
     breaks_without: "A write sent to a follower never reaches a log.",
     default: true,
 };

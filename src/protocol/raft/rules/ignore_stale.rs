@@ -8,7 +8,7 @@ use crate::numbers::Term;
 pub const CARD: RuleInfo = RuleInfo {
     id: "ignore_stale",
     title: "Reject messages from an earlier term",
-    source: "Raft §5.1; raft-conference, steps A8 and B11",
+    source: "Raft §5.1; the raft-conference talk",
     breaks_without: "A stale leader temporarily overwrites the new leader's entries.",
     default: true,
 };

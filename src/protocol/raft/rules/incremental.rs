@@ -8,7 +8,7 @@ use crate::numbers::Index;
 pub const CARD: RuleInfo = RuleInfo {
     id: "incremental",
     title: "Send only missing entries",
-    source: "Raft §5.3; raft-conference, step A11",
+    source: "Raft §5.3; the raft-conference talk",
     breaks_without: "Every heartbeat carries the whole log, so its cost grows without bound.",
     default: true,
 };

@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "leader_grants_vote",
     title: "A leader votes for a higher term without comparing logs",
-    source: "raft-conference, step B17",
+    source: "The raft-conference talk",
     breaks_without: "In raft-conference, the leader and the only node with a complete log prevent each other from \
                      leading.",
     default: false,

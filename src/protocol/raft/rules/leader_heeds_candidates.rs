@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "leader_heeds_candidates",
     title: "A leader steps down for a candidate with a higher term",
-    source: "Raft §5.1; raft-conference, steps A7 and B17",
+    source: "Raft §5.1; the raft-conference talk",
     breaks_without: "A leader that no node follows any more blocks the election of the only node with a complete log.",
     default: true,
 };

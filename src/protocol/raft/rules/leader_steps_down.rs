@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "leader_steps_down",
     title: "A leader steps down on a higher term",
-    source: "Raft §5.1; raft-conference, steps A7 and B12",
+    source: "Raft §5.1; the raft-conference talk",
     breaks_without: "Two leaders of different terms coexist.",
     default: true,
 };

@@ -8,7 +8,7 @@ use crate::numbers::Index;
 pub const CARD: RuleInfo = RuleInfo {
     id: "log_length_vote",
     title: "No vote for a candidate with a shorter log",
-    source: "raft-conference, step A6",
+    source: "The raft-conference talk",
     breaks_without: "A node that fell behind wins the election and erases the entries that it missed.",
     default: true,
 };

@@ -9,7 +9,7 @@ use crate::numbers::{Index, Term};
 pub const CARD: RuleInfo = RuleInfo {
     id: "log_term_vote",
     title: "Vote only for an up-to-date log",
-    source: "Raft §5.4.1; raft-conference, step A10",
+    source: "Raft §5.4.1; the raft-conference talk",
     breaks_without: "A node with a longer log but an earlier last term wins and erases entries that a majority had.",
     default: true,
 };

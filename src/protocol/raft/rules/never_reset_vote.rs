@@ -8,7 +8,7 @@ use crate::state::Role;
 pub const CARD: RuleInfo = RuleInfo {
     id: "never_reset_vote",
     title: "A follower never resets its vote",
-    source: "raft-conference, the code of track B",
+    source: "The code of the raft-conference talk",
     breaks_without: "This is what the code of raft-conference does. With it, a follower only ever votes once.",
     default: false,
 };

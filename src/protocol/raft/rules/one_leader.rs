@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "one_leader",
     title: "Single leader",
-    source: "raft-conference, step B4",
+    source: "The raft-conference talk",
     breaks_without: "Every node accepts writes on its own, and the logs diverge.",
     default: true,
 };

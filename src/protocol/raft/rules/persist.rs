@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "persist",
     title: "The leader appends writes to its log",
-    source: "raft-conference, steps A1 and B2",
+    source: "The raft-conference talk",
     breaks_without: "Writes are lost: no log contains them.",
     default: true,
 };

@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "push",
     title: "Replicate writes immediately",
-    source: "Raft §5.3; raft-conference, step B5",
+    source: "Raft §5.3; the raft-conference talk",
     breaks_without: "A write waits for the next heartbeat.",
     default: true,
 };

@@ -8,7 +8,7 @@ use crate::params::Params;
 pub const CARD: RuleInfo = RuleInfo {
     id: "random_timers",
     title: "Randomized election timeouts",
-    source: "Raft §5.2; raft-conference, steps A4 and B19",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "Equal timeouts expire together, so two nodes repeatedly start elections at the same time.",
     default: true,
 };

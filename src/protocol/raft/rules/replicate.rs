@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "replicate",
     title: "Periodic heartbeats",
-    source: "Raft §5.2; raft-conference, steps A2 and B6",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "A follower never receives a message that it missed. If writes are not sent immediately either, it \
                      receives nothing.",
     default: true,

@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "reset_vote_as_follower",
     title: "Reset the vote on becoming a follower",
-    source: "raft-conference, the first version of the code",
+    source: "The first version of the code of the raft-conference talk",
     breaks_without: "This is what the first version of raft-conference does. With it, a node can vote twice in a term.",
     default: false,
 };

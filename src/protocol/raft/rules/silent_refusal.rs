@@ -8,7 +8,7 @@ use crate::numbers::Term;
 pub const CARD: RuleInfo = RuleInfo {
     id: "silent_refusal",
     title: "No reply to stale messages",
-    source: "raft-conference, step A8",
+    source: "The raft-conference talk",
     breaks_without: "This is how raft-conference describes it. With it, a stale leader steps down only when the new \
                      leader reaches it.",
     default: false,

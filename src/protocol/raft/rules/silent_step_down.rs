@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "silent_step_down",
     title: "A candidate steps down without replying",
-    source: "raft-conference, step B14",
+    source: "The raft-conference talk",
     breaks_without: "This is what the code of raft-conference does. With it, the vote is granted one election later.",
     default: false,
 };

@@ -8,7 +8,7 @@ use crate::state::Role;
 pub const CARD: RuleInfo = RuleInfo {
     id: "start_as_followers",
     title: "All nodes start as followers",
-    source: "Raft §5.2; raft-conference, step B18",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "A leader must be designated before startup, and again after every restart.",
     default: true,
 };

@@ -8,7 +8,7 @@ use crate::numbers::{TERM_MAX, Term};
 pub const CARD: RuleInfo = RuleInfo {
     id: "term",
     title: "Terms",
-    source: "Raft §5.1; raft-conference, steps A7 and B11",
+    source: "Raft §5.1; the raft-conference talk",
     breaks_without: "Nodes cannot distinguish a stale leader from the current one, so their logs flip with every \
                      heartbeat.",
     default: true,

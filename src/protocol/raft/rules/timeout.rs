@@ -8,7 +8,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "timeout",
     title: "Election timeout",
-    source: "Raft §5.2; raft-conference, steps A4 and B7",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "The service is unavailable once the leader fails.",
     default: true,
 };

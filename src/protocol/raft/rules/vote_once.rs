@@ -7,7 +7,7 @@ use super::Rules;
 pub const CARD: RuleInfo = RuleInfo {
     id: "vote_once",
     title: "One vote per term",
-    source: "Raft §5.2; raft-conference, step A5",
+    source: "Raft §5.2; the raft-conference talk",
     breaks_without: "Two candidates can win in the same term.",
     default: true,
 };
