@@ -6,6 +6,20 @@
 pub mod wasm_plugin {
     consensus_lab_wasm::export_plugin_loader!();
     consensus_lab_wasm::export_wasm!(registry);
+    consensus_lab_wasm::export_explainer!(&registry());
+}
+
+#[cfg(all(feature = "plugin-core", not(any(feature = "plugin-host", feature = "runs"))))]
+mod wasm_plugin_core {
+    consensus_lab_wasm::export_plugin_loader!();
+    consensus_lab_wasm::export_core!(&registry(), lab::open_script, true, false);
+    consensus_lab_wasm::export_node!(&registry());
+
+    /// As in `export_wasm!`.
+    #[wasm_bindgen(wasm_bindgen = consensus_lab_wasm::support::wasm_bindgen)]
+    pub fn protocols() -> Result<Array, JsValue> {
+        protocols_of(&registry())
+    }
 }
 
 #[cfg(feature = "check")]
@@ -13,6 +27,12 @@ pub mod wasm_checker {
     use consensus_lab_wasm::support::*;
 
     consensus_lab_wasm::export_checker!(crate::protocol::registry());
+}
+
+#[cfg(any(feature = "check", feature = "explainer"))]
+mod wasm_explainer {
+    use consensus_lab_wasm::support::*;
+
     consensus_lab_wasm::export_explainer!(crate::protocol::registry());
 }
 
@@ -26,14 +46,13 @@ pub mod wasm_editor {
 
 #[cfg(all(
     any(feature = "runs", all(feature = "trace", not(feature = "program"))),
-    not(any(feature = "check", feature = "editor"))
+    not(any(feature = "check", feature = "editor", feature = "explainer"))
 ))]
 pub mod wasm {
     use consensus_lab_wasm::support::*;
 
-    /// The checker's modules explain the failures of the others, but have no protocol over sockets.
-    const EXPLAINS: bool =
-        cfg!(any(feature = "watercraft-sockets", feature = "raft-sockets", feature = "itchain-sockets"));
+    /// A core with all protocols has to work alone. The others leave chains to a module that is loaded on demand.
+    const EXPLAINS: bool = cfg!(feature = "protocols");
 
     consensus_lab_wasm::export_core!(crate::protocol::registry(), open, cfg!(feature = "runs"), EXPLAINS);
 
@@ -56,7 +75,7 @@ pub mod wasm {
 
 #[cfg(all(
     any(feature = "runs", all(feature = "trace", not(feature = "program"))),
-    not(any(feature = "check", feature = "editor"))
+    not(any(feature = "check", feature = "editor", feature = "explainer"))
 ))]
 pub mod wasm_node {
     use consensus_lab_wasm::support::*;

@@ -52,7 +52,8 @@ macro_rules! modules {
             match module.key {
                 $(
                     #[cfg(feature = $key)]
-                    $key if const { cfg!(all(target_os = "unknown", feature = "check")) } => Registration::local::<$type>(module),
+                    $key if const { cfg!(all(target_os = "unknown", any(feature = "check", feature = "explainer"))) } =>
+                        Registration::local::<$type>(module),
                     #[cfg(feature = $key)]
                     $key if const { cfg!(all(target_os = "unknown", feature = "editor")) } =>
                         Registration::vocabulary::<$type>(module),

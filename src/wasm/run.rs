@@ -62,6 +62,19 @@ macro_rules! export_core {
             scenario::nearest_word(word, &words.iter().map(String::as_str).collect::<Vec<_>>())
         }
 
+        /// Shrinks `count` items for a caller whose test is asynchronous. `results` says of each trial so far whether it
+        /// still failed. Returns the indices of the items to try next, or `undefined` at the end.
+        #[wasm_bindgen(js_name = nextTrial, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn next_trial(count: u32, results: &[u8]) -> Option<Vec<u32>> {
+            let (mut known, mut next) = (results.iter(), None);
+            lab::shrink((0..count).collect(), results.len() + 1, |kept| {
+                let result = known.next();
+                next = result.is_none().then(|| kept.to_vec());
+                result == Some(&1)
+            });
+            next
+        }
+
         #[wasm_bindgen(js_class = Core, wasm_bindgen = $crate::support::wasm_bindgen)]
         impl Core {
             /// Opens a run. An empty script opens the first protocol's default scenario. `seed` is used if the script
@@ -188,7 +201,7 @@ macro_rules! export_core {
                 summary
             }
 
-            /// Whether this module computes chains. Otherwise the checker's `Explainer` does.
+            /// Whether this module computes chains. Otherwise another module's `Explainer` does.
             pub fn explains(&self) -> bool {
                 $explains
             }

@@ -2,12 +2,12 @@
 // Content Security Policy, and runs from a file URL.
 
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { eachBrowser } from './harness.mjs';
-import { ask, early } from './lab.mjs';
+import { ask, early, until } from './lab.mjs';
 
 const MANY = '/tests/fixture/many.html';
 
@@ -234,6 +234,14 @@ eachBrowser('the single-file build runs from a file URL', async ({ open }) => {
       engine: 'workers',
       title: 'An old entry that a majority has is overwritten (Figure 8)',
     });
+    const chain = await ask(page, async ({ lab }) => {
+      await lab.finish();
+      return (await lab.explain(lab.mainFailure())).chain;
+    });
+    assert.ok(chain.length > 2);
+    const trace = readFileSync(new URL('../traces/token-lock.itf.json', import.meta.url), 'utf8');
+    await ask(page, (element, script) => void Object.assign(element, { script }), trace);
+    await until(page, ({ lab }) => lab?.setup.title === 'Trace of TokenLock.tla' && lab.frame().rows.length > 0);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

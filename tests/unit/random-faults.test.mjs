@@ -9,7 +9,6 @@ import {
   chaosLine,
   runWithFaults,
   scriptOf,
-  shrink,
   shrinkFaults,
   extractFaults,
 } from '../../www/run/random-faults.js';
@@ -35,29 +34,6 @@ test('random faults are one script line, and need at least one kind of fault', (
     'chaos seed=1 drop=6 for 60000ms',
   );
   assert.throws(() => chaosLine({ ...FAULTS, crashes: 'none', cuts: 'none' }), /choose crashes/);
-});
-
-test('shrinking removes lines until each remaining one is needed', async () => {
-  const lines = Array.from({ length: 40 }, (_, at) => `at ${at}s ${at % 2 ? 'restart' : 'crash'} n${at >> 1}`);
-  const needed = [lines[7], lines[8], lines[31]];
-  /** @type {number[]} */
-  const reports = [];
-  const breaks = async (/** @type {string[]} */ left) => needed.every((line) => left.includes(line ?? ''));
-  assert.deepEqual(await shrink(lines, breaks, signal, (left) => reports.push(left)), needed);
-  assert.deepEqual(
-    reports,
-    [...reports].sort((a, b) => b - a),
-  );
-  const stopped = AbortSignal.abort();
-  assert.deepEqual(await shrink(lines, breaks, stopped, nothing), lines, 'stopping keeps the result so far');
-});
-
-test('a crash and its restart are removed together if neither can be removed alone', async () => {
-  const lines = ['at 1s crash b', 'at 2s cut a - c', 'at 3s restart b'];
-  const breaks = async (/** @type {string[]} */ left) =>
-    left.includes('at 2s cut a - c') &&
-    left.some((line) => /crash/.test(line)) === left.some((line) => /restart/.test(line));
-  assert.deepEqual(await shrink(lines, breaks, signal, nothing), ['at 2s cut a - c']);
 });
 
 /** Plays a run to its last frame. @param {string} script */
@@ -89,7 +65,12 @@ test('a failing seed is found, and its faults are shrunk', async () => {
   const pieces = extractFaults(lab, { from: faulted.from, failure: faulted.failure });
   assert.ok(pieces.faults.length > 50, `${pieces.faults.length}`);
   const few = await shrinkFaults(open, pieces, signal, nothing);
-  assert.ok(few && few.faults.length > 0 && few.faults.length <= 4, few?.faults.join('\n'));
+  assert.ok(few && few.faults.length > 0 && few.faults.length <= 6, few?.faults.join('\n'));
+  const stop = new AbortController();
+  const some = await shrinkFaults(open, pieces, stop.signal, (left) => left < pieces.faults.length && stop.abort());
+  assert.ok(few.faults.length < some.faults.length && some.faults.length < pieces.faults.length, 'the best so far');
+  for (const index of few.faults.keys())
+    assert.equal(await shrinkFaults(open, { ...few, faults: few.faults.toSpliced(index, 1) }, signal, nothing), null);
   const again = await open(scriptOf(few, 'Few faults'));
   const { outcome } = await again.finish();
   assert.deepEqual([outcome.standing, outcome.expectations[0]?.text], ['broken', 'property one_host']);

@@ -26,8 +26,8 @@ function post(message) {
  * @returns {Promise<typeof builtIn>}
  */
 async function loadPlugin({ plugin, files }) {
-  const { openPlugin } = await import(files.host);
-  return (await openPlugin(files, plugin)).glue;
+  const { openTools } = await import(files.host);
+  return openTools(files, plugin);
 }
 
 /** @param {Source} source @returns {Promise<typeof builtIn>} */

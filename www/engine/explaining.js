@@ -1,21 +1,24 @@
 /**
  * Explanations of failures from a core. A trace has none, and neither has a custom core that was built before they
- * existed. Most built-in cores have only the headline, and the checker's module is loaded for the chain.
+ * existed. The built-in cores have only the headline, and another module is loaded for the chain.
  */
 
 import { checkerFiles } from './checker-files.js';
 import { guarded } from './error.js';
+import { importAgain } from './import-again.js';
 
 /** @typedef {import('./shapes.js').Explanation} Explanation */
+/** @typedef {Pick<typeof import('../../pkg/checker/core.js'), 'Explainer'>} Tools */
 
 /** The core works for this long before the page gets a turn. */
 const SLICE_MS = 8;
 
 /**
  * @param {import('./drive.js').Core} core
+ * @param {() => Promise<Tools>} [loadTools] - loads the module that computes chains if the core does not
  * @returns {Pick<import('./messages.js').Lab, 'mainFailure' | 'failure' | 'explain' | 'requirements'>}
  */
-export function explaining(core) {
+export function explaining(core, loadTools = () => loadBuiltIn(core.setup().module)) {
   /** The core computes one chain at a time. @type {Promise<unknown>} */
   let queue = Promise.resolve();
   return {
@@ -26,8 +29,8 @@ export function explaining(core) {
     failure: (frame) => core.explain?.(frame, false) ?? null,
     requirements: () => core.requirements?.() ?? [],
     async explain(frame) {
-      if (!core.explain?.(frame, false)) return null;
-      if (!core.explains()) return fromChecker(core, frame);
+      if (!core.explain) return null;
+      if (!core.explains()) return byReplay(core, frame, loadTools);
       const { branch } = core.status();
       const work = async () => (core.status().branch === branch && core.explain(frame, true) ? inSlices(core) : null);
       const result = queue.then(work, work);
@@ -46,24 +49,35 @@ async function inSlices(explainer) {
   }
 }
 
-/** By the URL of the glue. @type {Map<string, Promise<typeof import('../../pkg/checker/core.js')>>} */
-const checkers = new Map();
+/** By the URL of the glue. @type {Map<string, Promise<Tools>>} */
+const loaded = new Map();
 
-/** Plays the current branch again in the checker's module. @param {import('./drive.js').Core} core @param {number} frame */
-async function fromChecker(core, frame) {
-  const [{ protocol, endMs }, script] = [core.setup(), core.script()];
-  const { frame: failure } = core.explain(frame, false);
-  const untilMs = Math.max(endMs ?? 0, core.story(failure, 1)[0].timeMs);
-  const { glue, module } = checkerFiles(protocol.key);
+/** @param {string} key - of the run's module */
+async function loadBuiltIn(key) {
+  const { glue, module } = checkerFiles(key);
   const load = async () => {
-    const checker = await import(glue);
-    await checker.default({ module_or_path: module });
-    return checker;
+    const tools = await importAgain(glue);
+    await tools.default({ module_or_path: module });
+    return tools;
   };
-  const loading = checkers.get(glue) ?? load();
-  checkers.set(glue, loading);
-  const { Explainer } = await loading.catch(() => {
-    checkers.delete(glue);
+  const loading = loaded.get(glue) ?? load();
+  loaded.set(glue, loading);
+  loading.catch(() => loaded.delete(glue));
+  return loading;
+}
+
+/**
+ * Plays the current branch again in another module.
+ * @param {import('./drive.js').Core} core
+ * @param {number} frame
+ * @param {() => Promise<Tools>} loadTools
+ */
+async function byReplay(core, frame, loadTools) {
+  const failure = core.explain(frame, false)?.frame;
+  if (failure === undefined) return null;
+  const script = core.script();
+  const untilMs = Math.max(core.setup().endMs ?? 0, core.story(failure, 1)[0].timeMs);
+  const { Explainer } = await loadTools().catch(() => {
     throw new Error('Its code could not be loaded. Check your connection.');
   });
   const explainer = guarded(() => new Explainer(script, untilMs, failure));

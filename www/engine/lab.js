@@ -93,13 +93,14 @@ export async function withShipped(diagnostic, script) {
 }
 
 /**
- * The exports of a custom core or a plug-in, or null if a built-in core reads the script.
+ * The exports of a custom core or of a plug-in's tools, or null if a built-in core reads the script.
  * @param {string} script
  * @param {Options['core']} core
  */
 export async function customGlueFor(script, core) {
   const custom = core && typeof core === 'string' ? await loadCustomCore(core) : null;
-  return (custom && isForCustomCore(custom, script) ? custom : await pluginFor(script, core))?.glue ?? null;
+  if (custom && isForCustomCore(custom, script)) return custom.glue;
+  return (await pluginFor(script, core))?.tools() ?? null;
 }
 
 /** @param {URL | string} url */
@@ -187,7 +188,10 @@ async function openWith(script, options) {
     ...(plugin && { pluginFailure: plugin.glue.pluginFailure }),
     settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
     parseMoment: (text) => loaded.glue.parseMoment(text),
+    // A custom core of an earlier release has no shrinker.
+    shrinker: async () => loaded.glue.nextTrial ?? (await loadCore('')).glue.nextTrial,
     ...queries(core),
+    ...explaining(core, plugin?.tools),
     ...actions(drive, setup.endMs),
     compute(conditions) {
       guarded(() => core.compute(conditions.join('\n')));
@@ -240,8 +244,8 @@ async function createBus(
 /**
  * The read-only methods of a lab.
  * @param {import('./drive.js').Core} core
- * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' |
- *   keyof ReturnType<typeof actions>>}
+ * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' | 'shrinker' |
+ *   keyof ReturnType<typeof explaining> | keyof ReturnType<typeof actions>>}
  */
 function queries(core) {
   /**
@@ -265,7 +269,6 @@ function queries(core) {
     caption: ({ since, frame = core.neighbour(0, 'all') } = {}) =>
       captionOf(core, since ?? Math.max(0, frame - 1), frame),
     tables: () => tablesOf(core),
-    ...explaining(core),
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),
     overTime: (from, count) => core.overTime(from, count),

@@ -102,6 +102,8 @@
  * @property {(timeMs: number, unit: 'key' | 'all') => number} frameAt - the last frame or key frame at or before a
  *   time
  * @property {(text: string) => NamedMoment | null} parseMoment - a number without a unit means seconds
+ * @property {() => Promise<(count: number, results: Uint8Array) => Uint32Array | undefined>} shrinker - the engine's
+ *   delta debugging: the indices to try next, given whether each trial so far still failed
  * @property {() => number} opening - the default opening frame: the first in which all the script's nodes are up and
  *   there is a leader, or else that of the last node start; it may not be recorded yet
  * @property {(line: string, at?: {timeMs?: number}) => Promise<Status>} act - runs one script line at the current

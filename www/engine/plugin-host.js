@@ -1,15 +1,19 @@
 /**
- * Loads a plug-in into its own instance of the module in pkg/plugin, which is then its core, checker and editor.
+ * Loads a plug-in into its own instance of the module in pkg/plugin, which is then its core. An instance of the larger
+ * module in pkg/plugin-tools searches, edits and explains its runs.
  *
  * The page, the nodes' workers and the checker's worker each import this file by its URL, and only for a plug-in. So it
  * is bundled by itself, and is told where the other files are.
  */
 
+import { importAgain } from './import-again.js';
 import { runtime } from './plugin-runtime.js';
 
 /** @typedef {import('./plugins.js').Plugin} Plugin */
 /** @typedef {typeof import('../../pkg/plugin/core.js')} Glue */
 /** The URLs of the module's glue, of the module and of QuickJS. @typedef {Record<'glue' | 'module' | 'engine', string>} Files */
+/** @typedef {ReturnType<typeof import('./plugin-files.js').pluginFiles>} AllFiles */
+/** @typedef {typeof import('../../pkg/plugin-tools/core.js')} Tools */
 /** @typedef {(url: string) => Promise<Uint8Array<ArrayBuffer>>} Read */
 /**
  * All that a worker needs to start the same plug-in.
@@ -46,7 +50,7 @@ function compiled(url, bytes) {
 
 /** @param {string} url - of the glue @param {WebAssembly.Module} module @returns {Promise<Glue>} */
 async function instantiate(url, module) {
-  const glue = (await import(url)).createGlue();
+  const glue = (await importAgain(url)).createGlue();
   await glue.default({ module_or_path: module });
   return glue;
 }
@@ -58,7 +62,7 @@ async function instantiate(url, module) {
  */
 export async function openEmpty(files, read = download) {
   // The glue comes first: under `npm start` it arrives once the module is built, and an import has no timeout.
-  await import(files.glue);
+  await importAgain(files.glue);
   const module = await compiled(files.module, () => read(files.module));
   return { module, glue: await instantiate(files.glue, module) };
 }
@@ -78,9 +82,26 @@ export async function openPlugin(files, { js, wasm, shipped }, read = download) 
   return { glue, module, program: { glue: files.glue, module, engine, code }, card: cardOf(glue) };
 }
 
+/** As `openPlugin`, in the module with the tools. @param {AllFiles} files @param {Plugin} plugin */
+export async function openTools({ toolsGlue, toolsModule, engine }, plugin) {
+  const { glue } = await openPlugin({ glue: toolsGlue, module: toolsModule, engine }, plugin);
+  return /** @type {Tools} */ (/** @type {unknown} */ (glue));
+}
+
+/** Opens the tools on first use, and again after a failure. @param {AllFiles} files @param {Plugin} plugin */
+function toolsOnDemand(files, plugin) {
+  /** @type {Promise<Tools> | undefined} */
+  let latest;
+  const open = () => openTools(files, plugin);
+  return () => {
+    latest = latest?.then((tools) => (tools.pluginFailure() ? open() : tools), open) ?? open();
+    return latest;
+  };
+}
+
 /**
  * As `openPlugin`, with the page's error classes, and a title that tells a user's plug-in from a shipped protocol.
- * @param {Files & {host: string}} files
+ * @param {AllFiles} files
  * @param {Plugin} source
  * @param {{cards: {key: string}[], EngineError: typeof import('./engine-error.js').EngineError,
  *   LabError: typeof import('./error.js').LabError, forget: () => void}} page
@@ -95,7 +116,7 @@ export async function openForPage(files, source, { cards, EngineError, LabError,
         throw { message: `there is already a protocol “${key}”: choose another name`, line: null };
       core.card.title = source.from ? `${key} (code from this ${source.from})` : `${title} (plug-in)`;
     }
-    return { ...core, url: files.host, source, forget };
+    return { ...core, url: files.host, source, forget, tools: toolsOnDemand(files, source) };
   } catch (thrown) {
     if (thrown instanceof Error) throw new EngineError('The engine for plug-ins could not be loaded.', thrown);
     // The line is the plug-in's, so it must not pass for the script's.

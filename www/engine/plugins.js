@@ -11,7 +11,10 @@ import { pluginFiles } from './plugin-files.js';
 import { whatRuns } from './script-head.js';
 
 /** @typedef {import('./messages.js').Plugin} Plugin */
-/** @typedef {import('./plugin-host.js').PluginCore & {url: string, source: Plugin, forget: () => void}} LoadedPlugin */
+/**
+ * @typedef {import('./plugin-host.js').PluginCore & {url: string, source: Plugin, forget: () => void,
+ *   tools: () => Promise<import('./plugin-host.js').Tools>}} LoadedPlugin
+ */
 
 /** @type {WeakMap<Plugin, Promise<LoadedPlugin>>} */
 const loaded = new WeakMap();

@@ -166,8 +166,8 @@ export async function findSeed(open, { record, start }, profile, signal, onProgr
 
 /**
  * A failing run as script lines: the setup and scheduled actions, and one line per injected fault.
- * @typedef {{head: string[], faults: string[], property: string, endMs: number, timeOf: (line: string) => number}}
- *   FaultPlan
+ * @typedef {{head: string[], faults: string[], property: string, endMs: number, timeOf: (line: string) => number,
+ *   shrinker: Lab['shrinker']}} FaultPlan
  */
 
 /**
@@ -193,7 +193,7 @@ export function extractFaults(lab, { from, failure }) {
   // In a script a number without a unit means milliseconds.
   const timeOf = (/** @type {string} */ line) =>
     stopTimeMs(lab, /^at (\d\S*)/.exec(line)?.[1]?.replace(/\d$/, '$&ms') ?? '') ?? 0;
-  return { head, faults, property: failure.property, endMs: failure.timeMs + 1, timeOf };
+  return { head, faults, property: failure.property, endMs: failure.timeMs + 1, timeOf, shrinker: lab.shrinker };
 }
 
 /** Builds the script, omitting lines scheduled after its end. @param {FaultPlan} plan @param {string} title */
@@ -207,7 +207,7 @@ export function scriptOf({ head, faults, property, endMs, timeOf }, title) {
  * Minimises the faults that cause the violation, and ends the run at the violation.
  * @param {Open} open
  * @param {FaultPlan} plan
- * @param {AbortSignal} signal
+ * @param {AbortSignal} signal - stops early with the best result so far
  * @param {(left: number) => void} onProgress
  * @returns {Promise<FaultPlan | null>} null if the faults alone do not reproduce it
  */
@@ -225,52 +225,15 @@ export async function shrinkFaults(open, plan, signal, onProgress) {
     }
   };
   if (!(await stillFails(plan.faults))) return null;
-  const faults = await shrink(plan.faults, stillFails, signal, onProgress);
-  await stillFails(faults);
-  return { ...plan, faults, endMs };
-}
-
-/**
- * Delta debugging: removes large chunks of lines, then smaller ones, while the failure persists. The result is
- * 1-minimal.
- * @param {string[]} lines
- * @param {(lines: string[]) => Promise<boolean>} stillFails
- * @param {AbortSignal} signal - stops early with the best result so far
- * @param {(left: number) => void} onProgress
- */
-export async function shrink(lines, stillFails, signal, onProgress) {
-  let left = lines;
-  /** @param {string[]} without */
-  const leave = async (without) => {
-    if (signal.aborted || !(await stillFails(without))) return false;
-    left = without;
-    onProgress(left.length);
-    return true;
-  };
-  for (let size = Math.ceil(lines.length / 2); size > 1; size = size === 2 ? 1 : Math.ceil(size / 2))
-    for (let at = 0; at < left.length && !signal.aborted; )
-      if (!(await leave([...left.slice(0, at), ...left.slice(at + size)]))) at += size;
-  // Then remove single lines, and related pairs such as a crash and its restart.
-  for (let before = -1; before !== left.length && !signal.aborted; ) {
-    before = left.length;
-    for (let at = 0; at < left.length && !signal.aborted; ) {
-      const related = relatedIndex(left, at);
-      const isShorter =
-        (await leave(left.toSpliced(at, 1))) ||
-        (related > 0 && (await leave(left.filter((_, place) => place !== at && place !== related))));
-      if (!isShorter) at += 1;
-    }
+  let { faults } = plan;
+  const [nextTrial, results] = [await plan.shrinker(), /** @type {number[]} */ ([])];
+  while (!signal.aborted) {
+    const kept = nextTrial(plan.faults.length, Uint8Array.from(results));
+    if (!kept) break;
+    const fewer = plan.faults.filter((_, index) => kept.includes(index));
+    results.push(Number(await stillFails(fewer)));
+    if (results.at(-1)) faults = fewer;
+    onProgress(faults.length);
   }
-  return left;
-}
-
-/**
- * The index of the next line about the same node or link, or -1.
- * @param {string[]} lines
- * @param {number} at
- */
-function relatedIndex(lines, at) {
-  const about = (/** @type {string | undefined} */ line) => /^at \S+ +\S+ (.*)$/.exec(line ?? '')?.[1];
-  const wanted = about(lines[at]);
-  return wanted === undefined ? -1 : lines.findIndex((line, place) => place > at && about(line) === wanted);
+  return { ...plan, faults, endMs };
 }

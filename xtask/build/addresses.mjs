@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PKG, WWW } from './files.mjs';
 import { TRACE } from './module-list.mjs';
-import { CHECKERS } from './modules.mjs';
+import { CHECKERS, EXPLAINER } from './modules.mjs';
 import { PREVIEWS } from './previews.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, Stop } from '../shell.mjs';
@@ -31,9 +31,10 @@ export function withAddresses(modules) {
   const all = JSON.parse(readFileSync(LIST, 'utf8'));
   const scenarios = all.filter(({ id }) => existsSync(path.join(PREVIEWS, `${id}.json`)));
   const pluginFiles = [...readFileSync(PLUGIN_FILES, 'utf8').matchAll(/(\w+): new URL\('(?:\.\/|.*\/pkg\/)(.+?)'/g)];
+  const explainers = { ...CHECKERS, [EXPLAINER]: modules.filter((key) => key.endsWith('-sockets')) };
   const cores = objectOf([
     ...modules.map((key) => [key, addressOf(`wasm/${key}/core_bg.wasm`)]),
-    ...Object.entries(CHECKERS).flatMap(([folder, protocols]) =>
+    ...Object.entries(explainers).flatMap(([folder, protocols]) =>
       protocols.flatMap((protocol) => [
         [`${protocol}-checker`, addressOf(`${folder}/core_bg.wasm`)],
         [`${protocol}-glue`, addressOf(`${folder}/core.js`)],

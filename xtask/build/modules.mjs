@@ -13,7 +13,7 @@ import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listRuleResults } from './rule-results.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
-import { PLUGIN, PLUGIN_FOLDER, completePluginModule } from './plugins.mjs';
+import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
 import { workQueue } from './queue.mjs';
 import { listScenarios } from './scenarios.mjs';
 import { shrink } from './shrink.mjs';
@@ -33,7 +33,7 @@ import { shrink } from './shrink.mjs';
 /** The module that plays the page's opening story. It is built first. */
 export const OPENING = 'raft';
 const EDITOR = 'editor';
-/** One core for all protocols. It goes into the single file, which would otherwise have the engine once for each. */
+/** One core for all protocols and for traces. Without it, the single file would have the engine once for each. */
 export const ALL = 'all-protocols';
 /**
  * The checker's modules, with the protocols of each; www/engine/checker-files.js chooses among them. One module for all would
@@ -41,6 +41,10 @@ export const ALL = 'all-protocols';
  * @type {Record<string, string[]>}
  */
 export const CHECKERS = { checker: ['watercraft', 'raft'], 'checker-2': ['itchain', 'pocket'] };
+/** Computes the chain of a failure over sockets. The checker's modules do so for their protocols. */
+export const EXPLAINER = 'explainer';
+/** The modules whose folders are directly in pkg/. */
+const OTHERS = [PLUGIN, EDITOR, ...Object.keys(CHECKERS), PLUGIN_TOOLS, EXPLAINER, ALL];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 /** Further inputs of a `dist` module. */
@@ -48,22 +52,23 @@ const SHRINKERS = ['shrink', 'wasm-layout', 'wasm-binary'].map((name) => `xtask/
 
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
 function buildOrder({ modules }) {
-  return [...new Set([OPENING, ...modules, TRACE, PLUGIN, EDITOR, ...Object.keys(CHECKERS), ALL])];
+  return [...new Set([OPENING, ...modules, TRACE, ...OTHERS])];
 }
 
 /** @param {string} key @param {Workspace} workspace */
 function featuresOf(key, { modules }) {
-  if (key === PLUGIN) return ['plugin-host'];
+  if (key === PLUGIN) return ['plugin-core'];
+  if (key === PLUGIN_TOOLS) return ['plugin-host'];
+  if (key === EXPLAINER) return [key, ...modules.filter((one) => one.endsWith('-sockets'))];
   if (key === EDITOR) return [key, ...modules];
-  if (key === ALL) return modules;
+  if (key === ALL) return ['protocols', TRACE];
   const checked = CHECKERS[key];
   return checked ? ['check', ...checked] : [key];
 }
 
 /** @param {string} key */
 export function folderOf(key) {
-  if (key === PLUGIN) return PLUGIN_FOLDER;
-  return path.join(key === EDITOR || key === ALL || key in CHECKERS ? PKG : MODULES, key);
+  return path.join(OTHERS.includes(key) ? PKG : MODULES, key);
 }
 
 /** @param {string} key */
@@ -205,8 +210,11 @@ async function bind(key, workspace, stamp, tool) {
     // This module imports no source of randomness, so its glue may differ from the protocols'.
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     writeFileSync(script, stubOf(glue, './glue.js'));
-  } else if (key === PLUGIN) {
-    await completePluginModule(glue);
+  } else if (key === PLUGIN || key === PLUGIN_TOOLS) {
+    // Each plug-in gets its own instance.
+    writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
+    rmSync(script);
+    if (key === PLUGIN) await completePluginModule();
   } else if (workspace.modules.includes(key)) {
     writeFileSync(script, stubOf(glue));
   }

@@ -1,17 +1,18 @@
 // Completes pkg/plugin, the module that runs plug-ins, with the JavaScript engine and the list of shipped plug-ins.
 
-import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { openEmpty, openPlugin } from '../../www/engine/plugin-host.js';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, Stop } from '../shell.mjs';
 import { PKG } from './files.mjs';
-import { factoryOf } from './glue.mjs';
 
 /** The module's key. */
 export const PLUGIN = 'plugin';
-export const PLUGIN_FOLDER = path.join(PKG, PLUGIN);
+/** The key of the module that searches, edits and explains the runs of a plug-in. */
+export const PLUGIN_TOOLS = 'plugin-tools';
+const PLUGIN_FOLDER = path.join(PKG, PLUGIN);
 const CARDS = path.join(PLUGIN_FOLDER, 'cards.json');
 const QUICKJS = path.join(ROOT, 'node_modules', 'quickjs-wasi');
 
@@ -41,11 +42,7 @@ export function openShipped(shipped) {
   });
 }
 
-/** @param {string} glue - from wasm-bindgen, which has written the module */
-export async function completePluginModule(glue) {
-  // Each plug-in gets its own instance.
-  writeFileSync(path.join(PLUGIN_FOLDER, 'glue.js'), factoryOf(glue));
-  rmSync(path.join(PLUGIN_FOLDER, 'core.js'));
+export async function completePluginModule() {
   await ensureNodeModules();
   copyFileSync(path.join(QUICKJS, 'quickjs.wasm'), path.join(PLUGIN_FOLDER, 'quickjs.wasm'));
   const licence = readFileSync(path.join(QUICKJS, 'LICENSE'), 'utf8');

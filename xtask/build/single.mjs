@@ -1,11 +1,10 @@
-// Builds the lab as a single file with the element, the workers, a core for all protocols and all scenarios. That file works from
+// Builds the lab as a single file with the element, the workers, a core for all protocols and traces, and all scenarios. That file works from
 // file: URLs, from any origin, and with bundlers that do not copy assets.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { PKG } from './files.mjs';
-import { TRACE } from './module-list.mjs';
 import { ALL, moduleOf } from './modules.mjs';
 
 /**
@@ -18,9 +17,8 @@ export function filesInside() {
     name: 'files-inside',
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, () => {
-        const cores = [ALL, TRACE].map((key) => [`${key}.wasm`, readFileSync(moduleOf(key))]);
         const files = [
-          ...cores,
+          [`${ALL}.wasm`, readFileSync(moduleOf(ALL))],
           ['list.json', read('scenarios.json')],
           ...['harms.json', 'tours.json'].map((name) => [name, read(name)]),
         ].map(([name, bytes]) => [name, gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64')]);
@@ -34,10 +32,9 @@ export function filesInside() {
         return { contents: `import { SCRIPT } from './files.js';\n${code}`, loader: 'js' };
       });
       plugin.onLoad({ filter: /[\\/]wasm[\\/]protocols\.js$/ }, ({ path: file }) => ({
-        contents: readFileSync(file, 'utf8').replace(
-          /new URL\('\.\/([\w-]+)\/core_bg\.wasm', import\.meta\.url\)/g,
-          (_, key) => `new URL('inside:${key === TRACE ? key : ALL}.wasm')`,
-        ),
+        contents: readFileSync(file, 'utf8')
+          .replace(/new URL\('\.\/[\w-]+\/core_bg\.wasm', import\.meta\.url\)/g, `new URL('inside:${ALL}.wasm')`)
+          .replace('./trace/glue.js', './glue.js'),
         loader: 'js',
       }));
     },

@@ -16,6 +16,8 @@ const TITLES = {
   editor: 'The script editor’s help',
   trace: 'The trace reader',
   plugin: 'The engine for plug-ins',
+  'plugin-tools': 'The checker for plug-ins',
+  explainer: 'The code that explains failures',
 };
 
 /** @param {string} file */

@@ -46,6 +46,8 @@ use crate::scenario;
 use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{Choice, EnvelopeInfo, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, StoryLine};
 
+#[doc(hidden)]
+pub use crate::check::shrink;
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
