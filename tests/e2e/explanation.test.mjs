@@ -35,6 +35,10 @@ eachBrowser('below the current table the chain stays while it is followed, and d
   const page = await atFailure(open, 'raft/r-vote-once', 'state');
   await untilChain(page);
   await assertAccessible(page, 'consensus-lab');
+  const link = await ask(page, ({ shadowRoot }) =>
+    shadowRoot.querySelector('.chain-go').getBoundingClientRect().toJSON(),
+  );
+  assert.ok(link.width >= 24 && link.height >= 24, 'the minimum target size of WCAG 2.2');
   await press(page, '.is-turn .chain-go');
   await until(page, (element) => element.lab.frame().sentence.startsWith('Aïcha votes for Jean-Pierre'));
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.is-turn .chain-go[aria-current]'));
@@ -71,15 +75,29 @@ eachBrowser('an embed and a phone show the chain on request, and keep the table 
   }
 });
 
-eachBrowser('a site without the checker’s module still says what is wrong', async ({ open }) => {
-  const page = await open('/tests/fixture/blank.html');
-  await page.evaluate(async () => {
-    const { fetch } = window;
-    window.fetch = (url, ...rest) => (/checker/.test(String(url)) ? Promise.reject(new Error()) : fetch(url, ...rest));
-    await import('/pkg/element.js');
-    document.body.innerHTML =
-      '<consensus-lab scenario="raft/r-vote-once" start-at="first-failure" view="over-time"></consensus-lab>';
-  });
-  await until(page, ({ shadowRoot }) => /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent));
-  assert.equal(await textOf(page, '.explanation h3'), 'Michel and Jean-Pierre both led in term 1');
-});
+for (const [head, condition, folder] of [
+  ['protocol raft', 'role a is follower', 'checker'],
+  ['protocol raft\ntransport sockets', 'role a is follower', 'explainer'],
+  ['protocol paxos', 'chosen a is x', 'plugin-tools'],
+])
+  eachBrowser(
+    `without the module “${folder}” an embed says what is wrong, and can try again`,
+    async ({ open, intercept }) => {
+      intercept((file) => (file.startsWith(`/pkg/${folder}/`) ? { status: 503, body: '' } : undefined));
+      const page = await open('/tests/fixture/blank.html');
+      await page.evaluate(async (script) => {
+        await import('/pkg/element.js');
+        document.body.innerHTML = '<consensus-lab start-at="first-failure" view="over-time"></consensus-lab>';
+        document.body.firstChild.script = script;
+      }, `${head}\nnodes a b\nat 1s crash a\nrun 2s\nexpect ${condition} else "a is down"`);
+      await until(page, ({ shadowRoot }) =>
+        /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent),
+      );
+      assert.equal(await textOf(page, '.explanation h3'), 'a is down');
+      intercept(() => undefined);
+      await press(page, '.explanation-how .link');
+      await untilChain(page);
+      assert.match(await textOf(page, '.causes'), /a crashes/);
+    },
+    { allowed: [/503|Loading/] },
+  );

@@ -14,7 +14,7 @@ import { renderExplanation } from '../view/explanation.js';
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
 /**
  * @typedef {{frame: import('../engine/messages.js').Frame, explanation?: Explanation | null, error?: string,
- *   isAsked?: boolean}} Known
+ *   isAsked?: boolean, marks?: unknown}} Known
  */
 
 /** How many failures of a run are remembered. */
@@ -33,7 +33,13 @@ export function failureAt({ lab, model, shown, redraw }, at) {
   runs.set(lab, all);
   const key = `${model.status.branch}.${at}`;
   /** @type {Known} */
-  const known = all.get(key) ?? { frame: lab.frame({ frame: at, isTextOnly: true }) };
+  let known = all.get(key);
+  // A run that was rolled back has new marks, and may have another failure at the same frame.
+  if (known?.marks !== model.marks) {
+    const frame = lab.frame({ frame: at, isTextOnly: true });
+    if (known?.frame.fingerprint !== frame.fingerprint || known.frame.timeMs !== frame.timeMs) known = { frame };
+    known.marks = model.marks;
+  }
   all.set(key, known);
   if (all.size > KNOWN_MAX) all.delete(all.keys().next().value);
   if (!known.isAsked && !shown.isSkimmed) {
@@ -78,6 +84,10 @@ export function drawFailure(scene, host, at, tables) {
       violation: { ...violation, frame: frame.frame },
       explanation,
       error: known.error ?? '',
+      onRetry() {
+        Object.assign(known, { explanation: undefined, error: '', isAsked: false });
+        scene.redraw();
+      },
       remedy: remedyAt(scene, frame, explanation?.rules ?? []),
       places: explanation?.chain.map((event) => placeOf(explanation, event, scene.model.start)) ?? [],
       names: frame.rows.map(({ name }) => name),

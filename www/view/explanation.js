@@ -23,6 +23,7 @@ import { addendumOf } from './violation.js';
  * @property {import('./violation.js').Violation} violation
  * @property {Explanation | null | undefined} explanation - undefined while it is being computed, null if there is none
  * @property {string} error - why there is none, if that is a fault
+ * @property {() => void} onRetry
  * @property {string[]} places - when each event of its chain happens
  * @property {Remedy | null} remedy
  * @property {readonly string[]} names - the node names
@@ -75,8 +76,11 @@ function whatOf(data, send) {
 /** @param {ExplanationData} data @param {Send} send */
 function howOf(data, send) {
   const { violation, explanation, names, tables, isBesideTables } = data;
-  if (data.error)
-    return h('p', { class: 'explanation-how help', text: `This failure is not explained. ${data.error}` });
+  if (data.error) {
+    const retry = h('button', { type: 'button', class: 'link', text: 'Try again' });
+    retry.addEventListener('click', data.onRetry);
+    return h('p', { class: 'explanation-how help' }, `This failure is not explained. ${data.error} `, retry);
+  }
   if (explanation === null || !violation.summary) return null;
   const lines = (explanation?.chain ?? []).map((event, index) => {
     const table = isBesideTables ? tableOf(data, event.frame) : -1;

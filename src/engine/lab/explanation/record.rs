@@ -10,7 +10,7 @@ use crate::node::{Importance, NodeId};
 use crate::scenario::{Judge, Scenario, envelope_kind, showing};
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::Content;
-use crate::world::{Action, CLOCK_NOMINAL, Step};
+use crate::world::{Action, CLOCK_NOMINAL, Step, World};
 
 /// Of the frames before the last this many, only key frames and external actions are kept.
 pub(super) const RECORDS_MAX: usize = 20_000;
@@ -92,7 +92,7 @@ impl Record {
     }
 }
 
-fn kind_of(step: &Step<Erased>) -> Kind {
+fn kind_of(step: &Step<Erased>, world: &World<Erased>) -> Kind {
     match &step.action {
         Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => Kind::Step,
         Action::Request { .. } => Kind::Request,
@@ -107,8 +107,11 @@ fn kind_of(step: &Step<Erased>) -> Kind {
         | Action::Heal { .. }
         | Action::Merge
         | Action::Release { .. }
-        | Action::Clock { speed: CLOCK_NOMINAL, .. }
-        | Action::Disk { latency_ms: None, .. } => Kind::Repair,
+        | Action::Clock { speed: CLOCK_NOMINAL, .. } => Kind::Repair,
+        // As on the timeline, one node's disk is slow only if it is slower than the others.
+        Action::Disk { node, latency_ms } if latency_ms.unwrap_or(0) <= node.map_or(0, |_| world.disk_ms()) => {
+            Kind::Repair
+        }
         Action::Link { settings, .. } if settings.is_empty() => Kind::Repair,
         _ => Kind::Fault,
     }
@@ -144,7 +147,7 @@ impl Recorder {
             self.0.insert(view.me, now);
         }
         let frame = here.position().frame;
-        Some(Record { frame, step: step.clone(), kind: kind_of(step), is_ordered: false, sent, changes })
+        Some(Record { frame, step: step.clone(), kind: kind_of(step, world), is_ordered: false, sent, changes })
     }
 }
 
