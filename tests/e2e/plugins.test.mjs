@@ -401,3 +401,37 @@ eachBrowser('random faults, the embed dialog and a saved run’s file keep the p
   await untilProtocol(other, 'mine');
   assert.equal(await textOf(other, '.foreign-code'), 'code from this file');
 });
+
+eachBrowser('a plug-in without styles is legible, and is searched as it is', async ({ open, url, intercept }) => {
+  const page = await open(undefined, { width: 1440 });
+  await dropFile(
+    page,
+    'plain.js',
+    `export default {
+      name: 'plain',
+      rules: { spare: { title: 'A spare rule' } },
+      init: () => ({ ready: true, n: 0, op: { request: 'write', phase: 'query', heard: 'nobody', value: 'none' } }),
+      requests: { poke(ctx, s) { s.n += 1; } },
+      invariants: { untouched: (states) => states.every(({ n }) => n === 0) },
+    };`,
+  );
+  await untilProtocol(page, 'plain');
+  await page.click('#plugin-close');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.node-role'));
+  assert.match(await textOf(page, '.node-role'), /^ready, n \d$/);
+  const height = await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.pane-state tbody tr').offsetHeight);
+  assert.ok(height < 45, `the object makes its row ${height} px high`);
+  await openChecker(page);
+  await page.waitForSelector('#checker-rule option[value=spare]');
+  assert.equal(await page.$eval('#checker-rule', ({ value }) => value), '');
+  await page.locator('#checker button[type=submit]').click();
+  await page.locator('#checker .checker-buttons .main-button').click();
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.outcome-room .outcome.broken'));
+  assert.match(await textOf(page, '.outcome-room .outcome.broken'), /^fails at step \d+$/);
+  assert.match(await page.title(), /^“Untouched” is violated/);
+
+  await untilStoredRun(page, (text) => text.includes('"name":"plain"'));
+  intercept((file) => (file.endsWith('plugins.mjs') ? { status: 200, body: STARTER } : undefined));
+  await page.goto(`${url}${PAGE}?plugin=/tests/fixture/plugins.mjs`);
+  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), 'mine', 'the address outranks the last run');
+});

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { claimOf, descriptionOf, ofOriginal, rulesOf, withDescription, withPlainTitle } from '../../www/text/about.js';
+import { claimOf, descriptionOf, ofOriginal, rulesOf, withDescription, plainTitle } from '../../www/text/about.js';
 
 const rules = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ({
   id,
@@ -65,12 +65,11 @@ test('rules are described relative to the closest rule set', () => {
   );
 });
 
-test('a counterexample uses titles, and its other lines are unchanged', () => {
-  const setup = /** @type {any} */ ({ rules, properties: [{ id: 'one_host', title: 'One host' }] });
-  assert.equal(
-    withPlainTitle('title  Without a, b: one_host breaks\nrules -a -b\n', setup),
-    'title  Without “A” and “B”: “One host” breaks\nrules -a -b\n',
-  );
+test('a counterexample is shown with titles in place of ids', () => {
+  const shown = (title) => plainTitle({ title, rules, properties: [{ id: 'one_host', title: 'One host' }] });
+  assert.equal(shown('Without a, b: one_host breaks'), 'Without “A” and “B”: “One host” is violated');
+  assert.equal(shown('one_host breaks'), '“One host” is violated');
+  assert.equal(shown('Without luck, alas: it breaks'), 'Without luck, alas: it breaks');
 });
 
 test('a description names its source run once, however often the run is changed and shared', () => {

@@ -12,7 +12,6 @@ import { FOLLOW } from '../run/playback.js';
 import { stopsOf, withinStops } from '../run/stops.js';
 import { nextTable, tablesOf } from '../run/tables.js';
 import { toursByRule } from '../run/tour.js';
-import { withPlainTitle } from '../text/about.js';
 import { nextSpeed } from '../text/format.js';
 import { show } from '../view/dom.js';
 
@@ -127,8 +126,7 @@ function branching({ host, lab, exclusive, shown, player, walk, actions }) {
       player.play();
     },
     'replay-with': ({ lines, name }) => actions.replayWith(lines, name),
-    open: ({ scenario, script: found, tour = null }) => {
-      const script = withPlainTitle(found, lab.setup);
+    open: ({ scenario, script, tour = null }) => {
       const options = { detail: { scenario, script, tour }, bubbles: true, composed: true, cancelable: true };
       // A page that keeps several runs cancels the event and opens the run itself.
       if (!host.dispatchEvent(new CustomEvent('lab-open', options))) return;

@@ -10,6 +10,7 @@ import { loadPrerendered } from '../engine/catalogue.js';
 import { withTimeout } from '../engine/engine-error.js';
 import { openWanted } from '../run/open.js';
 import { readStops, recordStops } from '../run/stops.js';
+import { plainTitle } from '../text/about.js';
 import { cellsOf } from '../text/tables.js';
 
 /**
@@ -46,6 +47,7 @@ export async function openRun(host, given, show, signal) {
   const opened = await openWanted({ ...wanted, frame, watcher, onOutline }, signal).finally(cancel);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
+  opened.lab.setup.title = plainTitle(opened.lab.setup);
   nameTrace(
     opened.lab.setup,
     host.dataset['file'] ??

@@ -93,7 +93,9 @@ export function createForm() {
       const isOff = off.find(({ id }) => setup.verdict?.fixedBy.includes(id)) ?? off[0];
       rule.replaceChildren(option('no rule', ''), ...groups(setup));
       second.replaceChildren(option('no other rule', ''), ...groups(setup));
-      rule.value = isOff?.id ?? setup.rules.find((card) => card.default)?.id ?? '';
+      // Our protocols fail only without a rule, but authors look for bugs in their code as it is.
+      const isOwn = typeof setup.core === 'object' ? !setup.core.shipped : Boolean(setup.core);
+      rule.value = (isOff ?? setup.rules.find((card) => card.default && !isOwn))?.id ?? '';
       goal.replaceChildren(
         option('any failure', ''),
         ...setup.properties.map(({ id, title }) => option(`a failure of “${title}”`, id)),

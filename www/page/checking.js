@@ -3,7 +3,6 @@
  * loaded on first use.
  */
 
-import { withPlainTitle } from '../text/about.js';
 import { sendCommand } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -67,8 +66,7 @@ export function createChecking({ container, opener, shown, run, takeMission, cop
   /** Closes the panel, which keeps its results, and opens a script. @param {string} script */
   function play(script) {
     open(false);
-    const setup = shown().lab?.setup;
-    run(setup ? withPlainTitle(script, setup) : script);
+    run(script);
     return shown();
   }
 

@@ -140,7 +140,9 @@ function continued(entries, own) {
     if (entry.problem !== undefined) return false;
     if (isReload || (key === own && arrival?.type === 'back_forward' && location.hash === record.address))
       return key === own;
-    return location.hash === '' ? entry.isShown : isLink(location.hash) && location.hash === record.address;
+    // A stored run has its own code, which would take the place of the plug-in that the address names.
+    if (location.hash === '') return entry.isShown && !new URLSearchParams(location.search).has('plugin');
+    return isLink(location.hash) && location.hash === record.address;
   });
   const run = fits.find(({ key }) => key === own) ?? fits[0];
   return run ? { run, isReload } : null;

@@ -4,6 +4,7 @@
  */
 
 import { stepOf } from './steps.js';
+import { isFinding } from '../text/about.js';
 import { list, withoutSign } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Outcome} Outcome */
@@ -30,7 +31,7 @@ function firstFailure(outcome, properties) {
 
 /**
  * @param {object} run
- * @param {Pick<Setup, 'verdict' | 'properties'>} run.setup
+ * @param {Pick<Setup, 'script' | 'verdict' | 'properties'>} run.setup
  * @param {Outcome} run.outcome
  * @param {readonly Standing[]} run.now - the properties at the shown frame
  * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
@@ -88,13 +89,13 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChang
 
 /**
  * A suffix that compares the result with the script's declared verdict.
- * @param {Pick<Setup, 'verdict'>} setup
+ * @param {Pick<Setup, 'script' | 'verdict'>} setup
  * @param {'open' | 'holds' | 'broken'} standing
  * @param {boolean} isScript
  */
-function declared({ verdict }, standing, isScript) {
+function declared({ script, verdict }, standing, isScript) {
   if (!verdict || standing === 'open') return '';
-  if (verdict.declared === standing) return ', as intended';
+  if (verdict.declared === standing) return isFinding({ script }) ? '' : ', as intended';
   if (isScript)
     return verdict.declared === 'holds'
       ? ' – the script promised it would work'

@@ -40,19 +40,27 @@ export function ofOriginal(description) {
 }
 
 /**
- * Replaces the rule and property ids in a checker-generated title with their titles.
- * @param {string} script
- * @param {Pick<Setup, 'rules' | 'properties'>} setup
+ * A run's title for display. In one that the checker wrote, rules and properties get their titles in place of their ids.
+ * @param {Pick<Setup, 'title' | 'rules' | 'properties'>} setup
  */
-export function withPlainTitle(script, { rules, properties }) {
-  const named = (/** @type {{id: string, title: string}[]} */ cards, /** @type {string} */ id) => {
-    const card = cards.find((one) => one.id === id);
-    return card ? quoted(card.title) : id;
+export function plainTitle({ title, rules, properties }) {
+  const named = (/** @type {{id: string, title: string}[]} */ cards, /** @type {string} */ ids) => {
+    const titles = ids.split(', ').map((id) => cards.find((one) => one.id === id)?.title ?? '');
+    return titles.includes('') ? '' : list(titles.map(quoted));
   };
-  const ruleWords = (/** @type {string} */ ids) => list(ids.split(', ').map((id) => named(rules, id)));
-  return script
-    .replace(/^(title +Without )(\w+(?:, \w+)*):/m, (_, head, ids) => `${head}${ruleWords(ids)}:`)
-    .replace(/^(title .*: )(\w+) breaks$/m, (_, head, id) => `${head}${named(properties, id)} breaks`);
+  return title
+    .replace(/(?<=^Without )[\w, ]+(?=:)/, (ids) => named(rules, ids) || ids)
+    .replace(/(?:^Untitled: |(?<=^|: ))(\w+) breaks$/, (all, id) =>
+      named(properties, id) ? `${named(properties, id)} is violated` : all,
+    );
+}
+
+/**
+ * Whether a search wrote the script. Its verdict then records a finding, and nobody's intention.
+ * @param {Pick<Setup, 'script'>} setup
+ */
+export function isFinding({ script }) {
+  return /^title +((.*: )?\w+ breaks|.*, violated by \d+ faults?)$/m.test(script);
 }
 
 /** @param {string} script @returns {string[]} the lines of its leading comment */
@@ -64,13 +72,14 @@ function headOf(script) {
 
 /**
  * Describes the scenario's declared verdict.
- * @param {Pick<Setup, 'verdict' | 'rules'>} setup
+ * @param {Pick<Setup, 'verdict' | 'rules' | 'script'>} setup
  */
-export function claimOf({ verdict, rules }) {
+export function claimOf({ verdict, rules, script }) {
   if (!verdict) return '';
   if (verdict.declared === 'holds') return 'Should work.';
   const { fixedBy, fixedWithout } = verdict;
-  if (fixedBy.length + fixedWithout.length === 0) return 'Should fail.';
+  if (fixedBy.length + fixedWithout.length === 0)
+    return isFinding({ script }) ? 'A search found this failure.' : 'Should fail.';
   const names = (/** @type {string[]} */ ids) =>
     list(ids.map((id) => quoted(rules.find((rule) => rule.id === id)?.title ?? id)));
   const them = (/** @type {string[]} */ ids) => (ids.length === 1 ? 'it' : 'them');

@@ -24,7 +24,7 @@ export { hasNewLeader } from './picture/nodes.js';
  * @property {number} rate - a multiple of real time; 0 when nothing moves
  * @property {string} caption - for screen readers: "frame 37 of 112 · 4.12 s"
  * @property {boolean} isInteractive
- * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'appearance'>} [setup]
+ * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'appearance' | 'core'>} [setup]
  * @property {import('../engine/messages.js').Grid | null} [links] - the relation whose pairs are connections
  * @property {import('./picture/ground.js').Connection[]} [lines] - drawn in addition to those connections
  * @property {((size: import('./picture/layout.js').Size) => Layout) | undefined} [arrange] - replaces the ring of nodes

@@ -50,6 +50,8 @@ export const SLOTS_MAX = 7;
 export const LABEL_CHARS_MAX = 14;
 /** The maximum width of a text column. Only longer words are broken. */
 export const TEXT_MAX = 24;
+/** A text of any length grows into spare room by this much at a time. */
+const TEXT_STEP = 8;
 /** The width of “crashed” below a node's name. */
 const STATUS_WIDTH = 2.6;
 
@@ -112,9 +114,19 @@ export function observe(survey, setup, rows, measured) {
       if (cell.isFailed) survey.failed.add(index);
       if (!survey.used.has(index) && cell.values.some((value) => value !== '0')) survey.used.add(index);
     }
-    for (const index of measured) measure(survey, setup.columns[index]?.kind, index, row.cells[index]);
+    for (const index of measured) {
+      const [kind, cell] = [setup.columns[index]?.kind, row.cells[index]];
+      measure(survey, kind, index, cell);
+      // The previous value is shown too, and its own frame may never have been.
+      if (cell?.was && isUnsized(setup, index)) measure(survey, kind, index, { ...cell, text: cell.was });
+    }
   }
   if (survey.timeoutMs !== null) survey.used.add(TIMER);
+}
+
+/** Whether a column of a plug-in or a custom core holds texts of any length. @param {Setup} setup @param {number} index */
+function isUnsized({ core, columns }, index) {
+  return Boolean(core) && columns[index]?.kind === 'text' && columns[index].chars === 0;
 }
 
 /**
@@ -208,6 +220,13 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     if (slot.width > free) continue;
     free -= slot.width;
     slots.push(slot);
+  }
+  // Texts that wrap share what is left. They grow in large steps, so that the columns seldom move.
+  const lineOf = (/** @type {Slot} */ { index }) => widthFor(survey.widths.get(index)?.text ?? 0);
+  const wrapping = slots.filter((slot) => isUnsized(setup, slot.index) && lineOf(slot) > slot.width + 1);
+  for (const [done, slot] of wrapping.entries()) {
+    const wanted = Math.ceil(lineOf(slot) / TEXT_STEP) * TEXT_STEP;
+    widen(slot, Math.min(wanted, slot.width + free / (wrapping.length - done)));
   }
   const share = isCompact ? Math.min(3, free / slots.length) : 0;
   for (const slot of slots) widen(slot, slot.width + share);

@@ -1,5 +1,5 @@
 /**
- * The nodes of the picture: a disc with name and term, a timeout ring, a badge and the role.
+ * The nodes of the picture: a disc with name and term, a timeout ring, a badge, and the role or the first values.
  */
 
 import { button, h, icon, keep, once, setAttribute, setText, svg } from '../dom.js';
@@ -28,6 +28,8 @@ const TERM_CHORD = 1.2;
 const TERM_SIZE = { usual: 0.8, least: 0.62 };
 /** A longer role is set smaller. */
 const ROLE_CHARS_MAX = 10;
+/** How many columns may stand in for a role, and the width that they may take, in em. */
+const [SUMMARY_COLUMNS, SUMMARY_WIDTH] = [2, 9.2];
 /** Smaller discs are too small as touch targets; the table has the same menus. */
 const BUTTON_RADIUS = 0.85;
 
@@ -54,6 +56,23 @@ export function roleOf({ status, cells }) {
   if (status === 'crashed' || status === 'left') return { word: status, tone: '' };
   const role = cell === undefined ? '' : cell.values.length === 1 ? (cell.values[0] ?? '') : cell.text;
   return { word: status === 'running' ? role : [status, role].filter(Boolean).join(', '), tone: cell?.tone ?? '' };
+}
+
+/**
+ * What stands in for the role in a plug-in or a custom core that has none: those of the first values that fit.
+ * @param {Pick<Row, 'cells'>} row
+ * @param {ClusterData['setup']} setup
+ */
+function summaryOf({ cells }, setup) {
+  if (!setup?.core || setup.columns.some(({ kind }) => kind === 'role')) return '';
+  const parts = setup.columns.flatMap(({ title, kind, isDetail }, index) => {
+    if (isDetail || kind === 'term') return [];
+    const { text = '', values = [] } = cells[index] ?? {};
+    if (values.length === 0 || text === 'false') return '';
+    return text === 'true' ? title.toLowerCase() : `${title.toLowerCase()} ${text}`;
+  });
+  const first = parts.slice(0, SUMMARY_COLUMNS).filter(Boolean);
+  return [first.join(', '), ...first].find((text) => textWidth(text) <= SUMMARY_WIDTH) ?? '';
 }
 
 /** The colour class of a term; the first colour if there are no terms. @param {number | null} [term] */
@@ -97,7 +116,8 @@ export function drawNodes(list, data, layout, send) {
       const [, disc, badge, role] = /** @type {HTMLElement[]} */ ([...node.children]);
       const [name, sub] = disc?.children ?? [];
       if (!name || !sub || !badge || !role) return;
-      const { word, tone } = roleOf(row);
+      const { word: roleWord, tone } = roleOf(row);
+      const word = roleWord || summaryOf(row, setup);
       const number = Number(row.cells[termAt]?.values[0]);
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
