@@ -227,3 +227,14 @@ test('a run counts as changed for the reader of a link if it did for the sender,
     }
   }
 });
+
+test('the link of a changed run marks the failures that its sender saw', async () => {
+  const script = `${RAFT}run 60s\nexpect at 1s term a is 9\nexpect term a is 9 else "a is behind"\n`;
+  const marksOf = (lab) => lab.marks(0).map(({ frame, kind }) => `${frame} ${kind}`);
+  for (const shown of [20, 10]) {
+    const lab = await played(script, 20, shown);
+    await lab.act('crash b');
+    await lab.finish();
+    assert.deepEqual(marksOf((await reopened(lab, () => ({}))).lab), marksOf(lab));
+  }
+});

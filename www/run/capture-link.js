@@ -5,7 +5,7 @@
 
 import { withDescription } from '../text/about.js';
 import { writeLink } from './link.js';
-import { CHANGED, isChanged, isScriptsRun } from './marks.js';
+import { changeComment, isChanged, isScriptsRun } from './marks.js';
 import { storedPlugin } from './plugin-code.js';
 import { isDecided } from './verdict.js';
 
@@ -23,7 +23,8 @@ export async function captureLink(lab, { unit, isFree, tab, hasActions, removed 
   const { branch, frame, frames } = status;
   const [marks, own] = [lab.marks(0), lab.setup.script];
   const written = withDescription(withRulesOf(lab.script(), own), own, !isScriptsRun(status, hasActions, marks));
-  const script = status.outcome.expectations.length > 0 && isChanged(lab, marks) ? `${written}${CHANGED}\n` : written;
+  const script =
+    status.outcome.expectations.length > 0 && isChanged(lab, marks) ? written + changeComment(lab, marks) : written;
   const { columns, at, trail } = lab.fingerprints;
   const kept = {
     version: lab.setup.version,

@@ -90,8 +90,19 @@ export function mainFailureOf(lab, marks) {
   return mainFailures.get(marks);
 }
 
-/** A link writes the user's actions into its script, where only this comment tells them from the author's. */
-export const CHANGED = '# This run was changed by hand. While this line is here, the page ignores the assertions.';
+/** A link writes the user's actions into its script, and says so in its last line. The engine reads that line too. */
+const CHANGED = /\n# Changed by hand from frame (\d+) .*\n?$/;
+
+/**
+ * The last line of a changed run's script. Failed assertions are marked before its frame, and on no later branch.
+ * @param {Lab} lab
+ * @param {Mark[]} marks
+ */
+export function changeComment(lab, marks) {
+  const own = lab.status().branch > 0 ? 0 : unscripted(marks).find(({ frame }) => lab.frame({ frame }).isByHand)?.frame;
+  const frame = Math.min(own ?? lab.status().frames, Number(CHANGED.exec(lab.setup.script)?.[1] ?? Infinity));
+  return `# Changed by hand from frame ${frame} on. While this is the last line, the page ignores the assertions.\n`;
+}
 
 /**
  * Whether the user, or the sender of a link, has changed the run by more than switching rules. The script's assertions
@@ -103,5 +114,5 @@ export function isChanged(lab, marks) {
   const isChange = (/** @type {string} */ line) => !line.startsWith('rule ');
   // The faults that a `chaos` line draws have no script line either.
   const hasActed = lab.actions().some((action) => action.do === 'act' && isChange(action.line));
-  return lab.setup.script.includes(CHANGED) || (hasActed && unscripted(marks).some(({ words }) => isChange(words)));
+  return CHANGED.test(lab.setup.script) || (hasActed && unscripted(marks).some(({ words }) => isChange(words)));
 }

@@ -94,6 +94,7 @@ impl FailedAssertion {
 /// The failed assertions worth reporting, sorted by frame, and the gravest first within one. An assertion is about the
 /// script's own run, so one that fails after a manual action is omitted.
 pub(super) fn failed_assertions(
+    script: &str,
     scenario: &Scenario,
     outcome: &Outcome,
     timeline: &Timeline<Erased>,
@@ -106,7 +107,10 @@ pub(super) fn failed_assertions(
         let line = timeline.entry(key.frame).and_then(|entry| entry.line.as_ref());
         line.is_some_and(|line| scenario.line_of(line, key.frame).is_none())
     };
-    let scripted_until = keys.iter().find(is_manual).map_or(usize::MAX, |key| key.frame);
+    // The script of a link has its sender's actions, and ends with a comment that says so (www/run/marks.js).
+    let comment = script.lines().next_back().and_then(|line| line.strip_prefix("# Changed by hand from frame "));
+    let changed_from = comment.and_then(|rest| rest.split(' ').next()?.parse().ok()).unwrap_or(usize::MAX);
+    let scripted_until = keys.iter().find(is_manual).map_or(usize::MAX, |key| key.frame).min(changed_from);
     let mut failed = Vec::new();
     for (expectation, result) in scenario.expectations.iter().zip(&outcome.expectations) {
         let Some(frame) = result.frame.filter(|frame| result.standing == "broken" && *frame < scripted_until) else {

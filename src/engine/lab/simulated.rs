@@ -537,7 +537,7 @@ impl SimulatedLab {
 
     fn failed_assertions(&self) -> Vec<FailedAssertion> {
         let Session { scenario, timeline, .. } = &self.session;
-        failed_assertions(scenario, &self.outcome(timeline.position().branch), timeline)
+        failed_assertions(&self.text, scenario, &self.outcome(timeline.position().branch), timeline)
     }
 
     fn key_frames<'a>(&'a self, failed: &'a [FailedAssertion]) -> KeyFrames<'a> {

@@ -66,7 +66,7 @@ pub struct NoteLine {
 /// The scenario cannot be played.
 pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
     let Played { mut timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
-    let failed = failed_assertions(scenario, &outcome, &timeline);
+    let failed = failed_assertions("", scenario, &outcome, &timeline);
     let keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
     let (mut was, mut since) = (Contents::default(), 0);
     let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
