@@ -7,6 +7,7 @@
 use std::any::Any;
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
+use std::sync::Arc;
 
 use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
@@ -85,6 +86,25 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         false
     }
 
+    /// An estimate of the time that this thread has spent in its steps, in microseconds. It uses no clock, so a search
+    /// that shares its time by it takes the same course on every machine.
+    #[doc(hidden)]
+    fn work_us(&self) -> u64 {
+        0
+    }
+
+    /// By how much a clock may be fast or slow, if its safety relies on timers that keep their order.
+    #[doc(hidden)]
+    fn drift_percent(&self) -> Option<u8> {
+        None
+    }
+
+    /// A request as an operation of the sequential model that it declares.
+    #[doc(hidden)]
+    fn operation(&self, _request: &str) -> Option<Box<dyn ClientOperation>> {
+        None
+    }
+
     /// The configurations that random runs try besides that of its workload.
     #[doc(hidden)]
     fn workload_variants(&self) -> Vec<WorkloadVariant> {
@@ -99,6 +119,14 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
 
     /// A sentence for a search's report: when two states of a node count as the same.
     fn state_identity(&self) -> &'static str;
+}
+
+/// What `Exhibit::key_of`, `is_read` and `held_after` say about the request of a compiled protocol.
+#[doc(hidden)]
+pub trait ClientOperation {
+    fn key(&self) -> Arc<str>;
+    fn is_read(&self) -> bool;
+    fn held_after(&self, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
 }
 
 /// A configuration of a protocol with a fault model of its own. The texts are templates, as in a workload.

@@ -84,6 +84,10 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn observe(seen: &mut Self::Observer, observation: Observation<'_, Self>);
     fn forget(seen: &mut Self::Observer, is_asked: &dyn Fn(&str) -> bool);
     fn observed_fingerprint(state: &Self::State) -> Option<u64>;
+    #[doc(hidden)]
+    fn outline(_state: &Self::State) -> Vec<(u64, &str)> {
+        Vec::new()
+    }
 
     /// The properties, in the order of their indices.
     fn properties(rules: &Self::Rules) -> impl Iterator<Item = PropertyInfo>;
@@ -175,6 +179,9 @@ impl<P: Protocol> Model for P {
     }
     fn forget(seen: &mut P::Observer, is_asked: &dyn Fn(&str) -> bool) {
         P::forget(seen, is_asked);
+    }
+    fn outline(state: &P::State) -> Vec<(u64, &str)> {
+        P::outline(state)
     }
     fn observed_fingerprint(state: &P::State) -> Option<u64> {
         P::observed_fingerprint(state)

@@ -25,6 +25,16 @@ pub trait Plugins {
     /// The first failure of a plug-in so far.
     fn failure(&self) -> Option<String>;
 
+    /// Called before `register` if the command takes enough steps to pay for compiling a plug-in.
+    #[doc(hidden)]
+    fn expect_search(&self) {}
+
+    /// The likely mistakes that the plug-ins have shown so far.
+    #[doc(hidden)]
+    fn warnings(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     /// The source of a working protocol in JavaScript, with this name.
     fn starter(&self, name: &str) -> Option<String>;
 }

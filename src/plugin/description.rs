@@ -20,6 +20,9 @@ pub const INTERFACE_VERSION: u32 = 1;
 pub const PLUGIN_RUNS: &str = "plugin_runs";
 /// The kind of a note that names none, and that of a failure.
 pub const NOTE_KINDS: [&str; 2] = ["Note", "PluginFails"];
+/// The kind of a note that is debug output or a warning. Scripts cannot count it.
+pub const LOG_KIND: &str = "Log";
+const DRIFT_PERCENT_MAX: u8 = 50;
 
 /// How a node's state is kept and identified.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -64,8 +67,13 @@ parts! {
         rules: Vec<Rule>, params: Vec<Param>, columns: Vec<Column>, roles: Vec<Role>, messages: Vec<Message>,
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
-        observes_durable: bool, warns: bool,
+        observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
     }
+    Linearizable {
+        id: Option<String>, model: Model, initial: Option<Text>, read: Option<String>, write: Option<String>,
+        cas: Option<String>,
+    }
+    Timing { drift_percent: u8, timers: Option<Vec<String>> }
     Rule { id: String, title: Text, source: Text, breaks_without: Text, default: Option<bool> }
     Param {
         id: String, title: Text, help: Text, unit: Text, default: ParamValue, min: u32, max: Option<u32>,
@@ -88,6 +96,18 @@ parts! {
     }
     Variant { params: Text, network: Text, faults: Option<Vec<Text>> }
     Proof { request: Text, expect: Text, nodes_min: Option<u8> }
+}
+
+/// The sequential object that a protocol's requests are about.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Model {
+    #[default]
+    Register,
+    /// A register for each value of a request's first blank.
+    Kv,
+    /// The plug-in answers `apply`.
+    Custom,
 }
 
 /// Which nodes take part.
@@ -167,6 +187,11 @@ impl Request {
         self.line.0.split(' ').next().unwrap_or_default()
     }
 
+    /// The names of its blanks, in order.
+    pub fn blank_names(&self) -> impl Iterator<Item = &str> {
+        self.line.0.split('{').skip(1).filter_map(|rest| Some(rest.split_once('}')?.0))
+    }
+
     /// The word for each blank of the line, if the words match it.
     pub fn blanks<'a>(&'a self, words: &[&'a str]) -> Option<Vec<(&'a str, &'a str)>> {
         if self.line.0.split(' ').count() != words.len() {
@@ -216,8 +241,20 @@ impl Description {
         this.welcome = script(&this.welcome);
         this.starts.iter_mut().for_each(|start| start.script = script(&start.script));
         this.notes.splice(..0, NOTE_KINDS.map(str::to_owned));
+        this.properties.extend(this.linearizable.as_ref().map(Linearizable::property));
         this.check()?;
+        crate::linearizability::check_declaration(&this)?;
         Ok(this)
+    }
+
+    /// The index of the form that a request's words match, and the word for each of its blanks.
+    pub fn form_of<'a>(&'a self, words: &[&'a str]) -> Option<(usize, Vec<(&'a str, &'a str)>)> {
+        self.requests.iter().enumerate().find_map(|(index, form)| Some((index, form.blanks(words)?)))
+    }
+
+    /// Whether the timing assumption covers a timer.
+    pub fn is_measured(&self, timer: &str) -> bool {
+        self.timing.as_ref().is_some_and(|it| it.timers.as_ref().is_none_or(|ids| ids.iter().any(|id| id == timer)))
     }
 
     fn check(&self) -> Result<(), Failure> {
@@ -240,9 +277,17 @@ impl Description {
             let id = &param.id;
             param.initial().ok_or_else(|| Failure::invalid(format!("the default of “{id}” is out of its range")))?;
         }
+        let mut measured = self.timing.iter().flat_map(|timing| timing.timers.iter().flatten());
+        if let Some(id) = measured.find(|id| self.timers.iter().all(|timer| timer.id != **id)) {
+            return Err(Failure::invalid(format!("timing.timers names “{id}”, which is no timer")));
+        }
         let (min, max) = self.workload.nodes.unwrap_or((1, 1));
         let problems = [
             (self.properties.iter().any(|it| it.id == PLUGIN_RUNS), "the invariant plugin_runs is the lab's own"),
+            (
+                self.timing.as_ref().is_some_and(|it| it.drift_percent > DRIFT_PERCENT_MAX),
+                "timing.driftPercent must be 0 to 50",
+            ),
             (self.requests.len() > LIST_LEN_MAX, "too many requests"),
             (self.workload.variants.len() > LIST_LEN_MAX, "too many variants of the workload"),
             (!(1 <= min && min <= max && max <= 7), "workload.nodes must be a range within 1 to 7"),
@@ -280,5 +325,5 @@ pub fn kept_name(name: &str) -> Option<&'static str> {
         let timers = it.timers.iter().flat_map(|timer| [&timer.id, &timer.title.0]);
         it.messages.iter().map(|message| &message.id).chain(&it.notes).chain(timers)
     };
-    kept.0.values().flat_map(names).find(|kept| *kept == name).map(String::as_str)
+    kept.0.values().flat_map(names).map(String::as_str).chain([LOG_KIND]).find(|kept| *kept == name)
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::limits::{ANSWER_BYTES_MAX, MEMORY_BYTES_MAX};
 use crate::text::plain;
 
 /// The cause of a [`Failure`].
@@ -50,6 +51,26 @@ impl Failure {
 
     pub(crate) fn invalid(message: impl AsRef<str>) -> Self {
         Self::new(FailureKind::Invalid, message)
+    }
+
+    pub(crate) fn out_of_fuel() -> Self {
+        Self::new(FailureKind::Fuel, "out of fuel: an endless loop, or too much work for one call")
+    }
+
+    pub(crate) fn out_of_stack() -> Self {
+        Self::new(FailureKind::Stack, "stack overflow: calls are nested too deeply")
+    }
+
+    pub(crate) fn out_of_memory() -> Self {
+        Self::new(FailureKind::Memory, format!("out of memory: the limit is {} MiB", MEMORY_BYTES_MAX >> 20))
+    }
+
+    pub(crate) fn oversized(len: usize) -> Self {
+        Self::new(FailureKind::Oversized, format!("oversized answer: {len} bytes, and the limit is {ANSWER_BYTES_MAX}"))
+    }
+
+    pub(crate) fn unshowable() -> Self {
+        Self::new(FailureKind::Exception, "threw a value that cannot be shown")
     }
 
     pub(crate) fn malformed(message: impl fmt::Display) -> Self {

@@ -1,131 +1,107 @@
 //! Running code: a request goes in as JSON, and an answer comes out. A wasm plug-in exports that call itself; for
 //! JavaScript, QuickJS runs the prelude and the author's module.
 
-use std::sync::{Arc, OnceLock};
-
-use consensus_lab_api::node::fingerprint_of;
+use std::sync::Arc;
 
 use crate::failure::{Failure, FailureKind};
-use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX, MEMORY_BYTES_MAX, MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
-use crate::meter::{self, Linkage, meter};
-use crate::plugin::Plugin;
-use crate::runtime::{Compiled, Instance, Runtime};
+use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
+use crate::meter::{self, Linkage};
+use crate::runtime::{Compiled, Instance};
 use crate::wire;
 
-/// The npm package whose `quickjs.wasm` is the JavaScript engine.
-pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
-/// Another build could compute other results, so it is refused.
-const QUICKJS_FINGERPRINT: u64 = 0x5930_6c69_2216_898a;
-const PRELUDE: &str = include_str!("prelude.js");
+pub const PRELUDE: &str = include_str!("prelude.js");
 const SNAPSHOT_ROOM_BYTES: i32 = 256 << 10;
 const EVAL_MODULE: i32 = 1;
 const PROMISE_FULFILLED: i32 = 1;
-const NOT_CODE: &str = "expected wasm, or JavaScript in UTF-8";
-
-type ReadEngine = Box<dyn Fn() -> Result<Vec<u8>, String> + Send + Sync>;
-
-/// Loads plug-ins. It prepares the JavaScript engine once, when the first one needs it.
-pub struct Loader {
-    runtime: Box<dyn Runtime>,
-    read_engine: ReadEngine,
-    engine: OnceLock<Result<Arc<dyn Compiled>, Failure>>,
-}
-
-impl Loader {
-    /// `read_engine` returns the file `quickjs.wasm` of [`QUICKJS_PACKAGE`], or says why it cannot.
-    pub fn new(
-        runtime: impl Runtime + 'static,
-        read_engine: impl Fn() -> Result<Vec<u8>, String> + Send + Sync + 'static,
-    ) -> Self {
-        Self { runtime: Box::new(runtime), read_engine: Box::new(read_engine), engine: OnceLock::new() }
-    }
-
-    /// A loader for a host that has compiled the [`metered_engine`] itself, to share it between threads.
-    pub fn with_engine(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
-        Self { engine: OnceLock::from(Ok(engine)), ..Self::new(runtime, || unreachable!("the engine is set")) }
-    }
-
-    /// Loads a wasm module, or the source of a JavaScript module in UTF-8, or in UTF-16 with a byte order mark.
-    ///
-    /// # Errors
-    /// The code is too large or invalid, fails while it starts, or has an invalid description.
-    pub fn load(&self, code: &[u8]) -> Result<Arc<Plugin>, Failure> {
-        let is_wasm = code.starts_with(b"\0asm");
-        let recoded = from_utf16(code)?;
-        let code = recoded.as_ref().map_or(code, String::as_bytes);
-        let bytes_max = if is_wasm { MODULE_BYTES_MAX } else { SOURCE_BYTES_MAX };
-        if code.len() > bytes_max {
-            return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
-        }
-        let program = if is_wasm {
-            let (module, linkage) = meter(code)?;
-            Program { module: self.compile(&module)?, source: None, linkage: Arc::new(linkage) }
-        } else {
-            let source = str::from_utf8(code).map_err(|_| Failure::invalid(NOT_CODE))?;
-            let module = self.engine.get_or_init(|| self.compile_engine()).clone()?;
-            Program { module, source: Some(source.into()), linkage: Arc::default() }
-        };
-        Plugin::new(fingerprint_of(code), program)
-    }
-
-    fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, Failure> {
-        self.runtime.compile(module).map_err(|error| Failure::invalid(format!("invalid wasm module: {error}")))
-    }
-
-    fn compile_engine(&self) -> Result<Arc<dyn Compiled>, Failure> {
-        let engine = (self.read_engine)().map_err(|error| Failure::new(FailureKind::Engine, error))?;
-        self.compile(&metered_engine(&engine)?)
-    }
-}
-
-/// The file `quickjs.wasm` of [`QUICKJS_PACKAGE`], rewritten to enforce the limits.
-///
-/// # Errors
-/// It is another file.
-pub fn metered_engine(engine: &[u8]) -> Result<Vec<u8>, Failure> {
-    if fingerprint_of(engine) != QUICKJS_FINGERPRINT {
-        let message = format!("the JavaScript engine is not that of {QUICKJS_PACKAGE}");
-        return Err(Failure::new(FailureKind::Engine, message));
-    }
-    meter(engine).map(|(module, _)| module)
-}
-
-/// The text of a file that starts with the byte order mark of UTF-16.
-fn from_utf16(code: &[u8]) -> Result<Option<String>, Failure> {
-    let (unit, rest): (fn([u8; 2]) -> u16, _) = match code {
-        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
-        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
-        _ => return Ok(None),
-    };
-    let (units, odd) = rest.as_chunks();
-    let text = char::decode_utf16(units.iter().copied().map(unit)).collect::<Result<String, _>>().ok();
-    text.filter(|text| odd.is_empty() && !text.contains('\0')).map(Some).ok_or_else(|| Failure::invalid(NOT_CODE))
-}
 
 /// What a guest is started from.
 pub struct Program {
-    module: Arc<dyn Compiled>,
-    source: Option<Box<str>>,
-    linkage: Arc<Linkage>,
+    /// `None` for JavaScript in the linked engine.
+    pub module: Option<Arc<dyn Compiled>>,
+    pub source: Option<Box<str>>,
+    pub linkage: Arc<Linkage>,
 }
 
 impl Program {
-    pub fn is_script(&self) -> bool {
-        self.source.is_some()
+    pub fn start(&self) -> Result<Box<dyn Guest>, Failure> {
+        match (&self.module, &self.source) {
+            (Some(module), _) => Ok(Box::new(WasmGuest::start(&**module, self)?)),
+            #[cfg(not(target_arch = "wasm32"))]
+            (None, Some(source)) => Ok(Box::new(crate::native_script::NativeScript::start(source)?)),
+            _ => unreachable!("the loader gives any other program a module"),
+        }
     }
 }
 
 /// A running program. After a call has returned an error, it must be dropped.
-pub struct Guest {
+pub trait Guest: Send {
+    /// Answers a request, with a full tank of fuel.
+    fn call(&mut self, request: &str) -> Result<String, Failure>;
+
+    /// Whether it is a command, whose set-up the lab does not run.
+    fn has_only_start(&self) -> bool {
+        false
+    }
+
+    /// A copy of its memory; `None` if its engine cannot make one.
+    fn snapshot(&mut self) -> Result<Option<Vec<u8>>, Failure> {
+        Ok(None)
+    }
+
+    /// Goes back to the last snapshot, if that is possible.
+    fn restore(&mut self, _snapshot: &[u8]) -> bool {
+        false
+    }
+}
+
+struct WasmGuest {
     instance: Box<dyn Instance>,
     /// For JavaScript: the handles of the prelude's function and of `undefined`.
     script: Option<(i32, i32)>,
     linkage: Arc<Linkage>,
 }
 
-impl Guest {
-    pub fn start(program: &Program) -> Result<Self, Failure> {
-        let instance = program.module.instantiate();
+impl Guest for WasmGuest {
+    fn call(&mut self, request: &str) -> Result<String, Failure> {
+        self.instance.set_global(meter::FUEL, FUEL_MAX);
+        if self.script.is_some() {
+            return self.call_script(request, None);
+        }
+        let at = self.put("lab_alloc", request.as_bytes())?;
+        let answer = self.invoke("lab_call", &[at, request.len() as i32])?;
+        self.sized_text(answer)
+    }
+
+    fn has_only_start(&self) -> bool {
+        self.instance.has_function("_start") && !self.instance.has_function("_initialize")
+    }
+
+    /// The module keeps the copy of its globals. JavaScript's heap first gets room for some calls,
+    /// because a memory cannot shrink again.
+    fn snapshot(&mut self) -> Result<Option<Vec<u8>>, Failure> {
+        if self.script.is_some() {
+            let room = self.invoke("wasm_malloc", &[SNAPSHOT_ROOM_BYTES])?;
+            self.invoke("wasm_free", &[room])?;
+        }
+        self.invoke(meter::SAVE_GLOBALS, &[])?;
+        let mut memory = vec![0; self.instance.memory_len()];
+        self.instance.read(0, &mut memory);
+        Ok(Some(memory))
+    }
+
+    /// Fails if the memory has grown since, or a table may have changed.
+    fn restore(&mut self, snapshot: &[u8]) -> bool {
+        let fits = snapshot.len() == self.instance.memory_len() && !self.linkage.has_other_state;
+        if fits {
+            self.instance.write(0, snapshot);
+        }
+        fits && self.invoke(meter::RESTORE_GLOBALS, &[]).is_ok()
+    }
+}
+
+impl WasmGuest {
+    fn start(module: &dyn Compiled, program: &Program) -> Result<Self, Failure> {
+        let instance = module.instantiate();
         let instance = instance.map_err(|error| Failure::invalid(format!("the wasm module cannot start: {error}")))?;
         let mut guest = Self { instance, script: None, linkage: Arc::clone(&program.linkage) };
         if guest.instance.has_function("_initialize") {
@@ -139,44 +115,6 @@ impl Guest {
         Ok(guest)
     }
 
-    /// Answers a request, with a full tank of fuel.
-    pub fn call(&mut self, request: &str) -> Result<String, Failure> {
-        self.instance.set_global(meter::FUEL, FUEL_MAX);
-        if self.script.is_some() {
-            return self.call_script(request, None);
-        }
-        let at = self.put("lab_alloc", request.as_bytes())?;
-        let answer = self.invoke("lab_call", &[at, request.len() as i32])?;
-        self.sized_text(answer)
-    }
-
-    /// Whether it is a command, whose set-up the lab does not run.
-    pub fn has_only_start(&self) -> bool {
-        self.instance.has_function("_start") && !self.instance.has_function("_initialize")
-    }
-
-    /// A copy of the memory; the module keeps the copy of its globals. JavaScript's heap first gets room for some calls,
-    /// because a memory cannot shrink again.
-    pub fn snapshot(&mut self) -> Result<Vec<u8>, Failure> {
-        if self.script.is_some() {
-            let room = self.invoke("wasm_malloc", &[SNAPSHOT_ROOM_BYTES])?;
-            self.invoke("wasm_free", &[room])?;
-        }
-        self.invoke(meter::SAVE_GLOBALS, &[])?;
-        let mut memory = vec![0; self.instance.memory_len()];
-        self.instance.read(0, &mut memory);
-        Ok(memory)
-    }
-
-    /// Goes back to the last snapshot. Returns `false` if the memory has grown since, or a table may have changed.
-    pub fn restore(&mut self, snapshot: &[u8]) -> bool {
-        let fits = snapshot.len() == self.instance.memory_len() && !self.linkage.has_other_state;
-        if fits {
-            self.instance.write(0, snapshot);
-        }
-        fits && self.invoke(meter::RESTORE_GLOBALS, &[]).is_ok()
-    }
-
     fn invoke(&mut self, name: &str, args: &[i32]) -> Result<i32, Failure> {
         self.instance.set_global(meter::DEPTH, 0);
         self.instance.call(name, args).map_err(|_| self.explain_trap())
@@ -185,13 +123,9 @@ impl Guest {
     /// The engine's own message is left out, because it differs between hosts.
     fn explain_trap(&mut self) -> Failure {
         let (kind, message) = match self.instance.global(meter::REASON) {
-            _ if self.instance.global(meter::FUEL) < 0 => {
-                (FailureKind::Fuel, "out of fuel: an endless loop, or too much work for one call".to_owned())
-            }
-            meter::OUT_OF_STACK => (FailureKind::Stack, "stack overflow: calls are nested too deeply".to_owned()),
-            meter::OUT_OF_MEMORY => {
-                (FailureKind::Memory, format!("out of memory: the limit is {} MiB", MEMORY_BYTES_MAX >> 20))
-            }
+            _ if self.instance.global(meter::FUEL) < 0 => return Failure::out_of_fuel(),
+            meter::OUT_OF_STACK => return Failure::out_of_stack(),
+            meter::OUT_OF_MEMORY => return Failure::out_of_memory(),
             reason @ meter::CALLED_IMPORT.. => {
                 let name = self.linkage.imports.get((reason - meter::CALLED_IMPORT) as usize);
                 let import = name.map_or_else(|| "an import".to_owned(), |name| format!("the import “{name}”"));
@@ -234,8 +168,7 @@ impl Guest {
 
     fn text(&self, at: i32, len: usize) -> Result<String, Failure> {
         if len > ANSWER_BYTES_MAX {
-            let message = format!("oversized answer: {len} bytes, and the limit is {ANSWER_BYTES_MAX}");
-            return Err(Failure::new(FailureKind::Oversized, message));
+            return Err(Failure::oversized(len));
         }
         let mut bytes = vec![0; len];
         self.instance.read(self.check_range(at, len)?, &mut bytes);
@@ -274,7 +207,7 @@ impl Guest {
         self.instance.write(buffer as usize, args.as_flattened());
         let result = self.invoke("qjs_call", &[function, undefined, 2, buffer])?;
         if self.invoke("qjs_is_string", &[result])? == 0 {
-            return Err(Failure::new(FailureKind::Exception, "threw a value that cannot be shown"));
+            return Err(Failure::unshowable());
         }
         let bytes = self.invoke("qjs_get_string_len", &[result, buffer])?;
         let answer = self.text(bytes, self.length(buffer)?)?;

@@ -5,11 +5,13 @@
 //! `consensus_lab_api::loaded` for what a compiled protocol has in static tables, and for the cost of a step.
 //!
 //! The code is a stranger's. It runs as a wasm module without imports that counts its own fuel and stack depth, so it
-//! is bounded alike on every [`Runtime`]. A step that fails stops its node and violates the invariant
+//! is bounded alike on every [`Runtime`]. The native program runs JavaScript in a linked QuickJS instead, under that
+//! engine's own limits. A step that fails stops its node and violates the invariant
 //! [`PLUGIN_RUNS`], whose explanation is the [`Failure`].
 
 #![deny(missing_docs)]
 
+mod defaults;
 mod description;
 mod exhibit;
 mod failure;
@@ -17,7 +19,11 @@ mod guest;
 #[cfg(not(target_arch = "wasm32"))]
 mod interpreter;
 pub mod limits;
+mod linearizability;
+mod loader;
 mod meter;
+#[cfg(not(target_arch = "wasm32"))]
+mod native_script;
 mod phrase;
 mod plugin;
 mod protocol;
@@ -29,9 +35,12 @@ mod wire;
 
 pub use description::{INTERFACE_VERSION, PLUGIN_RUNS, StateKind};
 pub use failure::{Failure, FailureKind};
-pub use guest::{Loader, QUICKJS_PACKAGE, metered_engine};
 #[cfg(not(target_arch = "wasm32"))]
 pub use interpreter::Interpreter;
+pub use loader::{Loader, QUICKJS_PACKAGE, metered_engine};
+#[doc(hidden)]
+#[cfg(not(target_arch = "wasm32"))]
+pub use native_script::running_calls;
 pub use plugin::Plugin;
 pub use register::register_deferred;
 pub use runtime::{Compiled, Instance, Runtime};

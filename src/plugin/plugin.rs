@@ -3,7 +3,8 @@
 use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 
 use consensus_lab_api::node::fingerprint_of;
 use serde::de::DeserializeOwned;
@@ -19,9 +20,21 @@ use crate::wire::{self, Stepped};
 /// The memo is emptied when it is about this large.
 const MEMO_BYTES_MAX: usize = 64 << 20;
 const MEMO_ENTRY_BYTES: usize = 200;
-/// Each of the first steps is audited, and later one in [`AUDIT_PERIOD`].
+/// Each of the first steps is audited, then one in [`AUDIT_PERIOD`], and after as many of those one in
+/// [`LATE_AUDIT_PERIOD`].
 const AUDITED_STEPS: u64 = 200;
 const AUDIT_PERIOD: u64 = 50;
+const LATE_AUDIT_PERIOD: u64 = 500;
+/// An engine without snapshots has to load the code again for a fresh auditor, which takes as long as a hundred steps.
+/// It does so for this many audits, and then for one in this many.
+const RELOADED_AUDITS: u64 = 16;
+/// Each of this many threads has guests of its own. Further threads share them.
+const THREADS_MAX: usize = if cfg!(target_arch = "wasm32") { 1 } else { 64 };
+/// About how long the lab takes for a remembered answer, and a guest for a new one.
+const LOOKUP_US: u64 = 4;
+const CALL_US: u64 = 10;
+const REQUEST_BYTES_PER_US: u64 = 25;
+const WARNINGS_MAX: usize = 16;
 /// The nodes that a guest with the memory kind of state holds at a time.
 const SLOTS: usize = 64;
 
@@ -37,25 +50,29 @@ pub struct Plugin {
     pub(crate) description: &'static Description,
     /// Whether it is JavaScript.
     pub(crate) is_script: bool,
-    calls: Mutex<Calls>,
+    /// For each thread.
+    calls: Vec<Mutex<Calls>>,
+    first_failure: OnceLock<Failure>,
 }
 
 pub(crate) type Outcome<T> = Result<Arc<T>, Failure>;
 
 struct Calls {
-    program: Program,
+    program: Arc<Program>,
     /// `None` after a trap.
-    guest: Option<Guest>,
+    guest: Option<Box<dyn Guest>>,
     /// A second guest for audits, with its memory as it was before its first call.
-    auditor: Option<(Guest, Vec<u8>)>,
+    auditor: Option<(Box<dyn Guest>, Option<Vec<u8>>)>,
+    audits: u64,
     /// Each slot with the inputs of the node in it, the least recently used first.
     slots: VecDeque<(usize, Option<u64>)>,
     memo: BTreeMap<u64, Outcome<dyn Any + Send + Sync>>,
     memo_bytes: usize,
     steps: u64,
+    work_us: u64,
     exhaustions: u32,
     last_exhaustion: Option<Failure>,
-    first_failure: Option<Failure>,
+    warnings: Vec<String>,
 }
 
 impl fmt::Debug for Plugin {
@@ -66,26 +83,31 @@ impl fmt::Debug for Plugin {
 
 impl Plugin {
     pub(crate) fn new(id: u64, program: Program) -> Result<Arc<Self>, Failure> {
-        let mut guest = Guest::start(&program)?;
+        let mut guest = program.start()?;
         let described = guest.call(r#"{"op":"describe"}"#).and_then(|json| description::keep(&json));
         let description = described.map_err(|failure| match guest.has_only_start() {
             true => Failure::new(failure.kind, format!("{}. {NO_START}", failure.message)),
             false => failure,
         })?;
-        let is_script = program.is_script();
-        let calls = Calls {
-            program,
-            guest: Some(guest),
+        let is_script = program.source.is_some();
+        let program = Arc::new(program);
+        let calls = |_| Calls {
+            program: Arc::clone(&program),
+            guest: None,
             auditor: None,
+            audits: 0,
             slots: (0..SLOTS).map(|slot| (slot, None)).collect(),
             memo: BTreeMap::new(),
             memo_bytes: 0,
             steps: 0,
+            work_us: 0,
             exhaustions: 0,
             last_exhaustion: None,
-            first_failure: None,
+            warnings: Vec::new(),
         };
-        let plugin = Arc::new(Self { id, description, is_script, calls: Mutex::new(calls) });
+        let calls = (0..THREADS_MAX).map(calls).map(Mutex::new).collect();
+        let plugin = Arc::new(Self { id, description, is_script, calls, first_failure: OnceLock::new() });
+        plugin.calls().guest = Some(guest);
         let mut live = LIVE.lock().unwrap_or_else(PoisonError::into_inner);
         live.retain(|other| other.strong_count() > 0);
         live.push(Arc::downgrade(&plugin));
@@ -109,20 +131,31 @@ impl Plugin {
 
     /// The first failure in any run or search so far. A search's result proves nothing once there is one.
     pub fn failure(&self) -> Option<Failure> {
-        self.calls().first_failure.clone()
+        self.first_failure.get().cloned()
+    }
+
+    /// The likely mistakes that calls on this thread have shown so far, each once.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> Vec<String> {
+        self.calls().warnings.clone()
+    }
+
+    pub(crate) fn work_us(&self) -> u64 {
+        self.calls().work_us
     }
 
     fn calls(&self) -> MutexGuard<'_, Calls> {
-        self.calls.lock().unwrap_or_else(PoisonError::into_inner)
+        static THREADS: AtomicUsize = AtomicUsize::new(0);
+        thread_local!(static THREAD: usize = THREADS.fetch_add(1, Ordering::Relaxed));
+        self.calls[THREAD.with(|thread| thread % self.calls.len())].lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records a failure, with the call that caused it.
     pub(crate) fn fail(&self, failure: Failure, during: &str) -> Failure {
         let failure = if failure.during.is_empty() { Failure { during: plain(during), ..failure } } else { failure };
-        let mut calls = self.calls();
-        calls.first_failure.get_or_insert_with(|| failure.clone());
+        self.first_failure.get_or_init(|| failure.clone());
         if matches!(failure.kind, FailureKind::Fuel | FailureKind::Memory) {
-            calls.last_exhaustion = Some(failure.clone());
+            self.calls().last_exhaustion = Some(failure.clone());
         }
         failure
     }
@@ -133,6 +166,7 @@ impl Plugin {
         call: impl FnOnce(&mut Calls) -> Result<String, Failure>,
     ) -> Outcome<T> {
         let mut calls = self.calls();
+        calls.work_us += LOOKUP_US;
         if let Some(known) = calls.memo.get(&key)
             && let Ok(known) = known.clone().map(Arc::downcast).map_or_else(|it| Ok(Err(it)), |it| it.map(Ok))
         {
@@ -141,7 +175,7 @@ impl Plugin {
         if let Some(failure) = calls.last_exhaustion.as_ref().filter(|_| calls.exhaustions >= EXHAUSTIONS_MAX) {
             return Err(failure.clone());
         }
-        let answer = call(&mut calls);
+        let answer = call(&mut calls).map(|answer| calls.take_warnings(answer));
         if calls.memo_bytes > MEMO_BYTES_MAX {
             calls.memo.clear();
             calls.memo_bytes = 0;
@@ -154,7 +188,7 @@ impl Plugin {
         outcome
     }
 
-    /// A call that changes nothing: `show`, `observe` or `judge`. The key identifies the request.
+    /// A call that changes nothing: `show`, `observe`, `judge` or `apply`. The key identifies the request.
     pub(crate) fn ask<T: DeserializeOwned + Send + Sync + 'static>(
         &self,
         key: u64,
@@ -169,7 +203,8 @@ impl Plugin {
             let request = format!("{{{fields}}}");
             let answer = calls.call(&request)?;
             calls.steps += 1;
-            if calls.steps <= AUDITED_STEPS || calls.steps.is_multiple_of(AUDIT_PERIOD) {
+            let period = if calls.audits < 2 * AUDITED_STEPS { AUDIT_PERIOD } else { LATE_AUDIT_PERIOD };
+            if calls.steps <= AUDITED_STEPS || calls.steps.is_multiple_of(period) {
                 calls.audit(fields, &answer)?;
             }
             Ok(answer)
@@ -187,8 +222,21 @@ fn nondeterministic(message: &str) -> Failure {
 }
 
 impl Calls {
+    /// The prelude puts each warning on a line of its own after the answer.
+    fn take_warnings(&mut self, mut answer: String) -> String {
+        if let Some(end) = answer.find('\n').filter(|_| self.program.source.is_some()) {
+            for warning in answer.split_off(end).lines().skip(1).map(plain) {
+                if self.warnings.len() < WARNINGS_MAX && !self.warnings.contains(&warning) {
+                    self.warnings.push(warning);
+                }
+            }
+        }
+        answer
+    }
+
     fn call(&mut self, request: &str) -> Result<String, Failure> {
-        let mut guest = self.guest.take().map_or_else(|| Guest::start(&self.program), Ok)?;
+        let mut guest = self.guest.take().map_or_else(|| self.program.start(), Ok)?;
+        self.work_us += CALL_US + request.len() as u64 / REQUEST_BYTES_PER_US;
         let answer = guest.call(request);
         match answer {
             Ok(_) => self.guest = Some(guest),
@@ -199,12 +247,15 @@ impl Calls {
 
     /// Takes a step twice more in a guest that has taken no other. State outside the node's own shows as a difference.
     fn audit(&mut self, fields: &str, answer: &str) -> Result<(), Failure> {
-        let restored =
-            self.auditor.take().and_then(|(mut guest, start)| guest.restore(&start).then_some((guest, start)));
+        self.audits += 1;
+        let may_reuse = self.audits > RELOADED_AUDITS && !self.audits.is_multiple_of(RELOADED_AUDITS);
+        let restored = self.auditor.take().and_then(|(mut guest, start)| {
+            start.as_ref().map_or(may_reuse, |start| guest.restore(start)).then_some((guest, start))
+        });
         let (mut guest, start) = match restored {
             Some(auditor) => auditor,
             None => {
-                let mut guest = Guest::start(&self.program)?;
+                let mut guest = self.program.start()?;
                 let start = guest.snapshot()?;
                 (guest, start)
             }

@@ -11,6 +11,7 @@
   const COLUMNS_MAX = 32;
   const TUPLE_PARTS_MAX = 5;
   const CONTEXTS_MAX = 256;
+  const LOGS_MAX = 50;
 
   /** The module's default export, and its requests in the order of the description. */
   let plugin;
@@ -25,11 +26,80 @@
   for (const name of ['Date', 'performance', 'WeakRef', 'FinalizationRegistry', 'queueMicrotask']) {
     Object.defineProperty(globalThis, name, { get: forbid(name, 'a step depends only on its state and event') });
   }
-  globalThis.console = { log: forbid('console.log', 'use ctx.note') };
   for (const type of [Map, Set, Promise, RegExp]) {
     type.prototype.toJSON = () => {
       throw new TypeError(`a ${type.name} is not JSON: use an array or a plain object`);
     };
+  }
+
+  /** What to do instead, by the names that other JavaScript hosts define. */
+  const ADVICE = {
+    'setTimeout setInterval setImmediate': 'use ctx.setTimer(id, ms), with a handler in timers',
+    'clearTimeout clearInterval': 'use ctx.cancelTimer(id)',
+    structuredClone: 'use JSON.parse(JSON.stringify(value)). Messages and saved values are copied already',
+    'require module exports': 'a plug-in is one ES module: export default { name, init, … }',
+    'fetch WebSocket XMLHttpRequest': 'use ctx.send(to, kind, body)',
+    'localStorage process window document': 'a node has only ctx, its state and the disk of ctx.save',
+    crypto: 'make ids from ctx.me and a counter in the state',
+  };
+
+  /** The output of `console`, and the likely mistakes, in the present call. */
+  let logs = [];
+  let warnings = [];
+
+  const lineOf = (error) => Number(/plugin:(\d+)/.exec(error?.stack ?? '')?.[1]) || undefined;
+
+  function warn(text, line) {
+    const warning = `${line ? `line ${line}: ` : ''}${text}`.replaceAll('\n', ' ').toWellFormed();
+    if (warnings.length < LOGS_MAX && !warnings.includes(warning)) warnings.push(warning);
+  }
+
+  function printed(value) {
+    try {
+      if (value instanceof Map || value instanceof Set) return stringify([...value]);
+      return typeof value === 'object' && !(value instanceof Error) ? stringify(value) : String(value);
+    } catch {
+      return '(an object that is not JSON)';
+    }
+  }
+
+  function log(...values) {
+    if (logs.length < LOGS_MAX) logs.push(values.map(printed).join(' ').slice(0, 1000).toWellFormed());
+    else logs[LOGS_MAX] = `… and more: a step shows ${LOGS_MAX} lines`;
+  }
+  globalThis.console = { log, debug: log, info: log, warn: log, error: log };
+
+  /** The prototypes of `ctx.rules` and `ctx.params`, which only a name that is not declared reaches. */
+  const UNDECLARED = ['rules', 'params'].map(
+    (table) =>
+      new Proxy(
+        {},
+        {
+          get(inherited, id) {
+            if (typeof id === 'string' && !(id in inherited) && id !== 'toJSON') {
+              const known = keys(plugin[table] ?? {}).join(', ') || 'none';
+              warn(`${table}.${id} is undefined (declared: ${known})`, lineOf(new Error()));
+            }
+            return inherited[id];
+          },
+        },
+      ),
+  );
+
+  const contains = (whole, part) =>
+    whole === part ||
+    (typeof whole === 'object' && whole !== null && Object.values(whole).some((it) => contains(it, part)));
+
+  /** Checks what a handler returns. An arrow function may return any part of the state by accident. */
+  function checkResult(result, state, name) {
+    if (typeof result !== 'object' || result === null) return;
+    if (result instanceof Promise) throw new TypeError('a handler cannot be async');
+    if (plugin.state === 'memory' || Array.isArray(result)) return;
+    const [own, wanted] = [keys(result), keys(state)];
+    const isAlike = own.every((key) => wanted.includes(key)) || wanted.every((key) => own.includes(key));
+    if (isAlike && own.some((key) => result[key] !== state[key]) && !contains(state, result)) {
+      warn(`the handler of ${name} returns a new state, which is ignored. Change the state in place`);
+    }
   }
 
   function deepFreeze(value) {
@@ -40,7 +110,7 @@
   /** A replacer that refuses what JSON would silently change. It is slow, so only audits use it. */
   function strictly(key, value) {
     const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-    const isInstance = isObject && ![Object.prototype, null].includes(Object.getPrototypeOf(value));
+    const isInstance = isObject && ![Object.prototype, null, ...UNDECLARED].includes(Object.getPrototypeOf(value));
     if (isInstance || typeof value === 'function' || (typeof value === 'number' && !Number.isFinite(value))) {
       throw new TypeError(
         `“${key}” is ${typeof value === 'number' ? value : 'code or an instance'}, which is not JSON`,
@@ -79,7 +149,9 @@
       return (this.nodes.length >> 1) + 1;
     }
     static handleOwn(ctx, state) {
-      for (const [kind, json] of ctx.#own) handlerOf(plugin.on[kind])(ctx, state, parse(json), ctx.me);
+      for (const [kind, json] of ctx.#own) {
+        checkResult(handlerOf(plugin.on[kind])(ctx, state, parse(json), ctx.me), state, kind);
+      }
     }
     /** Effects are put together as text, which is faster than stringifying objects. */
     #add(json) {
@@ -145,6 +217,9 @@
     if (slot !== undefined) slots[slot] = state;
     const shown = view(state);
     const watched = plugin.watch ? `"watched":${stringify(plugin.watch(shown) ?? null, replacer)},` : '';
+    if (logs.length + warnings.length > 0) {
+      effects.push(...logs.splice(0).map((log) => stringify({ log })), ...warnings.map((warn) => stringify({ warn })));
+    }
     return `{"state":${stringify(shown, replacer)},${watched}"effects":[${effects.join()}]}`;
   }
 
@@ -214,6 +289,43 @@
   /** Each column's id with its options; without a declaration, the fields of a fresh node's state. */
   let columns;
 
+  /** Whether the handler of one kind of message sends another kind back to its sender, judging by its source. */
+  function answersWith(kind, other) {
+    const source = String(handlerOf(plugin.on[kind]));
+    const from = /,\s*(\w+)\s*\)\s*(=>|\{)/.exec(source)?.[1];
+    const sends = [...source.matchAll(/\.(?:send|tell)\(\s*(\w+),\s*['"`](\w+)/g)];
+    return sends.some(([, to, sent]) => to === from && sent === other);
+  }
+
+  /** The shape of a message in a protocol that declares none. Of two that answer each other, the later is the reply. */
+  function guessShape(id) {
+    const kinds = keys(plugin.on);
+    if (plugin.shapes || kinds.some((kind) => plugin.on[kind].shape)) return undefined;
+    const asks = (kind, index) => answersWith(kind, id) && (index < kinds.indexOf(id) || !answersWith(id, kind));
+    if (/(Ack|Nack|Ok|Reply|Resp|Response)$/.test(id) || kinds.some(asks)) return 'reply';
+    return /^heartbeat$/i.test(id) ? 'heartbeat' : undefined;
+  }
+
+  function describeModel() {
+    if (!plugin.linearizable) return undefined;
+    const { apply, initial, ...rest } = full(plugin.linearizable, 'model');
+    if (!apply && !['register', 'kv'].includes(rest.model)) {
+      throw new TypeError(
+        "linearizable must be 'register', 'kv', { model, … } with one of those, or { initial, apply }",
+      );
+    }
+    if (!apply) return { ...rest, initial: initial === undefined ? undefined : String(initial) };
+    if (typeof initial !== 'object' || initial === null) {
+      throw new TypeError('linearizable.initial must be an object or an array, which apply changes in place');
+    }
+    return { ...rest, model: 'custom' };
+  }
+
+  function applyToModel({ event, state = parse(stringify(plugin.linearizable.initial)) }) {
+    const answer = plugin.linearizable.apply(state, event.request.split(' ')[0], event.args);
+    return { state, answer: answer === undefined ? undefined : String(answer) };
+  }
+
   function describe() {
     const { name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members } = plugin;
     const list = (table, main, make) => entries(table ?? {}).map(([id, entry]) => make(id, full(entry, main)));
@@ -224,7 +336,10 @@
       params: list(plugin.params, 'default', (id, param) => ({ id, title: titled(id), ...param })),
       columns: columns.map(([id, { value, tone, ...rest }]) => ({ id, title: titled(id), ...rest })),
       roles: entries(plugin.roles ?? {}).map(([id, count]) => ({ id, unique: count === 'unique' })),
-      messages: list(plugin.on, 'run', (id, { shape }) => ({ id, shape: shape ?? plugin.shapes?.[id] })),
+      messages: list(plugin.on, 'run', (id, { shape }) => ({
+        id,
+        shape: shape ?? plugin.shapes?.[id] ?? guessShape(id),
+      })),
       timers: list(plugin.timers, 'run', (id, { run, ...rest }) => ({ id, ...rest })),
       requests: list(plugin.requests, 'run', (line, { run, ...rest }) => {
         const example = line.includes('{node}') ? '' : line.replaceAll(/\{\w+\}/g, 'x');
@@ -239,6 +354,8 @@
       ],
       observes: plugin.observe !== undefined,
       observesDurable: plugin.observesDurable,
+      linearizable: describeModel(),
+      timing: plugin.timing,
       warns: plugin.warnings !== undefined,
       starts: list(plugin.starts, 'script', (id, start) => ({ id, ...start })),
     };
@@ -246,7 +363,7 @@
 
   const FIELDS = `name title summary source welcome state view rules params init on shapes termOf timers requests watch
     history observe observesDurable invariants liveness columns roles notes starts workload proof convergenceMs members
-    warnings`.split(/\s+/);
+    warnings linearizable timing`.split(/\s+/);
 
   function load(module) {
     plugin = module?.default;
@@ -281,7 +398,7 @@
     if (event.type === 'message') result = handlerOf(plugin.on[event.kind])(ctx, state, event.body, event.from);
     else if (event.type === 'timer') result = handlerOf(plugin.timers[event.id])(ctx, state);
     else result = handlerOf(forms[event.form])(ctx, state, event.args, event.request);
-    if (result instanceof Promise) throw new TypeError('a handler cannot be async');
+    checkResult(result, state, event.kind ?? event.id ?? event.request.split(' ')[0]);
     Context.handleOwn(ctx, state);
     return stepped(state, effects, request, replacer);
   }
@@ -319,6 +436,8 @@
         plugin.observe(history, request.event);
         return stringify({ history });
       }
+      case 'apply':
+        return stringify(applyToModel(request));
       case 'show': {
         const ctx = new Context(request.ctx);
         return stringify({ cells: columns.map(([id, column]) => cell(id, column, request.state, request.disk, ctx)) });
@@ -341,29 +460,46 @@
   const contexts = new Map();
 
   function read(text) {
-    // Only ids precede `ctx`, and it ends with the parameters. An observation has none.
-    const start = text.startsWith('{"op":"observe"') ? -1 : text.indexOf('"ctx":');
+    // Only ids precede `ctx`, and it ends with the parameters. An observation and the model have none.
+    const start = text.startsWith('{"op":"observe"') || text.startsWith('{"op":"apply"') ? -1 : text.indexOf('"ctx":');
     if (start < 0) return parse(text);
     const end = text.indexOf('}},', start) + 2;
     const json = text.slice(start + '"ctx":'.length, end);
     if (!contexts.has(json)) {
       if (contexts.size >= CONTEXTS_MAX) contexts.clear();
-      contexts.set(json, parse(json));
-      deepFreeze(contexts.get(json));
+      const ctx = parse(json);
+      Object.setPrototypeOf(ctx.rules, UNDECLARED[0]);
+      Object.setPrototypeOf(ctx.params, UNDECLARED[1]);
+      deepFreeze(ctx);
+      contexts.set(json, ctx);
     }
     const request = parse(text.slice(0, start) + text.slice(end + 1));
     request.ctx = contexts.get(json);
     return request;
   }
 
+  function errorOf(error) {
+    let message = String(error).slice(0, 1000);
+    const missing = /^ReferenceError: (\w+) is not defined/.exec(message)?.[1];
+    const advice = entries(ADVICE).find(([names]) => names.split(' ').includes(missing));
+    if (advice) message += `: ${advice[1]}`;
+    // A step that fails has no effects, so its output would be lost.
+    if (logs.length > 0) message += `, after logging “${logs.slice(-3).join('”, “')}”`;
+    return { message: message.toWellFormed(), line: lineOf(error) };
+  }
+
   freeze(globalThis);
 
-  return (request, value) => {
+  return (text, value) => {
+    if (logs.length + warnings.length > 0) [logs, warnings] = [[], []];
     try {
-      return answer(read(request), value);
+      const request = read(text);
+      const json = answer(request, value);
+      if (logs.length + warnings.length === 0 || ['load', 'describe'].includes(request.op)) return json;
+      if (logs.length > 0) warn('console.log shows nothing outside init and the handlers');
+      return [json, ...warnings].join('\n');
     } catch (error) {
-      const line = /plugin:(\d+)/.exec(error?.stack ?? '')?.[1];
-      return stringify({ error: { message: String(error).toWellFormed().slice(0, 1000), line: line && Number(line) } });
+      return stringify({ error: errorOf(error) });
     }
   };
 })();

@@ -7,7 +7,7 @@ use consensus_lab_api::node::{
     Observation, Property, Protocol, Requirement, Roster, fingerprint_of,
 };
 
-use crate::description::{NOTE_KINDS, StateKind};
+use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind};
 use crate::failure::{Failure, FailureKind};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::Plugin;
@@ -124,12 +124,25 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             };
             Effect::Reply { request: crate::text::plain(request), answer }
         }
+        wire::Effect::Log(text) => Effect::Note(log_note(format!("logs “{}”", text.0))),
+        wire::Effect::Warn(text) => Effect::Note(log_note(format!("gets a warning: {}", text.0))),
         wire::Effect::Note { text, kind, importance } => {
             let kind = kind.as_deref().unwrap_or(NOTE_KINDS[0]);
             let kind = description.notes.iter().find(|it| *it == kind).ok_or_else(|| unknown("note kind", kind))?;
             Effect::Note(Note { kind: Name(kind), text: text.0.clone(), has_subject: true, importance: *importance })
         }
     })
+}
+
+fn log_note(text: String) -> Note {
+    Note { kind: Name(LOG_KIND), text, has_subject: true, importance: None }
+}
+
+/// The event of a request; `None` if its words match no form.
+pub fn request_json(description: &Description, request: &str) -> Option<String> {
+    let (form, blanks) = description.form_of(&request.split(' ').collect::<Vec<_>>())?;
+    let args = joined(OBJECT, blanks.iter().map(|(name, word)| format!("{}:{}", quoted(name), quoted(word))));
+    Some(format!(r#"{{"type":"request","request":{},"form":{form},"args":{args}}}"#, quoted(request)))
 }
 
 /// The event as JSON, and what the node does in words. `None` for an event that a plug-in does not get.
@@ -143,14 +156,7 @@ fn event_json(plugin: &Plugin, roster: &Roster, event: &Event<Plugged>) -> Optio
         Event::Timer(Timer { id: Name(id), .. }) => {
             (format!(r#"{{"type":"timer","id":"{id}"}}"#), format!("handles the timer {id}"))
         }
-        Event::Request(request) => {
-            let words: Vec<&str> = request.split(' ').collect();
-            let mut forms = plugin.description.requests.iter().enumerate();
-            let (form, blanks) = forms.find_map(|(index, form)| Some((index, form.blanks(&words)?)))?;
-            let args = joined(OBJECT, blanks.iter().map(|(name, word)| format!("{}:{}", quoted(name), quoted(word))));
-            let json = format!(r#"{{"type":"request","request":{},"form":{form},"args":{args}}}"#, quoted(request));
-            (json, format!("handles “{request}”"))
-        }
+        Event::Request(request) => (request_json(plugin.description, request)?, format!("handles “{request}”")),
         Event::Connected { .. } | Event::Disconnected { .. } => return None,
     })
 }
@@ -177,6 +183,16 @@ fn failure_in(cluster: &ClusterView<'_, Plugged>) -> Option<Note> {
     nodes.chain([&cluster.seen.failure]).flatten().next().map(|failure| failure_note(failure))
 }
 
+fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
+    let Some(misfit) = &cluster.seen.clients.misfit else { return Finding::Holds };
+    let (node, columns) = (NodeId(misfit.node), &cluster.rules.code.description().columns);
+    let text = format!("{} {}", cluster.roster.name(node), misfit.text);
+    let why = Note { kind: Name(NOTE_KINDS[0]), text, has_subject: false, importance: None };
+    let column = columns.iter().find(|it| ["value", "store"].contains(&&*it.id)).or(columns.first());
+    let cells = column.map(|column| (node, column.id.as_str())).into_iter().collect();
+    if misfit.is_proved { Finding::Broken { why, cells } } else { Finding::Unchecked { why } }
+}
+
 fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     let Some(plugin) = &cluster.rules.code.0 else { return Finding::Holds };
     let (description, roster) = (plugin.description, &*cluster.params.complete(cluster.roster));
@@ -186,6 +202,9 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
         (None, Some(why)) => return Finding::Broken { why, cells: Vec::new() },
         (None, None) => return Finding::Holds,
     };
+    if description.linearizable.is_some() && index + 1 == description.properties.len() {
+        return judge_clients(cluster);
+    }
     // An invariant is not told about the links, so that its answers can be reused more often.
     let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };
     let is_linked = |one, other| (cluster.reaches)(one, other) && (cluster.reaches)(other, one);
@@ -300,20 +319,39 @@ impl Protocol for Plugged {
         })
     }
 
+    fn is_measured(rules: &Rules, timer: &Timer) -> bool {
+        rules.code.description().is_measured(timer.id.0)
+    }
+
+    fn observed_fingerprint(state: &State) -> Option<u64> {
+        // An author's observer may react to a state that it has seen before.
+        (!state.code.description().observes).then(|| Self::key_fields(state).news)
+    }
+
+    fn outline(state: &State) -> Vec<(u64, &str)> {
+        wire::outline(&state.watched).or_else(|| wire::outline(&state.json)).unwrap_or_default()
+    }
+
     fn observes_durable(rules: &Rules) -> bool {
         rules.code.description().observes_durable
     }
 
     fn observe(seen: &mut Observer, observation: Observation<'_, Self>) {
         match observation {
-            Observation::Asked { node, request } => seen.asked.push((node.0, request.clone())),
+            Observation::Asked { node, request } => {
+                seen.clients.invoke(&seen.code, node.0, request);
+                seen.asked.push((node.0, request.clone()));
+            }
             Observation::State { node, state } => {
+                if seen.code.0.is_none() {
+                    seen.code = state.code.clone();
+                    seen.asked.iter().for_each(|(at, request)| seen.clients.invoke(&state.code, *at, request));
+                }
                 let asked: Vec<_> = seen.asked.extract_if(.., |(at, _)| *at == node.0).collect();
                 // An outsider has no state.
                 if !state.code.description().observes || state.failure.is_some() || state.json.is_empty() {
                     return;
                 }
-                seen.code = state.code.clone();
                 seen.names.insert(node.0, Arc::clone(&state.name));
                 for (_, request) in asked {
                     seen.record("request", node, &format!(r#","request":{}"#, quoted(&request)));
@@ -321,6 +359,7 @@ impl Protocol for Plugged {
                 seen.record("state", node, &format!(r#","state":{}"#, state.watched));
             }
             Observation::Answered { node, request, answer } => {
+                seen.clients.answer(&seen.code, node.0, request, answer);
                 let status = match answer.kind() {
                     AnswerKind::Done => "done",
                     AnswerKind::Failed => "failed",
@@ -331,6 +370,7 @@ impl Protocol for Plugged {
             }
             Observation::Ended { node } => {
                 seen.asked.retain(|(at, _)| *at != node.0);
+                seen.clients.stop(node.0);
                 seen.record("stop", node, "");
             }
         }

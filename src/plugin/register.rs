@@ -6,7 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
 use consensus_lab_api::info::{PropertyKind, ProtocolInfo};
-use consensus_lab_api::loaded::{Deferred, Loaded, WorkloadVariant};
+use consensus_lab_api::loaded::{ClientOperation, Deferred, Loaded, WorkloadVariant};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
 use consensus_lab_api::registry::{Registration, Registry};
@@ -15,9 +15,11 @@ use consensus_lab_api::view::{
 };
 use consensus_lab_sockets::{ParamsOf, RulesOf, Socketed};
 
+use crate::defaults;
 use crate::description::{self, Description, Members, PLUGIN_RUNS, StateKind, Text};
 use crate::failure::Failure;
 use crate::limits::{COLUMNS_MAX, LIST_LEN_MAX};
+use crate::linearizability::Operation;
 use crate::plugin::Plugin;
 use crate::protocol::{PROPERTY_SLOTS, Plugged};
 use crate::values::{Code, Params, Rules};
@@ -126,25 +128,33 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     info.kinds = keep(it.messages.iter().map(|message| message.id.as_str()).chain(base.kinds.iter().copied()));
     info.note_kinds = keep(it.notes.iter().map(String::as_str).chain(base.note_kinds.iter().copied()));
 
+    let asks = keep(defaults::requests(it).into_iter().map(|request| &*request.leak()));
+    let fresh = SearchStart { asks, steps: if asks.is_empty() { &[] } else { defaults::STEPS }, ..base.openings[0] };
     // Over sockets there is no message to deliver by hand before a socket has opened.
     let starts = it.starts.iter().filter(|start| base.kinds.is_empty() || !start.script.contains(" deliver "));
     let starts = keep(starts.map(|start| SearchStart {
         id: &start.id,
         title: start.title.or(&start.id),
-        script: if start.script.is_empty() { base.openings[0].script } else { &start.script },
-        asks: texts(&start.requests),
-        steps: keep(start.steps.iter().map(|(word, steps)| (word.as_str(), *steps))),
-        window_ms: start.window_ms.map_or(base.openings[0].window_ms, u64::from),
+        script: if start.script.is_empty() { fresh.script } else { &start.script },
+        asks: if start.requests.is_empty() { fresh.asks } else { texts(&start.requests) },
+        steps: match start.steps.is_empty() {
+            true => fresh.steps,
+            false => keep(start.steps.iter().map(|(word, steps)| (word.as_str(), *steps))),
+        },
+        window_ms: start.window_ms.map_or(fresh.window_ms, u64::from),
     }));
-    if !starts.is_empty() {
-        info.openings = starts;
-    }
+    info.openings = if starts.is_empty() { keep([fresh]) } else { starts };
     let workload = &it.workload;
+    let mut actions: Vec<_> = workload.actions.iter().map(|(weight, line)| (u32::from(*weight), &*line.0)).collect();
+    if actions.is_empty() {
+        let lines = defaults::actions(it).into_iter().map(|line| &*line.leak()).chain([info.proof.ask]);
+        actions.extend(lines.filter(|line| !line.is_empty()).map(|line| (1, line)));
+    }
     info.workload = Workload {
         nodes: workload.nodes,
         params: &workload.params.0,
         optional_rules: texts(&workload.optional_rules),
-        actions: keep(workload.actions.iter().map(|(weight, line)| (u32::from(*weight), line.0.as_str()))),
+        actions: keep(actions),
         recovery: texts(&workload.recovery),
         excluded_faults: texts(&workload.excluded_faults),
         excluded_properties: texts(&workload.excluded_properties),
@@ -219,6 +229,18 @@ impl Loaded for Registered {
         self.code.description().members == Members::Fixed
     }
 
+    fn work_us(&self) -> u64 {
+        self.code.0.as_ref().map_or(0, |plugin| plugin.work_us())
+    }
+
+    fn drift_percent(&self) -> Option<u8> {
+        self.code.description().timing.as_ref().map(|timing| timing.drift_percent)
+    }
+
+    fn operation(&self, request: &str) -> Option<Box<dyn ClientOperation>> {
+        Some(Box::new(Operation::read(&self.code, request)?))
+    }
+
     fn is_one_shot(&self) -> bool {
         self.code.description().workload.one_shot
     }
@@ -239,13 +261,8 @@ impl Loaded for Registered {
     }
 
     fn step_cost(&self) -> u64 {
-        let is_script = self.code.0.as_ref().is_some_and(|plugin| plugin.is_script);
-        // Only the native program interprets the JavaScript engine. A wasm plug-in counts as compiled.
-        match (is_script, cfg!(target_arch = "wasm32")) {
-            (true, false) => 200,
-            (true, true) => 10,
-            (false, _) => 1,
-        }
+        // The same on every host, so that a search takes the same course everywhere.
+        10
     }
 
     fn merges_states(&self) -> bool {

@@ -15,6 +15,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
+use crate::linearizability::ClientHistory;
 use crate::plugin::Plugin;
 use crate::register::tables;
 use crate::wire::{Importance, OBJECT, joined, quoted};
@@ -203,6 +204,7 @@ data! {
         pub asked: Vec<(u16, String)>,
         /// The name of each node that was seen, by its number.
         pub names: SortedMap<u16, Arc<str>>,
+        pub clients: ClientHistory,
         pub failure: Option<Arc<str>>,
     }
 

@@ -39,6 +39,17 @@ pub fn joined([open, close]: [char; 2], entries: impl Iterator<Item = String>) -
     format!("{open}{}{close}", entries.collect::<Vec<_>>().join(","))
 }
 
+/// The fields of an object as `Protocol::outline` describes them; `None` for any other JSON.
+pub fn outline(json: &str) -> Option<Vec<(u64, &str)>> {
+    let fields: BTreeMap<&str, &RawValue> = serde_json::from_str(json).ok()?;
+    let outlined = fields.into_values().map(RawValue::get).map(|text| match (text.parse(), text.strip_suffix(']')) {
+        (Ok(number), _) => (number, ""),
+        (_, Some(items)) => (serde_json::from_str::<Vec<&RawValue>>(text).map_or(0, |all| all.len() as u64), items),
+        _ => (u64::from(text != "null"), text),
+    });
+    Some(outlined.collect())
+}
+
 pub const ARRAY: [char; 2] = ['[', ']'];
 pub const OBJECT: [char; 2] = ['{', '}'];
 
@@ -87,6 +98,8 @@ pub enum Effect {
     Save(BTreeMap<String, Json>),
     Reply { request: String, status: Status, text: Text },
     Note { text: Text, kind: Option<String>, importance: Option<Importance> },
+    Log(Text),
+    Warn(Text),
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -112,6 +125,14 @@ pub enum Importance {
 #[serde(deny_unknown_fields)]
 pub struct Observed {
     pub history: Json,
+}
+
+/// The answer to `apply`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Applied {
+    pub state: Json,
+    pub answer: Option<Text>,
 }
 
 /// The answer to `warn`.

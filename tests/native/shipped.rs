@@ -1,8 +1,6 @@
 //! The built-in protocols together with the shipped plug-ins, for the tests that play every script. Its functions stand
 //! in for those of `consensus_lab` with the same names.
 
-use std::fs;
-use std::path::Path;
 use std::sync::{LazyLock, OnceLock};
 
 use consensus_lab::Registry;
@@ -11,14 +9,9 @@ use consensus_lab::plugin::{Interpreter, Loader, SHIPPED, register_deferred};
 use consensus_lab::protocol::{self, Transport};
 use consensus_lab::scenario::{Diagnostic, Scenario, read_with};
 
-fn read_engine() -> Result<Vec<u8>, String> {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("node_modules/quickjs-wasi/quickjs.wasm");
-    fs::read(&file).map_err(|error| format!("{}: {error}. Run “npm ci”, or the tests with “npm test”.", file.display()))
-}
-
-/// Each plug-in is loaded once, so all tests share the steps that it remembers.
+/// Each plug-in is loaded once.
 pub fn registry() -> &'static Registry {
-    static LOADER: LazyLock<Loader> = LazyLock::new(|| Loader::new(Interpreter, read_engine));
+    static LOADER: LazyLock<Loader> = LazyLock::new(|| Loader::with_linked_engine(Interpreter));
     static ALL: LazyLock<Registry> = LazyLock::new(|| {
         SHIPPED.iter().fold(protocol::registry().clone(), |registry, (name, source)| {
             let plugin = OnceLock::new();

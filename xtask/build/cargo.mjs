@@ -33,10 +33,13 @@ export async function moduleKeys() {
   return (await workspace()).modules;
 }
 
+/** Everything but Wasmtime, which takes minutes to build. */
+export const TEST_FEATURES = ['--no-default-features', '--features', 'cli,protocols'];
+
 /** Builds the native command line if it is stale, and returns its path. */
 export async function commandLine() {
   // Building an example gives dependencies the same features as in tests, so the library is compiled only once.
-  const build = ['build', '--quiet', '--features', 'cli', '--bin', 'consensus-lab', '--example', 'raft_step'];
+  const build = ['build', '--quiet', ...TEST_FEATURES, '--bin', 'consensus-lab', '--example', 'raft_step'];
   await must('Compiling the command line', 'cargo', build, { mode: 'quiet' });
   return path.join(await targetFolder(), 'debug', 'consensus-lab');
 }

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { TEST_FEATURES } from '../build/cargo.mjs';
 import { ROOT, Stop, must, run } from '../shell.mjs';
 import { inScratch } from './scratch.mjs';
 
@@ -13,7 +14,7 @@ import { inScratch } from './scratch.mjs';
  */
 export async function buildLibrary() {
   // With an example, dependencies get the features that they have in tests, so the build of the tests is reused.
-  const targets = ['--features', 'cli', '--lib', '--example', 'raft_step'];
+  const targets = [...TEST_FEATURES, '--lib', '--example', 'raft_step'];
   const build = ['build', '--quiet', ...targets, '--message-format=json-render-diagnostics'];
   const { output } = await must('Compiling the library', 'cargo', build, { mode: 'quiet' });
   const artifacts = jsonLines(output).filter(({ reason }) => reason === 'compiler-artifact');

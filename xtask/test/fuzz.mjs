@@ -3,6 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { TEST_FEATURES } from '../build/cargo.mjs';
 import { ensureCargoTool, ensureNightly } from '../setup.mjs';
 import { ROOT, Stop, heading, run, say } from '../shell.mjs';
 
@@ -63,7 +64,7 @@ async function randomInputs(count) {
   const seed = `${randomInt(2 ** 31)}`;
   const { status, output } = await run(
     'cargo',
-    ['test', '--features', 'cli', '--test', 'any_bytes', '--', '--nocapture'],
+    ['test', ...TEST_FEATURES, '--test', 'any_bytes', '--', '--nocapture'],
     { mode: 'capture', env: { CONSENSUS_LAB_INPUTS: count, CONSENSUS_LAB_SEED: seed } },
   );
   if (status !== 0) {

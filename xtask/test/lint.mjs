@@ -1,6 +1,7 @@
 // Static checks: formatting, lints, documentation and types.
 
 import path from 'node:path';
+import { TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
@@ -58,7 +59,7 @@ async function clippy() {
 
 /** @returns {Promise<Count>} */
 async function rustdoc() {
-  const args = ['doc', '--no-deps', '--features', 'cli', '--lib', '--package', 'consensus-lab*'];
+  const args = ['doc', '--no-deps', ...TEST_FEATURES, '--lib', '--package', 'consensus-lab*'];
   return countExit(await run('cargo', args, { env: { RUSTDOCFLAGS: '-D warnings' } }));
 }
 

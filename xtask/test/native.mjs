@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { commandLine, workspace } from '../build/cargo.mjs';
+import { TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
 import { ROOT, Stop, must, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 
@@ -26,18 +26,29 @@ async function cargoTest(args) {
 /** @returns {Promise<Count>} */
 export async function nativeTests() {
   hasRun = true;
-  const cli = ['--features', 'cli'];
-  const all = [...cli, ...['consensus-lab', ...(await packagesOf([]))].flatMap((name) => ['--package', name])];
+  const all = [
+    ...TEST_FEATURES,
+    ...['consensus-lab', ...(await packagesOf([]))].flatMap((name) => ['--package', name]),
+  ];
   return sum([
     await cargoTest([...all, '--lib', ...UNOPTIMISED]),
-    await cargoTest([...cli, '--package', 'consensus-lab', '--package', 'own-protocol', '--examples', '--test', '*']),
+    await cargoTest([
+      ...TEST_FEATURES,
+      '--package',
+      'consensus-lab',
+      '--package',
+      'own-protocol',
+      '--examples',
+      '--test',
+      '*',
+    ]),
     await cargoTest([...all, '--doc', ...UNOPTIMISED]),
   ]);
 }
 
 /** Runs the native test that writes the reference frames for the browser tests. */
 export async function writeNativeFrames() {
-  const args = ['test', '--quiet', '--features', 'cli', '--test', 'native', 'same_everywhere::'];
+  const args = ['test', '--quiet', ...TEST_FEATURES, '--test', 'native', 'same_everywhere::'];
   if (!hasRun) await must('The native run', 'cargo', args, { mode: 'quiet' });
 }
 

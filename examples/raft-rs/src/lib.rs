@@ -3,6 +3,8 @@
 mod properties;
 mod wire;
 
+use std::collections::BTreeSet;
+
 use consensus_lab_sdk::{
     self as sdk, Cell, Cluster, Context, Event, Fields, Label, MemoryState, Observation, Protocol, Settings, Status,
     Tone, Value, Violation, export, json,
@@ -43,14 +45,12 @@ struct Node {
     requests: u64,
     waiting: Vec<Waiting>,
     applied: u64,
-    /// The register, and the index of the write that set it.
-    value: (String, u64),
-    acked: u64,
-    served: Vec<(u64, u64)>,
+    value: String,
+    /// The ids of the applied writes. If the network duplicates a forwarded write, the library appends it twice.
+    written: BTreeSet<String>,
 }
 
 struct Waiting {
-    number: u64,
     id: String,
     request: String,
     is_read: bool,
@@ -104,7 +104,7 @@ impl Node {
                 }
             }
         }
-        self.waiting.push(Waiting { number: self.requests, id, request: request.to_owned(), is_read, index: None });
+        self.waiting.push(Waiting { id, request: request.to_owned(), is_read, index: None });
         if self.waiting.len() > WAITING_MAX {
             ctx.reply(&self.waiting.remove(0).request, Status::Unknown, "too many unanswered requests");
         }
@@ -147,28 +147,22 @@ impl Node {
     fn apply(&mut self, ctx: &mut Context, entries: Vec<Entry>) {
         for entry in entries {
             self.applied = entry.index;
-            if entry.data.is_empty() {
+            if entry.data.is_empty() || !self.written.insert(wire::text(&entry.context)) {
                 continue;
             }
-            self.value = (wire::text(&entry.data), entry.index);
-            ctx.note(&format!("applies {} at index {}", self.value.0, entry.index));
+            self.value = wire::text(&entry.data);
+            ctx.note(&format!("applies {} at index {}", self.value, entry.index));
             if let Some(place) = self.waiting.iter().position(|it| it.id.as_bytes() == entry.context) {
                 ctx.reply(&self.waiting.remove(place).request, Status::Done, "ok");
-                self.acked = entry.index;
             }
         }
     }
 
     fn serve_reads(&mut self, ctx: &mut Context) {
-        let (value, written) = &self.value;
-        let mut served = Vec::new();
+        let value = &self.value;
         for read in self.waiting.extract_if(.., |it| it.index.is_some_and(|index| index <= self.applied)) {
             ctx.reply(&read.request, Status::Done, value);
             ctx.note(&format!("answers read {} with {}", read.id, if value.is_empty() { "no value" } else { value }));
-            served.push((read.number, *written));
-        }
-        if !served.is_empty() {
-            self.served = served;
         }
     }
 }
@@ -213,11 +207,8 @@ impl Protocol for Node {
             ],
             "properties": [
                 { "id": "election_safety", "title": "Election safety", "help": "At most one leader is ever elected in a term." },
-                {
-                    "id": "fresh_reads", "title": "No stale reads",
-                    "help": "A read sees every write that was acknowledged before it began.",
-                },
             ],
+            "linearizable": { "id": "fresh_reads", "model": "register", "initial": "" },
             "starts": [
                 start("fresh", "a fresh cluster", "nodes a b c\nspacing 0s\nrun 0s"),
                 start("elected", "an elected leader", "nodes a b c\nspacing 0s\nat 0s force election at a\nrun 240ms"),
@@ -242,9 +233,8 @@ impl Protocol for Node {
             requests: 0,
             waiting: Vec::new(),
             applied: 0,
-            value: (String::new(), 0),
-            acked: 0,
-            served: Vec::new(),
+            value: String::new(),
+            written: BTreeSet::new(),
         };
         ctx.save("boots", node.boots);
         set_election_timer(ctx);
@@ -294,24 +284,15 @@ impl Protocol for Node {
     }
 
     fn watch(&self) -> Watched {
-        Watched {
-            leads: (self.raw.raft.state == StateRole::Leader).then_some(self.raw.raft.term),
-            acked: self.acked,
-            requests: self.requests,
-            open: self.waiting.iter().filter(|it| it.is_read).map(|it| it.number).collect(),
-            served: self.served.clone(),
-        }
+        (self.raw.raft.state == StateRole::Leader).then_some(self.raw.raft.term)
     }
 
     fn observe(history: &mut History, node: &str, observation: Observation<Watched>) {
         properties::observe(history, node, observation);
     }
 
-    fn judge(property: &str, cluster: &Cluster<Self>) -> Result<(), Violation> {
-        match property {
-            "election_safety" => properties::election_safety(cluster),
-            _ => properties::fresh_reads(cluster),
-        }
+    fn judge(_: &str, cluster: &Cluster<Self>) -> Result<(), Violation> {
+        properties::election_safety(cluster)
     }
 }
 
@@ -330,7 +311,7 @@ impl MemoryState for Node {
             leader: raft.leader_id,
             commit: raft.raft_log.committed,
             log: (first, entries.iter().map(|entry| (entry.term, wire::text(&entry.data))).collect()),
-            value: self.value.0.clone(),
+            value: self.value.clone(),
             reads: raft.read_only.read_index_queue.iter().map(|id| wire::text(id)).collect(),
         }
     }

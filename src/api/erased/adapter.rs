@@ -108,6 +108,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn forget(&self, seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool) {
         P::forget(seen.get_mut::<P, _>(), is_asked);
     }
+    fn outline<'s>(&self, state: &'s Memory) -> Vec<(u64, &'s str)> {
+        P::outline(state.get::<P, _>())
+    }
     fn observed_fingerprint(&self, state: &Memory) -> Option<u64> {
         P::observed_fingerprint(state.get::<P, _>())
     }

@@ -60,6 +60,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn has_observer(&self) -> bool;
     fn observe(&self, seen: &mut Memory, observation: Observation<'_, Erased>);
     fn forget(&self, seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool);
+    fn outline<'s>(&self, state: &'s Memory) -> Vec<(u64, &'s str)>;
     fn observed_fingerprint(&self, state: &Memory) -> Option<u64>;
     fn timeout_ms(&self, params: &Value, property: usize) -> u64;
     fn check(
@@ -163,6 +164,9 @@ impl Model for Erased {
     }
     fn forget(seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool) {
         seen.protocol().forget(seen, is_asked);
+    }
+    fn outline(state: &Memory) -> Vec<(u64, &str)> {
+        state.protocol().outline(state)
     }
     fn observed_fingerprint(state: &Memory) -> Option<u64> {
         state.protocol().observed_fingerprint(state)

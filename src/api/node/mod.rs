@@ -190,6 +190,13 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
         None
     }
 
+    /// The fields by which random walks compare nodes, to recognise a new kind of cluster. Each has a size, and a text
+    /// that grows only at its end while the field is appended to.
+    #[doc(hidden)]
+    fn outline(_state: &Self::State) -> Vec<(u64, &str)> {
+        Vec::new()
+    }
+
     /// The protocol's safety and liveness properties.
     fn properties() -> &'static [Property<Self>] {
         &[]

@@ -2,13 +2,17 @@
 
 #[cfg(target_os = "wasi")]
 mod hosted;
+#[cfg(all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))]
+mod jit;
 #[cfg(not(target_os = "unknown"))]
 mod plugins;
+#[cfg(not(target_arch = "wasm32"))]
+mod watchdog;
 
 fn main() -> std::process::ExitCode {
     let registry = consensus_lab::protocol::registry();
     #[cfg(not(target_os = "unknown"))]
-    return consensus_lab::cli::run_with_plugins(registry, &plugins::Files::new());
+    return consensus_lab::cli::run_with_plugins(registry, &plugins::Files::default());
     #[cfg(target_os = "unknown")]
     consensus_lab::cli::run(registry)
 }

@@ -1,9 +1,9 @@
-//! Plug-ins in the program: reads their files, finds the JavaScript engine, and keeps their failures.
+//! Plug-ins in the program: reads their files, chooses their engines, and keeps their failures.
 
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
 use consensus_lab::Registry;
@@ -11,26 +11,24 @@ use consensus_lab::cli::Plugins;
 #[cfg(not(target_os = "wasi"))]
 use consensus_lab::plugin::Interpreter as Engine;
 use consensus_lab::plugin::limits::MODULE_BYTES_MAX;
-use consensus_lab::plugin::{Failure, Loader, Plugin, QUICKJS_PACKAGE, SHIPPED, STARTER, register_deferred};
+use consensus_lab::plugin::{Failure, Loader, Plugin, Runtime, SHIPPED, STARTER, register_deferred};
 
 #[cfg(target_os = "wasi")]
 use crate::hosted::Hosted as Engine;
 
+/// Names the wasm build of QuickJS. The npm package sets it; without it the native program uses its linked engine.
 const ENGINE_VARIABLE: &str = "CONSENSUS_LAB_QUICKJS";
-const ENGINE_FILE: &str = "node_modules/quickjs-wasi/quickjs.wasm";
 
-/// Reads the engine from where the variable says, or from npm's folder above the working directory or the program.
-fn read_engine() -> Result<Vec<u8>, String> {
-    let places = [env::current_dir(), env::current_exe()];
-    let mut files = places.iter().flatten().flat_map(|place| place.ancestors()).map(|folder| folder.join(ENGINE_FILE));
-    let file = env::var_os(ENGINE_VARIABLE).map(PathBuf::from).or_else(|| files.find(|file| file.is_file()));
-    let file = file.ok_or_else(|| {
-        format!(
-            "the JavaScript engine is missing: run “npm install {QUICKJS_PACKAGE}” in this folder or one above it, \
-             or set {ENGINE_VARIABLE} to that package's quickjs.wasm"
-        )
-    })?;
-    fs::read(&file).map_err(|error| format!("the JavaScript engine {} cannot be read: {error}", file.display()))
+fn loader(runtime: impl Runtime + 'static) -> Loader {
+    let file = PathBuf::from(env::var_os(ENGINE_VARIABLE).unwrap_or_default());
+    #[cfg(not(target_os = "wasi"))]
+    if file.as_os_str().is_empty() {
+        crate::watchdog::start();
+        return Loader::with_linked_engine(runtime);
+    }
+    Loader::new(runtime, move || {
+        fs::read(&file).map_err(|error| format!("the JavaScript engine {} cannot be read: {error}", file.display()))
+    })
 }
 
 /// Reads at most one byte more than the loader accepts.
@@ -43,20 +41,16 @@ fn read_code(path: &Path) -> io::Result<Vec<u8>> {
 type Loaded = Result<Arc<Plugin>, Failure>;
 
 /// The plug-ins of this process.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Files {
-    loader: Arc<Loader>,
+    loader: Arc<OnceLock<Loader>>,
     /// Each with the name of its file.
     loaded: Arc<Mutex<Vec<(String, Loaded)>>>,
 }
 
 impl Files {
-    pub fn new() -> Self {
-        Self { loader: Arc::new(Loader::new(Engine, read_engine)), loaded: Arc::default() }
-    }
-
     fn load(&self, file: String, code: &[u8]) -> Loaded {
-        let plugin = self.loader.load(code);
+        let plugin = self.loader.get_or_init(|| loader(Engine)).load(code);
         self.loaded.lock().unwrap_or_else(PoisonError::into_inner).push((file, plugin.clone()));
         plugin
     }
@@ -87,6 +81,19 @@ impl Plugins for Files {
             let failure = plugin.as_ref().map_or_else(|failure| Some(failure.clone()), |plugin| plugin.failure())?;
             Some(format!("{file}: {failure}"))
         })
+    }
+
+    #[cfg(all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))]
+    fn expect_search(&self) {
+        self.loader.get_or_init(|| loader(crate::jit::Compiler));
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        let mut all = Vec::new();
+        for (file, plugin) in self.loaded.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+            all.extend(plugin.iter().flat_map(|it| it.warnings()).map(|text| format!("{file}: warning: {text}")));
+        }
+        all
     }
 
     fn starter(&self, name: &str) -> Option<String> {

@@ -7,6 +7,8 @@ use std::mem;
 use std::sync::Arc;
 use std::task::Poll;
 
+use consensus_lab_api::loaded::ClientOperation;
+
 use crate::history::{self, Judgement, Limits, Linearization, Model, linearize};
 use crate::model::Presentation;
 use crate::node::{AnswerKind, NodeId};
@@ -26,6 +28,8 @@ pub struct Clients<P: Presentation> {
     last: usize,
     asked: Vec<(NodeId, P::Request)>,
     calls: Vec<ClientCall>,
+    /// For each call, its operation in the model that a plug-in declares.
+    declared: Vec<Option<Box<dyn ClientOperation>>>,
     /// The calls that can still be answered, oldest first: their node has not crashed since it received them.
     waiting: Vec<usize>,
     /// The frame of the first request beyond [`CALLS_MAX`]. Later answers may depend on it, so they are not checked.
@@ -90,7 +94,15 @@ impl<P: Presentation> Clients<P> {
         let start = Position { frame: 0, ..timeline.position() };
         let cursor = timeline.cursor(start).map_err(|error| Diagnostic::plain(error.to_string()))?;
         let last = timeline.branch().last();
-        Ok(Self { cursor, last, asked: Vec::new(), calls: Vec::new(), waiting: Vec::new(), unlisted_frame: usize::MAX })
+        Ok(Self {
+            cursor,
+            last,
+            asked: Vec::new(),
+            calls: Vec::new(),
+            declared: Vec::new(),
+            waiting: Vec::new(),
+            unlisted_frame: usize::MAX,
+        })
     }
 
     /// Reads at most `frames_max` more frames, and returns all requests once the branch has ended.
@@ -122,10 +134,12 @@ impl<P: Presentation> Clients<P> {
         } else if let Action::Request { node, request } = &step.action {
             self.waiting.extend(step.node.map(|_| self.calls.len()));
             self.asked.push((*node, request.clone()));
+            let words = P::write_request(request, roster);
+            self.declared.push(P::info(world.rules()).loaded.as_ref().and_then(|loaded| loaded.operation(&words)));
             self.calls.push(ClientCall {
                 node: roster.name(*node).to_owned(),
                 client: P::client_of(request).map(str::to_owned),
-                words: P::write_request(request, roster),
+                words,
                 asked_frame: frame,
                 asked_ms: time_ms,
                 standing: if step.node.is_none() { "unheard" } else { "open" },
@@ -153,6 +167,10 @@ impl<P: Presentation> Clients<P> {
         self.waiting.retain(|&at| world.machine(self.asked[at].0).is_some_and(|machine| machine.state().is_some()));
     }
 
+    fn key_of(&self, at: usize) -> Option<Arc<str>> {
+        self.declared[at].as_ref().map(|it| it.key()).or_else(|| P::key_of(&self.asked[at].1))
+    }
+
     fn is_failed_comparison(&self, at: usize) -> bool {
         self.calls[at].standing == "refused" && P::is_failed_comparison(&self.asked[at].1, &self.calls[at].answer)
     }
@@ -165,7 +183,7 @@ impl<P: Presentation> Clients<P> {
 
     /// Numbers the requests by their position in the longest linearization.
     fn order(&mut self) {
-        let mut keys: Vec<Arc<str>> = self.asked.iter().filter_map(|(_, request)| P::key_of(request)).collect();
+        let mut keys: Vec<Arc<str>> = (0..self.asked.len()).filter_map(|at| self.key_of(at)).collect();
         keys.sort_unstable();
         keys.dedup();
         let mut placed: Vec<(usize, usize, usize)> = Vec::new();
@@ -196,7 +214,7 @@ impl<P: Presentation> Clients<P> {
         let returned = |at: usize| self.result_frame(at).unwrap_or(usize::MAX);
         for (at, ((_, request), call)) in self.asked.iter().zip(&self.calls).enumerate() {
             let is_void = ["refused", "unheard"].contains(&call.standing) && !self.is_failed_comparison(at);
-            if is_void || P::key_of(request).as_deref() != Some(key) {
+            if is_void || self.key_of(at).as_deref() != Some(key) {
                 continue;
             }
             let is_repeated = |one: &Operation| P::takes_effect_once(request) && self.asked[one.call].1 == *request;
@@ -211,11 +229,15 @@ impl<P: Presentation> Clients<P> {
 
     /// The longest linearization of `operations`.
     fn longest(&self, operations: &[Operation]) -> Linearization {
-        let held_after: HeldAfter<'_> = &|at, held, answer| P::held_after(&self.asked[at].1, held, answer);
+        let held_after: HeldAfter<'_> = &|at, held, answer| match &self.declared[at] {
+            Some(operation) => operation.held_after(held, answer),
+            None => P::held_after(&self.asked[at].1, held, answer),
+        };
         let recorded = |operation: &Operation| {
             let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
-            let is_read =
-                P::is_read(request) || self.result_frame(operation.call).is_some() && call.standing == "refused";
+            let is_read = P::is_read(request)
+                || self.declared[operation.call].as_ref().is_some_and(|it| it.is_read())
+                || self.result_frame(operation.call).is_some() && call.standing == "refused";
             let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
             // Within a frame, the request comes before the answers.
             history::Operation::<Store<'_>> {

@@ -1,0 +1,143 @@
+//! Turns the bytes of a file into a [`Plugin`], and chooses the engine that runs it.
+
+use std::sync::{Arc, OnceLock};
+
+use consensus_lab_api::node::fingerprint_of;
+
+use crate::failure::{Failure, FailureKind};
+use crate::guest::Program;
+use crate::limits::{MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
+use crate::meter::meter;
+use crate::plugin::Plugin;
+use crate::runtime::{Compiled, Runtime};
+
+/// The npm package whose `quickjs.wasm` is the JavaScript engine.
+pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
+/// Another build could compute other results, so it is refused.
+const QUICKJS_FINGERPRINT: u64 = 0x5930_6c69_2216_898a;
+const NOT_CODE: &str = "expected wasm, or JavaScript in UTF-8";
+
+type ReadEngine = Box<dyn Fn() -> Result<Vec<u8>, String> + Send + Sync>;
+
+/// Loads plug-ins. It prepares the JavaScript engine once, when the first one needs it.
+pub struct Loader {
+    runtime: Box<dyn Runtime>,
+    /// `None` if JavaScript runs in the linked engine.
+    read_engine: Option<ReadEngine>,
+    engine: OnceLock<Result<Arc<dyn Compiled>, Failure>>,
+}
+
+impl Loader {
+    /// `read_engine` returns the file `quickjs.wasm` of [`QUICKJS_PACKAGE`], or says why it cannot.
+    pub fn new(
+        runtime: impl Runtime + 'static,
+        read_engine: impl Fn() -> Result<Vec<u8>, String> + Send + Sync + 'static,
+    ) -> Self {
+        Self { runtime: Box::new(runtime), read_engine: Some(Box::new(read_engine)), engine: OnceLock::new() }
+    }
+
+    /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
+    #[doc(hidden)]
+    #[cfg(not(target_arch = "wasm32"))]
+    pub fn with_linked_engine(runtime: impl Runtime + 'static) -> Self {
+        Self { runtime: Box::new(runtime), read_engine: None, engine: OnceLock::new() }
+    }
+
+    /// A loader for a host that has compiled the [`metered_engine`] itself, to share it between threads.
+    pub fn with_engine(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
+        Self { engine: OnceLock::from(Ok(engine)), ..Self::new(runtime, || unreachable!("the engine is set")) }
+    }
+
+    /// Loads a wasm module, or the source of a JavaScript module in UTF-8, or in UTF-16 with a byte order mark.
+    ///
+    /// # Errors
+    /// The code is too large or invalid, fails while it starts, or has an invalid description.
+    pub fn load(&self, code: &[u8]) -> Result<Arc<Plugin>, Failure> {
+        let is_wasm = code.starts_with(b"\0asm");
+        let recoded = from_utf16(code)?;
+        let code = recoded.as_ref().map_or(code, String::as_bytes);
+        let bytes_max = if is_wasm { MODULE_BYTES_MAX } else { SOURCE_BYTES_MAX };
+        if code.len() > bytes_max {
+            return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
+        }
+        let program = if is_wasm {
+            let (module, linkage) = meter(code)?;
+            Program { module: Some(self.compile(&module)?), source: None, linkage: Arc::new(linkage) }
+        } else {
+            let source = str::from_utf8(code).map_err(|_| Failure::invalid(NOT_CODE))?;
+            let compiled = |read| self.engine.get_or_init(|| self.compile_engine(read)).clone();
+            let module = self.read_engine.as_ref().map(compiled).transpose()?;
+            Program { module, source: Some(source.into()), linkage: Arc::default() }
+        };
+        let source = str::from_utf8(code).ok().filter(|_| !is_wasm).unwrap_or_default();
+        Plugin::new(fingerprint_of(code), program).map_err(|failure| with_advice(failure, source))
+    }
+
+    fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, Failure> {
+        self.runtime.compile(module).map_err(|error| Failure::invalid(format!("invalid wasm module: {error}")))
+    }
+
+    fn compile_engine(&self, read: &ReadEngine) -> Result<Arc<dyn Compiled>, Failure> {
+        let engine = read().map_err(|error| Failure::new(FailureKind::Engine, error))?;
+        self.compile(&metered_engine(&engine)?)
+    }
+}
+
+/// The file `quickjs.wasm` of [`QUICKJS_PACKAGE`], rewritten to enforce the limits.
+///
+/// # Errors
+/// It is another file.
+pub fn metered_engine(engine: &[u8]) -> Result<Vec<u8>, Failure> {
+    if fingerprint_of(engine) != QUICKJS_FINGERPRINT {
+        let message = format!("the JavaScript engine is not that of {QUICKJS_PACKAGE}");
+        return Err(Failure::new(FailureKind::Engine, message));
+    }
+    meter(engine).map(|(module, _)| module)
+}
+
+/// Adds what to do if a source has failed to load because it is TypeScript or has imports.
+fn with_advice(failure: Failure, source: &str) -> Failure {
+    const TYPED_STARTS: [&str; 6] =
+        ["interface ", "type ", "enum ", "export interface ", "export type ", "import type "];
+    const TYPED_PARTS: [&str; 10] = [
+        ": string",
+        ": number",
+        ": boolean",
+        ": any",
+        ": void",
+        ": Context",
+        ": State",
+        ": Protocol",
+        " satisfies ",
+        " as const",
+    ];
+    let lines = || source.lines().map(str::trim_start).zip(1..).filter(|(line, _)| !line.starts_with(['/', '*']));
+    let is_typed = |line: &str| {
+        TYPED_STARTS.iter().any(|start| line.starts_with(start)) || TYPED_PARTS.iter().any(|part| line.contains(part))
+    };
+    let import = lines().find(|(line, _)| line.starts_with("import ") || line.starts_with("import{"));
+    let is_syntax = failure.message.starts_with("SyntaxError");
+    let (message, line) = match import {
+        _ if is_syntax && lines().any(|(line, _)| is_typed(line)) => {
+            (format!("{}. If this is TypeScript, compile it first", failure.message), failure.line)
+        }
+        Some((_, line)) if !is_syntax => {
+            ("a plug-in cannot import. Bundle it into one file first".to_owned(), Some(line))
+        }
+        _ => return failure,
+    };
+    let message = format!("{message}: npx esbuild FILE --bundle --format=esm --outfile=plugin.js");
+    Failure { line, ..Failure::new(failure.kind, message) }
+}
+
+/// The text of a file that starts with the byte order mark of UTF-16.
+fn from_utf16(code: &[u8]) -> Result<Option<String>, Failure> {
+    let (unit, rest): (fn([u8; 2]) -> u16, _) = match code {
+        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
+        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
+        _ => return Ok(None),
+    };
+    let (units, odd) = rest.as_chunks();
+    let text = char::decode_utf16(units.iter().copied().map(unit)).collect::<Result<String, _>>().ok();
+    text.filter(|text| odd.is_empty() && !text.contains('\0')).map(Some).ok_or_else(|| Failure::invalid(NOT_CODE))
+}

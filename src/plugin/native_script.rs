@@ -1,0 +1,148 @@
+//! JavaScript in the QuickJS that is linked into the native program: the same version as the wasm build, with the same
+//! prelude and no access to the host.
+//!
+//! It cannot be metered like a wasm module, so it uses QuickJS's own limits. Each is set so that whatever stays within
+//! the limits of the wasm build stays within these.
+
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+
+use rquickjs::context::EvalOptions;
+use rquickjs::{Context, Ctx, Function, Module, Object, Runtime, Value};
+
+use crate::failure::{Failure, FailureKind};
+use crate::guest::{Guest, PRELUDE};
+use crate::limits::{ANSWER_BYTES_MAX, MEMORY_BYTES_MAX};
+use crate::wire;
+
+/// QuickJS polls once in 10,000 calls and jumps.
+const POLLS_MAX: u32 = 300;
+/// Values and pointers are twice as large as in wasm.
+const HEAP_BYTES_MAX: usize = 2 * MEMORY_BYTES_MAX as usize;
+const STACK_BYTES_MAX: usize = 512 << 10;
+/// Removes what the wasm build lacks, and lets the methods that never poll run out of fuel on a huge sparse array.
+const ADAPTER: &str = "
+    delete globalThis.Atomics;
+    for (const name of ['concat', 'copyWithin', 'flat', 'join', 'reverse', 'shift', 'slice', 'sort', 'splice', 'unshift']) {
+      const method = Array.prototype[name];
+      Array.prototype[name] = function (...args) {
+        while (this?.length > 2 ** 25);
+        return method.apply(this, args);
+      };
+    }";
+
+type Unary = fn(f64) -> f64;
+
+/// The functions of `Math` whose last bit differs between C libraries.
+const MATH: [(&str, Unary); 11] = {
+    use libm::{acos, asin, atan, cbrt, cos, expm1, log1p, log10, sin, tan, tanh};
+    [
+        ("acos", acos),
+        ("asin", asin),
+        ("atan", atan),
+        ("cbrt", cbrt),
+        ("cos", cos),
+        ("expm1", expm1),
+        ("log1p", log1p),
+        ("log10", log10),
+        ("sin", sin),
+        ("tan", tan),
+        ("tanh", tanh),
+    ]
+};
+
+#[derive(Default)]
+struct Meter {
+    polls: AtomicU32,
+    /// The number of the running call, unique in the process; 0 between calls.
+    call: AtomicU64,
+}
+
+static METERS: Mutex<Vec<Weak<Meter>>> = Mutex::new(Vec::new());
+static NEXT_CALL: AtomicU64 = AtomicU64::new(1);
+
+/// A number for each call that is running now. Time in a built-in function costs no fuel, so a host that has a clock
+/// watches for a number that stays.
+pub fn running_calls() -> Vec<u64> {
+    let meters = METERS.lock().unwrap_or_else(PoisonError::into_inner);
+    meters.iter().filter_map(Weak::upgrade).map(|meter| meter.call.load(Relaxed)).filter(|call| *call != 0).collect()
+}
+
+pub struct NativeScript {
+    /// Its user data is the prelude's function.
+    context: Context,
+    meter: Arc<Meter>,
+}
+
+impl NativeScript {
+    pub fn start(source: &str) -> Result<Self, Failure> {
+        let engine_failure = |error: rquickjs::Error| Failure::new(FailureKind::Engine, error.to_string());
+        let (runtime, meter) = (Runtime::new().map_err(engine_failure)?, Arc::new(Meter::default()));
+        runtime.set_memory_limit(HEAP_BYTES_MAX);
+        runtime.set_max_stack_size(STACK_BYTES_MAX);
+        let polled = Arc::clone(&meter);
+        runtime.set_interrupt_handler(Some(Box::new(move || polled.polls.fetch_add(1, Relaxed) >= POLLS_MAX)));
+        let mut meters = METERS.lock().unwrap_or_else(PoisonError::into_inner);
+        meters.retain(|other| other.strong_count() > 0);
+        meters.push(Arc::downgrade(&meter));
+        drop(meters);
+
+        if source.contains('\0') {
+            return Err(Failure::invalid(r"the source has a NUL character: write it as \0"));
+        }
+        let script = Self { context: Context::full(&runtime).map_err(engine_failure)?, meter };
+        wire::parse::<wire::Loaded>(&script.metered(|ctx| Self::load(ctx, source))?)?;
+        Ok(script)
+    }
+
+    fn load(ctx: &Ctx<'_>, source: &str) -> rquickjs::Result<String> {
+        let math: Object = ctx.globals().get("Math")?;
+        let coercing: Function = ctx.eval("(f) => (x, y) => f(+x, +y)")?;
+        for (name, function) in MATH {
+            math.set(name, coercing.call::<_, Function>((Function::new(ctx.clone(), function)?,))?)?;
+        }
+        math.set("atan2", coercing.call::<_, Function>((Function::new(ctx.clone(), libm::atan2)?,))?)?;
+        ctx.eval::<(), _>(ADAPTER)?;
+        let mut options = EvalOptions::default();
+        options.strict = false;
+        let answer: Function = ctx.eval_with_options(PRELUDE, options)?;
+        ctx.store_userdata(answer.clone()).map_err(|_| rquickjs::Error::Unknown)?;
+
+        let started = Module::declare(ctx.clone(), "plugin", source).and_then(Module::eval);
+        match started.and_then(|(module, done)| done.finish::<Value>().and_then(|_| module.namespace())) {
+            Ok(module) => answer.call((r#"{"op":"load"}"#, module)),
+            Err(rquickjs::Error::WouldBlock) => answer.call((r#"{"op":"throw"}"#,)),
+            Err(_) => answer.call((r#"{"op":"throw"}"#, ctx.catch())),
+        }
+    }
+
+    /// Makes a call, and reports an exceeded limit as the wasm build does.
+    fn metered(&self, call: impl FnOnce(&Ctx<'_>) -> rquickjs::Result<String>) -> Result<String, Failure> {
+        self.meter.polls.store(0, Relaxed);
+        self.meter.call.store(NEXT_CALL.fetch_add(1, Relaxed), Relaxed);
+        let answer = self.context.with(|ctx| call(&ctx).ok());
+        self.meter.call.store(0, Relaxed);
+        if self.meter.polls.load(Relaxed) > POLLS_MAX {
+            return Err(Failure::out_of_fuel());
+        }
+        let answer = answer.ok_or_else(|| {
+            let is_full = self.context.runtime().memory_usage().malloc_size as u64 > MEMORY_BYTES_MAX;
+            if is_full { Failure::out_of_memory() } else { Failure::unshowable() }
+        })?;
+        match answer.strip_prefix(r#"{"error":{"message":""#).unwrap_or_default() {
+            // QuickJS throws `null` if it has no memory for an error.
+            error if error.starts_with("InternalError: out of memory") || error.starts_with("null\"") => {
+                Err(Failure::out_of_memory())
+            }
+            error if error.starts_with("RangeError: Maximum call stack size") => Err(Failure::out_of_stack()),
+            _ if answer.len() > ANSWER_BYTES_MAX => Err(Failure::oversized(answer.len())),
+            _ => Ok(answer),
+        }
+    }
+}
+
+impl Guest for NativeScript {
+    fn call(&mut self, request: &str) -> Result<String, Failure> {
+        self.metered(|ctx| ctx.userdata::<Function>().expect("the prelude is loaded").call((request,)))
+    }
+}
