@@ -1,9 +1,11 @@
 // The worker thread of program.js: instantiates the module, runs it, and exits with its status.
 
 import { readFileSync, writeSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
+import { laneImports, send } from './lanes.js';
 import { pluginImports } from './plugin-imports.js';
 import { Exit, WasiHost } from './wasi.js';
 
@@ -11,16 +13,17 @@ import { Exit, WasiHost } from './wasi.js';
 const PANIC_STATUS = 101;
 const QUICKJS = fileURLToPath(new URL('../plugin/quickjs.wasm', import.meta.url));
 
-const {
-  module: file,
-  args,
-  columns,
-  isCaught,
-  isInterrupted,
-} = /** @type {import('./program.js').ProgramData} */ (workerData);
+const data = /** @type {import('./program.js').ProgramData} */ (workerData);
+const { module: file, args, columns, isCaught, isInterrupted, lane } = data;
 const module = new WebAssembly.Module(readFileSync(file));
-const environment = { CONSENSUS_LAB_QUICKJS: QUICKJS, CONSENSUS_LAB_SEPARATOR: path.sep, COLUMNS: columns };
+const environment = {
+  CONSENSUS_LAB_QUICKJS: QUICKJS,
+  CONSENSUS_LAB_SEPARATOR: path.sep,
+  CONSENSUS_LAB_CPUS: String(availableParallelism()),
+  COLUMNS: columns,
+};
 const host = new WasiHost([file, ...args], { ...environment, ...process.env });
+const memory = () => /** @type {WebAssembly.Memory} */ (instance.exports['memory']);
 /** @type {WebAssembly.Instance} */
 const instance = new WebAssembly.Instance(module, {
   wasi_snapshot_preview1: host.importsFor(module),
@@ -32,7 +35,8 @@ const instance = new WebAssembly.Instance(module, {
     },
     is_interrupted: () => Atomics.load(isInterrupted, 0),
   },
-  consensus_lab_plugins: pluginImports(() => /** @type {WebAssembly.Memory} */ (instance.exports['memory'])),
+  consensus_lab_plugins: pluginImports(memory),
+  consensus_lab_lanes: laneImports(data, memory, () => !host.hasReadStream),
 });
 
 try {
@@ -42,3 +46,6 @@ try {
     writeSync(2, `consensus-lab crashed: ${error instanceof Error ? error.stack : error}\n`);
   process.exitCode = error instanceof Exit ? error.status : PANIC_STATUS;
 }
+if (lane) send(lane, null);
+// This ends the thread, and with it the lanes that it has started.
+process.exit();

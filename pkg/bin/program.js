@@ -19,6 +19,7 @@ const STACK_MB = 32;
  * @property {string} columns  the terminal's width; empty for a pipe
  * @property {Int32Array} isCaught  a shared flag: the main thread has installed its handler for Ctrl-C
  * @property {Int32Array} isInterrupted  a shared flag: Ctrl-C or SIGTERM has arrived
+ * @property {import('./lanes.js').Lane} [lane]  set in an instance that helps the first
  */
 
 /**

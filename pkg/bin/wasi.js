@@ -66,6 +66,8 @@ export class WasiHost {
    */
   #open = new Map([0, 1, 2].map((fd) => [fd, fd]));
   #nextFd = ROOT_FD + 1;
+  /** Whether the program has read something that cannot be read again, such as a pipe. */
+  hasReadStream = false;
 
   /** @param {string[]} args @param {NodeJS.ProcessEnv} environment */
   constructor(args, environment) {
@@ -188,6 +190,7 @@ export class WasiHost {
   /** @param {number} fd @param {number} vectors @param {number} count @param {number} sizeOut */
   fd_read(fd, vectors, count, sizeOut) {
     const buffer = this.#firstBuffer(vectors, count);
+    this.hasReadStream ||= fd === 0 || !fs.fstatSync(this.#file(fd)).isFile();
     const size = blocking(() => fs.readSync(this.#file(fd), buffer));
     this.#writeU32(sizeOut, size);
   }

@@ -145,6 +145,12 @@ impl<P: Model> DeepeningSearch<P> {
         progress
     }
 
+    /// Whether any step so far has given the invariants something new to judge, other than a crash or a restart.
+    #[doc(hidden)]
+    pub fn has_news(&self) -> bool {
+        self.search.space.interner.has_news
+    }
+
     /// The shortest schedule that this search has found itself.
     pub fn find(&self) -> Option<&Witness<P>> {
         self.witness.as_ref()

@@ -105,6 +105,7 @@ pub struct Interventions<P: Model> {
     visited: FingerprintSet,
     progress: InjectionProgress,
     samples: u64,
+    may_pause: bool,
 }
 
 #[derive(Clone)]
@@ -152,6 +153,7 @@ impl<P: Model> Interventions<P> {
             visited: FingerprintSet::default(),
             progress: InjectionProgress::default(),
             samples: 0,
+            may_pause: true,
         };
         search.running = Some(search.new_run(start.clone(), Vec::new()));
         Ok(search)
@@ -289,6 +291,12 @@ impl<P: Model> Interventions<P> {
         is_new.then(|| self.new_run(cursor, interventions))
     }
 
+    /// Injects no pauses. Call it before the first `advance`.
+    #[doc(hidden)]
+    pub fn forbid_pauses(&mut self) {
+        self.may_pause = false;
+    }
+
     /// All interventions that are possible now.
     fn options(&self, world: &World<P>) -> Vec<Action<P>> {
         let mut options = Vec::new();
@@ -304,6 +312,7 @@ impl<P: Model> Interventions<P> {
                 Status::Left => continue,
             }
         }
+        options.retain(|action| self.may_pause || !matches!(action, Action::Pause { .. }));
         let nodes: Vec<NodeId> = world.roster().ids().collect();
         for (place, one) in nodes.iter().enumerate() {
             options.extend(nodes[place + 1..].iter().map(|other| toggle_links(world, *one, &[*other])));

@@ -61,6 +61,8 @@ pub(super) struct Interner<P: Model> {
     pub observers: Vec<InternedObserver<P>>,
     observations: Vec<Observation<P>>,
     pub coverage: Coverage,
+    /// Whether any step has changed what the invariants see of a running node, or has carried out a request.
+    pub has_news: bool,
     requests: Vec<P::Request>,
     properties: Vec<&'static str>,
     goal: Option<Rc<dyn Goal<P>>>,
@@ -86,6 +88,7 @@ impl<P: Model> Interner<P> {
             observers: Vec::new(),
             observations: Vec::new(),
             coverage: Coverage::default(),
+            has_news: false,
             requests: question.requests.clone(),
             properties: question.properties.clone(),
             goal: question.goal.clone(),
@@ -291,7 +294,11 @@ impl<P: Model> Interner<P> {
         let links = self.links(&world);
         world.make_hollow();
         self.spare_world = Some((links, world));
-        let is_idle = (machine, links) == (cause.machine, cause.links) && sent.0 == sent.1 && step.replies.is_empty();
+        let is_still = (machine, links) == (cause.machine, cause.links) && sent.0 == sent.1;
+        let is_idle = is_still && step.replies.is_empty();
+        let is_futile = is_still && step.replies.iter().all(|(_, answer)| !matches!(answer, Answer::Done(_)));
+        self.has_news |= matches!(step.key_fields, (Some(before), Some(after)) if before != after)
+            || (self.has_history && !is_futile && !step.replies.is_empty());
         let request = match step.event {
             Some(Event::Request(request)) => Some(request),
             _ => None,
@@ -313,8 +320,19 @@ impl<P: Model> Interner<P> {
             .wrapping_sub(tables.machines[cause.machine as usize].fingerprint)
             .wrapping_sub(taken.map_or(0, |message| message.fingerprint));
         let (node, budget, key) = (node.0, cause.what.budget(), tables.effect_key(cause));
-        let effect =
-            Effect { delta, links, machine, sent, observation, node, budget, is_checked, is_idle, uses_channels };
+        let effect = Effect {
+            delta,
+            links,
+            machine,
+            sent,
+            observation,
+            node,
+            budget,
+            is_checked,
+            is_idle,
+            is_futile,
+            uses_channels,
+        };
         tables.effects.push(effect);
         register(&mut tables.effect_ids, key, tables.effects.len());
     }

@@ -18,6 +18,7 @@ use consensus_lab_sim::{timeline, world};
 
 #[cfg(not(without_aliases))]
 mod compat;
+mod corpus;
 mod deepening;
 mod event_search;
 mod expand;
@@ -43,6 +44,7 @@ mod store;
 mod symmetry;
 mod tables;
 mod tuning;
+mod walk;
 
 use serde::Serialize;
 use thiserror::Error;

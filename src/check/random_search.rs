@@ -3,53 +3,109 @@
 //!
 //! Uniformly random moves hardly ever finish an election. So a walk consists of episodes: an event at one node,
 //! followed by some deliveries of the messages that it causes, among a subset of the nodes. The other messages stay in
-//! flight.
+//! flight. Each walk draws its own [`Style`], because a step that is rare among many kinds is common among a few (swarm
+//! testing, Groce et al. 2012).
 
 use super::CheckError;
+use super::corpus::Corpus;
 use super::expand::Enabled;
 use super::question::Question;
 use super::replay::{Witness, replay};
 use super::rng::Rng;
 use super::scope::Budget;
-use super::shrink::shrink;
 use super::space::Space;
-use super::tables::{Cause, Id, Move};
+use super::tables::{Effect, Move};
+use super::walk::Walk;
 use crate::model::Model;
 use crate::timeline::Cursor;
 
-/// The most episodes in a walk.
-const EPISODES_MAX: usize = 12;
-/// An episode's delivery limit is drawn from these. A request and its response take two.
-const DELIVERIES: [usize; 10] = [0, 1, 2, 2, 2, 4, 4, 6, 8, 24];
-/// An episode's first step is drawn from these kinds. `None` delivers a message that was left in flight.
-const EPISODE_STARTS: [Option<Budget>; 12] = {
-    use Budget::{Crashes, Duplicates, Links, Requests, Restarts, Timers};
-    let (timer, request, restart) = (Some(Timers), Some(Requests), Some(Restarts));
-    [None, None, timer, timer, timer, request, request, Some(Crashes), restart, restart, Some(Duplicates), Some(Links)]
-};
-/// The most replays for shrinking a walk.
-const TRIES_MAX: usize = 1_000;
-/// The cache of steps is cleared when it exceeds this size.
-const CACHE_BYTES_MAX: usize = 32 << 20;
+/// The cache of steps is cleared when it exceeds this size, and the corpus with it.
+const CACHE_BYTES_MAX: usize = 96 << 20;
+/// The episodes of a walk from the start state are drawn from these, and those of one that continues another.
+const EPISODES: [u64; 3] = [12, 24, 48];
+const FURTHER_EPISODES: [u64; 3] = [3, 6, 12];
+/// The share of walks that continue one of the corpus.
+const CONTINUED_PERCENT: u64 = 75;
+/// The deliveries of an episode that is cut short, with three nodes. A request and its response take two.
+const DELIVERIES: [u64; 9] = [0, 0, 1, 2, 2, 2, 3, 4, 6];
+const DELIVERIES_MAX: u64 = 32;
+/// The draws for a first step that has an effect, such as a write to the leader.
+const FIRST_STEP_TRIES: usize = 4;
+/// The share of crashed nodes that restart at once.
+const REBOOT_PERCENT: u64 = 90;
+
+/// The kinds of steps that begin an episode, each with the weights that a walk may give it. `None` is a late message.
+const EPISODE_STARTS: [(Option<Budget>, &[usize]); 6] = [
+    (None, &[0, 1, 2, 4]),
+    (Some(Budget::Timers), &[1, 3, 6]),
+    (Some(Budget::Requests), &[1, 3, 6]),
+    (Some(Budget::Crashes), &[0, 0, 1, 3]),
+    (Some(Budget::Restarts), &[4]),
+    (Some(Budget::Links), &[0, 1]),
+];
+
+/// The probabilities of one walk, in percent.
+struct Style {
+    /// The kinds of first steps, each repeated by its weight.
+    starts: Vec<Option<Budget>>,
+    /// That an episode goes on until its messages are delivered.
+    completes: u64,
+    /// That it begins at the same node as the last.
+    stays: u64,
+    /// That it keeps the last one's partition, and that a new partition cuts off no node.
+    keeps_partition: u64,
+    is_connected: u64,
+    /// That it also delivers what the last one has left in flight.
+    overlaps: u64,
+    /// That a late message brings the others to its receiver along.
+    has_backlog: u64,
+    /// That the next delivery is of the oldest message.
+    is_in_order: u64,
+    /// That a message is left for a later episode, and that a copy of it is.
+    holds: u64,
+    copies: u64,
+    /// That the partition changes after a delivery, so that two phases meet different quorums.
+    repartitions: u64,
+    /// That a node which has just changed and sent messages crashes, and recovers before they arrive.
+    forgets: u64,
+}
+
+impl Style {
+    fn draw(rng: &mut Rng) -> Self {
+        Self {
+            starts: EPISODE_STARTS.iter().flat_map(|(kind, weights)| vec![*kind; rng.one_of(weights)]).collect(),
+            completes: rng.one_of(&[10, 40, 70]),
+            stays: rng.one_of(&[0, 40]),
+            keeps_partition: rng.one_of(&[0, 0, 60]),
+            is_connected: rng.one_of(&[0, 30]),
+            overlaps: rng.one_of(&[0, 0, 50]),
+            has_backlog: rng.one_of(&[0, 30]),
+            is_in_order: rng.one_of(&[0, 90]),
+            holds: rng.one_of(&[0, 0, 15]),
+            copies: rng.one_of(&[0, 0, 0, 20]),
+            repartitions: rng.one_of(&[0, 0, 20]),
+            forgets: rng.one_of(&[0, 0, 0, 0, 20, 80]),
+        }
+    }
+}
 
 /// A random search that runs in slices and never ends by itself.
 pub struct RandomSearch<P: Model> {
     space: Space<P>,
-    root: Vec<Id>,
+    root: Walk,
+    corpus: Corpus,
     rng: Rng,
     moves: u64,
 }
 
-/// A walk in progress.
+/// What an episode leaves to the next.
 #[derive(Default)]
-struct Walk {
-    row: Vec<Id>,
-    /// The moves that are enabled now.
-    enabled: Vec<Enabled>,
-    causes: Vec<Cause>,
-    /// The messages sent in this episode.
-    sent: Vec<Id>,
-    is_found: bool,
+struct Episode {
+    node: u16,
+    /// The smaller side of the partition.
+    cut_off: Vec<u16>,
+    /// The index of the first message that it may deliver, among those of the walk.
+    first_sent: usize,
 }
 
 impl<P: Model> RandomSearch<P> {
@@ -59,12 +115,25 @@ impl<P: Model> RandomSearch<P> {
     /// A frame or a question that cannot be searched.
     pub fn new(start: &Cursor<P>, question: Question<P>, seed: u64) -> Result<Self, CheckError> {
         let mut space = Space::new(start, question)?;
-        Ok(Self { root: space.root(), space, rng: Rng::new(seed), moves: 0 })
+        Ok(Self { root: Walk::start(&mut space), space, corpus: Corpus::default(), rng: Rng::new(seed), moves: 0 })
     }
 
     /// Lets clients send the question's requests in any order and repeatedly. Call it before the first `advance`.
     pub fn allow_any_request_order(&mut self) {
         self.space.bounds.are_requests_ordered = false;
+        self.root = Walk::start(&mut self.space);
+    }
+
+    /// Continues with another seed.
+    #[doc(hidden)]
+    pub fn set_seed(&mut self, seed: u64) {
+        self.rng = Rng::new(seed);
+    }
+
+    /// The number of distinct steps in its cache, which stops changing once the walks repeat themselves.
+    #[doc(hidden)]
+    pub fn distinct_steps(&self) -> u64 {
+        (self.space.interner.tables.effects.len() + self.space.interner.observers.len()) as u64
     }
 
     /// The number of moves made so far.
@@ -93,85 +162,120 @@ impl<P: Model> RandomSearch<P> {
     fn walk(&mut self) -> Result<Option<Witness<P>>, usize> {
         if self.space.interner.bytes() > CACHE_BYTES_MAX.min(self.space.question.bytes_max) {
             self.space.clear();
-            self.root = self.space.root();
+            (self.root, self.corpus) = (Walk::start(&mut self.space), Corpus::default());
         }
-        let mut walk = self.start_walk();
-        // Each walk omits some kinds of steps, so that it has more of the others (swarm testing, Groce et al. 2012).
-        let kinds = self.rng.below(u64::MAX) | 1 << Budget::Timers as u8 | 1 << Budget::Restarts as u8;
-        for _ in 0..EPISODES_MAX {
-            self.episode(&mut walk, &|budget| kinds >> budget as u8 & 1 == 1);
+        let (style, mut episode) = (Style::draw(&mut self.rng), Episode::default());
+        let (mut walk, episodes) = match self.rng.chance(CONTINUED_PERCENT).then(|| self.corpus.draw(&mut self.rng)) {
+            Some(Some(walk)) => (walk, FURTHER_EPISODES),
+            _ => (self.root.clone(), EPISODES),
+        };
+        // A slice ends even if no move is enabled.
+        self.moves += 1;
+        for _ in 0..self.rng.one_of(&episodes).min(2 * u64::from(self.space.bounds.scope.sum()) + 4) {
+            self.episode(&mut walk, &style, &mut episode);
         }
         if !walk.is_found {
             return Ok(None);
         }
-        let needed = shrink(walk.causes, TRIES_MAX, |causes| self.rerun(causes).is_found);
-        let causes = self.rerun(&needed).causes;
-        replay(&mut self.space, &causes).map(Some)
+        let steps = walk.shrunk(&mut self.space, &self.root, &mut self.moves).steps;
+        replay(&mut self.space, &steps.iter().map(|step| step.cause).collect::<Vec<_>>()).map(Some)
     }
 
-    fn start_walk(&mut self) -> Walk {
-        // Ensures that a slice ends even if no move is enabled.
-        self.moves += 1;
-        let mut walk = Walk { row: self.root.clone(), ..Walk::default() };
-        self.space.enabled(self.space.state(&walk.row), true, &mut walk.enabled);
-        walk
-    }
-
-    fn episode(&mut self, walk: &mut Walk, uses: &dyn Fn(Budget) -> bool) {
-        let of_kind = |kind: Option<Budget>| walk.enabled.iter().filter(move |step| step.what.budget() == kind);
-        let kinds = EPISODE_STARTS.into_iter().filter(|kind| kind.is_none_or(uses));
-        let kind = self.rng.pick(kinds.filter(|kind| of_kind(*kind).next().is_some()));
-        let Some(&first) = kind.and_then(|kind| self.rng.pick(of_kind(kind))) else { return };
-        let receives: Vec<bool> =
-            (0..self.space.nodes as u16).map(|node| node == first.node || self.rng.below(5) < 3).collect();
-        walk.sent.clear();
-        self.take(walk, first);
-        for _ in 0..self.rng.pick(DELIVERIES.into_iter()).unwrap_or_default() {
-            let follows = |step: &&Enabled| match step.what {
-                // A connection has to deliver its older messages first.
+    fn episode(&mut self, walk: &mut Walk, style: &Style, episode: &mut Episode) {
+        let Some(first) = self.first_step(walk, style, episode.node) else { return };
+        episode.node = first.node;
+        if !self.rng.chance(style.overlaps) {
+            episode.first_sent = walk.sent.len();
+        }
+        if !self.rng.chance(style.keeps_partition) {
+            episode.cut_off = if self.rng.chance(style.is_connected) { Vec::new() } else { self.minority(first.node) };
+        }
+        let has_backlog = first.what.budget().is_none() && self.rng.chance(style.has_backlog);
+        let deliveries = if self.rng.chance(style.completes) { DELIVERIES_MAX } else { self.rng.one_of(&DELIVERIES) };
+        self.take_in_style(walk, style, first);
+        let mut held = Vec::new();
+        for _ in 0..deliveries * (self.space.nodes as u64 / 2).max(1) {
+            let age = |step: &Enabled| walk.place_since(episode.first_sent, step.what);
+            let is_due = |step: &&Enabled| match step.what {
                 Move::Deliver(id) => {
-                    walk.sent.contains(&id) || self.space.interner.tables.messages[id as usize].channel != 0
+                    // A connection has to deliver its older messages first.
+                    let is_queued = self.space.interner.tables.messages[id as usize].channel != 0;
+                    is_queued || (has_backlog && step.node == first.node) || age(step).is_some()
                 }
                 other => other == Move::Flush,
             };
+            let is_near = |node| episode.cut_off.contains(&node) == episode.cut_off.contains(&first.node);
+            let due =
+                walk.enabled.iter().filter(|step| is_near(step.node) && !held.contains(&step.what)).filter(is_due);
             let next =
-                self.rng.pick(walk.enabled.iter().filter(|step| receives[usize::from(step.node)]).filter(follows));
+                if self.rng.chance(style.is_in_order) { due.min_by_key(|it| age(it)) } else { self.rng.pick(due) };
             let Some(&next) = next else { return };
-            self.take(walk, next);
+            if self.rng.chance(style.holds) {
+                held.push(next.what);
+                continue;
+            }
+            if let Some(id) = next.what.message().filter(|_| self.rng.chance(style.copies)) {
+                self.take(walk, next.node, Move::Duplicate(id));
+                held.push(next.what);
+            }
+            if self.rng.chance(style.repartitions) {
+                (episode.cut_off, episode.first_sent) = (self.minority(first.node), walk.sent.len());
+            }
+            self.take_in_style(walk, style, next);
         }
     }
 
-    /// Makes a move. After a violation, no more moves are enabled.
-    fn take(&mut self, walk: &mut Walk, step: Enabled) {
-        self.moves += 1;
-        let before = std::mem::take(&mut walk.row);
-        let state = self.space.state(&before);
-        let next = self.space.transition(state, step);
-        walk.is_found = self.space.write(state, next, &mut walk.row);
-        walk.causes.push(step.cause(state));
-        let tables = &self.space.interner.tables;
-        walk.sent.extend(tables.sent(&tables.effects[next.effect as usize]));
-        walk.enabled.clear();
-        if !walk.is_found {
-            self.space.enabled(self.space.state(&walk.row), false, &mut walk.enabled);
+    /// As many nodes other than this one as a quorum can do without. In an even cluster it may be half of them.
+    fn minority(&mut self, node: u16) -> Vec<u16> {
+        let (nodes, mut minority) = (self.space.nodes as u16, Vec::new());
+        for _ in 0..(nodes - self.rng.below(2) as u16) / 2 {
+            minority.extend(self.rng.pick((0..nodes).filter(|other| *other != node && !minority.contains(other))));
         }
+        minority
     }
 
-    /// Replays some moves of an earlier walk, skipping those that are not enabled.
-    fn rerun(&mut self, causes: &[Cause]) -> Walk {
-        let mut walk = self.start_walk();
-        for cause in causes {
-            let machines = &self.space.interner.machines;
-            let was = &machines[cause.machine as usize];
-            let is = &machines[self.space.state(&walk.row).machines()[was.node.index()] as usize];
-            let is_same = |step: &&Enabled| match (step.what, cause.what) {
-                (Move::Fire(now), Move::Fire(then)) => is.timers[now as usize] == was.timers[then as usize],
-                (now, then) => now == then,
-            };
-            if let Some(&step) = walk.enabled.iter().filter(|step| step.node == was.node.0).find(is_same) {
-                self.take(&mut walk, step);
+    /// Draws a kind of step, and then one of that kind.
+    fn first_step(&mut self, walk: &Walk, style: &Style, last_node: u16) -> Option<Enabled> {
+        let of_kind =
+            |kind: Option<Budget>| walk.enabled.iter().copied().filter(move |step| step.what.budget() == kind);
+        let kinds = style.starts.iter().copied().filter(|kind| of_kind(*kind).next().is_some());
+        let (steps, mut step) = (of_kind(self.rng.pick(kinds).flatten()), None);
+        for _ in 0..FIRST_STEP_TRIES {
+            let stays = self.rng.chance(style.stays) && steps.clone().any(|step| step.node == last_node);
+            step = self.rng.pick(steps.clone().filter(|step| !stays || step.node == last_node));
+            if !walk.effect(&mut self.space, step?).is_futile {
+                break;
             }
         }
-        walk
+        step
+    }
+
+    /// Makes a move, with the restart or the crash that may follow it.
+    fn take_in_style(&mut self, walk: &mut Walk, style: &Style, Enabled { node, what, .. }: Enabled) {
+        let Some(effect) = self.take(walk, node, what) else { return };
+        let is_telling = effect.is_checked && effect.sent.0 < effect.sent.1 && !matches!(what, Move::Request(_));
+        if what == Move::Crash && self.rng.chance(REBOOT_PERCENT) {
+            self.take(walk, node, Move::Restart);
+        } else if is_telling && self.rng.chance(style.forgets) && self.take(walk, node, Move::Crash).is_some() {
+            let first_sent = walk.sent.len();
+            self.take(walk, node, Move::Restart);
+            for _ in 0..DELIVERIES_MAX {
+                let is_new =
+                    |it: &&Enabled| it.what.budget().is_none() && walk.place_since(first_sent, it.what).is_some();
+                let Some(&next) = self.rng.pick(walk.enabled.iter().filter(is_new)) else { return };
+                self.take(walk, next.node, next.what);
+            }
+        }
+    }
+
+    /// Makes a move if it is enabled.
+    fn take(&mut self, walk: &mut Walk, node: u16, what: Move) -> Option<Effect> {
+        let next = *walk.enabled.iter().find(|it| (it.node, it.what) == (node, what))?;
+        let effect = walk.take(&mut self.space, next, walk.steps.len());
+        self.moves += 1;
+        if effect.is_checked && !effect.is_futile {
+            self.corpus.add(&self.space, walk, node);
+        }
+        Some(effect)
     }
 }

@@ -45,6 +45,11 @@ impl Move {
         }
     }
 
+    /// The message that it is about.
+    pub fn message(self) -> Option<Id> {
+        if let Move::Deliver(message) | Move::Duplicate(message) = self { Some(message) } else { None }
+    }
+
     /// A number that identifies it, given fewer than 2^28 distinct messages.
     #[inline]
     fn code(self) -> u32 {
@@ -89,6 +94,8 @@ pub(super) struct Effect {
     pub is_checked: bool,
     /// Whether the machine and the links stay the same, and nothing is sent or answered.
     pub is_idle: bool,
+    /// Whether it would be idle but for answers that are all refusals.
+    pub is_futile: bool,
     /// Whether it receives or sends over a connection.
     pub uses_channels: bool,
 }

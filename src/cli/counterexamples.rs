@@ -110,7 +110,7 @@ impl Counterexamples {
             let mut search =
                 Search::replayable(&cx.registry, &config).map_err(|error| CallError::Usage(error.to_string()))?;
             search.tune(self.options.tuning.get());
-            let stopped = supervisor.finish_search(rule.id, &mut search);
+            let stopped = supervisor.finish_search(rule.id, &mut search, Search::advance);
             if stopped == Some(Stop::Signal) {
                 return Ok(None);
             }

@@ -15,7 +15,7 @@ use super::files::{find_files, read_only_script, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions, duration_ms};
 use super::supervisor::{Stop, Supervisor};
-use super::{CallError, Context, SEED, Status, args, explanation};
+use super::{CallError, Context, SEED, Status, args, explanation, lanes};
 
 /// The width at which the text of a report is wrapped.
 const COLUMNS: usize = 116;
@@ -31,7 +31,7 @@ pub struct Find {
     /// Print the result as a JSON object
     #[arg(long = "json")]
     is_json: bool,
-    /// The seed of the random timed runs
+    /// The seed of the random timed runs and the wide walks
     #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = 1)]
     seed: u64,
     #[command(flatten)]
@@ -79,10 +79,33 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
         None => {}
     }
     let supervisor = Supervisor::new(find.options.time_limit_ms)?;
-    let mut search = Search::with(&cx.registry, &config).map_err(|error| CallError::Usage(error.to_string()))?;
-    search.tune(find.options.tuning.get());
-    search.set_seed(find.seed);
-    let stopped = supervisor.finish_search("Searching", &mut search);
+    let start = || {
+        let mut search = Search::with(&cx.registry, &config)?;
+        search.set_seed(find.seed);
+        if find.options.time_limit_ms.is_some() {
+            search.use_all_time();
+        }
+        Ok::<_, Diagnostic>(search)
+    };
+    let mut search = start().map_err(|error| CallError::Usage(error.to_string()))?;
+    let mut tuning = find.options.tuning.get();
+    let count = if search.has_lanes() { std::mem::replace(&mut tuning.threads, 1).min(lanes::LANES_MAX) } else { 1 };
+    search.tune(tuning);
+    let help = |lane, send: &dyn Fn(String) -> bool| {
+        let Ok(mut search) = start() else { return };
+        search.set_lane(lane);
+        while !search.advance() && send(search.lane_report()) {}
+        send(search.lane_report());
+        std::mem::forget(search);
+    };
+    let stopped = lanes::run(count, &help, |receive| {
+        supervisor.finish_search("Searching", &mut search, |search| {
+            for lane in 1..count {
+                std::iter::from_fn(|| receive(lane, false)).for_each(|report| search.merge_lane(lane, &report));
+            }
+            search.advance()
+        })
+    });
     let (known, mut report) = (search.known(), search.report());
     // A process runs one command, and freeing each of the search's values would only delay its exit.
     std::mem::forget(search);

@@ -10,6 +10,7 @@ mod explanation;
 mod file_kind;
 mod files;
 mod find;
+mod lanes;
 mod linearizability;
 mod lint;
 mod merge;
@@ -143,8 +144,12 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let is_long = matches!(command, Command::Swarm(_) | Command::Sweep(_));
     let mut stdout: &mut dyn Write = if is_long { &mut stdout } else { &mut output::Finishing(stdout) };
     let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
+    if is_long || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_)) {
+        plugins.expect_search();
+    }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
         let done = command.execute(&Context::new(&registry), plugins, out);
+        plugins.warnings().iter().for_each(|warning| output::print_error(warning));
         plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
     });
     match done {

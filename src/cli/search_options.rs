@@ -1,14 +1,13 @@
 //! The options that `find` and `counterexamples` share.
 
 use std::num::NonZeroUsize;
-use std::thread;
 
 use consensus_lab_api::module::Transport;
 use consensus_lab_api::node::read_duration_ms;
 use consensus_lab_check::{Budget, Reduction, Tuning};
 use consensus_lab_engine::lab::checker::Query;
 
-use super::args;
+use super::{args, lanes};
 
 const SCOPE: &str = "Bounds of the exhaustive search (naming one sets the others to 0; deliveries are not limited)";
 const LIMITS: &str = "Limits";
@@ -80,7 +79,8 @@ pub struct SearchOptions {
     /// The span of virtual time in which faults are injected systematically into a timed run
     #[arg(long, value_name = "TIME", value_parser = duration_ms, help_heading = LIMITS)]
     window: Option<u64>,
-    /// Stop a search after this much real time, such as 30s, and report what is known
+    /// Stop a search after this much real time, such as 30s, and report what is known. A plug-in's random search then
+    /// has no other limit
     #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms, help_heading = LIMITS)]
     pub time_limit_ms: Option<u64>,
 
@@ -91,7 +91,7 @@ pub struct SearchOptions {
 /// The options that `check` has too.
 #[derive(clap::Args)]
 pub struct TuningOptions {
-    /// The most threads for the exhaustive search; the result is the same with any number [default: one per CPU]
+    /// The most threads. Only a long random search of a plug-in has a result that depends on them [default: one per CPU]
     #[arg(long, value_name = "N", help_heading = SPEED)]
     threads: Option<NonZeroUsize>,
     /// Visit and count every reachable state, without symmetry reduction or pruning
@@ -101,7 +101,7 @@ pub struct TuningOptions {
 
 impl TuningOptions {
     pub fn get(&self) -> Tuning {
-        let threads = self.threads.or_else(|| thread::available_parallelism().ok()).map_or(1, NonZeroUsize::get);
+        let threads = self.threads.map_or_else(lanes::available, NonZeroUsize::get);
         Tuning::new(threads, if self.is_unreduced { Reduction::Off } else { Reduction::Full })
     }
 }

@@ -26,7 +26,10 @@ pub enum Stop {
 
 impl Stop {
     pub fn describe(self) -> String {
-        format!("Stopped: {}.", if self == Self::Signal { "interrupted" } else { "the time limit was reached" })
+        format!(
+            "Stopped: {}.",
+            if self == Self::Signal { "interrupted" } else { "the time limit was reached. --time-limit raises it" }
+        )
     }
 }
 
@@ -74,13 +77,18 @@ impl Supervisor {
         stopped
     }
 
-    pub fn finish_search(&self, label: &str, search: &mut Search) -> Option<Stop> {
-        self.finish(search, Search::advance, |search| {
+    pub fn finish_search(
+        &self,
+        label: &str,
+        search: &mut Search,
+        advance: impl Fn(&mut Search) -> bool,
+    ) -> Option<Stop> {
+        self.finish(search, advance, |search| {
             let known = search.known();
             let runs = known.runs + search.report().sampling.map_or(0, |sampling| sampling.runs);
             let best =
                 known.found.map_or("nothing yet".to_owned(), |found| format!("best {} steps", found.lines.len()));
-            format!("{label}: {} states, {runs} timed runs, {best}", known.states)
+            format!("{label}: {} states, {} moves, {runs} timed runs, {best}", known.states, known.moves)
         })
     }
 }

@@ -1,7 +1,9 @@
 //! `swarm`: plays random scripts and prints each failure as a shrunk script.
 
 use std::io::Write;
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
+use std::time::Instant;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::module::Transport;
@@ -9,14 +11,20 @@ use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::{self, Profile};
 use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::scenario::coverage::Coverage;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::files::read_only_script;
 use super::report::{JSON_VERSION, to_json};
+use super::search_options::duration_ms;
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable};
 use super::tally::{Tally, Tested};
-use super::{CallError, Context, Status, args, explanation};
+use super::{CallError, Context, Status, args, explanation, lanes};
+
+const SEEDS: u64 = 50;
+/// Unless a transport is named, a plug-in runs over sockets with this many seeds, and then with one in this many. Those
+/// runs take twice the events, and mostly test the sockets.
+const SOCKETS_PERIOD: usize = 10;
 
 /// Run protocols with random clusters, requests and faults, and shrink each failure to a short script
 ///
@@ -42,9 +50,15 @@ pub struct Swarm {
     /// The first seed of the range
     #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = 0)]
     from: u64,
-    /// The number of seeds
-    #[arg(long, value_name = "N", default_value_t = 50)]
-    seeds: u64,
+    /// The number of seeds [default: 50, or as many as the time limit allows]
+    #[arg(long, value_name = "N")]
+    seeds: Option<u64>,
+    /// Start no further seed after this much real time, such as 30s
+    #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms, conflicts_with = "is_show")]
+    time_limit_ms: Option<u64>,
+    /// The most threads; the output is the same with any number [default: one per CPU, or 1 with --shard]
+    #[arg(long, value_name = "N")]
+    threads: Option<NonZeroUsize>,
     /// Use only this seed
     #[arg(long, value_name = "N", value_parser = args::seed, conflicts_with_all = ["from", "seeds"])]
     seed: Option<u64>,
@@ -91,21 +105,36 @@ fn profile() -> impl TypedValueParser<Value = Profile> {
         .map(|name| Profile::ALL.into_iter().find(|it| it.name == name).expect("clap accepts only the possible values"))
 }
 
-/// A script generator and the tally of its runs.
-struct Source<'a> {
+enum Generator {
+    /// Variations of this script.
+    Scenario(String),
+    Protocol(Box<swarm::Swarm>),
+}
+
+struct Source {
     name: String,
-    script: Box<dyn Fn(u64) -> Result<String, Diagnostic> + 'a>,
+    generator: Generator,
     /// Whether its runs have to send requests. A scenario may be about something else, and a protocol may take none.
     needs_requests: bool,
+    /// See [`SOCKETS_PERIOD`].
+    is_thinned: bool,
+}
+
+/// The result of one source with one seed.
+#[derive(Default, Serialize, Deserialize)]
+struct Outcome {
+    events: u64,
+    is_undecided: bool,
+    tested: Tested,
+    failing_script: Option<String>,
+}
+
+/// The sum of a source's outcomes.
+#[derive(Clone, Default)]
+struct Totals {
     tally: Tally,
     undecided: u64,
     events: u64,
-}
-
-impl<'a> Source<'a> {
-    fn new(name: String, needs_requests: bool, script: impl Fn(u64) -> Result<String, Diagnostic> + 'a) -> Self {
-        Self { name, script: Box::new(script), needs_requests, tally: Tally::default(), undecided: 0, events: 0 }
-    }
 }
 
 fn invalid(diagnostic: Diagnostic) -> CallError {
@@ -113,53 +142,107 @@ fn invalid(diagnostic: Diagnostic) -> CallError {
 }
 
 impl Swarm {
-    fn sources<'a>(&'a self, cx: &'a Context) -> Result<Vec<Source<'a>>, CallError> {
+    fn sources(&self, cx: &Context) -> Result<Vec<Source>, CallError> {
         if let Some(file) = &self.file {
-            let script = read_only_script(file)?;
+            let generator = Generator::Scenario(read_only_script(file)?);
             let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            return Ok(vec![Source::new(name, false, move |seed| {
-                swarm::vary(&cx.registry, &script, &self.rules, seed)
-            })]);
+            return Ok(vec![Source { name, generator, needs_requests: false, is_thinned: false }]);
         }
         let mut sources = Vec::new();
         for module in cx.select(self.protocol.as_deref(), self.transport)? {
             let mut swarm = swarm::Swarm::new(&cx.registry, module, self.profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
-            let name = format!("{}-{}", module.key, self.profile.name);
-            sources.push(Source::new(name, cx.takes_requests(module), move |seed| Ok(swarm.script(seed))));
+            let is_plugin = cx.registry.info(module.key).is_some_and(|info| info.loaded.is_some());
+            sources.push(Source {
+                name: format!("{}-{}", module.key, self.profile.name),
+                generator: Generator::Protocol(Box::new(swarm)),
+                needs_requests: cx.takes_requests(module),
+                is_thinned: is_plugin && self.transport.is_none() && module.transport != Transport::Direct,
+            });
         }
         Ok(sources)
     }
 
+    fn script(&self, cx: &Context, source: &Source, seed: u64) -> Result<String, Diagnostic> {
+        match &source.generator {
+            Generator::Scenario(script) => swarm::vary(&cx.registry, script, &self.rules, seed),
+            Generator::Protocol(swarm) => Ok(swarm.script(seed)),
+        }
+    }
+
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
         let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
-        let (first, count) = self.seed.map_or((self.from, self.seeds), |seed| (seed, 1));
-        let seeds = (0..count).map(|offset| first.wrapping_add(offset)).filter(|seed| shard.has(*seed));
-        let (mut sources, stop) = (self.sources(cx)?, Interrupt::catch()?);
-        for seed in seeds.take_while(|_| !stop.is_requested()) {
-            for source in &mut sources {
-                let script = (source.script)(seed).map_err(invalid)?;
-                if self.is_show {
-                    writeln!(out, "{script}")?;
-                } else {
-                    self.play(cx, source, seed, script, out)?;
+        let count = self.seeds.unwrap_or(if self.time_limit_ms.is_some() { u64::MAX } else { SEEDS });
+        let (first, count) = self.seed.map_or((self.from, count), |seed| (seed, 1));
+        let (sources, stop, began) = (self.sources(cx)?, Interrupt::catch()?, Instant::now());
+        let seeds = || (0..count).map(|offset| first.wrapping_add(offset)).filter(|seed| shard.has(*seed)).enumerate();
+        let due = |nth: usize| {
+            let has_sockets = nth < SOCKETS_PERIOD || nth.is_multiple_of(SOCKETS_PERIOD);
+            sources.iter().enumerate().filter(move |(_, source)| has_sockets || !source.is_thinned)
+        };
+        let is_late = || self.time_limit_ms.is_some_and(|limit_ms| began.elapsed().as_millis() >= limit_ms.into());
+        let wanted = seeds().take_while(|(nth, _)| !stop.is_requested() && (*nth == 0 || !is_late()));
+        if self.is_show {
+            for (nth, seed) in wanted {
+                for (_, source) in due(nth) {
+                    writeln!(out, "{}", self.script(cx, source, seed).map_err(invalid)?)?;
                 }
             }
-        }
-        if self.is_show {
             return Ok(Status::Passed);
         }
-        for Source { name, tally, undecided, events, .. } in sources.iter().filter(|_| !self.is_json) {
+
+        let threads = self.threads.map_or(if shard.is_whole() { lanes::available() } else { 1 }, NonZeroUsize::get);
+        let threads = count.clamp(1, threads.min(lanes::LANES_MAX) as u64) as usize;
+        // The kind of a run follows from its seed with a short period, so a plain remainder would load lanes unevenly.
+        let lane_of = |nth: usize| (nth + nth / threads + nth / SOCKETS_PERIOD) % threads;
+        let help = |lane, send: &dyn Fn(String) -> bool| {
+            let mut own = seeds().filter(|(nth, _)| lane_of(*nth) == lane);
+            _ = own.all(|(nth, seed)| {
+                due(nth).all(|(_, source)| self.play(cx, source, seed).is_ok_and(|it| send(to_json(&it))))
+            });
+        };
+        let mut totals = vec![Totals::default(); sources.len()];
+        lanes::run(threads, &help, |receive| {
+            for (nth, seed) in wanted {
+                for (index, source) in due(nth) {
+                    // What a lane could not play is played here, which reports the error.
+                    let text = Some(lane_of(nth)).filter(|lane| *lane > 0).and_then(|lane| receive(lane, true));
+                    let sent = text.and_then(|text| serde_json::from_str(&text).ok());
+                    let outcome: Outcome = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
+                    let totals = &mut totals[index];
+                    totals.events += outcome.events;
+                    totals.undecided += u64::from(outcome.is_undecided);
+                    totals.tally.failed += u64::from(outcome.failing_script.is_some());
+                    match outcome.failing_script {
+                        Some(script) => self.print_failure(cx, source, seed, script, out)?,
+                        None => totals.tally.pass(outcome.tested),
+                    }
+                }
+            }
+            Ok::<_, CallError>(())
+        })?;
+        self.print_totals(&sources, &totals, shard.is_whole(), out)
+    }
+
+    fn print_totals(
+        &self,
+        sources: &[Source],
+        totals: &[Totals],
+        is_whole: bool,
+        out: &mut dyn Write,
+    ) -> Result<Status, CallError> {
+        let named = || sources.iter().map(|source| &source.name).zip(totals);
+        for (name, Totals { tally, undecided, events }) in named().filter(|_| !self.is_json) {
             let (Tally { passed, failed, .. }, remark) = (tally, tally.remark());
             writeln!(
                 out,
                 "# {name:<32} {passed} passed ({undecided} undecided), {failed} failed, {events} events{remark}"
             )?;
         }
-        let Tally { passed, failed, .. } = sources.iter().map(|source| source.tally).sum();
+        let Tally { passed, failed, .. } = totals.iter().map(|totals| totals.tally).sum();
         // There may be more shards than seeds.
-        let judged = sources.iter().filter(|_| shard.is_whole() || passed > 0);
-        let untested: Vec<String> = judged.filter_map(|source| source.tally.untested(&source.name)).collect();
+        let judged = named().filter(|_| is_whole || passed > 0);
+        let untested: Vec<String> = judged.filter_map(|(name, totals)| totals.tally.untested(name)).collect();
         if self.is_json {
             let total = TotalLine { version: JSON_VERSION, kind: "total", passed, failed, untested: &untested };
             writeln!(out, "{}", to_json(&total))?;
@@ -170,28 +253,37 @@ impl Swarm {
         Ok(if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed })
     }
 
-    fn play(
-        &self,
-        cx: &Context,
-        source: &mut Source,
-        seed: u64,
-        script: String,
-        out: &mut dyn Write,
-    ) -> Result<(), CallError> {
-        let report = swarm::run(&cx.registry, &script).map_err(invalid)?;
-        source.events += report.events;
-        let Some(violation) = report.violation else {
-            let scenario = cx.read(&script, None).map_err(invalid)?;
+    fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Outcome, Diagnostic> {
+        let mut script = self.script(cx, source, seed)?;
+        let swarm::Report { mut violation, events, is_undecided, .. } = swarm::run(&cx.registry, &script)?;
+        if let (None, Generator::Protocol(swarm)) = (&violation, &source.generator)
+            && let Some(searched) = swarm.searched_script(&cx.registry, seed)
+        {
+            (violation, script) = (swarm::run(&cx.registry, &searched)?.violation, searched);
+        }
+        let Some(violation) = violation else {
+            let scenario = cx.read(&script, None)?;
             let tested = source.needs_requests.then(|| Tested::from(Coverage::of(&scenario, seed, false)));
-            source.tally.pass(tested.unwrap_or_default());
-            source.undecided += u64::from(report.is_undecided);
-            return Ok(());
+            return Ok(Outcome { events, is_undecided, tested: tested.unwrap_or_default(), failing_script: None });
         };
-        source.tally.failed += 1;
         let script = match self.is_unshrunk {
             true => format!("# {violation}\n{script}"),
             false => swarm::shrink(&cx.registry, &script),
         };
+        Ok(Outcome { events, failing_script: Some(script), ..Outcome::default() })
+    }
+
+    fn print_failure(
+        &self,
+        cx: &Context,
+        source: &Source,
+        seed: u64,
+        mut script: String,
+        out: &mut dyn Write,
+    ) -> Result<(), CallError> {
+        if let Some(note) = swarm::timing_note(&cx.registry, &script).filter(|_| !self.is_unshrunk) {
+            script.insert_str(script.find('\n').unwrap_or_default(), &format!("\n# {note}"));
+        }
         let explained = explanation::of_script(cx, &script);
         if self.is_json {
             let (source, seed, explanation) = (&*source.name, seed.to_string(), explained.as_ref());

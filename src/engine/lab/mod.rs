@@ -12,6 +12,7 @@ mod clients;
 mod compat;
 mod drawings;
 mod explanation;
+mod fault_kinds;
 pub mod figure;
 pub mod frame;
 pub mod itf;

@@ -55,7 +55,10 @@ pub(super) fn inject_faults_from(
         properties: properties.clone(),
     };
     let plan = Plan { requests, window_ms, ..Plan::new(properties) };
-    let interventions = Interventions::new(point.timeline.here(), plan).map_err(plain)?;
+    let mut interventions = Interventions::new(point.timeline.here(), plan).map_err(plain)?;
+    if !crate::lab::fault_kinds::is_timely(point.scenario.info()?, "pause") {
+        interventions.forbid_pauses();
+    }
     Ok((Box::new(Injector { point, interventions, finds: Findings::default() }), injection))
 }
 

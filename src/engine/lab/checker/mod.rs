@@ -13,17 +13,21 @@ mod explorer;
 mod goal;
 mod injector;
 mod knowledge;
+mod lanes;
 mod query;
 mod report;
 mod search;
 mod searcher;
+mod shares;
 mod start_point;
+mod start_search;
 mod status;
 #[cfg(test)]
 mod tests;
 mod walks;
 #[cfg(not(target_family = "wasm"))]
 mod walks_ahead;
+mod wide;
 
 pub use alternatives::{Alternative, AlternativeList, Alternatives};
 pub use config::{BranchPoint, Counterexample, Findings, ScheduleLine, SearchConfig};
@@ -31,6 +35,8 @@ pub use effect::{RuleEffect, rule_effect};
 pub use injector::{FaultInjector, inject_faults};
 pub use knowledge::{FactRow, KnowledgeSearch, KnowledgeTable, search_knowledge_with};
 pub use query::{FrameTime, Query, scope};
+#[doc(hidden)]
+pub use report::WideWalks;
 pub use report::{Bounds, Injection, Report, Sampling, StartState};
 pub use search::Search;
 pub use searcher::{Searcher, search};

@@ -128,8 +128,15 @@ impl Query {
                 false => format!("There is no such start state: expected a script or {}.", ids.join(", ")),
             })
         })?;
-        let is_about_rules = !first.config.fix.is_empty() && self.reach.is_empty();
-        Ok((first, fitting.filter(|_| is_about_rules && self.is_start_free()).collect()))
+        // Other settings may have another fault model, which only a comparison with the fix can allow for.
+        let settings = |start: &Start| {
+            start.scenario.beginning::<Erased>(0).ok().map(|it| (it.rules, Erased::param_cards(&it.params)))
+        };
+        let is_plugin = first.scenario.info()?.loaded.is_some();
+        let is_fair =
+            |start: &Start| !first.config.fix.is_empty() || (is_plugin && settings(start) == settings(&first));
+        let later = fitting.filter(|start| self.reach.is_empty() && self.is_start_free() && is_fair(start)).collect();
+        Ok((first, later))
     }
 
     /// Whether the search may choose its start state.

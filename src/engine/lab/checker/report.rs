@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::searcher::Searcher;
 use super::status::{Ending, SearchStatus};
-use crate::check::Scope;
+use crate::check::{STEPS_MAX, Scope};
 use crate::node::write_duration_ms;
 use crate::scenario::Fix;
 
@@ -39,6 +39,29 @@ pub struct Report {
     pub injection: Option<Injection>,
     /// The random timed runs, if the result rests on them.
     pub sampling: Option<Sampling>,
+    /// The random walks beyond the bounds, if the result rests on them.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub wide_walks: Option<WideWalks>,
+}
+
+/// What the random walks beyond the bounds have covered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct WideWalks {
+    /// On all lanes together.
+    pub moves: u64,
+    /// The size of the largest cluster.
+    pub nodes_max: usize,
+}
+
+/// A strategy, the amount and the unit at which it has ended, and the flag that raises that limit.
+pub(super) type Limit = (&'static str, u64, &'static str, &'static str);
+
+pub(super) fn describe_limits(limits: &[Limit]) -> Option<String> {
+    let one = |(strategy, amount, unit, flag): &Limit| format!("{strategy} at {} ({flag})", count(*amount, unit, unit));
+    let all = limits.iter().map(one).collect::<Vec<_>>().join("; ");
+    (!limits.is_empty()).then(|| format!("Limits reached: {all}. Those flags of “find” raise them."))
 }
 
 /// Where a search starts.
@@ -129,9 +152,14 @@ impl Report {
         }
         if let Some(bounds) = &self.bounds {
             details.extend(bounds.describe());
-            details.push(coverage(known));
+            details.push(coverage(known, known.moves - self.wide_walks.map_or(0, |wide| wide.moves)));
         }
         details.extend(skipped.map(|reason| format!("Exhaustive search: not run. {reason}")));
+        details.extend(self.wide_walks.map(|WideWalks { moves, nodes_max }| {
+            let (moves, nodes) = (count(moves, "move", "moves"), count(nodes_max as u64, "node", "nodes"));
+            let shrunk = if known.found.is_some() { "; the counterexample was then shrunk" } else { "" };
+            format!("Wide walks: {moves} with up to {nodes} and up to {STEPS_MAX} steps of each kind{shrunk}.")
+        }));
         details.extend(self.injection.iter().map(|injection| injection.describe(known)));
         details.extend(self.sampling.iter().map(|sampling| sampling.describe(known.found.is_some())));
         if known.found.is_none() && known.later_openings > 0 {
@@ -274,14 +302,14 @@ fn summary(known: &SearchStatus, is_reach: bool) -> String {
 }
 
 /// How much of the bounds the exhaustive search has covered.
-fn coverage(known: &SearchStatus) -> String {
+fn coverage(known: &SearchStatus, moves: u64) -> String {
     let covered = match (known.ending, known.proved_steps, known.proved_lines) {
         (Ending::None | Ending::NothingToSee, ..) => ", complete".to_owned(),
         (_, Some(most), _) => format!(", all schedules with up to {} other than deliveries", steps(most.into())),
         (.., 0) => String::new(),
         (.., most) => format!(", all schedules of up to {}", steps(most.into())),
     };
-    let walks = match known.moves {
+    let walks = match moves {
         0 => String::new(),
         moves => format!("; also {} of random walks", count(moves, "move", "moves")),
     };

@@ -1,74 +1,60 @@
-//! One search as the command line and the page see it: four strategies that take turns in short slices.
+//! One search as the command line and the page see it: strategies that take turns in short slices.
 //!
 //! From each of the protocol's start states, an exhaustive search and random walks run while time stands still, and
 //! faults are injected systematically into the timed run. Beside them the [`Explorer`] plays random timed runs from
-//! start states of its own. The first three can prove that a counterexample is minimal, so theirs is preferred.
+//! start states of its own, and a plug-in gets [`Wide`] walks. The first three can prove that a counterexample is minimal,
+//! so theirs is preferred.
 
 use std::rc::Rc;
 
-use super::config::SearchConfig;
-use super::explorer::Explorer;
-use super::injector::{FaultInjector, inject_faults_from};
+use super::explorer::{Explorer, Found};
+use super::lanes::{self, Lanes};
 use super::query::{Query, Relevance, Start};
-use super::report::{Injection, Report, StartState};
-use super::searcher::{Searcher, search_from};
+use super::report::{Report, describe_limits};
+use super::shares::{Shares, Strategy};
 use super::start_point::StartPoint;
+use super::start_search::{Effort, StartSearch, merges_states, narrow, step_cost};
 use super::status::{Ending, SearchStatus};
-use crate::check::{Conclusion, Scope, Tuning, slice_size};
-use crate::erased::Erased;
-use crate::info::PropertyKind;
+use super::wide::Wide;
+use crate::check::Tuning;
+use crate::info::{PropertyKind, ProtocolInfo};
+use crate::lab::fault_kinds;
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, Scenario};
+use crate::scenario::Diagnostic;
 
-/// The work of one slice.
-const SLICE: Effort = Effort { states: 500, moves: 3_000, events: 1_000 };
-/// The same for a protocol with liveness properties, which only timed runs can judge.
-const LIVENESS_SLICE: Effort = Effort { states: 100, moves: 400, events: 5_000 };
-/// The moves of random walks in a slice while the exhaustive search proves a known counterexample shortest.
-const PROVING_SLICE_MOVES: u64 = 250;
 /// The events that the explorer plays in a slice: few while the systematic strategies are likely to succeed, and many
 /// after `SYSTEMATIC_SLICES`. They find nearly all of their counterexamples for the built-in protocols by then.
 const EXPLORER_EARLY_EVENTS: u64 = 3_000;
 const EXPLORER_LATE_EVENTS: u64 = 30_000;
 const SYSTEMATIC_SLICES: u32 = 120;
-/// After this many slices at a start state, fault injection rarely succeeds there. Its slices are then divided by
-/// `INJECTION_DECAY` for as long as the explorer is looking.
-const INJECTION_FULL_SLICES: u32 = 12;
-const INJECTION_DECAY: u64 = 5;
 /// The explorer starts after this many slices, because a quick result of the other strategies is preferred.
 const EXPLORER_DELAY_SLICES: u32 = 15;
 /// The default limits for each start state.
 const DEFAULT_EFFORT: Effort = Effort { states: u64::MAX, moves: 1_000_000, events: 1_000_000 };
 /// The explorer gets as many events as this number of start states.
 const EXPLORER_SHARE: u64 = 5;
-/// The limit on states where no proof is at stake: at a later start state, or once a timed run has failed.
-const UNPROVED_STATES_MAX: u64 = 20_000;
 /// The slices in a start state's turn. The first turn is longer, and so is that of a start state for a rule under test.
 const TURN: u32 = 4;
 const SPECIFIC_TURN: u32 = 12;
 const FIRST_TURN: u32 = 30;
 /// The slices that each start state gets even if the explorer already has a counterexample.
 const SLICES_MIN: u32 = 40;
-/// Random walks begin after this many states: of equally long schedules, the exhaustive search finds the simplest.
-const WALKS_DELAY_STATES: u64 = 5_000;
 /// The default limit on states for a plug-in, before it is divided by the cost of its steps.
 const PLUGIN_STATES_MAX: u64 = 20_000_000;
-/// The states in a slice of a plug-in's search.
-const PLUGIN_SLICE_STATES: u64 = 100;
-/// The work of one slice where states do not merge, and the events that the explorer plays after it. A systematic
-/// strategy then replays a node for most of its steps, and gets only a few steps deep.
-const UNMERGED_SLICE: Effort = Effort { states: 10, moves: 100, events: 100 };
-const UNMERGED_EXPLORER_EVENTS: u64 = 3_000;
-/// With steps of this cost, the explorer has a turn after every slice; with twice the cost, after every second.
-const STEP_COST_PER_TURN: u64 = 5;
-
-/// An amount of work for the exhaustive search, the random walks and the timed runs.
-#[derive(Clone, Copy)]
-struct Effort {
-    states: u64,
-    moves: u64,
-    events: u64,
-}
+/// The default limit on the moves of wide walks.
+const WIDE_MOVES_MAX: u64 = 1_000_000;
+/// A plug-in's shares of time; then those where only timed runs fire its timers, and where its states do not merge.
+const WEIGHTS: [u64; 3] = [2, 8, 2];
+const TIMING_WEIGHTS: [u64; 3] = [2, 3, 8];
+const UNMERGED_WEIGHTS: [u64; 3] = [1, 8, 24];
+/// Unless the user sets a limit on states, a plug-in's systematic strategies get this much time for a better
+/// counterexample than a random one, and this much to prove one of their own shortest.
+const GRACE_US: u64 = 200_000;
+const PROOF_US: u64 = 600_000;
+/// The least that a slice counts, even if it calls no plug-in.
+const SLICE_US_MIN: u64 = 200;
+/// Lanes count after this much work, so that a short search has the same result with any number of them.
+const LANES_DELAY_US: u64 = 1_500_000;
 
 /// All searches for one question.
 pub struct Search {
@@ -79,6 +65,17 @@ pub struct Search {
     /// The index of the search whose turn it is, and the slices left in that turn.
     turn: (usize, u32),
     effort: Effort,
+    wide: Option<Wide>,
+    /// For a plug-in, whose slices differ too much in length to take fixed turns.
+    shares: Option<Shares>,
+    lanes: Lanes,
+    /// A counterexample of one of the lanes.
+    adopted: Option<Found>,
+    /// All work so far, and that since the first counterexample.
+    spent_us: u64,
+    refining_us: u64,
+    query: Query,
+    seed: u64,
 }
 
 impl Search {
@@ -117,24 +114,48 @@ impl Search {
         searches.extend(later.iter().filter_map(|start| search_at(start).ok()));
         searches[0].relevance = Relevance::General;
 
-        let mut explorer = None;
+        let relevant = || searches.iter().filter(|search| search.relevance != Relevance::Remote);
+        let starts = || relevant().map(|search| (search.start.clone(), Rc::clone(&search.point))).collect();
+        let (loaded, mut explorer) = (first.scenario.info()?.loaded.as_ref(), None);
         if query.reach.is_empty() && effort.events > 0 {
             // With a scope of the user's, it adds only the properties that no other strategy checks.
             let is_checked = |kind| query.steps.is_empty() || kind == PropertyKind::Availability;
             let point = &searches[0].point;
             let properties =
                 narrow(point, &first.config, is_checked).and_then(|it| point.properties(&it, is_checked).ok());
-            let relevant = || searches.iter().filter(|search| search.relevance != Relevance::Remote);
-            let starts = relevant().map(|search| (search.start.clone(), Rc::clone(&search.point))).collect();
             let specific = relevant().enumerate().filter(|(_, search)| search.relevance == Relevance::Specific);
             let specific = specific.map(|(index, _)| index).collect();
             let events_max = effort.events.saturating_mul(EXPLORER_SHARE);
-            explorer = properties.map(|it| Explorer::new(query, starts, specific, it, events_max)).transpose()?;
+            explorer = properties.map(|it| Explorer::new(query, starts(), specific, it, events_max)).transpose()?;
         }
         if explorer.is_none() && searches[0].searcher.is_none() && searches[0].injector.is_none() {
             return Err(Diagnostic::plain("Only timed runs can check these properties, and they are switched off."));
         }
-        Ok(Self { protocol: first.scenario.module.protocol, searches, explorer, turn: (0, FIRST_TURN), effort })
+        let is_unbounded = query.reach.is_empty() && query.steps.is_empty() && query.lines.is_none();
+        let wide = narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
+            .filter(|_| loaded.is_some() && is_unbounded && effort.moves > 0)
+            .and_then(|config| Wide::new(query, starts(), &config, query.moves.unwrap_or(WIDE_MOVES_MAX)));
+        let shares = loaded.map(|loaded| match loaded.drift_percent() {
+            _ if !merges_states(&first.scenario) => Shares::new(UNMERGED_WEIGHTS),
+            Some(_) => Shares::new(TIMING_WEIGHTS),
+            None => Shares::new(WEIGHTS),
+        });
+        let (protocol, turn, query) = (first.scenario.module.protocol, (0, FIRST_TURN), query.clone());
+        Ok(Self {
+            protocol,
+            searches,
+            explorer,
+            turn,
+            effort,
+            wide,
+            shares,
+            lanes: Lanes::default(),
+            adopted: None,
+            spent_us: 0,
+            refining_us: 0,
+            query,
+            seed: 1,
+        })
     }
 
     /// Sets the threads and reductions of the exhaustive searches; the default is [`Tuning::default`]. Call it before
@@ -143,43 +164,143 @@ impl Search {
         self.searches.iter_mut().filter_map(|it| it.searcher.as_mut()).for_each(|searcher| searcher.tune(tuning));
     }
 
-    /// Sets the seed of the random search over timed runs; the default is 1. Call it before the first `advance`.
+    /// Sets the seed of the random timed runs and the wide walks; the default is 1. Call it before the first `advance`.
     pub fn set_seed(&mut self, seed: u64) {
+        self.seed = seed;
         self.explorer.iter_mut().for_each(|explorer| explorer.set_seed(seed));
+        self.wide.iter_mut().for_each(|wide| wide.set_seed(seed));
+    }
+
+    /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
+    #[doc(hidden)]
+    pub fn use_all_time(&mut self) {
+        let Some(wide) = &mut self.wide else { return };
+        wide.moves_max = self.query.moves.unwrap_or(u64::MAX);
+        self.explorer.iter_mut().filter(|_| self.query.events.is_none()).for_each(Explorer::lift_limit);
+    }
+
+    /// Leaves out the systematic strategies.
+    #[doc(hidden)]
+    pub fn sample_only(&mut self) {
+        self.searches.iter_mut().for_each(|search| search.is_over = true);
+    }
+
+    /// Whether further searches for the same query can help it as lanes, each on a core of its own.
+    #[doc(hidden)]
+    pub fn has_lanes(&self) -> bool {
+        self.wide.is_some()
+    }
+
+    /// Makes this a lane of another search, numbered from 1. Call it after `set_seed` and before the first `advance`.
+    #[doc(hidden)]
+    pub fn set_lane(&mut self, lane: usize) {
+        self.sample_only();
+        self.set_seed(self.seed ^ (lane as u64) << 56);
+    }
+
+    /// What a lane has done so far, for [`merge_lane`](Self::merge_lane).
+    #[doc(hidden)]
+    pub fn lane_report(&self) -> String {
+        let runs = self.explorer.as_ref().map_or(0, |explorer| explorer.sampling().runs);
+        lanes::report(self.wide.as_ref().map_or(0, Wide::moves), runs, self.sampled())
+    }
+
+    /// Takes a lane's latest report. Its counterexample is replayed here before it counts.
+    #[doc(hidden)]
+    pub fn merge_lane(&mut self, lane: usize, report: &str) {
+        self.lanes.0.insert(lane, report.to_owned());
     }
 
     /// Works for a fraction of a second. Returns `true` once there is nothing more to find or to prove.
     pub fn advance(&mut self) -> bool {
+        match self.shares.as_ref().map(|shares| shares.next(|strategy| self.has_work(strategy))) {
+            None => self.advance_in_turn(),
+            Some(next) => next.into_iter().for_each(|strategy| self.advance_by_share(strategy)),
+        }
+        if self.sampled().is_some() {
+            self.searches.iter_mut().for_each(|search| search.is_over |= search.slices >= SLICES_MIN);
+        }
+        self.is_over()
+    }
+
+    fn advance_in_turn(&mut self) {
+        let slices = self.advance_systematic();
+        if let Some(explorer) = &mut self.explorer
+            && (slices >= EXPLORER_DELAY_SLICES || self.searches[0].is_over)
+        {
+            explorer.advance(if slices < SYSTEMATIC_SLICES { EXPLORER_EARLY_EVENTS } else { EXPLORER_LATE_EVENTS });
+        }
+    }
+
+    fn advance_by_share(&mut self, strategy: Strategy) {
+        let work_us = |search: &Self| search.info().loaded.as_ref().map_or(0, |loaded| loaded.work_us());
+        let (before_us, is_refining) = (work_us(self), self.sampled().is_some() || self.searches[0].has_result());
+        let progress = match (strategy, &mut self.wide, &mut self.explorer) {
+            (Strategy::Wide, Some(wide), _) => {
+                wide.advance();
+                wide.discoveries()
+            }
+            (Strategy::Timed, _, Some(explorer)) => {
+                explorer.advance(1);
+                explorer.discoveries()
+            }
+            _ => {
+                self.advance_systematic();
+                self.searches.iter().map(StartSearch::depth).sum()
+            }
+        };
+        let spent_us = work_us(self) - before_us + SLICE_US_MIN;
+        self.shares.iter_mut().for_each(|shares| shares.charge(strategy, spent_us, progress));
+        self.spent_us += spent_us;
+        if self.counts_lanes() && self.sampled().is_none() {
+            self.adopted = self.lanes.found(&self.searches[0].point, &self.searches[0].start);
+        }
+        if is_refining && self.query.states.is_none() && self.query.steps.is_empty() {
+            self.refining_us += spent_us;
+            let starts = self.searches.len() as u64;
+            if self.refining_us > if self.searches[0].has_result() { PROOF_US } else { GRACE_US * starts } {
+                self.sample_only();
+            }
+        }
+    }
+
+    /// Returns the number of slices of all start states.
+    fn advance_systematic(&mut self) -> u32 {
         let (index, left) = self.turn;
         let slices = self.searches.iter().fold(1, |sum, search| search.slices.saturating_add(sum));
         let is_exploring = self.explorer.as_ref().is_some_and(|it| it.found().is_none() && !it.is_over());
         let search = &mut self.searches[index];
-        let (cost, is_unmerged) = (step_cost(&search.point.scenario), !merges_states(&search.point.scenario));
         // A plug-in's slices are already small.
-        search.advance(self.effort, index > 0, is_exploring && cost == 1);
+        search.advance(self.effort, index > 0, is_exploring && self.shares.is_none());
         if search.has_result() {
-            (self.searches, self.explorer, self.turn) = (vec![self.searches.swap_remove(index)], None, (0, TURN));
+            (self.searches, self.turn) = (vec![self.searches.swap_remove(index)], (0, TURN));
+            (self.explorer, self.wide, self.adopted) = (None, None, None);
         } else if left > 1 && !search.is_over {
             self.turn = (index, left - 1);
         } else {
             let next = self.next_turn(index, slices < SYSTEMATIC_SLICES);
             self.turn = (next, if self.searches[next].relevance == Relevance::Specific { SPECIFIC_TURN } else { TURN });
         }
-        if let Some(explorer) = &mut self.explorer
-            && (slices >= EXPLORER_DELAY_SLICES || self.searches[0].is_over)
-            && (is_explorer_turn(slices, cost) || self.searches.iter().all(|search| search.is_over))
-        {
-            let events = match slices {
-                _ if is_unmerged => UNMERGED_EXPLORER_EVENTS,
-                ..SYSTEMATIC_SLICES => EXPLORER_EARLY_EVENTS,
-                _ => EXPLORER_LATE_EVENTS,
-            };
-            explorer.advance(events.div_ceil(cost));
-            if explorer.found().is_some() {
-                self.searches.iter_mut().for_each(|search| search.is_over |= search.slices >= SLICES_MIN);
-            }
-        }
-        self.is_over()
+        slices
+    }
+
+    fn info(&self) -> &ProtocolInfo {
+        self.searches[0].point.scenario.info().expect("the scenario was played")
+    }
+
+    fn counts_lanes(&self) -> bool {
+        self.has_lanes() && self.spent_us >= LANES_DELAY_US
+    }
+
+    /// The moves and the timed runs of the lanes.
+    fn lane_totals(&self) -> [u64; 2] {
+        if self.counts_lanes() { self.lanes.totals() } else { [0; 2] }
+    }
+
+    /// The counterexample of a strategy that proves nothing.
+    fn sampled(&self) -> Option<&Found> {
+        let walked = self.wide.as_ref().and_then(|wide| wide.found.as_ref());
+        self.adopted.as_ref().or(walked).or(self.explorer.as_ref().and_then(Explorer::found))
     }
 
     /// The results so far.
@@ -192,7 +313,13 @@ impl Search {
             known.others += more.others;
             known.other = known.other.or(more.other);
         }
-        if let Some(found) = self.explorer.as_ref().and_then(Explorer::found) {
+        if let Some(wide) = &self.wide {
+            known.moves += wide.moves() + self.lane_totals()[0];
+            known.others += wide.finds.others;
+            known.other = known.other.or_else(|| wide.finds.other.clone());
+            known.ending = if wide.differs { Ending::Fault } else { known.ending };
+        }
+        if let Some(found) = self.sampled() {
             known.ending = if found.counterexample.lines.is_empty() { Ending::Fewest } else { Ending::Short };
             // What was proved from another start state, or about other properties, says nothing about this one.
             (known.proved_lines, known.proved_steps, known.interventions) = (0, None, 0);
@@ -207,7 +334,6 @@ impl Search {
         let (known, search) = (self.known(), &self.searches[0]);
         let mut report = Report { start: search.start.clone(), ..Report::default() };
         let (is_found, is_timed) = (known.found.is_some(), !search.has_schedule() && search.has_run());
-        let explored = self.explorer.as_ref().and_then(Explorer::found);
         // A counterexample depends only on the strategy that found it.
         if !is_found || search.has_schedule() {
             report.bounds = search.searcher.as_ref().and_then(|searcher| searcher.bounds());
@@ -215,11 +341,34 @@ impl Search {
         if !is_found || is_timed {
             report.injection = search.injector.as_ref().map(|(_, injection)| injection.clone());
         }
-        report.sampling = self.explorer.as_ref().map(Explorer::sampling);
-        if let Some(found) = explored {
+        let ([moves, runs], is_walk) = (self.lane_totals(), self.sampled().map(|it| it.violation.end_ms.is_none()));
+        report.sampling = self.explorer.as_ref().filter(|_| is_walk != Some(true)).map(Explorer::sampling);
+        report.sampling.iter_mut().for_each(|sampling| sampling.runs += runs);
+        report.wide_walks = self.wide.as_ref().filter(|_| is_walk != Some(false)).map(Wide::report);
+        report.wide_walks.iter_mut().for_each(|walks| walks.moves += moves);
+        if let Some(found) = self.sampled() {
             (report.start, report.other_rules) = (found.start.clone(), found.other_rules.clone());
         }
-        report.describe(&known, &search.point.fix, search.skipped.as_deref().filter(|_| !is_found))
+        let mut report = report.describe(&known, &search.point.fix, search.skipped.as_deref().filter(|_| !is_found));
+        if let Some(why) = search.vacuity().filter(|_| known.ending == Ending::NothingToSee) {
+            report.summary = format!("No counterexample found, but nothing is proved: within the bounds {why}.");
+        }
+        report.details.extend(match &known.found {
+            Some(found) => found.property.and_then(|_| {
+                fault_kinds::timing_note(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())
+            }),
+            None => self.limits_reached(),
+        });
+        report
+    }
+
+    fn limits_reached(&self) -> Option<String> {
+        let mut limits = self.searches[0].limits_reached(self.effort);
+        let wide = self.wide.iter().filter(|wide| wide.is_over());
+        limits.extend(wide.map(|wide| ("the wide walks", wide.moves_max, "moves", "--moves")));
+        let explorer = self.explorer.iter().filter(|explorer| explorer.is_over());
+        limits.extend(explorer.map(|it| ("the random search", it.sampling().runs, "runs", "--events")));
+        describe_limits(&limits)
     }
 
     /// The search whose turn follows. Start states for other rules wait while it is early and others have work.
@@ -229,169 +378,17 @@ impl Search {
         order.find(|next| is_early && is_due(&self.searches[*next])).unwrap_or((index + 1) % self.searches.len())
     }
 
+    fn has_work(&self, strategy: Strategy) -> bool {
+        // A counterexample that needs other rules switched is only a fallback.
+        let is_open = self.sampled().is_none_or(|found| found.altered.is_some());
+        match strategy {
+            Strategy::Systematic => self.searches.iter().any(|search| !search.is_over),
+            Strategy::Wide => is_open && self.wide.as_ref().is_some_and(|wide| !wide.is_over()),
+            Strategy::Timed => is_open && self.explorer.as_ref().is_some_and(|explorer| !explorer.is_over()),
+        }
+    }
+
     fn is_over(&self) -> bool {
-        self.searches.iter().all(|search| search.is_over) && self.explorer.as_ref().is_none_or(Explorer::is_over)
-    }
-}
-
-/// How many steps of a compiled protocol take as long as one of this protocol.
-fn step_cost(scenario: &Scenario) -> u64 {
-    scenario.info().ok().and_then(|info| info.loaded.as_ref()).map_or(1, |loaded| loaded.step_cost())
-}
-
-fn merges_states(scenario: &Scenario) -> bool {
-    scenario.info().ok().and_then(|info| info.loaded.as_ref()).is_none_or(|loaded| loaded.merges_states())
-}
-
-/// A random run cannot be split, and few of its steps repeat, so with costly steps it would take all the time.
-fn is_explorer_turn(slices: u32, cost: u64) -> bool {
-    u64::from(slices).is_multiple_of(cost.div_ceil(STEP_COST_PER_TURN))
-}
-
-/// The config without the named properties of other kinds; `None` if it names only such. Unknown ids are kept, so that
-/// the search reports them.
-fn narrow(
-    point: &StartPoint<Erased>,
-    config: &SearchConfig,
-    is_checked: impl Fn(PropertyKind) -> bool,
-) -> Option<SearchConfig> {
-    let mut narrow = config.clone();
-    let all = || point.timeline.here().properties();
-    narrow.properties.retain(|id| all().all(|(property, _)| property.id != id || is_checked(property.kind)));
-    (config.properties.is_empty() || !narrow.properties.is_empty()).then_some(narrow)
-}
-
-/// The searches from one start state.
-struct StartSearch {
-    start: StartState,
-    point: Rc<StartPoint<Erased>>,
-    relevance: Relevance,
-    scope: Scope,
-    searcher: Option<Box<dyn Searcher>>,
-    /// Why the exhaustive search cannot start here.
-    skipped: Option<String>,
-    injector: Option<(Box<dyn FaultInjector>, Injection)>,
-    moves: u64,
-    slices: u32,
-    is_over: bool,
-}
-
-impl StartSearch {
-    fn new(start: &Start, point: Rc<StartPoint<Erased>>, effort: Effort, is_ordered: bool) -> Result<Self, Diagnostic> {
-        let Start { id, title, config, window_ms, relevance, .. } = start;
-        // Only the untimed searches look for a condition to reach.
-        let is_reach = !config.reach.is_empty();
-        let timed = narrow(&point, config, |kind| kind != PropertyKind::Availability)
-            .filter(|_| !is_reach && effort.events > 0 && *window_ms > 0);
-        let injector = timed.map(|config| inject_faults_from(Rc::clone(&point), &config, *window_ms)).transpose()?;
-        let untimed = narrow(&point, config, |kind| is_reach || kind == PropertyKind::Safety);
-        let (searcher, skipped) = match untimed.map(|config| search_from(Rc::clone(&point), &config, is_ordered)) {
-            None => (None, None),
-            Some(Ok(searcher)) => (Some(searcher), None),
-            Some(Err(diagnostic)) if injector.is_some() => (None, Some(diagnostic.message)),
-            Some(Err(diagnostic)) => return Err(diagnostic),
-        };
-        let start = StartState { id, title, script: point.start_script() };
-        Ok(Self {
-            start,
-            point,
-            relevance: *relevance,
-            scope: config.scope,
-            searcher,
-            skipped,
-            injector,
-            moves: 0,
-            slices: 0,
-            is_over: false,
-        })
-    }
-
-    fn advance(&mut self, mut effort: Effort, is_later: bool, may_decay: bool) {
-        if self.is_over {
-            return;
-        }
-        let (has_schedule, has_run) = (self.has_schedule(), self.has_run());
-        if !has_schedule && (is_later || has_run) {
-            effort.states = effort.states.min(UNPROVED_STATES_MAX);
-            effort.moves = if has_run { 0 } else { effort.moves };
-        }
-        let has_liveness = self.injector.as_ref().is_some_and(|(injector, _)| injector.is_patient());
-        let slice = match step_cost(&self.point.scenario) {
-            1 if !merges_states(&self.point.scenario) => UNMERGED_SLICE,
-            1 if has_liveness => LIVENESS_SLICE,
-            1 => SLICE,
-            cost => Effort {
-                states: PLUGIN_SLICE_STATES,
-                moves: SLICE.moves.div_ceil(cost),
-                events: SLICE.events.div_ceil(cost),
-            },
-        };
-        // Only one start state's walks get a thread.
-        if let Some(searcher) = self.searcher.as_mut().filter(|_| !is_later && self.moves < effort.moves) {
-            searcher.expect_walks(slice.moves);
-        }
-        let injector = self.injector.as_mut().map(|(injector, _)| injector);
-        let injector = injector.filter(|it| !(has_schedule || has_run) && it.tried().events < effort.events);
-        let decay = if may_decay && self.slices >= INJECTION_FULL_SLICES { INJECTION_DECAY } else { 1 };
-        let has_injected = injector.map(|it| it.advance(slice.events / decay)).is_some();
-        // The exhaustive search gets large slices when only the proof is missing, or the other strategies are done.
-        let is_proving = has_schedule || (!has_injected && self.moves >= effort.moves);
-        let has_worked = self.search(slice, effort, is_proving) || has_injected;
-        (self.slices, self.is_over) = (self.slices.saturating_add(1), !has_worked);
-    }
-
-    /// One slice of the untimed searches. Returns `false` if they have nothing left to do.
-    fn search(&mut self, slice: Effort, effort: Effort, is_proving: bool) -> bool {
-        let Some(searcher) = &mut self.searcher else { return false };
-        let states = searcher.progress().states;
-        let states_max = if is_proving { slice_size(states) } else { slice.states as usize };
-        let continues = states <= effort.states && searcher.advance(states_max).is_none();
-        let is_settled = matches!(
-            searcher.judge(),
-            Conclusion::Shortest | Conclusion::None | Conclusion::NothingToSee | Conclusion::Differs
-        );
-        let walks = !is_settled && self.moves < effort.moves && (!continues || states > WALKS_DELAY_STATES);
-        if walks {
-            self.moves =
-                searcher.walk(if is_proving && continues { PROVING_SLICE_MOVES.min(slice.moves) } else { slice.moves });
-        }
-        !is_settled && (continues || walks)
-    }
-
-    fn has_schedule(&self) -> bool {
-        self.searcher.as_ref().is_some_and(|searcher| searcher.finds().found.is_some())
-    }
-
-    fn has_run(&self) -> bool {
-        self.injector.as_ref().is_some_and(|(injector, _)| injector.finds().found.is_some())
-    }
-
-    /// Whether it has found a counterexample, or a bug in the checker.
-    fn has_result(&self) -> bool {
-        let differs = self.searcher.as_ref().is_some_and(|searcher| searcher.judge() == Conclusion::Differs);
-        differs || self.has_schedule() || self.has_run()
-    }
-
-    fn known(&self) -> SearchStatus {
-        let mut known = match &self.searcher {
-            Some(searcher) => SearchStatus::of(&**searcher, self.scope),
-            None => SearchStatus { scope: self.scope.to_string(), ..SearchStatus::default() },
-        };
-        (known.opening, known.moves) = (self.start.title, self.moves);
-        let Some((injector, _)) = &self.injector else { return known };
-        let (tried, finds) = (injector.tried(), injector.finds());
-        (known.runs, known.interventions) = (tried.runs, tried.complete.unwrap_or_default());
-        known.others += finds.others;
-        known.other = known.other.or_else(|| finds.other.clone());
-        if let (None, Some(found)) = (&known.found, &finds.found)
-            && known.ending != Ending::Fault
-        {
-            let is_fewest = found.lines.len() <= tried.complete.map_or(0, |complete| complete + 1);
-            known.ending = if is_fewest { Ending::Fewest } else { Ending::Short };
-            // Its steps are injected faults, so what was proved about untimed schedules does not apply.
-            (known.proved_lines, known.proved_steps) = (known.interventions as u32, None);
-            known.found = Some(found.clone());
-        }
-        known
+        ![Strategy::Systematic, Strategy::Wide, Strategy::Timed].into_iter().any(|strategy| self.has_work(strategy))
     }
 }

@@ -45,6 +45,12 @@ pub trait Searcher {
         None
     }
 
+    /// Whether any step within the bounds has given the invariants something new to judge.
+    #[doc(hidden)]
+    fn has_news(&self) -> bool {
+        true
+    }
+
     /// Sets the threads and reductions of the exhaustive search; the default is [`Tuning::default`]. Call it before the
     /// first `advance`.
     fn tune(&mut self, _tuning: Tuning) {}
@@ -157,6 +163,10 @@ impl<P: Presentation> Searcher for Untimed<P> {
 
     fn finds(&self) -> &Findings {
         &self.finds
+    }
+
+    fn has_news(&self) -> bool {
+        self.exhaustive.has_news()
     }
 
     fn tune(&mut self, mut tuning: Tuning) {

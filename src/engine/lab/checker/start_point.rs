@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use super::config::{BranchPoint, Counterexample, Findings, ScheduleLine, SearchConfig};
 use super::goal::Reach;
+use super::report::StartState;
 use crate::check::{Budget, CheckError, Goal, Question, Scope, fails, shrink};
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::lab::words::explain;
@@ -210,7 +211,7 @@ impl<P: Presentation> StartPoint<P> {
         run
     }
 
-    fn violates(&self, lines: &[TimedStep], violation: Violation) -> bool {
+    pub fn violates(&self, lines: &[TimedStep], violation: Violation) -> bool {
         let end = self.end_of(self.timeline.here(), lines, violation.end_ms);
         end.properties().any(|(known, standing)| {
             let is_out =
@@ -283,6 +284,11 @@ impl<P: Presentation> StartPoint<P> {
     pub fn start_script(&self) -> String {
         let script = self.head(self.scenario.title.clone(), Some(self.scenario.end_ms()));
         script.lines().filter(|line| !line.starts_with("title")).flat_map(|line| [line, "\n"]).collect()
+    }
+
+    /// Its description, if a search has made it up.
+    pub fn generated(&self) -> StartState {
+        StartState { id: "", title: "a generated cluster", script: self.start_script() }
     }
 
     /// The start state's script with another title and end, and without expectations.

@@ -55,7 +55,7 @@ impl<P: Presentation> Walks<P> {
     /// this search, and of its coming calls of `advance`.
     #[cfg(not(target_family = "wasm"))]
     pub fn run_ahead(&mut self, point: &StartPoint<P>, config: &SearchConfig, is_ordered: bool, moves_max: u64) {
-        // A plug-in takes one step at a time, whichever thread asks. A frame's number refers to the uncut scenario.
+        // A plug-in's search has lanes for the other threads. A frame's number refers to the uncut scenario.
         let can_run_ahead = point.scenario.info().is_ok_and(|info| info.loaded.is_none()) && config.frame.is_none();
         if can_run_ahead && self.ahead.is_none() && self.search.moves() == 0 {
             self.ahead = WalksAhead::start::<P>(point.scenario.clone(), point.seed, config.clone(), is_ordered);

@@ -6,6 +6,7 @@
 
 mod play;
 mod profile;
+mod searched;
 mod shrink;
 pub(super) mod template;
 mod variation;
@@ -13,6 +14,7 @@ mod variation;
 use consensus_lab_api::loaded::WorkloadVariant;
 
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
+use crate::lab::fault_kinds;
 use crate::module::{Module, Transport};
 use crate::network::SimRng;
 use crate::registry::Registry;
@@ -21,6 +23,8 @@ use crate::view::Workload;
 
 pub use play::{Report, Violation, run};
 pub use profile::Profile;
+#[doc(hidden)]
+pub use searched::timing_note;
 pub use shrink::{shrink, shrink_by};
 use template::{chance, expand, pick};
 pub use variation::vary;
@@ -90,9 +94,11 @@ impl Swarm {
         let mut plan = self.client_actions(rng, &names, profile.actions, (begin_ms, end_ms));
         let spawn = |name| (spacing_ms * size as u64, format!("spawn {name} through {}", names[0]));
         plan.splice(0..0, names[size..].iter().map(spawn));
+        let clocks = fault_kinds::drifting_clocks(info, names.iter().map(String::as_str), rng);
+        plan.extend(clocks.into_iter().map(|action| (READY_MS, action)));
         let is_tolerated = |kind: &str| match &variant.faults {
-            Some(only) if !profile.is_beyond_fault_model => only.contains(&kind),
-            _ => !workload.excluded_faults.contains(&kind),
+            Some(only) if !profile.is_beyond_fault_model => only.contains(&kind) && fault_kinds::is_timely(info, kind),
+            _ => fault_kinds::tolerates(info, kind),
         };
         if let Some(chaos) = profile.chaos_line(rng, &sizes, &is_tolerated, end_ms - profile.start_ms) {
             plan.push((profile.start_ms, chaos));

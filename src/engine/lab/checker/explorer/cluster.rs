@@ -1,11 +1,17 @@
 //! Generated clusters: their size, network, parameters, and the rules that differ from the defaults.
 
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+use super::super::config::SearchConfig;
+use super::super::start_point::StartPoint;
+use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::lab::swarm::template::{chance, expand, pick};
 use crate::module::{Module, Transport};
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
-use crate::scenario::Fix;
+use crate::scenario::{Fix, read_with};
 
 const NAMES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The largest generated cluster. It leaves one name out, so that a newcomer can have the smallest.
@@ -30,14 +36,23 @@ pub struct Cluster {
 impl Cluster {
     /// The smallest cluster in which the protocol works.
     pub fn plain(info: &ProtocolInfo) -> Self {
-        Self { nodes: info.proof.nodes_min.clamp(2, NODES_MAX).into(), seed: 1, ..Self::default() }
+        Self::of_size(info.proof.nodes_min.clamp(2, NODES_MAX).into())
+    }
+
+    pub fn of_size(nodes: usize) -> Self {
+        Self { nodes, seed: 1, ..Self::default() }
+    }
+
+    /// The sizes that the protocol's workload declares as supported.
+    pub fn sizes(info: &ProtocolInfo) -> RangeInclusive<usize> {
+        let (least, most) = info.workload.nodes.unwrap_or((0, 5));
+        let least = least.max(info.proof.nodes_min).clamp(1, NODES_MAX);
+        least.into()..=most.clamp(least, NODES_MAX).into()
     }
 
     /// A cluster that the protocol's workload declares as supported.
     pub fn supported(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
-        let (least, most) = info.workload.nodes.unwrap_or((0, 5));
-        let least = least.max(info.proof.nodes_min).clamp(1, NODES_MAX).into();
-        let most = u64::from(most.min(NODES_MAX)).max(least);
+        let (least, most) = (*Self::sizes(info).start() as u64, *Self::sizes(info).end() as u64);
         let nodes = rng.between(least, most).min(rng.between(least, most)) as usize;
         let sizes = [("size", nodes.to_string()), ("minority", ((nodes - 1) / 2).to_string())];
         Self {
@@ -108,8 +123,20 @@ impl Cluster {
         rules.map(|rule| format!("{}{}", if rule.default { '-' } else { '+' }, rule.id)).collect()
     }
 
+    /// Starts it with the protocol and the fix of another start state; `None` if it cannot be played.
+    pub fn start(&self, like: &StartPoint<Erased>) -> Option<Rc<StartPoint<Erased>>> {
+        let StartPoint { scenario: given, fix, .. } = like;
+        let mut scenario =
+            read_with(given.registry(), &self.script(given.module, given.info().ok()?, fix), None).ok()?;
+        scenario.title.clone_from(&given.title);
+        let config = SearchConfig { fix: fix.clone(), ..SearchConfig::default() };
+        let mut point = StartPoint::new(&scenario, self.seed, &config).ok()?;
+        point.must_replay_with_fix = like.must_replay_with_fix;
+        Some(Rc::new(point))
+    }
+
     /// The script that starts all nodes, without the fix.
-    pub fn script(&self, module: &Module, info: &ProtocolInfo, fix: &Fix) -> String {
+    fn script(&self, module: &Module, info: &ProtocolInfo, fix: &Fix) -> String {
         let names = &NAMES[usize::from(self.skips_first_name)..][..self.nodes];
         let (first, second) = names.split_at(self.nodes - self.apart);
         let nodes =

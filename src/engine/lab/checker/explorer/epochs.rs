@@ -4,8 +4,9 @@
 //! Single faults at random times hardly ever keep several related messages in flight while the cluster moves on. A
 //! congested link or a retransmitting proxy does just that, and a safe protocol has to tolerate it.
 
-use super::faults::{Fault, Faults};
+use super::faults::Faults;
 use super::player::Player;
+use crate::lab::fault_kinds::Fault;
 use crate::lab::swarm::template::{chance, pick};
 use crate::network::{EnvelopeId, SimRng};
 use crate::scenario::write_action;

@@ -3,80 +3,13 @@
 use super::player::Player;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
+use crate::lab::fault_kinds::{self, Fault};
 use crate::lab::swarm::template::{chance, expand, pick};
 use crate::model::{Model, Presentation};
 use crate::network::SimRng;
 use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{envelope_kind, write_envelope};
 use crate::world::{Status, World};
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Fault {
-    /// A request of the protocol's workload, with its retries.
-    Request,
-    /// Any other request, such as a membership change or a forged message.
-    Command,
-    Crash,
-    CrashMany,
-    Pause,
-    Leave,
-    Spawn,
-    Cut,
-    CutOneWay,
-    Isolate,
-    /// A node sends but does not receive.
-    Deafen,
-    Partition,
-    /// Undoes all faults of nodes and links.
-    Heal,
-    Drop,
-    /// Drops most of the messages of one kind that are in flight.
-    DropMany,
-    Delay,
-    Duplicate,
-    /// Drops all later messages of one kind on some links.
-    Filter,
-    Timeout,
-}
-
-/// Which runs may have a fault.
-#[derive(Clone, Copy)]
-enum Use {
-    Always,
-    /// It is the `chaos` fault with this name, which a protocol may exclude from its fault model.
-    UnlessExcluded(&'static str),
-    /// It may be outside the fault model, so a comparison with the fix has to show that it is tolerated.
-    WithFix,
-}
-
-/// Each fault with its weight.
-const FAULTS: [(Fault, usize, Use); 19] = [
-    (Fault::Request, 5, Use::Always),
-    (Fault::Command, 4, Use::WithFix),
-    (Fault::Crash, 3, Use::UnlessExcluded("crash")),
-    (Fault::CrashMany, 1, Use::UnlessExcluded("crash")),
-    (Fault::Pause, 1, Use::UnlessExcluded("pause")),
-    (Fault::Leave, 1, Use::WithFix),
-    (Fault::Spawn, 2, Use::WithFix),
-    (Fault::Cut, 2, Use::UnlessExcluded("cut")),
-    (Fault::CutOneWay, 1, Use::UnlessExcluded("cut")),
-    (Fault::Isolate, 2, Use::UnlessExcluded("partition")),
-    (Fault::Deafen, 1, Use::UnlessExcluded("partition")),
-    (Fault::Partition, 1, Use::UnlessExcluded("partition")),
-    (Fault::Heal, 3, Use::Always),
-    (Fault::Drop, 3, Use::UnlessExcluded("drop")),
-    (Fault::DropMany, 2, Use::UnlessExcluded("drop")),
-    (Fault::Delay, 2, Use::UnlessExcluded("delay")),
-    (Fault::Duplicate, 1, Use::UnlessExcluded("duplicate")),
-    (Fault::Filter, 1, Use::WithFix),
-    (Fault::Timeout, 2, Use::Always),
-];
-
-impl Fault {
-    pub fn needs_message(self) -> bool {
-        matches!(self, Self::Drop | Self::DropMany | Self::Delay | Self::Duplicate | Self::Filter)
-    }
-}
 
 /// The faults and requests that runs of one protocol may have.
 pub struct Faults {
@@ -116,12 +49,7 @@ impl Faults {
         if !query.is_empty() {
             (requests, commands) = (query.iter().map(|request| at_node(request)).collect(), Vec::new());
         }
-        let allowed = FAULTS.iter().filter(|(.., when)| match when {
-            Use::Always => true,
-            Use::UnlessExcluded(name) => has_fix || !info.workload.excluded_faults.contains(name),
-            Use::WithFix => has_fix,
-        });
-        let allowed = allowed.map(|(fault, weight, _)| (*fault, *weight)).collect();
+        let allowed = fault_kinds::weighted(info, has_fix);
         Self { allowed, requests, commands, has_fix, focus: NodeId(0), busiest: None }
     }
 

@@ -21,16 +21,18 @@ use super::start_point::{StartPoint, Violation};
 use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::info::PropertyKind;
+use crate::lab::fault_kinds::{Fault, drifting_clocks};
 use crate::lab::swarm::template::{chance, pick};
 use crate::model::Model;
 use crate::network::SimRng;
 use crate::node::{KeyFields, fingerprint_of};
 use crate::scenario::Diagnostic;
 use crate::world::World;
-use cluster::Cluster;
-use faults::{Fault, Faults};
+pub(super) use cluster::Cluster;
+use faults::Faults;
 use player::Player;
-use verifier::{Found, Origin, Trial, Verifier};
+pub(super) use verifier::Found;
+use verifier::{Origin, Trial, Verifier};
 
 const SEED: u64 = 1;
 /// The most faults in a run, apart from those that led to its start state.
@@ -126,6 +128,16 @@ impl Explorer {
         self.rng = SimRng::new(seed);
     }
 
+    /// Goes on until it finds a counterexample.
+    pub fn lift_limit(&mut self) {
+        (self.runs_max, self.events_max) = (u64::MAX, u64::MAX);
+    }
+
+    /// How many kinds of states the runs have reached.
+    pub fn discoveries(&self) -> u64 {
+        self.signatures.len() as u64
+    }
+
     /// Plays runs for about this many events.
     pub fn advance(&mut self, events: u64) {
         let until = self.verifier.events + events;
@@ -155,7 +167,8 @@ impl Explorer {
 
     /// Three runs in four. The first run has no faults.
     fn is_epochs_turn(&self) -> bool {
-        let plugin = self.verifier.info.loaded.as_ref().filter(|_| !self.has_fix && self.runs % 4 != 1);
+        let plugin =
+            self.verifier.info.loaded.as_ref().filter(|_| self.runs % 4 != 1 && (!self.has_fix || self.runs % 4 == 0));
         plugin.is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS)
     }
 
@@ -304,6 +317,11 @@ impl Explorer {
         must_heal: bool,
         discovered: &mut Vec<(u64, usize, u64)>,
     ) {
+        let roster = player.world().roster();
+        let names = roster.ids().filter(|_| is_fresh).map(|node| roster.name(node));
+        for words in drifting_clocks(&self.verifier.info, names, &mut self.rng) {
+            player.take((player.next_line_ms(), words));
+        }
         if is_fresh && chance(&mut self.rng, 75) {
             let until_ms = player.next_line_ms() + player.timeout_ms / 2;
             while player.is_unsettled() && self.step(player, until_ms, discovered) {}

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use super::super::config::{Counterexample, SearchConfig};
+use super::super::config::Counterexample;
 use super::super::report::StartState;
 use super::super::start_point::{StartPoint, TimedStep, Violation};
 use super::cluster::Cluster;
@@ -58,6 +58,15 @@ pub struct Found {
     pub other_rules: Vec<String>,
     /// The cluster, if the search generated it and switched other rules in it.
     pub altered: Option<Cluster>,
+    pub lines: Vec<TimedStep>,
+    pub violation: Violation,
+}
+
+impl Found {
+    pub fn new(point: &StartPoint<Erased>, start: StartState, lines: Vec<TimedStep>, violation: Violation) -> Self {
+        let counterexample = point.counterexample(&lines, violation);
+        Self { counterexample, start, other_rules: Vec::new(), altered: None, lines, violation }
+    }
 }
 
 pub struct Verifier {
@@ -84,11 +93,7 @@ impl Verifier {
         if let Some((_, point)) = self.last_started.as_ref().filter(|(last, _)| last == cluster) {
             return Some(Rc::clone(point));
         }
-        let StartPoint { scenario: given, fix, .. } = &*self.starts[0].1;
-        let mut scenario = read_with(given.registry(), &cluster.script(given.module, &self.info, fix), None).ok()?;
-        scenario.title.clone_from(&given.title);
-        let config = SearchConfig { fix: fix.clone(), ..SearchConfig::default() };
-        let point = Rc::new(StartPoint::new(&scenario, cluster.seed, &config).ok()?);
+        let point = cluster.start(&self.starts[0].1)?;
         self.last_started = Some((cluster.clone(), Rc::clone(&point)));
         Some(point)
     }
@@ -180,7 +185,7 @@ impl Verifier {
         let is_as_declared = measure(&scenario, point.seed).is_ok_and(|measured| measured.is_as_declared);
         let start = match trial.origin {
             Origin::Given(index) => self.starts[index].0.clone(),
-            Origin::Generated(_) => StartState { id: "", title: "a generated cluster", script: point.start_script() },
+            Origin::Generated(_) => point.generated(),
         };
         let altered = match trial.origin {
             Origin::Generated(cluster) if !other_rules.is_empty() => Some(cluster),
@@ -190,7 +195,7 @@ impl Verifier {
             other_rules.clear();
         }
         let names_fix = point.fix.is_empty() || scenario.fix().is_some();
-        (is_as_declared && names_fix).then_some(Found { counterexample, start, other_rules, altered })
+        (is_as_declared && names_fix).then_some(Found { counterexample, start, other_rules, altered, lines, violation })
     }
 
     /// As [`confirm`](Self::confirm), for a run with hundreds of lines.

@@ -1,0 +1,110 @@
+//! One path through a [`Space`], and its shrinking.
+//!
+//! Removing an early step changes the terms and ballots in all later messages. A delivery therefore remembers which
+//! step sent its message, and a replay delivers whatever that step sends now.
+
+use super::expand::Enabled;
+use super::shrink::shrink;
+use super::space::Space;
+use super::tables::{Cause, Effect, Id, Move};
+use crate::model::Model;
+
+/// The most replays for shrinking a walk.
+const TRIES_MAX: usize = 1_000;
+
+/// The serial number of the step that sent a message, the receiver, and how many the step had sent there before.
+type Origin = (usize, u16, usize);
+
+#[derive(Clone, Copy)]
+pub(super) struct Step {
+    pub cause: Cause,
+    serial: usize,
+    /// That of its message, unless it was in flight at the start.
+    origin: Option<Origin>,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Walk {
+    pub row: Vec<Id>,
+    /// The moves that are enabled now, including requests that their node ignores. None is after a violation.
+    pub enabled: Vec<Enabled>,
+    pub steps: Vec<Step>,
+    /// All messages that were sent, oldest first.
+    pub sent: Vec<(Id, Origin)>,
+    pub is_found: bool,
+}
+
+impl Walk {
+    pub fn start<P: Model>(space: &mut Space<P>) -> Self {
+        let mut walk = Self { row: space.root(), ..Self::default() };
+        space.enabled(space.state(&walk.row), true, &mut walk.enabled);
+        walk
+    }
+
+    /// The place of a move's message among those that were sent from this index on.
+    pub fn place_since(&self, first_sent: usize, what: Move) -> Option<usize> {
+        self.sent[first_sent..].iter().position(|(id, _)| Some(*id) == what.message())
+    }
+
+    /// What a move would do.
+    pub fn effect<P: Model>(&self, space: &mut Space<P>, next: Enabled) -> Effect {
+        let effect = space.interner.effect(next.cause(space.state(&self.row)));
+        space.interner.tables.effects[effect as usize]
+    }
+
+    /// Makes a move, unless it is a request that its node ignores.
+    pub fn take<P: Model>(&mut self, space: &mut Space<P>, next: Enabled, serial: usize) -> Effect {
+        let effect = self.effect(space, next);
+        if effect.is_idle && matches!(next.what, Move::Request(_)) {
+            return effect;
+        }
+        let before = std::mem::take(&mut self.row);
+        let state = space.state(&before);
+        let transition = space.transition(state, next);
+        self.is_found = space.write(state, transition, &mut self.row);
+        let origin = self.sent.iter().rfind(|(id, _)| Some(*id) == next.what.message()).map(|(_, origin)| *origin);
+        self.steps.push(Step { cause: next.cause(state), serial, origin });
+        let (tables, first) = (&space.interner.tables, self.sent.len());
+        for &id in tables.sent(&effect).iter().filter(|_| !matches!(next.what, Move::Duplicate(_))) {
+            let to = tables.messages[id as usize].to;
+            let earlier = self.sent[first..].iter().filter(|(_, origin)| origin.1 == to).count();
+            self.sent.push((id, (serial, to, earlier)));
+        }
+        self.enabled.clear();
+        if !self.is_found {
+            tables.enabled(&space.bounds, space.state(&self.row), &mut self.enabled);
+        }
+        effect
+    }
+
+    /// Continues with the steps of another walk, skipping those that are not enabled.
+    fn replay<P: Model>(mut self, space: &mut Space<P>, steps: &[Step]) -> Self {
+        for &Step { cause, serial, origin } in steps {
+            let machines = &space.interner.machines;
+            let was = &machines[cause.machine as usize];
+            let is = &machines[space.state(&self.row).machines()[was.node.index()] as usize];
+            let successor = self.sent.iter().rfind(|(_, it)| Some(*it) == origin).map(|(id, _)| *id);
+            let is_same = |next: &&Enabled| match (next.what, cause.what) {
+                (Move::Fire(now), Move::Fire(then)) => is.timers[now as usize] == was.timers[then as usize],
+                (Move::Deliver(now), Move::Deliver(then)) | (Move::Duplicate(now), Move::Duplicate(then)) => {
+                    now == successor.unwrap_or(then)
+                }
+                (now, then) => now == then,
+            };
+            if let Some(&next) = self.enabled.iter().filter(|next| next.node == was.node.0).find(is_same) {
+                self.take(space, next, serial);
+            }
+        }
+        self
+    }
+
+    /// A shorter walk from `root` that also ends in a violation. The replays count towards `moves`.
+    pub fn shrunk<P: Model>(self, space: &mut Space<P>, root: &Self, moves: &mut u64) -> Self {
+        let needed = shrink(self.steps, TRIES_MAX, |steps| {
+            let walk = root.clone().replay(space, steps);
+            *moves += 1 + walk.steps.len() as u64;
+            walk.is_found
+        });
+        root.clone().replay(space, &needed)
+    }
+}

@@ -1,0 +1,66 @@
+//! Runs parts of a command on other cores. A lane is a thread; under WASI, which has none, it is another instance of the
+//! program that `pkg/bin/lanes.js` starts with the same arguments. So lanes share nothing, and only send texts.
+
+/// The work of the lane with a number from 1. It sends with the second argument, and ends once that returns `false`.
+pub type Work<'a> = &'a (dyn Fn(usize, &dyn Fn(String) -> bool) + Sync);
+
+/// A lane's next text. With `true` it waits, and gives `None` only if the lane has ended.
+pub type Receive<'a> = &'a dyn Fn(usize, bool) -> Option<String>;
+
+/// Each lane has its own copy of a plug-in and its own caches.
+pub const LANES_MAX: usize = 32;
+
+/// The number of CPUs.
+pub fn available() -> usize {
+    let hosted = || std::env::var("CONSENSUS_LAB_CPUS").ok().filter(|_| cfg!(target_os = "wasi"))?.parse().ok();
+    hosted().or_else(|| std::thread::available_parallelism().ok()).map_or(1, std::num::NonZeroUsize::get)
+}
+
+/// Calls `main` while the lanes from 1 up to but not including `count` do their work.
+#[cfg(not(target_os = "wasi"))]
+pub fn run<T>(count: usize, work: Work<'_>, main: impl FnOnce(Receive<'_>) -> T) -> T {
+    /// That of a main thread.
+    const STACK_BYTES: usize = 8 << 20;
+    const QUEUE_LEN: usize = 256;
+    std::thread::scope(|scope| {
+        let start = |lane| {
+            let (sender, receiver) = std::sync::mpsc::sync_channel(QUEUE_LEN);
+            let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
+            // A lane that cannot start is one that has ended.
+            _ = thread.spawn_scoped(scope, move || work(lane, &|text| sender.send(text).is_ok()));
+            receiver
+        };
+        let lanes: Vec<_> = (1..count).map(start).collect();
+        main(&|lane, waits| if waits { lanes[lane - 1].recv().ok() } else { lanes[lane - 1].try_recv().ok() })
+    })
+}
+
+#[cfg(target_os = "wasi")]
+#[link(wasm_import_module = "consensus_lab_lanes")]
+#[expect(unsafe_code, reason = "importing a function needs the keyword; the host keeps within the given buffers")]
+unsafe extern "C" {
+    /// Returns the caller's own lane, and starts the others if that is 0.
+    safe fn start_lanes(count: usize) -> usize;
+    safe fn send_text(text: *const u8, len: usize);
+    /// Returns the length of the text, or -1 if there is none.
+    safe fn receive_text(lane: usize, waits: bool) -> isize;
+    safe fn copy_text(buffer: *mut u8, len: usize);
+}
+
+#[cfg(target_os = "wasi")]
+pub fn run<T>(count: usize, work: Work<'_>, main: impl FnOnce(Receive<'_>) -> T) -> T {
+    let lane = start_lanes(count);
+    if lane > 0 {
+        // The host ends the lanes with the program.
+        work(lane, &|text| {
+            send_text(text.as_ptr(), text.len());
+            true
+        });
+        std::process::exit(0);
+    }
+    main(&|lane, waits| {
+        let mut text = vec![0; receive_text(lane, waits).try_into().ok()?];
+        copy_text(text.as_mut_ptr(), text.len());
+        String::from_utf8(text).ok()
+    })
+}

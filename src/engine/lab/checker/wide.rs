@@ -1,0 +1,143 @@
+//! Random walks beyond the bounds of the exhaustive search: as many faults as the protocol tolerates, more values, and
+//! larger clusters as the search goes on. They need no prepared start state, so a plug-in's search relies on them.
+
+use std::rc::Rc;
+
+use super::config::{Findings, SearchConfig};
+use super::explorer::{Cluster, Found};
+use super::query::Query;
+use super::report::{StartState, WideWalks};
+use super::start_point::{StartPoint, TimedStep, Violation};
+use super::walks::Schedule;
+use crate::check::{Budget, RandomSearch, STEPS_MAX};
+use crate::erased::Erased;
+use crate::info::PropertyKind;
+use crate::lab::fault_kinds;
+use crate::lab::swarm::draw_request;
+use crate::network::SimRng;
+
+const SLICE_MOVES: u64 = 200;
+/// One slice in this many goes to the start states after the first.
+const OTHER_STARTS_PERIOD: u64 = 4;
+/// Larger clusters begin after this many moves: their counterexamples are longer.
+const LARGER_DELAY_MOVES: u64 = 20_000;
+/// The requests that are drawn from the workload, and how many distinct values they have.
+const DRAWN_REQUESTS: usize = 24;
+const VALUES: usize = 3;
+
+type Point = Rc<StartPoint<Erased>>;
+
+struct Start {
+    state: StartState,
+    point: Point,
+    search: RandomSearch<Erased>,
+}
+
+pub(super) struct Wide {
+    starts: Vec<Start>,
+    slices: u64,
+    pub moves_max: u64,
+    pub finds: Findings,
+    /// Whether the simulator has disagreed with a walk.
+    pub differs: bool,
+    pub found: Option<Found>,
+}
+
+impl Wide {
+    /// `None` if there is no invariant to check, or no start state allows untimed steps.
+    pub fn new(
+        query: &Query,
+        mut starts: Vec<(StartState, Point)>,
+        config: &SearchConfig,
+        moves_max: u64,
+    ) -> Option<Self> {
+        let first = Rc::clone(&starts[0].1);
+        let info = first.scenario.info().ok()?;
+        if query.is_start_free() {
+            let is_fresh = |state: &StartState| !state.script.contains("\nat ");
+            let given = is_fresh(&starts[0].0).then(|| first.timeline.world().roster().len());
+            let clusters = Cluster::sizes(info).filter(|size| Some(*size) != given).map(Cluster::of_size);
+            let fresh = clusters.filter_map(|cluster| cluster.start(&first)).map(|point| (point.generated(), point));
+            let at = usize::from(given.is_some());
+            starts.splice(at..at, fresh);
+        }
+        let mut config = config.clone();
+        if config.properties.is_empty() {
+            let promised = first.properties(&config, |kind| kind == PropertyKind::Safety).ok()?.into_iter();
+            let is_promised = |id: &&str| !(first.fix.is_empty() && info.workload.excluded_properties.contains(id));
+            config.properties = promised.filter(is_promised).map(str::to_owned).collect();
+        }
+        for budget in Budget::ALL.into_iter().filter(|budget| fault_kinds::tolerates_budget(info, *budget)) {
+            config.scope = config.scope.with(budget, STEPS_MAX).ok()?;
+        }
+        let start = |(state, point): (StartState, Point)| {
+            let (roster, mut rng) = (point.timeline.world().roster(), SimRng::new(1));
+            let names: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
+            let count = if query.requests.is_empty() && !names.is_empty() { DRAWN_REQUESTS } else { 0 };
+            let lines = (0..count).filter_map(|index| draw_request(info, &names, 1 + index % VALUES, &mut rng));
+            let drawn = lines.filter_map(|line| Some(line.rsplitn(3, ' ').nth(2)?.to_owned()));
+            let mut config = config.clone();
+            config.requests.extend(drawn);
+            config.requests.retain(|request| point.requests(std::slice::from_ref(request)).is_ok());
+            let question = point.question(&config, !query.requests.is_empty()).ok()?;
+            let mut search = RandomSearch::new(point.timeline.here(), question, 1).ok()?;
+            if query.requests.is_empty() {
+                search.allow_any_request_order();
+            }
+            Some(Start { state, point, search })
+        };
+        let starts: Vec<Start> = starts.into_iter().filter_map(start).collect();
+        let finds = Findings::default();
+        (!starts.is_empty()).then_some(Self { starts, slices: 0, moves_max, finds, differs: false, found: None })
+    }
+
+    pub fn set_seed(&mut self, seed: u64) {
+        self.starts.iter_mut().for_each(|start| start.search.set_seed(seed));
+    }
+
+    pub fn moves(&self) -> u64 {
+        self.starts.iter().map(|start| start.search.moves()).sum()
+    }
+
+    /// How many distinct steps the walks have taken.
+    pub fn discoveries(&self) -> u64 {
+        self.starts.iter().map(|start| start.search.distinct_steps()).sum()
+    }
+
+    pub fn is_over(&self) -> bool {
+        self.found.is_some() || self.differs || self.moves() >= self.moves_max
+    }
+
+    pub fn advance(&mut self) {
+        self.slices += 1;
+        let is_due = |index: &usize| self.size(*index) <= self.size(0) || self.moves() >= LARGER_DELAY_MOVES;
+        let others = (1..self.starts.len()).filter(is_due).filter(|_| self.slices.is_multiple_of(OTHER_STARTS_PERIOD));
+        let index = others.min_by_key(|index| self.starts[*index].search.moves()).unwrap_or(0);
+        let Start { point, search, .. } = &mut self.starts[index];
+        match search.advance(SLICE_MOVES).map(|found| found.map(|witness| Schedule::of(&witness, point))) {
+            Ok(Some(Schedule { property: Some(property), lines: Some(lines), .. })) => {
+                self.keep(index, property, lines)
+            }
+            Ok(_) => {}
+            Err(_) => self.differs = true,
+        }
+    }
+
+    fn size(&self, index: usize) -> usize {
+        self.starts[index].point.timeline.world().roster().len()
+    }
+
+    fn keep(&mut self, index: usize, property: &'static str, lines: Vec<TimedStep>) {
+        let (Start { state, point, .. }, violation) = (&self.starts[index], Violation { property, end_ms: None });
+        if point.blames_rules(&lines, violation, &mut self.finds) {
+            self.found =
+                Some(Found::new(point, state.clone(), point.shrink_steps(lines, violation, &|_| true), violation));
+        }
+    }
+
+    pub fn report(&self) -> WideWalks {
+        let walked = (0..self.starts.len()).filter(|index| self.starts[*index].search.moves() > 0);
+        let nodes_max = walked.map(|index| self.size(index)).max().unwrap_or(0);
+        WideWalks { moves: self.moves(), nodes_max }
+    }
+}
