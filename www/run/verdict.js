@@ -4,6 +4,7 @@
  */
 
 import { stepOf } from './steps.js';
+import { isFinding } from '../text/about.js';
 import { list, withoutSign } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Outcome} Outcome */
@@ -30,7 +31,7 @@ function firstFailure(outcome, properties) {
 
 /**
  * @param {object} run
- * @param {Pick<Setup, 'verdict' | 'properties'>} run.setup
+ * @param {Pick<Setup, 'script' | 'verdict' | 'properties'>} run.setup
  * @param {Outcome} run.outcome
  * @param {readonly Standing[]} run.now - the properties at the shown frame
  * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
@@ -49,7 +50,7 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChang
   const isMeasured = !isFree && !isChanged && (outcome.expectations.length > 0 || outcome.standing === 'broken');
   const first = firstFailure(isMeasured ? outcome : { frame: null }, seen);
   // A graver failure may follow a failed assertion, and a property has time to recover before it counts as violated.
-  const frame = first === null ? null : Math.max(first, isScript || isFree ? (failure ?? 0) : 0);
+  const frame = first === null ? null : Math.max(first, (isScript && !isChanged) || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
     return { standing: 'broken', words: `fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
@@ -88,13 +89,13 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChang
 
 /**
  * A suffix that compares the result with the script's declared verdict.
- * @param {Pick<Setup, 'verdict'>} setup
+ * @param {Pick<Setup, 'script' | 'verdict'>} setup
  * @param {'open' | 'holds' | 'broken'} standing
  * @param {boolean} isScript
  */
-function declared({ verdict }, standing, isScript) {
+function declared({ script, verdict }, standing, isScript) {
   if (!verdict || standing === 'open') return '';
-  if (verdict.declared === standing) return ', as intended';
+  if (verdict.declared === standing) return isFinding({ script }) ? '' : ', as intended';
   if (isScript)
     return verdict.declared === 'holds'
       ? ' – the script promised it would work'
