@@ -54,6 +54,38 @@ macro_rules! export_checker {
                 }
             }
 
+            /// Whether further checkers for the same request can help this one as its lanes.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = hasLanes)]
+            pub fn has_lanes(&self) -> bool {
+                matches!(&self.0, Work::Search(search) if search.has_lanes())
+            }
+
+            /// Makes this a lane of another checker, numbered from 1. Call it before `advance`.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = setLane)]
+            pub fn set_lane(&mut self, lane: usize) {
+                if let Work::Search(search) = &mut self.0 {
+                    search.set_lane(lane);
+                }
+            }
+
+            /// What this lane has done so far, for `mergeLane`.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = laneReport)]
+            pub fn lane_report(&self) -> String {
+                if let Work::Search(search) = &self.0 { search.lane_report() } else { String::new() }
+            }
+
+            /// Takes a lane's latest report.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = mergeLane)]
+            pub fn merge_lane(&mut self, lane: usize, report: &str) {
+                if let Work::Search(search) = &mut self.0 {
+                    search.merge_lane(lane, report);
+                }
+            }
+
             /// The results so far: a `HuntKnown` with its `summary` and `report`, a `RoadMap` with its `requests`, or a
             /// `KnowledgeTable`.
             pub fn known(&self) -> Result<JsValue, JsValue> {

@@ -190,3 +190,28 @@ test('a stopped search reports nothing, and a failure is reported once', () => {
   lost.worker.onerror?.({ preventDefault: () => {} });
   assert.deepEqual(lost.heard, ['The checker could not be loaded. Check the connection and try again.']);
 });
+
+test('a search gets a lane for each further core, outlives one that fails, and ends them all', () => {
+  for (const [hardwareConcurrency, megabytes, count] of [
+    [1, null, 1],
+    [4, null, 4],
+    [32, null, 8],
+    [8, 128, 2],
+  ]) {
+    Object.defineProperty(globalThis, 'navigator', { value: { hardwareConcurrency }, configurable: true });
+    const workers = [];
+    const make = () => workers[workers.push(new FakeWorker()) - 1];
+    startSearch('hunt', { protocol: 'paxos', megabytes }, { hear() {}, fail: assert.fail }, make);
+    const [main] = workers;
+    main.onmessage({ data: { type: 'wants-lanes' } });
+    assert.equal(workers.length, count);
+    for (let lane = 1; lane < count; lane += 1) {
+      for (const data of [{ type: 'hello' }, { type: 'lane', report: 'r' }]) workers[lane].onmessage({ data });
+      assert.deepEqual([workers[lane].posted[0].lane, main.posted.at(-1)], [lane, { lane, report: 'r' }]);
+    }
+    workers[1]?.onmessage({ data: { type: 'failed', message: 'out of memory' } });
+    assert.ok(!main.isEnded);
+    main.onmessage({ data: { type: 'known', known: { isOver: true } } });
+    assert.ok(workers.every(({ isEnded }) => isEnded));
+  }
+});

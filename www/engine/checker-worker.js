@@ -3,9 +3,12 @@
  * the end. The page cancels a search by terminating the worker; reported results remain valid. The worker also exports
  * runs as ITF.
  *
+ * A search that can use more cores asks for lanes: further workers with the same config, whose reports the page passes
+ * on to it.
+ *
  * @typedef {import('./messages.js').HuntAsked} HuntAsked
  * @typedef {{type: 'hello'} | {type: 'known', known: {isOver: boolean}} | {type: 'itf', text: string}
- *   | {type: 'failed', message: string}} FromChecker
+ *   | {type: 'failed', message: string} | {type: 'wants-lanes'} | {type: 'lane', report: string}} FromChecker
  */
 
 import * as builtIn from '../../pkg/checker/core.js';
@@ -38,17 +41,30 @@ async function load({ module, core, ...others }) {
   return glue;
 }
 
-/** @param {Source & {kind: string, asked: HuntAsked}} question */
-async function search({ kind, asked, ...source }) {
+/** The latest report of each lane, until it is merged. @type {Map<number, string>} */
+const laneReports = new Map();
+
+/** @param {Source & {kind: string, asked: HuntAsked, lane?: number}} question */
+async function search({ kind, asked, lane, ...source }) {
   const { Checker } = await load(source);
   const checker = new Checker(kind, asked);
+  if (lane) checker.setLane(lane);
+  // A custom core of an earlier release has no lanes.
+  const hasLanes = !lane && checker.hasLanes?.();
+  if (hasLanes) post({ type: 'wants-lanes' });
+  const report = () =>
+    post(lane ? { type: 'lane', report: checker.laneReport() } : { type: 'known', known: checker.known() });
   let reportedAt = -Infinity;
   while (!checker.advance()) {
     if (performance.now() - reportedAt < REPORT_EVERY_MS) continue;
-    post({ type: 'known', known: checker.known() });
+    report();
     reportedAt = performance.now();
+    // Messages arrive only between tasks.
+    if (hasLanes) await new Promise((resolve) => setTimeout(resolve));
+    for (const [number, text] of laneReports) checker.mergeLane(number, text);
+    laneReports.clear();
   }
-  post({ type: 'known', known: checker.known() });
+  report();
 }
 
 /** @param {Source & {script: string, frames: number}} run */
@@ -58,6 +74,7 @@ async function write({ script, frames, ...source }) {
 }
 
 self.onmessage = ({ data }) => {
+  if ('report' in data) return void laneReports.set(data.lane, data.report);
   ('script' in data ? write(data) : search(data)).catch((error) => {
     // Running out of memory causes a trap. Earlier reports remain valid.
     const isTrap = error instanceof WebAssembly.RuntimeError;

@@ -26,6 +26,7 @@ import { whatRuns } from './script-head.js';
  */
 
 const LOST = 'The checker could not be loaded. Check the connection and try again.';
+const LANES_MAX = 7;
 const MODULE = checkerFiles('').module;
 
 /**
@@ -37,6 +38,11 @@ export function sourceOf({ core, protocol, script = '' }) {
   const key = whatRuns(script).protocol ?? protocol ?? '';
   const glue = core || (IN_SECOND.includes(key) && checkerFiles(key).glue);
   return { module: MODULE, ...(glue && { core: glue }) };
+}
+
+/** How many further workers a search gets. Each has its own memory, so a limit on that allows one. @param {HuntAsked} asked */
+function laneCount({ megabytes }) {
+  return Math.min((globalThis.navigator?.hardwareConcurrency ?? 1) - 1, megabytes ? 1 : LANES_MAX);
 }
 
 /** @returns {Worker} */
@@ -56,15 +62,28 @@ function browserWorker() {
 export function startSearch(kind, { core, ...asked }, { hear, fail }, makeWorker = browserWorker) {
   const worker = makeWorker();
   const source = sourceOf({ ...asked, core });
+  const workers = [worker];
   let isOver = false;
   const end = () => {
     isOver = true;
-    worker.terminate();
+    for (const one of workers) one.terminate();
+  };
+  /** The search does without a lane that fails. @param {number} lane */
+  const startLane = (lane) => {
+    const helper = makeWorker();
+    workers.push(helper);
+    helper.onerror = (event) => event.preventDefault();
+    helper.onmessage = ({ data }) => {
+      if (data.type === 'hello') helper.postMessage({ ...source, kind, asked, lane });
+      else if (data.type === 'lane') worker.postMessage({ lane, report: data.report });
+      else helper.terminate();
+    };
   };
   worker.onmessage = ({ data }) => {
     const message = /** @type {import('./checker-worker.js').FromChecker} */ (data);
     if (isOver) return;
     if (message.type === 'hello') worker.postMessage({ ...source, kind, asked });
+    else if (message.type === 'wants-lanes') for (let lane = 1; lane <= laneCount(asked); lane += 1) startLane(lane);
     else if (message.type === 'known') {
       if (message.known.isOver) end();
       hear(/** @type {Answers[K]} */ (message.known));

@@ -87,6 +87,8 @@ async function inWorker({ asked, until }) {
     worker.onmessage = ({ data: { type, known, message } }) => {
       if (type === 'hello') return worker.postMessage({ ...source, kind: 'hunt', asked });
       if (type === 'failed') return reject(new Error(message));
+      // It is measured on one core, so a request for lanes is ignored.
+      if (type !== 'known') return;
       const { isOver, found, ending, interventions } = known;
       const isMet = { over: isOver, found, shortest: ending === 'shortest', 'one intervention': interventions > 0 }[
         until
