@@ -153,6 +153,13 @@ macro_rules! export_plugin_loader {
             LOADED.get().and_then(|(plugin, _)| plugin.failure()).map_or(JsValue::NULL, |failure| thrown(&failure))
         }
 
+        /// The likely mistakes that the plug-in's calls have shown so far.
+        #[doc(hidden)]
+        #[wasm_bindgen(js_name = pluginWarnings, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn plugin_warnings() -> Vec<String> {
+            LOADED.get().map(|(plugin, _)| plugin.warnings()).unwrap_or_default()
+        }
+
         /// The names of the protocols that are shipped as plug-ins.
         #[wasm_bindgen(js_name = shippedNames, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn shipped_names() -> Vec<String> {

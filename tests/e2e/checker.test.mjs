@@ -33,7 +33,7 @@ eachBrowser('the shortest counterexample without a rule is found, played, and fi
   assert.equal(lines.length, 6, lines.join('\n'));
   assert.match(
     await page.$eval('.checker-result', (result) => result.textContent ?? ''),
-    /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /,
+    /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /s,
   );
   assert.match(lines[1] ?? '', /b votes for a/);
   assert.doesNotMatch(lines.join('\n'), /no_leader|->/);

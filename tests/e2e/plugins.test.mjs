@@ -435,3 +435,36 @@ eachBrowser('a plug-in without styles is legible, and is searched as it is', asy
   await page.goto(`${url}${PAGE}?plugin=/tests/fixture/plugins.mjs`);
   assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), 'mine', 'the address outranks the last run');
 });
+
+eachBrowser('a plug-in logs with its step, and is searched on all cores without fixed bounds', async ({ open }) => {
+  const page = await open();
+  await dropFile(
+    page,
+    'mine.js',
+    STARTER.replace('init(ctx, disk) {', "$& console.log('hello', { from: ctx.me }); ctx.rules.nope;"),
+  );
+  await untilProtocol(page, 'mine');
+  await untilText(page, '#plugin-editor', /Warning: line \d+: rules.nope is undefined/);
+  await page.click('#plugin-close');
+  await ask(page, async (element) => {
+    await element.pause();
+    await element.seek(1);
+  });
+  await until(page, ({ shadowRoot }) => /hello {"from":"a"}/.test(shadowRoot.querySelector('.story').textContent));
+  await page.evaluate(() => {
+    Object.defineProperty(navigator, 'hardwareConcurrency', { value: 2 });
+    const { postMessage } = Worker.prototype;
+    window.posted = [];
+    Worker.prototype.postMessage = function (message, ...rest) {
+      window.posted.push(message);
+      postMessage.call(this, message, ...rest);
+    };
+  });
+  await openChecker(page);
+  await page.locator('#checker button[type=submit]').click();
+  await page.waitForFunction(() => window.posted.filter(({ report }) => report).length > 2);
+  const { asked } = await page.evaluate(() => window.posted.find(({ lane }) => lane === 1));
+  assert.deepEqual([asked.steps, asked.requests], [[], undefined]);
+  await page.locator('#checker ::-p-text(Stop and keep)').click();
+  await untilText(page, '.checker-result', /^. None.*\nBounds: /);
+});

@@ -73,7 +73,7 @@ test('reaching a goal is not reported as a failure', () => {
 
 test('a result lists what it depends on', () => {
   const details = ['Start state: a fresh cluster.', 'Requests: only “read x”.', 'Unrelated violation: another.'];
-  assert.equal(effortWords(known({ report: { details } })), 'Start state: a fresh cluster. Requests: only “read x”.');
+  assert.equal(effortWords(known({ report: { details } })), 'Start state: a fresh cluster.\nRequests: only “read x”.');
 });
 
 test('an incompletely searched alternative is not called safe', () => {

@@ -185,7 +185,7 @@ async function openWith(script, options) {
     engine: bus.engine,
     alive: bus.alive,
     warnings: restored.warnings,
-    ...(plugin && { pluginFailure: plugin.glue.pluginFailure }),
+    ...(plugin && { pluginFailure: plugin.glue.pluginFailure, pluginWarnings: plugin.glue.pluginWarnings }),
     settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
     parseMoment: (text) => loaded.glue.parseMoment(text),
     // A custom core of an earlier release has no shrinker.

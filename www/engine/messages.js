@@ -70,6 +70,7 @@
  * @property {Setup} setup
  * @property {'workers' | 'in-page'} engine
  * @property {() => {message: string, line: number | null} | null} [pluginFailure] - the plug-in's first failure
+ * @property {() => string[]} [pluginWarnings] - the likely mistakes in the plug-in's calls so far
  * @property {() => Status} status
  * @property {(options?: {since?: number, frame?: number, isTextOnly?: boolean}) => Frame} frame - the current frame,
  *   or another one of the branch; `since` defaults to the previous frame; `isTextOnly` omits drawings and `isTimeout`

@@ -133,7 +133,9 @@ function createScope() {
     { class: 'checker-steps' },
     h('legend', { text: 'Bounds (deliveries are unlimited)' }),
     ...STEPS.map(([, words], index) => h('label', {}, counts[index], ' ', h('span', { text: words }))),
-    h('small', { text: 'Unless you change these, a start state may use its own bounds. The result lists them.' }),
+    h('small', {
+      text: 'Unless you change these, a start state may use its own bounds, and the search of a plug-in goes beyond them. The result lists them.',
+    }),
   );
   const fill = () => {
     for (const [index, input] of counts.entries()) input.value = String(SCOPES[preset.value]?.[index] ?? 0);

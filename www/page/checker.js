@@ -141,12 +141,14 @@ function createResult(host, search) {
   );
   /** Updated separately, because the same schedule may be proved minimal later. @type {HuntKnown} */
   let latest;
-  host.replaceChildren(head, schedule, proof, purpose, others);
+  const effort = h('p', { class: 'checker-effort' });
+  host.replaceChildren(head, schedule, proof, effort, purpose, others);
   return (known) => {
     latest = known;
     const { sign, title, words } = endingWords(known, titleOf);
     setText(head, `${sign} ${title}`);
-    setText(proof, `${words} ${effortWords(known)}`);
+    setText(proof, words);
+    setText(effort, effortWords(known));
     show(purpose, !known.found && cards.length > 0);
     if (known.found && known.found.script !== drawn) {
       const script = withStepCount(known.found, titleOf(known.found.property));

@@ -80,10 +80,21 @@ async function tryOut(plugin, element, { loadEngine, replay }, signal) {
     }
     // Columns are computed only when they are shown.
     lab.frame();
-    return { script: record?.script ?? script, record, isSame, failure: lab.pluginFailure?.() ?? null };
+    return {
+      script: record?.script ?? script,
+      record,
+      isSame,
+      warnings: warningsOf(lab),
+      failure: lab.pluginFailure?.() ?? null,
+    };
   } finally {
     lab.dispose();
   }
+}
+
+/** The plug-in's warnings, each after a space. @param {import('../engine/messages.js').Lab} lab */
+function warningsOf(lab) {
+  return (lab.pluginWarnings?.() ?? []).map((text) => ` Warning: ${text}.`).join('');
 }
 
 /** @param {Page} page @param {Plugin} plugin @param {Awaited<ReturnType<typeof tryOut>>} trial */
@@ -224,7 +235,7 @@ function createSession(page, tools) {
         return;
       }
       const unsaved = state.isSaved ? '' : ' The browser cannot store the code, so a reload would lose it.';
-      report(`${trial.record ? 'The run was replayed.' : 'A new run has started.'}${unsaved}`);
+      report(`${trial.record ? 'The run was replayed.' : 'A new run has started.'}${unsaved}${trial.warnings}`);
       await show();
     } catch (error) {
       const { line, detail } = /** @type {{line?: number, detail?: {line: number | null}}} */ (error);
@@ -271,13 +282,15 @@ export function createPluginEditor(page, tools) {
     source.focus();
   }
 
-  /** Reports a failure that the shown run meets while it plays. */
+  /** Reports a failure, or the warnings, that the shown run meets while it plays. */
   function showFailure() {
     const shown = lab();
     const core = shown?.setup.core;
     const isCurrent = !container.hidden && typeof core === 'object' && core.js === source.text();
-    const failure = isCurrent && shown?.pluginFailure?.();
+    if (!isCurrent || !shown) return;
+    const [failure, warnings] = [shown.pluginFailure?.(), warningsOf(shown)];
     if (failure) report('', failure);
+    else if (warnings) report(warnings.trim());
   }
 
   buttons.restart.onclick = () => apply({ isNew: true });

@@ -50,12 +50,12 @@ export function endingWords({ ending, found, summary }, titleOf) {
 }
 
 /**
- * Everything that the result depends on: start state, bounds, requests and properties.
+ * Everything that the result depends on, a line each: start state, bounds, requests and properties.
  * @param {HuntKnown} known
  */
 export function effortWords({ report }) {
   // The panel shows that detail separately, with its own button.
-  return report.details.filter((detail) => !detail.startsWith('Unrelated violation:')).join(' ');
+  return report.details.filter((detail) => !detail.startsWith('Unrelated violation:')).join('\n');
 }
 
 /**
