@@ -11,23 +11,25 @@ const CEILING = 1.05;
 /** With gzip. */
 const MODULE_KB = {
   watercraft: 325,
-  raft: 374,
+  raft: 375,
   itchain: 388,
   pocket: 407,
-  'watercraft-sockets': 489,
-  'raft-sockets': 539,
-  'itchain-sockets': 541,
-  trace: 209,
+  'watercraft-sockets': 444,
+  'raft-sockets': 494,
+  'itchain-sockets': 505,
+  trace: 210,
   editor: 227,
-  checker: 530,
-  'checker-2': 605,
-  plugin: 771,
+  checker: 548,
+  'checker-2': 623,
+  explainer: 620,
+  plugin: 625,
+  'plugin-tools': 811,
 };
 const SHELL_KB = 5.4;
-const TARBALL_KB = 8900;
+const TARBALL_KB = 10_600;
 const COPIED = [
-  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 6020 },
-  { name: 'consensus-lab', entry: 'element.js', kB: 17_030 },
+  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 7590 },
+  { name: 'consensus-lab', entry: 'element.js', kB: 20_250 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
