@@ -101,12 +101,36 @@ export interface Start {
   title?: string;
   /** A script without its `protocol` line; by default three fresh nodes. */
   script?: string;
-  /** What clients ask, in order and without the node. */
+  /** What clients ask, in any order and without the node. */
   requests?: string[];
   steps?: Partial<Record<'timers' | 'crashes' | 'restarts' | 'requests' | 'duplicates' | 'links', number>>;
   /** For how long timed runs inject faults. */
   windowMs?: number;
 }
+
+/** The sequential object that the requests are about. */
+export type Model = {
+  /** The invariant's id; by default `linearizable`. */
+  id?: string;
+  /** The verb of the request that changes nothing; for a register or store by default `read` or `get`. */
+  read?: string;
+} & (
+  | {
+      /** With `kv`, the first blank of each request is its key. */
+      model: 'register' | 'kv';
+      /** What a read answers before the first write. */
+      initial?: string | number | null;
+      /** By default `write`, `put` or `set`. */
+      write?: string;
+      /** The verb of a request with the old and the new value, which is `done` only if it has replaced the old one. */
+      cas?: string;
+    }
+  | {
+      initial: object;
+      /** Changes the object in place. Returns the answer that the request must get, or nothing if any will do. */
+      apply(object: any, verb: string, blanks: Record<string, string>): unknown;
+    }
+);
 
 /** The default export of a plug-in. States, messages, the disk and the history are JSON. */
 export interface Protocol<State = any, Watched = any, History = any> {
@@ -136,7 +160,7 @@ export interface Protocol<State = any, Watched = any, History = any> {
       { shape?: Shape; label?(body: any): string; term?(body: any): number }
     >
   >;
-  /** How each kind of message is drawn; by default as a request. */
+  /** How each kind of message is drawn; by default as a reply if a handler sends it back, or else as a request. */
   shapes?: Record<string, Shape>;
   /** The term, ballot or view of any message, which gives it its colour. */
   termOf?(body: any): number | undefined;
@@ -160,6 +184,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
   /** `observe` sees a state only once the node's writes up to it are on its disk, and never if a crash comes first. */
   observesDurable?: boolean;
   invariants?: Record<string, With<'check', Check<Watched, History>, Described>>;
+  /** Adds the invariant that the requests and their answers are linearizable. */
+  linearizable?: 'register' | 'kv' | Model;
+  /** Safety assumes that these timers, by default all, run on clocks that are at most this much fast or slow. */
+  timing?: { driftPercent?: number; timers?: string[] };
   /** Each must hold again within `withinMs` of the last fault; by default `convergenceMs`. */
   liveness?: Record<string, With<'check', Check<Watched, History>, Described & { withinMs?: number }>>;
   /** By default, one for each field of the state. */

@@ -11,10 +11,12 @@
 
 #![deny(missing_docs)]
 
+mod client_history;
 mod defaults;
 mod description;
 mod exhibit;
 mod failure;
+mod freshness;
 mod guest;
 #[cfg(not(target_arch = "wasm32"))]
 mod interpreter;

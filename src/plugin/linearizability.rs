@@ -1,12 +1,10 @@
-//! The invariant that `linearizable` declares: reads a plug-in's requests as operations on a sequential object, and
-//! feeds them and their answers to the lab's linearizability checker.
+//! The sequential object that `linearizable` declares, and a plug-in's requests as operations on it.
 
 use std::sync::Arc;
 
-use consensus_lab_api::collections::SortedMap;
 use consensus_lab_api::loaded::ClientOperation;
-use consensus_lab_api::node::{Answer, AnswerKind, fingerprint_of};
-use consensus_lab_history::{Checker, Limits, Transition};
+use consensus_lab_api::node::fingerprint_of;
+use consensus_lab_history::Transition;
 use serde::{Deserialize, Serialize};
 
 use crate::description::{Description, Linearizable, Model, Property, Text};
@@ -17,10 +15,6 @@ use crate::wire::Applied;
 
 /// What a read may answer before the first write, unless `initial` is declared.
 const UNWRITTEN: [&str; 6] = ["", "null", "undefined", "nil", "none", "nothing"];
-/// With more unanswered requests on one key, the history is no longer checked.
-const PENDING_MAX: usize = 128;
-/// No read is given up, because its late answer would be taken for that of an equal read.
-const LIMITS: Limits = Limits { outputs_max: usize::MAX, ..Limits::ONLINE };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 enum Verb {
@@ -101,7 +95,7 @@ pub enum Expected {
 }
 
 impl Expected {
-    fn accepts(&self, answer: &str) -> bool {
+    pub fn accepts(&self, answer: &str) -> bool {
         match self {
             Self::Any => true,
             Self::Unwritten => UNWRITTEN.contains(&answer),
@@ -125,6 +119,11 @@ impl Operation {
             key,
             values: values.collect(),
         })
+    }
+
+    /// The value that it writes to a register.
+    pub fn written(&self) -> Option<Arc<str>> {
+        self.values.last().cloned()
     }
 
     /// A model that fails explains no answer, and its failure is reported like that of a step.
@@ -155,7 +154,7 @@ impl Transition for Operation {
             _ if declared.model == Model::Custom => self.ask_model(state.as_deref()),
             (Verb::Read, _) => Some((state.clone(), held())),
             (Verb::Cas, [old, _]) if !held().accepts(old) => None,
-            (_, values) => Some((values.last().cloned(), Expected::Any)),
+            _ => Some((self.written(), Expected::Any)),
         }
     }
 
@@ -176,72 +175,5 @@ impl ClientOperation for Operation {
     fn held_after(&self, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
         let (state, expected) = self.apply(&held.map(Arc::from))?;
         answer.is_none_or(|answer| expected.accepts(answer)).then_some(state)
-    }
-}
-
-/// The first answer for which the checker has found no order.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Misfit {
-    pub node: u16,
-    /// What follows the node's name in a sentence.
-    pub text: String,
-    /// Otherwise the checker has reached a limit, and there may be an order.
-    pub is_proved: bool,
-}
-
-/// What the observer keeps of the requests and answers so far.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ClientHistory {
-    /// By key. A caller is the number of the node that was asked.
-    checkers: SortedMap<Arc<str>, Arc<Checker<Operation, u16>>>,
-    pub misfit: Option<Misfit>,
-}
-
-impl ClientHistory {
-    pub fn invoke(&mut self, code: &Code, node: u16, request: &str) {
-        let Some(operation) = Operation::read(code, request).filter(|_| self.misfit.is_none()) else { return };
-        let key = operation.key();
-        let mut checker = self.checkers.remove(&key).map(Arc::unwrap_or_clone).unwrap_or_default();
-        if checker.pending().len() >= PENDING_MAX {
-            let text = format!("is asked “{request}” while too many requests are unanswered to check");
-            *self = Self { checkers: SortedMap::new(), misfit: Some(Misfit { node, text, is_proved: false }) };
-            return;
-        }
-        // Ids are reused, so that a search sees equal histories as equal.
-        checker.invoke(checker.pending().last().map_or(0, |it| it.id + 1), operation, node);
-        self.checkers.insert(key, Arc::new(checker));
-    }
-
-    pub fn answer(&mut self, code: &Code, node: u16, request: &str, answer: &Answer) {
-        let Some(operation) = Operation::read(code, request) else { return };
-        let Some(checker) = self.checkers.get_mut(&operation.key).map(Arc::make_mut) else { return };
-        let equal = checker.pending().iter().filter(|it| it.caller == node && it.operation == operation);
-        let ids: Vec<u64> = equal.map(|it| it.id).collect();
-        let Some(&newest) = ids.last() else { return };
-        match answer.kind() {
-            AnswerKind::Done => drop(checker.respond(&ids, &|expected| expected.accepts(answer.text()), &LIMITS)),
-            AnswerKind::Failed if operation.verb != Verb::Read => checker.fail(&ids, &LIMITS),
-            _ => checker.abandon(newest, &LIMITS),
-        }
-        if checker.witness().is_none() {
-            let is_proved = checker.is_exhaustive();
-            let text = match answer.kind() {
-                _ if !is_proved => format!("answers “{request}” among too many concurrent requests to check"),
-                AnswerKind::Done => {
-                    format!("answers “{request}” with “{}”, which fits no order of the requests", answer.text())
-                }
-                _ => format!("says that “{request}” has failed, but another answer shows its effect"),
-            };
-            *self = Self { checkers: SortedMap::new(), misfit: Some(Misfit { node, text, is_proved }) };
-        }
-    }
-
-    /// The requests that a node has not answered may take effect at any later time, or never.
-    pub fn stop(&mut self, node: u16) {
-        for (_, checker) in self.checkers.iter_mut() {
-            while let Some(id) = checker.pending().iter().find(|it| it.caller == node).map(|it| it.id) {
-                Arc::make_mut(checker).abandon(id, &LIMITS);
-            }
-        }
     }
 }

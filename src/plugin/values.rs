@@ -13,9 +13,9 @@ use consensus_lab_api::node::{
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::client_history::ClientHistory;
 use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
-use crate::linearizability::ClientHistory;
 use crate::plugin::Plugin;
 use crate::register::tables;
 use crate::wire::{Importance, OBJECT, joined, quoted};

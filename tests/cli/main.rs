@@ -2,11 +2,14 @@
 #![cfg(feature = "cli")]
 
 mod aliases;
+mod authoring;
 mod explanations;
 mod inputs;
 mod invariants;
 mod language;
+mod linearizable;
 mod other_files;
+mod planted;
 mod plugins;
 mod saved_runs;
 mod traces;

@@ -7,10 +7,10 @@ use super::{call, call_with, errors, folder, out};
 
 const PAXOS: &str = "protocol paxos\nnodes a b c\nat 1s propose x at a\nat 3s crash b\nat 4s restart b\nrun 5s\n\
                      expect chosen everyone is x\nverdict holds\n";
-const POKE: &str = "protocol toy\nnodes a b\nat 1s poke at a\nrun 3s\n";
+pub const POKE: &str = "protocol toy\nnodes a b\nat 1s poke at a\nrun 3s\n";
 
 /// A counter whose handler for `Ping`, on line 5, is `body`.
-fn toy(globals: &str, body: &str, fields: &str) -> String {
+pub fn toy(globals: &str, body: &str, fields: &str) -> String {
     format!(
         "{globals}
         export default {{
@@ -23,19 +23,19 @@ fn toy(globals: &str, body: &str, fields: &str) -> String {
 }
 
 /// Runs a command with a plug-in; the script is its standard input.
-fn with_plugin(test: &str, code: impl AsRef<[u8]>, args: &[&str], script: &str) -> Output {
+pub fn with_plugin(test: &str, code: impl AsRef<[u8]>, args: &[&str], script: &str) -> Output {
     let file = folder(&format!("plugin-{test}"), &[]).join("toy.js");
     fs::write(&file, code).expect("the file can be written");
     call_with(&[args, &["--plugin", &file.to_string_lossy()]].concat(), script)
 }
 
 #[track_caller]
-fn assert_passes(output: &Output) {
+pub fn assert_passes(output: &Output) {
     assert_eq!(output.status.code(), Some(0), "{}{}", out(output), errors(output));
 }
 
 #[track_caller]
-fn assert_fails_with(output: &Output, message: &str) {
+pub fn assert_fails_with(output: &Output, message: &str) {
     assert!(errors(output).contains(message), "expected “{message}” in: {}{}", errors(output), out(output));
     assert_eq!(output.status.code(), Some(2));
 }
@@ -68,7 +68,7 @@ fn the_search_breaks_paxos_without_adopt_highest() {
 }
 
 /// The fenced blocks of a language in the handbook's tutorial, as one text.
-fn tutorial(language: &str) -> String {
+pub fn tutorial(language: &str) -> String {
     let blocks = include_str!("../../docs/handbook/js-protocol.md").split("```").skip(1).step_by(2);
     blocks.filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n')).collect()
 }
@@ -81,9 +81,9 @@ fn the_tutorial_finds_its_planted_bug() {
     assert_passes(&with_plugin("tutorial", &code, &["run", "-"], &script));
     assert_passes(&with_plugin("tutorial", &planted, &["run", "-"], &script));
     let found = with_plugin("tutorial", &planted, &find, "");
-    assert!(out(&found).contains("fresh_reads is violated after 8 steps"), "{}{}", out(&found), errors(&found));
+    assert!(out(&found).contains("linearizable is violated after 8 steps"), "{}{}", out(&found), errors(&found));
     assert_passes(&with_plugin("tutorial", &planted, &["run", "-"], &out(&found)));
-    let proof = with_plugin("tutorial", &code, &[&find[..], &["--events", "0"]].concat(), "");
+    let proof = with_plugin("tutorial", &code, &[&find[..], &["--events", "0", "--moves", "5000"]].concat(), "");
     assert!(out(&proof).contains("No invariant is violated within the bounds"), "{}", out(&proof));
 }
 

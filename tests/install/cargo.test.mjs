@@ -15,6 +15,8 @@ test('cargo install --git installs the program', async () => {
   await succeed(['cargo', 'install', '--git', await repositoryUrl(), 'consensus-lab', '--root', cwd], { cwd });
   const program = path.join(cwd, 'bin', 'consensus-lab');
   assert.match(await succeed([program, 'run', '-'], { cwd, input: SCRIPT }), /\n1 passed, 0 failed\n$/);
+  const search = [program, 'find', '--protocol', 'paxos', '--off', 'adopt_highest'];
+  assert.match(await succeed(search, { cwd }), /^# agreement is violated/);
   const { status, stderr } = await call([program, 'serve'], { cwd });
   assert.equal(status, 2);
   assert.match(stderr, /npx consensus-lab serve/);

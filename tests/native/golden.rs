@@ -4,7 +4,7 @@
 //! After an intended change to the frames:
 //!
 //! ```sh
-//! CONSENSUS_LAB_UPDATE=1 cargo test --features cli --test native golden::
+//! CONSENSUS_LAB_UPDATE=1 cargo native-test --test native golden::
 //! git diff --stat tests/golden      # which runs changed
 //! ```
 //!
@@ -311,7 +311,7 @@ fn every_scenario_matches_its_golden_frames() {
     assert!(
         differences.is_empty(),
         "{} differences from tests/golden:\n{message}\nIf they are intended, run this and read the diff:\n\
-         {UPDATE}=1 cargo test --features cli --test native golden::",
+         {UPDATE}=1 cargo native-test --test native golden::",
         differences.len()
     );
 }

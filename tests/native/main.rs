@@ -1,5 +1,5 @@
 //! The native integration tests of the library. They are one binary so that the engine is linked and instantiated once.
-//! Select a module by name: `cargo test --features cli --test native golden::`.
+//! Select a module by name: `cargo native-test --test native golden::`.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod runs;

@@ -14,7 +14,7 @@ function finish(ctx, s) {
   s.op = null;
 }
 
-function quorum(ctx, s, phase, seq, from) {
+function quorum(_ctx, s, phase, seq, from) {
   if (!s.op || s.op.phase !== phase || seq !== s.seq || s.op.heard.includes(from)) return false;
   s.op.heard = [...s.op.heard, from].sort();
   return true;
@@ -27,7 +27,7 @@ export default {
     write_back: { title: 'A read stores what it returns on a majority', default: true },
     newer_only: { title: 'A replica keeps the larger tag', default: true },
   },
-  init: (ctx, disk) => ({ tag: disk.tag ?? [0, ''], value: disk.value ?? 'none', seq: disk.seq ?? 0, op: null }),
+  init: (_ctx, disk) => ({ tag: disk.tag ?? [0, ''], value: disk.value ?? 'none', seq: disk.seq ?? 0, op: null }),
   requests: {
     'write {value}': (ctx, s, { value }, request) => begin(ctx, s, request, value),
     read: (ctx, s, _b, request) => begin(ctx, s, request, null),

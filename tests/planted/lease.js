@@ -21,7 +21,7 @@ export default {
     },
   },
   timers: {
-    free(ctx, s) {
+    free(_ctx, s) {
       s.busy = false;
     },
     expire(ctx, s) {

@@ -9,6 +9,7 @@ import { buildPackage, buildWasm, filesUnder, targetFolder } from '../build/inde
 import { ensureBrowsers, launch, machine } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
+import { bugRows } from './bugs.mjs';
 import { checkerInPage } from './checker.mjs';
 import { searchRows } from './proof.mjs';
 import { sizeRows } from './sizes.mjs';
@@ -91,6 +92,7 @@ const GROUPS = {
   embed: { about: 'an embed on a slow connection', rows: embedRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
+  bugs: { about: 'searches for planted bugs', rows: bugRows, isNative: true, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },
   feel: { about: 'dragging, views, large clusters, first paint', rows: responsiveness, isExtra: true },
   core: { about: 'all criterion benchmarks, and two of them in WebAssembly', rows: coreRows, isExtra: true },

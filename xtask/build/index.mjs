@@ -50,7 +50,7 @@ export async function buildRelease() {
 }
 
 /** Compiles the command-line program for WASI. Cargo decides whether it is up to date. */
-async function buildProgram() {
+export async function buildProgram() {
   const flags = ['-C', `link-arg=-zstack-size=${PROGRAM_STACK_BYTES}`, '-C', 'strip=symbols'];
   const args = [
     'rustc',

@@ -10,7 +10,7 @@ import { sum } from './results.mjs';
 const KEPT = path.join('tests', 'swarm', 'kept');
 const BUILT_IN = ['raft', 'watercraft', 'itchain', 'pocket'];
 const PLUGINS = ['paxos', '2pc', 'vr'];
-/** About 230 runs in all. Runs over sockets and of interpreted plug-ins are slower, so they get fewer seeds. */
+/** About 230 runs in all. Runs over sockets and of plug-ins are slower, so they get fewer seeds. */
 const BATCHES = [
   ...PLUGINS.map((name) => ['--protocol', name, '--transport', 'direct', '--seeds', '8']),
   ...BUILT_IN.flatMap((name) => [
@@ -28,9 +28,13 @@ export async function swarmTests() {
   /** @type {import('./results.mjs').Count[]} */
   const counts = [];
   await inParallel(BATCHES, os.availableParallelism(), async (batch) => {
-    const { output, status } = await run(program, ['swarm', `--from=${from}`, '--save', KEPT, ...batch], {
-      mode: 'tee',
-    });
+    const { output, status } = await run(
+      program,
+      ['swarm', '--threads=1', `--from=${from}`, '--save', KEPT, ...batch],
+      {
+        mode: 'tee',
+      },
+    );
     const [, passed = 0, failed = 0] = (/^# (\d+) passed, (\d+) failed$/m.exec(output) ?? []).map(Number);
     // A batch this small can be vacuous by chance. The tests with fixed seeds require that runs are not.
     const isVacuous = status === 1 && / was not tested: no (request|run had)/.test(output);

@@ -53,7 +53,6 @@ struct Node {
 struct Waiting {
     id: String,
     request: String,
-    is_read: bool,
     /// For a read that the leader has confirmed: the index to apply before answering.
     index: Option<u64>,
 }
@@ -95,7 +94,7 @@ impl Node {
             return ctx.reply(request, Status::Failed, "no leader");
         }
         self.requests += 1;
-        let (id, is_read) = (format!("{}.{}.{}", ctx.me, self.boots, self.requests), value.is_none());
+        let id = format!("{}.{}.{}", ctx.me, self.boots, self.requests);
         match value {
             None => self.raw.read_index(id.clone().into()),
             Some(value) => {
@@ -104,7 +103,7 @@ impl Node {
                 }
             }
         }
-        self.waiting.push(Waiting { id, request: request.to_owned(), is_read, index: None });
+        self.waiting.push(Waiting { id, request: request.to_owned(), index: None });
         if self.waiting.len() > WAITING_MAX {
             ctx.reply(&self.waiting.remove(0).request, Status::Unknown, "too many unanswered requests");
         }

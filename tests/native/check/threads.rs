@@ -79,6 +79,30 @@ fn random_walks_on_their_own_thread_find_the_same_counterexample() {
     assert_eq!(ahead, alone);
 }
 
+#[test]
+fn a_search_adopts_a_lanes_counterexample_only_if_it_replays() {
+    let start = |requests| {
+        let (states, moves) = (Some(0), Some(100_000));
+        let off = vec!["durable_accept".to_owned()];
+        let (protocol, opening) = ("paxos".to_owned(), "first".to_owned());
+        let query = Query { protocol, opening, off, requests, states, moves, events: Some(0), ..Query::default() };
+        Search::with(crate::shipped::registry(), &query).expect("the query is valid")
+    };
+    let mut lane = start(Vec::new());
+    lane.set_lane(1);
+    while !lane.advance() {}
+    let result = |report: &str| {
+        // With one value it finds nothing by itself.
+        let mut search = start(vec!["propose x".to_owned()]);
+        search.merge_lane(1, report);
+        while !search.advance() {}
+        search.known().found
+    };
+    assert!(lane.known().found.is_some());
+    assert_eq!(result(&lane.lane_report()), lane.known().found);
+    assert_eq!(result(&lane.lane_report().replace("crash", "pause")), None);
+}
+
 /// Its nodes remember the order in which their timers fired. Once the last node has had `DEPTH` timeouts, it panics or,
 /// contrary to its claim, behaves differently from the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -43,10 +43,12 @@ const SLICES_MIN: u32 = 40;
 const PLUGIN_STATES_MAX: u64 = 20_000_000;
 /// The default limit on the moves of wide walks.
 const WIDE_MOVES_MAX: u64 = 1_000_000;
-/// A plug-in's shares of time; then those where only timed runs fire its timers, and where its states do not merge.
+/// A plug-in's shares of time; then those where only timed runs can judge a property, where only they fire its timers,
+/// and where its states do not merge.
 const WEIGHTS: [u64; 3] = [2, 8, 2];
-const TIMING_WEIGHTS: [u64; 3] = [2, 3, 8];
-const UNMERGED_WEIGHTS: [u64; 3] = [1, 8, 24];
+const LIVENESS_WEIGHTS: [u64; 3] = [2, 8, 8];
+const TIMING_WEIGHTS: [u64; 3] = [2, 3, 16];
+const UNMERGED_WEIGHTS: [u64; 3] = [1, 4, 48];
 /// Unless the user sets a limit on states, a plug-in's systematic strategies get this much time for a better
 /// counterexample than a random one, and this much to prove one of their own shortest.
 const GRACE_US: u64 = 200_000;
@@ -135,9 +137,11 @@ impl Search {
         let wide = narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
             .filter(|_| loaded.is_some() && is_unbounded && effort.moves > 0)
             .and_then(|config| Wide::new(query, starts(), &config, query.moves.unwrap_or(WIDE_MOVES_MAX)));
+        let has_liveness = first.scenario.info()?.properties.iter().any(|it| it.kind != PropertyKind::Safety);
         let shares = loaded.map(|loaded| match loaded.drift_percent() {
             _ if !merges_states(&first.scenario) => Shares::new(UNMERGED_WEIGHTS),
             Some(_) => Shares::new(TIMING_WEIGHTS),
+            None if has_liveness => Shares::new(LIVENESS_WEIGHTS),
             None => Shares::new(WEIGHTS),
         });
         let (protocol, turn, query) = (first.scenario.module.protocol, (0, FIRST_TURN), query.clone());

@@ -4,7 +4,7 @@
 //! Each run picks a cluster and a few kinds of faults, and places its steps right after messages and state changes as
 //! well as at random times. A state with a new combination of roles, terms and commit progress (the first leader, the
 //! first commit, logs that diverge) becomes a start state for later runs. When a rule is under test, runs also switch
-//! other rules, because a second mechanism often masks the loss of the first. When none is, a plug-in also
+//! other rules, because a second mechanism often masks the loss of the first. A plug-in also
 //! gets runs in [`epochs`].
 
 mod cluster;
@@ -167,8 +167,7 @@ impl Explorer {
 
     /// Three runs in four. The first run has no faults.
     fn is_epochs_turn(&self) -> bool {
-        let plugin =
-            self.verifier.info.loaded.as_ref().filter(|_| self.runs % 4 != 1 && (!self.has_fix || self.runs % 4 == 0));
+        let plugin = self.verifier.info.loaded.as_ref().filter(|_| self.runs % 4 != 1);
         plugin.is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS)
     }
 

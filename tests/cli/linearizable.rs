@@ -1,0 +1,101 @@
+//! The invariant that a plug-in gets by declaring `linearizable`.
+
+use super::out;
+use super::plugins::{assert_fails_with, assert_passes, tutorial, with_plugin};
+
+/// A plug-in whose nodes answer only what `say STATUS TEXT` tells them to, to their oldest request.
+fn puppet(forms: &str, model: &str) -> String {
+    format!(
+        "const keep = (ctx, s, _, request) => void s.open.push(request);
+        export default {{
+          name: 'puppet', init: () => ({{ open: [] }}), linearizable: {model},
+          requests: {{
+            ...Object.fromEntries('{forms}'.split(', ').map((form) => [form, keep])),
+            'say {{status}} {{text}}': (ctx, s, it) => ctx.reply(s.open.shift(), it.text, it.status),
+          }},
+        }};"
+    )
+}
+
+#[track_caller]
+fn assert_verdicts(test: &str, code: &str, histories: &[(&str, &str)]) {
+    for (verdict, steps) in histories {
+        let lines: String = steps.split(", ").map(|step| format!("at 1s {step}\n")).collect();
+        let script =
+            format!("protocol puppet\nnodes a b\n{lines}run 2s\nexpect property linearizable\nverdict {verdict}\n");
+        let output = with_plugin(test, code, &["run", "-"], &script);
+        assert!(!out(&output).contains("too many"), "{steps}: {}", out(&output));
+        assert_eq!(output.status.code(), Some(0), "{steps}: {}", out(&output));
+    }
+}
+
+#[test]
+fn a_register_is_checked() {
+    let histories = [
+        ("holds", "write 1 at a, read at b, say done ok at a, say done none at b"),
+        ("broken", "write 1 at a, say done ok at a, read at b, say done none at b"),
+        ("broken", "write 1 at a, read at b, say done 1 at b, read at b, say done none at b"),
+        ("broken", "write 1 at a, read at b, say done 1 at b, say failed no at a"),
+        ("holds", "write 1 at a, say unknown no at a, read at b, say done none at b, read at b, say done 1 at b"),
+        ("holds", "write 1 at a, crash a, read at b, say done 1 at b"),
+        ("broken", "read at b, crash b, restart b, write 1 at a, say done ok at a, read at b, say done none at b"),
+        ("holds", "cas none 2 at a, say done ok at a, read at b, say done 2 at b"),
+        ("broken", "cas 1 2 at a, say done ok at a"),
+    ];
+    assert_verdicts("register", &puppet("read, write {value}, cas {old} {new}", "'register'"), &histories);
+}
+
+#[test]
+fn a_stale_read_is_found_among_many_open_requests() {
+    let open: String = (2..20).map(|value| format!("write {value} at b, ")).collect();
+    let steps = format!("{open}write 1 at a, say done ok at a, read at a, say done none at a");
+    let equal = "read at b, write 1 at a, say done ok at a, read at b, say done none at b";
+    let code = puppet("read, write {value}", "'register'");
+    assert_verdicts(
+        "stale",
+        &code,
+        &[("broken", &steps), ("holds", equal), ("broken", &format!("{equal}, say done none at b"))],
+    );
+}
+
+#[test]
+fn a_store_is_checked_by_key() {
+    let histories = [
+        ("holds", "put x=1 at a, say done ok at a, fetch y at b, say done 0 at b"),
+        ("broken", "put x=1 at a, say done ok at a, fetch x at b, say done 0 at b"),
+    ];
+    assert_verdicts(
+        "kv",
+        &puppet("fetch {key}, put {key}={value}", "{ model: 'kv', read: 'fetch', initial: 0 }"),
+        &histories,
+    );
+}
+
+#[test]
+fn a_model_of_its_own_is_checked() {
+    let queue = "{ initial: [], apply(q, verb, { value }) { if (verb === 'pop') return q.shift(); if (value) q.push(value); } }";
+    let histories = [
+        ("holds", "push 1 at a, push 2 at b, say done ok at a, say done ok at b, pop at a, say done 2 at a"),
+        ("broken", "push 1 at a, say done ok at a, push 2 at b, say done ok at b, pop at a, say done 2 at a"),
+    ];
+    assert_verdicts("queue", &puppet("pop, push {value}", queue), &histories);
+    let script = "protocol puppet\nnodes a\nat 1s pop at a\nat 1s say done 1 at a\nrun 2s\n";
+    let throwing = with_plugin("queue", puppet("pop", &queue.replace("shift", "shif")), &["run", "-"], script);
+    assert_fails_with(&throwing, "(when the model applies “pop”)");
+}
+
+#[test]
+fn a_model_that_does_not_fit_the_requests_is_refused() {
+    let load = |forms, model| with_plugin("misfit", puppet(forms, model), &["run", "-"], "");
+    assert_fails_with(&load("look, write {value}", "'register'"), "expected a request like “read”");
+    assert_fails_with(&load("read {key}, write {key} {value}", "'register'"), "“read {key}” does not fit");
+    assert_fails_with(&load("read", "'queue'"), "linearizable must be 'register'");
+}
+
+#[test]
+fn the_tutorial_is_not_linearizable_if_any_node_answers_reads() {
+    let code = tutorial("js").replace("ctx.me !== ctx.nodes.at(-1)", "false");
+    let found = with_plugin("any-node", code, &["find", "--protocol", "mirror"], "");
+    assert_passes(&found);
+    assert!(out(&found).contains("which fits no order"), "{}", out(&found));
+}

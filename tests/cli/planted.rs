@@ -1,0 +1,125 @@
+//! Searches of the plug-ins in `tests/planted`, for which no start state is prepared. All limits are on work, not time.
+
+use std::process::Output;
+
+use super::out;
+use super::plugins::{assert_fails_with, assert_passes, toy, with_plugin};
+
+const RAFT: &str = include_str!("../planted/raft.js");
+const ABD: &str = include_str!("../planted/abd.js");
+const LEASE: &str = include_str!("../planted/lease.js");
+const TIMING: &str = "timing: { driftPercent: 10 },";
+const SHORT: &str = "--states 500 --moves 5000 --events 3000";
+
+/// The code without `starts` and `workload`, which are its last fields.
+fn bare(code: &str) -> String {
+    format!("{}}};", code.split_once("  starts:").expect("it has start states").0)
+}
+
+fn planted(code: &str, rule: &str) -> String {
+    bare(&code.replace(&format!("ctx.rules.{rule}"), "false"))
+}
+
+fn command(test: &str, code: &str, words: &str) -> Output {
+    with_plugin(test, code, &words.split(' ').collect::<Vec<_>>(), "")
+}
+
+/// The output with its comments unwrapped.
+fn text(output: &Output) -> String {
+    out(output).replace("\n#   ", " ")
+}
+
+#[test]
+fn each_planted_bug_is_found_with_and_without_its_name() {
+    let bugs: Vec<serde_json::Value> = serde_json::from_str(include_str!("../planted/bugs.json")).unwrap();
+    assert_eq!(bugs.len(), 12);
+    for bug in &bugs {
+        let [protocol, rule] = ["protocol", "rule"].map(|key| bug[key].as_str().unwrap());
+        let code = [RAFT, ABD, LEASE].into_iter().find(|code| code.contains(&format!("{rule}:"))).unwrap();
+        let find = format!("find --protocol {protocol} --threads 1 --moves 200000");
+        for (code, words) in [(planted(code, rule), find.clone()), (bare(code), format!("{find} --off {rule}"))] {
+            let found = command("planted", &code, &words);
+            assert_eq!(found.status.code(), Some(0), "{rule}: {}", out(&found));
+            assert_passes(&with_plugin("planted", &code, &["run", "-"], &out(&found)));
+        }
+    }
+}
+
+#[test]
+fn the_correct_versions_raise_no_alarm_and_the_result_names_its_limits() {
+    for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
+        let found = command("correct", code, &format!("find --protocol {protocol} {SHORT}"));
+        assert_eq!(found.status.code(), Some(1), "{}", out(&found));
+        for limit in ["500 states (--states)", "the wide walks at 5,000 moves (--moves)", "3,000 events (--events)"] {
+            assert!(text(&found).contains(limit), "{limit} in {}", out(&found));
+        }
+    }
+}
+
+#[test]
+fn bounds_in_which_nothing_can_go_wrong_prove_nothing() {
+    let find = |bounds| {
+        text(&command(
+            "vacuous",
+            &planted(ABD, "write_back"),
+            &format!("find --protocol abd --events 0 --json {bounds}"),
+        ))
+    };
+    for (bounds, why) in [("--requests 1", "no two different requests"), ("--crashes 1", "no step changes")] {
+        let json = find(bounds);
+        assert!(json.contains(r#""ending":"nothing to see""#) && json.contains(why), "{json}");
+    }
+}
+
+#[test]
+fn a_timing_assumption_is_respected_and_used_up() {
+    let find = |code: String| text(&command("timing", &code, "find --protocol lease --threads 1"));
+    let undeclared = find(LEASE.replace(TIMING, ""));
+    assert!(undeclared.contains("a timer that fires early (“force free at a”). If the protocol"), "{undeclared}");
+    assert_passes(&command("timing", LEASE, "swarm --protocol lease --transport direct --seeds 30"));
+    // 2 s on a slow clock outlast 3 s on a fast one.
+    let drifting = find(LEASE.replace("driftPercent: 10", "driftPercent: 30"));
+    assert!(drifting.contains("uses a clock that drifts") && !drifting.contains("force "), "{drifting}");
+    let misspelled = LEASE.replace(TIMING, "timing: { timers: ['fre'] },");
+    assert_fails_with(&command("timing", &misspelled, "rules lease"), "“fre”, which is no timer");
+}
+
+#[test]
+fn swarm_searches_too_and_prints_the_same_with_any_threads() {
+    let code = planted(RAFT, "vote_term_check");
+    let [one, three] = [1, 3].map(|threads| {
+        out(&command(
+            "swarm",
+            &code,
+            &format!("swarm --protocol myraft --transport direct --seeds 6 --json --threads {threads}"),
+        ))
+    });
+    assert_eq!(one, three);
+    let failure: serde_json::Value =
+        serde_json::from_str(one.lines().find(|it| it.contains("search with seed")).unwrap()).unwrap();
+    let replayed = with_plugin("swarm", &code, &["run", "-"], failure["script"].as_str().unwrap());
+    assert_eq!(replayed.status.code(), Some(1), "{}", out(&replayed));
+}
+
+#[test]
+fn swarm_has_a_time_limit_and_runs_a_plugin_mostly_without_sockets() {
+    let shown = out(&command("limits", LEASE, "swarm --protocol lease --show"));
+    assert_eq!((shown.matches("\nprotocol ").count(), shown.matches("\ntransport ").count()), (64, 14));
+    let limited = out(&command("limits", LEASE, "swarm --protocol lease --transport direct --time-limit 0s"));
+    assert!(limited.ends_with("# 1 passed, 0 failed\n"), "{limited}");
+}
+
+#[test]
+fn wide_walks_leave_out_an_excluded_fault() {
+    let fields = "history: { n: 0 }, observe(h, e) { if (e.type === 'request') h.n++; },
+        invariants: { once: (all, { history }) => all.every((s) => s.n <= history.n) },";
+    let find = |more| {
+        command(
+            "excluded",
+            &toy("", "s.n++", &format!("{fields}{more}")),
+            "find --protocol toy --events 0 --states 500 --moves 5000",
+        )
+    };
+    assert!(out(&find("")).contains("duplicate Ping"));
+    assert_eq!(find("workload: { excludedFaults: ['duplicate'] }").status.code(), Some(1));
+}
