@@ -90,9 +90,8 @@ eachBrowser.main('the lab page finds and plays a counterexample of a custom core
   await untilHead(page);
   assert.deepEqual(await ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.engine]), ['election', 'workers']);
   await openChecker(page);
-  await page.waitForSelector('#checker-rule optgroup');
-  await page.select('#checker-rule', await ask(page, ({ lab }) => lab.setup.rules[0].id));
   await page.waitForSelector('#checker-rule option[value="vote_once"]');
+  await page.select('#checker-rule', 'vote_once');
   await page.click('#checker .main-button');
   await page.waitForSelector('.checker-result li');
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
