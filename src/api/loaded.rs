@@ -93,6 +93,13 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         0
     }
 
+    /// Says whether this thread plays random runs now, and returns what was said before. Those are longer than an author
+    /// may have planned for, so an observer that outgrows the limits there leaves its run unchecked instead of failed.
+    #[doc(hidden)]
+    fn set_sampling(&self, _is_sampling: bool) -> bool {
+        false
+    }
+
     /// By how much a clock may be fast or slow, if its safety relies on timers that keep their order.
     #[doc(hidden)]
     fn drift_percent(&self) -> Option<u8> {

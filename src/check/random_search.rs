@@ -12,7 +12,7 @@ use super::expand::Enabled;
 use super::question::Question;
 use super::replay::{Witness, replay};
 use super::rng::Rng;
-use super::scope::Budget;
+use super::scope::{Budget, STEPS_MAX};
 use super::space::Space;
 use super::tables::{Effect, Move};
 use super::walk::Walk;
@@ -24,6 +24,8 @@ const CACHE_BYTES_MAX: usize = 96 << 20;
 /// The episodes of a walk from the start state are drawn from these, and those of one that continues another.
 const EPISODES: [u64; 3] = [12, 24, 48];
 const FURTHER_EPISODES: [u64; 3] = [3, 6, 12];
+/// A walk has at most this many more episodes than its bounds have steps.
+const LATE_EPISODES: u64 = 5;
 /// The share of walks that continue one of the corpus.
 const CONTINUED_PERCENT: u64 = 75;
 /// The deliveries of an episode that is cut short, with three nodes. A request and its response take two.
@@ -71,8 +73,9 @@ struct Style {
 }
 
 impl Style {
-    fn draw(rng: &mut Rng) -> Self {
-        Self {
+    /// Within tight bounds, a fault that spoils an episode cannot be made up for, so there are fewer of them.
+    fn draw(rng: &mut Rng, is_tight: bool) -> Self {
+        let style = Self {
             starts: EPISODE_STARTS.iter().flat_map(|(kind, weights)| vec![*kind; rng.one_of(weights)]).collect(),
             completes: rng.one_of(&[10, 40, 70]),
             stays: rng.one_of(&[0, 40]),
@@ -85,6 +88,21 @@ impl Style {
             copies: rng.one_of(&[0, 0, 0, 20]),
             repartitions: rng.one_of(&[0, 0, 20]),
             forgets: rng.one_of(&[0, 0, 0, 0, 20, 80]),
+        };
+        if is_tight {
+            Self {
+                completes: 15,
+                keeps_partition: 0,
+                overlaps: 0,
+                has_backlog: 0,
+                is_in_order: 0,
+                holds: 0,
+                repartitions: 0,
+                forgets: 0,
+                ..style
+            }
+        } else {
+            style
         }
     }
 }
@@ -164,14 +182,15 @@ impl<P: Model> RandomSearch<P> {
             self.space.clear();
             (self.root, self.corpus) = (Walk::start(&mut self.space), Corpus::default());
         }
-        let (style, mut episode) = (Style::draw(&mut self.rng), Episode::default());
+        let budgeted = u64::from(self.space.bounds.scope.sum());
+        let (style, mut episode) = (Style::draw(&mut self.rng, budgeted < STEPS_MAX.into()), Episode::default());
         let (mut walk, episodes) = match self.rng.chance(CONTINUED_PERCENT).then(|| self.corpus.draw(&mut self.rng)) {
             Some(Some(walk)) => (walk, FURTHER_EPISODES),
             _ => (self.root.clone(), EPISODES),
         };
         // A slice ends even if no move is enabled.
         self.moves += 1;
-        for _ in 0..self.rng.one_of(&episodes).min(2 * u64::from(self.space.bounds.scope.sum()) + 4) {
+        for _ in 0..self.rng.one_of(&episodes).min(budgeted + LATE_EPISODES) {
             self.episode(&mut walk, &style, &mut episode);
         }
         if !walk.is_found {

@@ -3,9 +3,11 @@
 use std::io::Write;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Instant;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use consensus_lab_api::loaded::Loaded;
 use consensus_lab_api::module::Transport;
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::{self, Profile};
@@ -118,6 +120,7 @@ struct Source {
     needs_requests: bool,
     /// See [`SOCKETS_PERIOD`].
     is_thinned: bool,
+    plugin: Option<Arc<dyn Loaded>>,
 }
 
 /// The result of one source with one seed.
@@ -146,18 +149,19 @@ impl Swarm {
         if let Some(file) = &self.file {
             let generator = Generator::Scenario(read_only_script(file)?);
             let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            return Ok(vec![Source { name, generator, needs_requests: false, is_thinned: false }]);
+            return Ok(vec![Source { name, generator, needs_requests: false, is_thinned: false, plugin: None }]);
         }
         let mut sources = Vec::new();
         for module in cx.select(self.protocol.as_deref(), self.transport)? {
             let mut swarm = swarm::Swarm::new(&cx.registry, module, self.profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
-            let is_plugin = cx.registry.info(module.key).is_some_and(|info| info.loaded.is_some());
+            let plugin = cx.registry.info(module.key).and_then(|info| info.loaded.clone());
             sources.push(Source {
                 name: format!("{}-{}", module.key, self.profile.name),
                 generator: Generator::Protocol(Box::new(swarm)),
                 needs_requests: cx.takes_requests(module),
-                is_thinned: is_plugin && self.transport.is_none() && module.transport != Transport::Direct,
+                is_thinned: plugin.is_some() && self.transport.is_none() && module.transport != Transport::Direct,
+                plugin,
             });
         }
         Ok(sources)
@@ -254,6 +258,7 @@ impl Swarm {
     }
 
     fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Outcome, Diagnostic> {
+        source.plugin.iter().for_each(|plugin| _ = plugin.set_sampling(true));
         let mut script = self.script(cx, source, seed)?;
         let swarm::Report { mut violation, events, is_undecided, .. } = swarm::run(&cx.registry, &script)?;
         if let (None, Generator::Protocol(swarm)) = (&violation, &source.generator)

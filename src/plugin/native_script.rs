@@ -120,17 +120,15 @@ impl NativeScript {
     fn metered(&self, call: impl FnOnce(&Ctx<'_>) -> rquickjs::Result<String>) -> Result<String, Failure> {
         self.meter.polls.store(0, Relaxed);
         self.meter.call.store(NEXT_CALL.fetch_add(1, Relaxed), Relaxed);
-        let answer = self.context.with(|ctx| call(&ctx).ok());
+        // The prelude catches everything, unless it has no memory left to describe it with.
+        let answer = self.context.with(|ctx| call(&ctx).map_err(|_| is_out_of_memory(&ctx.catch())));
         self.meter.call.store(0, Relaxed);
         if self.meter.polls.load(Relaxed) > POLLS_MAX {
             return Err(Failure::out_of_fuel());
         }
-        let answer = answer.ok_or_else(|| {
-            let is_full = self.context.runtime().memory_usage().malloc_size as u64 > MEMORY_BYTES_MAX;
-            if is_full { Failure::out_of_memory() } else { Failure::unshowable() }
-        })?;
+        let answer =
+            answer.map_err(|is_full| if is_full { Failure::out_of_memory() } else { Failure::unshowable() })?;
         match answer.strip_prefix(r#"{"error":{"message":""#).unwrap_or_default() {
-            // QuickJS throws `null` if it has no memory for an error.
             error if error.starts_with("InternalError: out of memory") || error.starts_with("null\"") => {
                 Err(Failure::out_of_memory())
             }
@@ -139,6 +137,11 @@ impl NativeScript {
             _ => Ok(answer),
         }
     }
+}
+
+/// QuickJS throws `null` if it has no memory for an error.
+fn is_out_of_memory(thrown: &Value<'_>) -> bool {
+    thrown.is_null() || thrown.as_exception().and_then(|error| error.message()).is_some_and(|it| it == "out of memory")
 }
 
 impl Guest for NativeScript {

@@ -33,10 +33,15 @@ const THREADS_MAX: usize = if cfg!(target_arch = "wasm32") { 1 } else { 64 };
 /// About how long the lab takes for a remembered answer, and a guest for a new one.
 const LOOKUP_US: u64 = 4;
 const CALL_US: u64 = 10;
+const EXHAUSTION_US: u64 = 300_000;
 const REQUEST_BYTES_PER_US: u64 = 25;
 const WARNINGS_MAX: usize = 16;
 /// The nodes that a guest with the memory kind of state holds at a time.
 const SLOTS: usize = 64;
+
+/// With a shorter history, an observer that runs out of fuel has an endless loop.
+const GROWN_HISTORY_BYTES: usize = 256;
+const OUTGROWN: &str = "observe has exceeded its limits in some long random runs, which were checked only up to there";
 
 const NO_START: &str = "The module exports _start, which the lab does not call: build it as a library (a WASI \
                         reactor), or export its set-up as _initialize";
@@ -70,6 +75,7 @@ struct Calls {
     memo_bytes: usize,
     steps: u64,
     work_us: u64,
+    is_sampling: bool,
     exhaustions: u32,
     last_exhaustion: Option<Failure>,
     warnings: Vec<String>,
@@ -101,6 +107,7 @@ impl Plugin {
             memo_bytes: 0,
             steps: 0,
             work_us: 0,
+            is_sampling: false,
             exhaustions: 0,
             last_exhaustion: None,
             warnings: Vec::new(),
@@ -144,6 +151,21 @@ impl Plugin {
         self.calls().work_us
     }
 
+    pub(crate) fn set_sampling(&self, is_sampling: bool) -> bool {
+        std::mem::replace(&mut self.calls().is_sampling, is_sampling)
+    }
+
+    /// Whether a failure of the observer is only its history outgrowing the limits in a random run. That gets a warning.
+    pub(crate) fn excuses(&self, failure: &Failure, history: &str) -> bool {
+        let mut calls = self.calls();
+        let is_limit = matches!(failure.kind, FailureKind::Fuel | FailureKind::Memory | FailureKind::Oversized);
+        let is_excused = calls.is_sampling && is_limit && history.len() >= GROWN_HISTORY_BYTES;
+        if is_excused {
+            calls.warn(OUTGROWN.to_owned());
+        }
+        is_excused
+    }
+
     fn calls(&self) -> MutexGuard<'_, Calls> {
         static THREADS: AtomicUsize = AtomicUsize::new(0);
         thread_local!(static THREAD: usize = THREADS.fetch_add(1, Ordering::Relaxed));
@@ -184,6 +206,7 @@ impl Plugin {
         let outcome: Outcome<T> = answer.and_then(|answer| wire::parse(&answer)).map(Arc::new);
         let is_exhausted = matches!(&outcome, Err(it) if matches!(it.kind, FailureKind::Fuel | FailureKind::Memory));
         calls.exhaustions += u32::from(is_exhausted);
+        calls.work_us += u64::from(is_exhausted) * EXHAUSTION_US;
         calls.memo.insert(key, outcome.clone().map(|it| it as _));
         outcome
     }
@@ -225,13 +248,15 @@ impl Calls {
     /// The prelude puts each warning on a line of its own after the answer.
     fn take_warnings(&mut self, mut answer: String) -> String {
         if let Some(end) = answer.find('\n').filter(|_| self.program.source.is_some()) {
-            for warning in answer.split_off(end).lines().skip(1).map(plain) {
-                if self.warnings.len() < WARNINGS_MAX && !self.warnings.contains(&warning) {
-                    self.warnings.push(warning);
-                }
-            }
+            answer.split_off(end).lines().skip(1).for_each(|warning| self.warn(plain(warning)));
         }
         answer
+    }
+
+    fn warn(&mut self, warning: String) {
+        if self.warnings.len() < WARNINGS_MAX && !self.warnings.contains(&warning) {
+            self.warnings.push(warning);
+        }
     }
 
     fn call(&mut self, request: &str) -> Result<String, Failure> {

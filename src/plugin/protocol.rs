@@ -165,11 +165,15 @@ impl Observer {
     /// Passes an event about a node to the plug-in's `observe`. `fields` each start with a comma.
     fn record(&mut self, kind: &str, node: NodeId, fields: &str) {
         let (Some(plugin), Some(name), None) = (&self.code.0, self.names.get(&node.0), &self.failure) else { return };
+        if self.is_outgrown {
+            return;
+        }
         let history = self.history.as_deref().unwrap_or("null");
         let event = format!(r#"{{"type":"{kind}","node":{}{fields}}}"#, quoted(name));
         let request = format!(r#"{{"op":"observe","history":{history},"event":{event}}}"#);
         match plugin.ask::<Observed>(fingerprint_of(&request), || request) {
             Ok(observed) => self.history = Some(Arc::clone(&observed.history.0)),
+            Err(failure) if plugin.excuses(&failure, history) => self.is_outgrown = true,
             Err(failure) => {
                 self.failure = Some(plugin.fail(failure, &format!("{name} is observed")).to_string().into())
             }
@@ -204,6 +208,9 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     };
     if description.linearizable.is_some() && index + 1 == description.properties.len() {
         return judge_clients(cluster);
+    }
+    if cluster.seen.is_outgrown {
+        return Finding::Unchecked { why: failure_note("its history has outgrown the limits") };
     }
     // An invariant is not told about the links, so that its answers can be reused more often.
     let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };

@@ -233,6 +233,10 @@ impl Loaded for Registered {
         self.code.0.as_ref().map_or(0, |plugin| plugin.work_us())
     }
 
+    fn set_sampling(&self, is_sampling: bool) -> bool {
+        self.code.0.as_ref().is_some_and(|plugin| plugin.set_sampling(is_sampling))
+    }
+
     fn drift_percent(&self) -> Option<u8> {
         self.code.description().timing.as_ref().map(|timing| timing.drift_percent)
     }

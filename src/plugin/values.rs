@@ -205,6 +205,8 @@ data! {
         /// The name of each node that was seen, by its number.
         pub names: SortedMap<u16, Arc<str>>,
         pub clients: ClientHistory,
+        /// Whether the history has outgrown the limits, and is no longer kept.
+        pub is_outgrown: bool,
         pub failure: Option<Arc<str>>,
     }
 

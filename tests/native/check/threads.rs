@@ -86,7 +86,8 @@ fn a_search_adopts_a_lanes_counterexample_only_if_it_replays() {
         let off = vec!["durable_accept".to_owned()];
         let (protocol, opening) = ("paxos".to_owned(), "first".to_owned());
         let query = Query { protocol, opening, off, requests, states, moves, events: Some(0), ..Query::default() };
-        Search::with(crate::shipped::registry(), &query).expect("the query is valid")
+        consensus_lab_engine::lab::checker::Search::with(crate::shipped::registry(), &query)
+            .expect("the query is valid")
     };
     let mut lane = start(Vec::new());
     lane.set_lane(1);

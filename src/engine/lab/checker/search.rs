@@ -237,8 +237,9 @@ impl Search {
     }
 
     fn advance_by_share(&mut self, strategy: Strategy) {
-        let work_us = |search: &Self| search.info().loaded.as_ref().map_or(0, |loaded| loaded.work_us());
-        let (before_us, is_refining) = (work_us(self), self.sampled().is_some() || self.searches[0].has_result());
+        let plugin = self.info().loaded.clone().expect("only a plug-in has shares");
+        let was_sampling = plugin.set_sampling(strategy != Strategy::Systematic);
+        let (before_us, is_refining) = (plugin.work_us(), self.sampled().is_some() || self.searches[0].has_result());
         let progress = match (strategy, &mut self.wide, &mut self.explorer) {
             (Strategy::Wide, Some(wide), _) => {
                 wide.advance();
@@ -253,7 +254,8 @@ impl Search {
                 self.searches.iter().map(StartSearch::depth).sum()
             }
         };
-        let spent_us = work_us(self) - before_us + SLICE_US_MIN;
+        plugin.set_sampling(was_sampling);
+        let spent_us = plugin.work_us() - before_us + SLICE_US_MIN;
         self.shares.iter_mut().for_each(|shares| shares.charge(strategy, spent_us, progress));
         self.spent_us += spent_us;
         if self.counts_lanes() && self.sampled().is_none() {
