@@ -35,8 +35,8 @@ impl Program {
 
 /// A running program. After a call has returned an error, it must be dropped.
 pub trait Guest: Send {
-    /// Answers a request, with a full tank of fuel.
-    fn call(&mut self, request: &str) -> Result<String, Failure>;
+    /// Answers a request, with this share of the usual fuel.
+    fn call(&mut self, request: &str, fuel_percent: u32) -> Result<String, Failure>;
 
     /// Whether it is a command, whose set-up the lab does not run.
     fn has_only_start(&self) -> bool {
@@ -62,8 +62,8 @@ struct WasmGuest {
 }
 
 impl Guest for WasmGuest {
-    fn call(&mut self, request: &str) -> Result<String, Failure> {
-        self.instance.set_global(meter::FUEL, FUEL_MAX);
+    fn call(&mut self, request: &str, fuel_percent: u32) -> Result<String, Failure> {
+        self.instance.set_global(meter::FUEL, FUEL_MAX / 100 * fuel_percent as i32);
         if self.script.is_some() {
             return self.call_script(request, None);
         }

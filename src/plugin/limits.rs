@@ -28,7 +28,7 @@ pub const COLUMNS_MAX: usize = 32;
 pub const PROPERTIES_MAX: usize = 16;
 /// The entries of any other list in a description: rules, parameters, kinds of messages, timers.
 pub const LIST_LEN_MAX: usize = 64;
-/// After this many calls have exhausted their fuel or memory, the plug-in is not called again.
+/// After this many calls have exhausted their fuel or memory, later calls get only a little fuel.
 pub const EXHAUSTIONS_MAX: u32 = 3;
 /// The total size of the distinct descriptions that one process keeps.
 pub const DESCRIPTIONS_BYTES_MAX: usize = 16 << 20;

@@ -118,7 +118,6 @@ impl NativeScript {
 
     /// Makes a call, and reports an exceeded limit as the wasm build does.
     fn metered(&self, call: impl FnOnce(&Ctx<'_>) -> rquickjs::Result<String>) -> Result<String, Failure> {
-        self.meter.polls.store(0, Relaxed);
         self.meter.call.store(NEXT_CALL.fetch_add(1, Relaxed), Relaxed);
         // The prelude catches everything, unless it has no memory left to describe it with.
         let answer = self.context.with(|ctx| call(&ctx).map_err(|_| is_out_of_memory(&ctx.catch())));
@@ -145,7 +144,8 @@ fn is_out_of_memory(thrown: &Value<'_>) -> bool {
 }
 
 impl Guest for NativeScript {
-    fn call(&mut self, request: &str) -> Result<String, Failure> {
+    fn call(&mut self, request: &str, fuel_percent: u32) -> Result<String, Failure> {
+        self.meter.polls.store(POLLS_MAX / 100 * (100 - fuel_percent), Relaxed);
         self.metered(|ctx| ctx.userdata::<Function>().expect("the prelude is loaded").call((request,)))
     }
 }

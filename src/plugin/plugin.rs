@@ -35,6 +35,10 @@ const LOOKUP_US: u64 = 4;
 const CALL_US: u64 = 10;
 const EXHAUSTION_US: u64 = 300_000;
 const REQUEST_BYTES_PER_US: u64 = 25;
+/// The fuel after [`EXHAUSTIONS_MAX`]. Sound steps still run, so that the way to an endless loop can be shrunk.
+const RATIONED_FUEL_PERCENT: u32 = 3;
+/// After this many, the plug-in is not called again.
+const RATIONED_EXHAUSTIONS_MAX: u32 = 100;
 const WARNINGS_MAX: usize = 16;
 /// The nodes that a guest with the memory kind of state holds at a time.
 const SLOTS: usize = 64;
@@ -62,12 +66,14 @@ pub struct Plugin {
 
 pub(crate) type Outcome<T> = Result<Arc<T>, Failure>;
 
+type Snapshot = Option<Vec<u8>>;
+
 struct Calls {
     program: Arc<Program>,
     /// `None` after a trap.
     guest: Option<Box<dyn Guest>>,
     /// A second guest for audits, with its memory as it was before its first call.
-    auditor: Option<(Box<dyn Guest>, Option<Vec<u8>>)>,
+    auditor: Option<(Box<dyn Guest>, Snapshot)>,
     audits: u64,
     /// Each slot with the inputs of the node in it, the least recently used first.
     slots: VecDeque<(usize, Option<u64>)>,
@@ -90,7 +96,7 @@ impl fmt::Debug for Plugin {
 impl Plugin {
     pub(crate) fn new(id: u64, program: Program) -> Result<Arc<Self>, Failure> {
         let mut guest = program.start()?;
-        let described = guest.call(r#"{"op":"describe"}"#).and_then(|json| description::keep(&json));
+        let described = guest.call(r#"{"op":"describe"}"#, 100).and_then(|json| description::keep(&json));
         let description = described.map_err(|failure| match guest.has_only_start() {
             true => Failure::new(failure.kind, format!("{}. {NO_START}", failure.message)),
             false => failure,
@@ -194,7 +200,8 @@ impl Plugin {
         {
             return known;
         }
-        if let Some(failure) = calls.last_exhaustion.as_ref().filter(|_| calls.exhaustions >= EXHAUSTIONS_MAX) {
+        if let Some(failure) = calls.last_exhaustion.as_ref().filter(|_| calls.exhaustions >= RATIONED_EXHAUSTIONS_MAX)
+        {
             return Err(failure.clone());
         }
         let answer = call(&mut calls).map(|answer| calls.take_warnings(answer));
@@ -262,7 +269,8 @@ impl Calls {
     fn call(&mut self, request: &str) -> Result<String, Failure> {
         let mut guest = self.guest.take().map_or_else(|| self.program.start(), Ok)?;
         self.work_us += CALL_US + request.len() as u64 / REQUEST_BYTES_PER_US;
-        let answer = guest.call(request);
+        let is_rationed = self.exhaustions >= EXHAUSTIONS_MAX && self.last_exhaustion.is_some();
+        let answer = guest.call(request, if is_rationed { RATIONED_FUEL_PERCENT } else { 100 });
         match answer {
             Ok(_) => self.guest = Some(guest),
             Err(_) => self.slots.iter_mut().for_each(|(_, inputs)| *inputs = None),
@@ -286,7 +294,7 @@ impl Calls {
             }
         };
         for request in [format!(r#"{{"audit":true,{fields}}}"#), format!("{{{fields}}}")] {
-            let again = guest.call(&request)?;
+            let again = guest.call(&request, 100)?;
             if again != answer {
                 // An audit may also throw because it looks more closely.
                 let is_closer_look =

@@ -123,3 +123,19 @@ fn wide_walks_leave_out_an_excluded_fault() {
     assert!(out(&find("")).contains("duplicate Ping"));
     assert_eq!(find("workload: { excludedFaults: ['duplicate'] }").status.code(), Some(1));
 }
+
+#[test]
+fn a_message_that_outlasts_a_lease_is_tried() {
+    let timer = "ctx.setTimer('expire', 2000);";
+    let code = LEASE.replace(timer, "").replace("ctx.reply(s.request);", &format!("ctx.reply(s.request); {timer}"));
+    let found = out(&command("late-grant", &code, "find --protocol lease --threads 1"));
+    assert!(found.contains("delay Grant"), "{found}");
+}
+
+#[test]
+fn the_way_to_a_deep_endless_loop_replays() {
+    let code = RAFT.replace("s.next[from] -= 1;", "for (;;);");
+    let found = command("deep-loop", &code, "find --protocol myraft --threads 1");
+    assert!(out(&found).starts_with("# plugin_runs is violated"), "{}", out(&found));
+    assert_fails_with(&with_plugin("deep-loop", &code, &["run", "-"], &out(&found)), "out of fuel");
+}

@@ -88,7 +88,7 @@ fn each_scenario_fails_as_its_row_says() {
 
 #[test]
 fn quick_counterexamples_are_found_and_proved_again() {
-    // A plug-in's rows are searched from a chosen start state. The command line's tests repeat one for Paxos.
+    // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
     for (module, rows) in tables().into_iter().filter(|(module, _)| protocol::KEYS.contains(&module.protocol)) {
         for Row { rule, found, .. } in &rows {
             let Some((lines, proof)) = found else { continue };

@@ -54,6 +54,8 @@ pub fn play(player: &mut Player<'_>, faults: &mut Faults, rng: &mut SimRng) {
     let (world, start_ms) = (player.world(), player.next_line_ms());
     let hop_ms = world.network().options.latency_ms.max(1);
     let timer_ms = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(start_ms)).max().unwrap_or(0);
+    let timer_ms =
+        if faults.timer_ms_max > 2 * timer_ms { rng.between(timer_ms, faults.timer_ms_max) } else { timer_ms };
     let timeout_ms = timer_ms.min(player.timeout_ms / 2).max(SHORT_HOPS.1 * hop_ms);
     let mut bounds = vec![start_ms + timeout_ms];
     for _ in 0..rng.between(EPOCHS.0, EPOCHS.1) {

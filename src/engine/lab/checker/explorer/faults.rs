@@ -22,6 +22,8 @@ pub struct Faults {
     focus: NodeId,
     /// Stands in for the leader if no node says that it is one, as in a plug-in.
     pub busiest: Option<NodeId>,
+    /// The longest wait for a timer that was seen at a fault. A lease, for one, has no timer until it is requested.
+    pub timer_ms_max: u64,
 }
 
 impl Faults {
@@ -50,7 +52,7 @@ impl Faults {
             (requests, commands) = (query.iter().map(|request| at_node(request)).collect(), Vec::new());
         }
         let allowed = fault_kinds::weighted(info, has_fix);
-        Self { allowed, requests, commands, has_fix, focus: NodeId(0), busiest: None }
+        Self { allowed, requests, commands, has_fix, focus: NodeId(0), busiest: None, timer_ms_max: 0 }
     }
 
     pub fn allows(&self, fault: Fault) -> bool {
@@ -72,6 +74,8 @@ impl Faults {
     /// The lines of one fault, all for the present moment. There are none if it does not apply.
     pub fn lines(&mut self, fault: Fault, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
         let world = player.world();
+        let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
+        self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
         let all: Vec<NodeId> = world.roster().ids().collect();
         let leaders: Vec<NodeId> = all.iter().copied().filter(|node| leads(world, *node)).collect();
         let is_request = matches!(fault, Fault::Request | Fault::Command);

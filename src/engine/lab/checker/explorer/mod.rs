@@ -53,6 +53,7 @@ const EPOCHS_DELAY_RUNS: u64 = 100;
 const EARLIEST_STEPS: usize = 3;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
 const EVENTS_PER_RUN_MIN: u64 = 250;
+const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
 /// How often a run that fails even with the fix is retried with fewer other rules switched.
 const RELAX_TRIES: usize = 4;
 /// The runs of a control experiment, and how many of them may fail with the fix regardless of the rest.
@@ -110,7 +111,11 @@ impl Explorer {
             signatures: SortedSet::new(),
             switch_record: vec![(0, 0); info.rules.len()],
             runs: 0,
-            runs_max: events_max.div_ceil(EVENTS_PER_RUN_MIN),
+            runs_max: events_max.div_ceil(if info.loaded.is_some() {
+                PLUGIN_EVENTS_PER_RUN_MIN
+            } else {
+                EVENTS_PER_RUN_MIN
+            }),
             events_max,
             found: None,
             verifier: Verifier::new(starts, info),
@@ -185,6 +190,7 @@ impl Explorer {
         };
         let point = self.verifier.point(&origin)?;
         let mut player = Player::new(&point, point.timeline.here(), &invariants);
+        self.drift_clocks(&mut player);
         epochs::play(&mut player, &mut self.faults, &mut self.rng);
         self.verifier.events += player.events;
         let Violation { property, .. } = player.violation?;
@@ -316,10 +322,8 @@ impl Explorer {
         must_heal: bool,
         discovered: &mut Vec<(u64, usize, u64)>,
     ) {
-        let roster = player.world().roster();
-        let names = roster.ids().filter(|_| is_fresh).map(|node| roster.name(node));
-        for words in drifting_clocks(&self.verifier.info, names, &mut self.rng) {
-            player.take((player.next_line_ms(), words));
+        if is_fresh {
+            self.drift_clocks(player);
         }
         if is_fresh && chance(&mut self.rng, 75) {
             let until_ms = player.next_line_ms() + player.timeout_ms / 2;
@@ -342,6 +346,14 @@ impl Explorer {
             for words in self.faults.lines(fault, player, &mut self.rng) {
                 player.take((at_ms, words));
             }
+        }
+    }
+
+    fn drift_clocks(&mut self, player: &mut Player<'_>) {
+        let roster = player.world().roster();
+        let names = roster.ids().map(|node| roster.name(node));
+        for words in drifting_clocks(&self.verifier.info, names, &mut self.rng) {
+            player.take((player.next_line_ms(), words));
         }
     }
 
