@@ -72,6 +72,13 @@ fn bounds_in_which_nothing_can_go_wrong_prove_nothing() {
 }
 
 #[test]
+fn a_start_state_with_a_request_needs_no_second_for_a_proof() {
+    let script = "protocol abd\nnodes a b c\nspacing 0s\nat 0s write 1 at a\nrun 0s\n";
+    let found = with_plugin("prepared", ABD, &["find", "-", "--crashes", "1", "--events", "0"], script);
+    assert!(out(&found).starts_with("# No invariant is violated within the bounds."), "{}", out(&found));
+}
+
+#[test]
 fn a_timing_assumption_is_respected_and_used_up() {
     let find = |code: String| text(&command("timing", &code, "find --protocol lease --threads 1"));
     let undeclared = find(LEASE.replace(TIMING, ""));

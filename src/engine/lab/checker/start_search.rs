@@ -190,11 +190,11 @@ impl StartSearch {
         let (info, searcher) = (self.point.scenario.info().ok()?, self.searcher.as_ref()?);
         let (loaded, bounds) = (info.loaded.as_ref()?, searcher.bounds().filter(|it| it.reach.is_empty())?);
         let takes_values = info.requests.iter().any(|form| form.line.replace("{node}", "").contains('{'));
-        let is_asked = |line: &&str| info.requests.iter().any(|form| line.split_whitespace().nth(2) == Some(form.verb));
+        let is_asked = |line: &str| info.requests.iter().any(|form| line.split_whitespace().nth(2) == Some(form.verb));
         let allowed = bounds.requests.len().min(self.scope.of(Budget::Requests).into());
         if !searcher.has_news() {
             Some("no step changes what the invariants see. Raise --timers or --requests")
-        } else if takes_values && self.start.script.lines().filter(is_asked).count() + allowed < 2 {
+        } else if takes_values && allowed < 2 && !self.start.script.lines().any(is_asked) {
             Some("there are no two different requests that could conflict. Raise --requests, or add a --request")
         } else {
             loaded.drift_percent().map(|_| "time stands still, so the timers of the timing assumption never fire")
