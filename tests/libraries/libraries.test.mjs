@@ -20,7 +20,7 @@ const EXPECTED = {
   'omnipaxos-0.2.1-lost-entry': [0, /a decides x y.*✅ holds/s],
   'omnipaxos-0.2.0-unchosen-entry': [0, /At index 0, .* has decided .*broken, as declared/s],
   'omnipaxos-0.2.1-unchosen-entry': [0, /At index 1, .* has decided .*broken, as declared/s],
-  'raft-rs-0.7.0-stale-read': [0, /A read at a missed the write at index 3.*broken, as declared/s],
+  'raft-rs-0.7.0-stale-read': [0, /a answers “read” with “”, which fits no order.*broken, as declared/s],
   'raft-rs-0.7.0-pre-vote-panic': [2, /panicked at raft-0\.7\.0\/src\/raft\.rs:\d+: term should be set/],
 };
 
