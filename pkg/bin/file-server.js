@@ -111,7 +111,7 @@ function smallest(file, accepted) {
 /**
  * Called before each request is answered. It may delay the response or replace it.
  * @typedef {(pathname: string) => Reply | undefined | Promise<Reply | undefined>} Interceptor
- * @typedef {{status: number, contentType?: string, body?: string}} Reply
+ * @typedef {{status: number, contentType?: string, body?: string | Uint8Array}} Reply
  */
 
 /**
@@ -207,6 +207,11 @@ export function readPort(args, usage) {
   } catch (error) {
     throw new UsageError(`${error instanceof Error ? error.message : error}\nUsage: ${usage}`);
   }
+  return portOf(given);
+}
+
+/** @param {string | undefined} given  the value of `--port` */
+export function portOf(given) {
   if (given === undefined) return DEFAULT_PORT;
   if (!/^\d+$/.test(given) || Number(given) > 65_535) {
     throw new UsageError(`Invalid port ${JSON.stringify(given)}: expected a number from 0 (any free port) to 65535.`);

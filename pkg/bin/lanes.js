@@ -8,6 +8,7 @@ import { MessageChannel, Worker, receiveMessageOnPort, resourceLimits } from 'no
  * @property {number} number
  * @property {import('node:worker_threads').MessagePort} port  carries its texts, and `null` at its end
  * @property {Int32Array} sent  a shared count of those messages
+ * @property {Worker} [worker]  as the first instance sees it
  */
 
 /** A lane that is silent for this long while its result is awaited has died, for example for lack of memory. */
@@ -25,8 +26,9 @@ function start(data, number) {
   const { port1, port2 } = new MessageChannel();
   const lane = { number, port: port2, sent: new Int32Array(new SharedArrayBuffer(4)) };
   const options = { workerData: { ...data, lane }, transferList: [port2], resourceLimits, stdout: true, stderr: true };
-  new Worker(new URL('program-worker.js', import.meta.url), options).unref();
-  return { ...lane, port: port1 };
+  const worker = new Worker(new URL('program-worker.js', import.meta.url), options);
+  worker.unref();
+  return { ...lane, port: port1, worker };
 }
 
 /** @param {Lane} lane @param {boolean} waits @returns {Uint8Array | null | undefined} `null` at its end */
@@ -55,15 +57,20 @@ export function laneImports(data, memory, isRepeatable) {
     /** @param {number} count */
     start_lanes(count) {
       if (data.lane) return data.lane.number;
+      for (const { worker } of lanes.values()) worker?.terminate();
+      lanes.clear();
       for (let number = 1; number < count && isRepeatable(); number++) lanes.set(number, start(data, number));
       return 0;
     },
     /** @param {number} at @param {number} len */
-    send_text: (at, len) => data.lane && send(data.lane, bytes(at, len).slice()),
+    send_text(at, len) {
+      if (data.lane) send(data.lane, bytes(at, len).slice());
+      else data.shared = bytes(at, len).slice();
+    },
     /** @param {number} number @param {number} waits */
     receive_text(number, waits) {
       const lane = lanes.get(number);
-      text = lane && receive(lane, waits !== 0);
+      text = number === 0 ? data.shared : lane && receive(lane, waits !== 0);
       if (text === null) lanes.delete(number);
       return text?.length ?? -1;
     },

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { laneImports, send } from './lanes.js';
 import { pluginImports } from './plugin-imports.js';
+import { processImports } from './processes.js';
 import { Exit, WasiHost } from './wasi.js';
 
 /** The exit status of a native Rust program after a panic. In WebAssembly a panic ends in a trap. */
@@ -20,6 +21,9 @@ const environment = {
   CONSENSUS_LAB_QUICKJS: QUICKJS,
   CONSENSUS_LAB_SEPARATOR: path.sep,
   CONSENSUS_LAB_CPUS: String(availableParallelism()),
+  CONSENSUS_LAB_NODE: process.execPath,
+  CONSENSUS_LAB_LAUNCHER: fileURLToPath(new URL('consensus-lab.js', import.meta.url)),
+  ...(lane && { CONSENSUS_LAB_IS_LANE: '1' }),
   COLUMNS: columns,
 };
 const host = new WasiHost([file, ...args], { ...environment, ...process.env });
@@ -33,9 +37,11 @@ const instance = new WebAssembly.Instance(module, {
       parentPort?.postMessage('catch-interrupt');
       Atomics.wait(isCaught, 0, 0);
     },
+    release_interrupt: () => parentPort?.postMessage('release-interrupt'),
     is_interrupted: () => Atomics.load(isInterrupted, 0),
   },
   consensus_lab_plugins: pluginImports(memory),
+  consensus_lab_processes: processImports(memory),
   consensus_lab_lanes: laneImports(data, memory, () => !host.hasReadStream),
 });
 

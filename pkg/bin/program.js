@@ -20,6 +20,7 @@ const STACK_MB = 32;
  * @property {Int32Array} isCaught  a shared flag: the main thread has installed its handler for Ctrl-C
  * @property {Int32Array} isInterrupted  a shared flag: Ctrl-C or SIGTERM has arrived
  * @property {import('./lanes.js').Lane} [lane]  set in an instance that helps the first
+ * @property {Uint8Array} [shared]  what the first instance has sent for the others
  */
 
 /**
@@ -40,8 +41,12 @@ export async function runProgram(args) {
     stderr: true,
   });
   // Ctrl-C kills the process until the program asks to catch it, as it does natively.
-  worker.once('message', () => {
-    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => Atomics.store(isInterrupted, 0, 1));
+  const interrupt = () => Atomics.store(isInterrupted, 0, 1);
+  worker.on('message', (message) => {
+    for (const signal of ['SIGINT', 'SIGTERM']) {
+      process.off(signal, interrupt);
+      if (message === 'catch-interrupt') process.on(signal, interrupt);
+    }
     Atomics.store(isCaught, 0, 1);
     Atomics.notify(isCaught, 0);
   });

@@ -1,18 +1,75 @@
 // `consensus-lab serve`: serves the lab page from this package, to this machine only.
 
+import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readPort, serveFiles } from './file-server.js';
-import { requireBuilt } from './usage-error.js';
+import { parseArgs } from 'node:util';
+import { portOf, serveFiles } from './file-server.js';
+import { UsageError, requireBuilt } from './usage-error.js';
 
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
 const HOME = '/page/';
+const USAGE = 'Usage: consensus-lab serve [--port N] [--open] [--plugin FILE] [SCENARIO]';
+/** @type {Record<string, string[]>} */
+const OPENERS = { darwin: ['open'], win32: ['rundll32', 'url.dll,FileProtocolHandler'] };
+
+/** @param {unknown} error */
+const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/** @param {string[]} args */
+function readArguments(args) {
+  try {
+    const { values, positionals } = parseArgs({
+      args,
+      options: { port: { type: 'string' }, plugin: { type: 'string' }, open: { type: 'boolean' } },
+      allowPositionals: true,
+    });
+    if (positionals.length > 1) throw new Error('Expected at most one scenario.');
+    return { ...values, src: positionals[0] };
+  } catch (error) {
+    throw new UsageError(`${messageOf(error)}\n${USAGE}`);
+  }
+}
+
+/**
+ * A file's address is its hash, which other users of a shared machine cannot guess.
+ * @param {string} parameter  of the page's URL
+ * @param {string} file
+ */
+function ownFile(parameter, file) {
+  try {
+    const body = readFileSync(file);
+    return { parameter, body, address: `/own/${createHash('sha256').update(body).digest('hex').slice(0, 20)}` };
+  } catch (error) {
+    throw new UsageError(`${file} cannot be read: ${messageOf(error)}\n${USAGE}`);
+  }
+}
+
+/** @param {string} url */
+function openBrowser(url) {
+  const [name = 'xdg-open', ...args] = OPENERS[process.platform] ?? [];
+  spawn(name, [...args, url], { stdio: 'ignore', detached: true })
+    .on('error', () => process.stdout.write('No browser could be started. Open that address yourself.\n'))
+    .unref();
+}
 
 /** @param {string[]} args  the arguments after `serve` */
 export async function serveLab(args) {
-  const port = readPort(args, 'consensus-lab serve [--port N]');
+  const { port: given, open, plugin, src } = readArguments(args);
+  const port = portOf(given);
+  const files = Object.entries({ plugin, src }).flatMap(([name, file]) => (file ? [ownFile(name, file)] : []));
   requireBuilt(path.join(PACKAGE, HOME, 'index.html'));
-  const { url } = await serveFiles({ root: PACKAGE, home: HOME }, { port });
+  const home =
+    HOME + files.map(({ parameter, address }, index) => `${index ? '&' : '?'}${parameter}=${address}`).join('');
+  /** @type {import('./file-server.js').Interceptor} */
+  const intercept = (pathname) => {
+    const body = files.find(({ address }) => address === pathname)?.body;
+    return body && { status: 200, contentType: 'application/octet-stream', body };
+  };
+  const { url } = await serveFiles({ root: PACKAGE, home: HOME }, { port, intercept });
   if (port !== 0 && !url.endsWith(`:${port}`)) process.stdout.write(`Port ${port} is in use.\n`);
-  process.stdout.write(`The lab is at ${url}${HOME}\nPress Ctrl-C to stop.\n`);
+  process.stdout.write(`The lab is at ${url}${home}\nPress Ctrl-C to stop.\n`);
+  if (open) openBrowser(url + home);
 }

@@ -65,6 +65,10 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn observes_durable(_rules: &Self::Rules) -> bool {
         false
     }
+    #[doc(hidden)]
+    fn reads_clock(rules: &Self::Rules) -> bool;
+    #[doc(hidden)]
+    fn quiet_ms(state: &Self::State, extensions: u32) -> Option<u32>;
     /// See [`RuleSet::is_on`].
     fn is_on(rules: &Self::Rules, index: usize) -> bool;
     /// See [`RuleSet::switch`].
@@ -152,6 +156,12 @@ impl<P: Protocol> Model for P {
     }
     fn is_added_rule(rules: &P::Rules, index: usize) -> bool {
         rules.is_added_here(index)
+    }
+    fn reads_clock(rules: &P::Rules) -> bool {
+        P::reads_clock(rules)
+    }
+    fn quiet_ms(state: &P::State, extensions: u32) -> Option<u32> {
+        P::quiet_ms(state, extensions)
     }
     fn observes_durable(rules: &P::Rules) -> bool {
         P::observes_durable(rules)

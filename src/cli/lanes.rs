@@ -16,6 +16,27 @@ pub fn available() -> usize {
     hosted().or_else(|| std::thread::available_parallelism().ok()).map_or(1, std::num::NonZeroUsize::get)
 }
 
+/// Whether this is another instance of the program, which has only to reach [`run`].
+pub fn is_helper() -> bool {
+    cfg!(target_os = "wasi") && std::env::var_os("CONSENSUS_LAB_IS_LANE").is_some()
+}
+
+/// Does work with side effects only in the first instance. The others get its result.
+#[cfg(not(target_os = "wasi"))]
+pub fn shared<T>(work: impl FnOnce() -> T) -> T {
+    work()
+}
+
+#[cfg(target_os = "wasi")]
+pub fn shared<T: serde::Serialize + serde::de::DeserializeOwned>(work: impl FnOnce() -> T) -> T {
+    receive(0, false).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_else(|| {
+        let result = work();
+        let text = crate::report::to_json(&result);
+        send_text(text.as_ptr(), text.len());
+        result
+    })
+}
+
 /// Calls `main` while the lanes from 1 up to but not including `count` do their work.
 #[cfg(not(target_os = "wasi"))]
 pub fn run<T>(count: usize, work: Work<'_>, main: impl FnOnce(Receive<'_>) -> T) -> T {
@@ -39,7 +60,7 @@ pub fn run<T>(count: usize, work: Work<'_>, main: impl FnOnce(Receive<'_>) -> T)
 #[link(wasm_import_module = "consensus_lab_lanes")]
 #[expect(unsafe_code, reason = "importing a function needs the keyword; the host keeps within the given buffers")]
 unsafe extern "C" {
-    /// Returns the caller's own lane, and starts the others if that is 0.
+    /// Returns the caller's own lane, and if that is 0, ends the others and starts new ones.
     safe fn start_lanes(count: usize) -> usize;
     safe fn send_text(text: *const u8, len: usize);
     /// Returns the length of the text, or -1 if there is none.
@@ -51,16 +72,21 @@ unsafe extern "C" {
 pub fn run<T>(count: usize, work: Work<'_>, main: impl FnOnce(Receive<'_>) -> T) -> T {
     let lane = start_lanes(count);
     if lane > 0 {
-        // The host ends the lanes with the program.
+        // The host ends the lanes.
         work(lane, &|text| {
             send_text(text.as_ptr(), text.len());
             true
         });
         std::process::exit(0);
     }
-    main(&|lane, waits| {
-        let mut text = vec![0; receive_text(lane, waits).try_into().ok()?];
-        copy_text(text.as_mut_ptr(), text.len());
-        String::from_utf8(text).ok()
-    })
+    let result = main(&receive);
+    start_lanes(1);
+    result
+}
+
+#[cfg(target_os = "wasi")]
+fn receive(lane: usize, waits: bool) -> Option<String> {
+    let mut text = vec![0; receive_text(lane, waits).try_into().ok()?];
+    copy_text(text.as_mut_ptr(), text.len());
+    String::from_utf8(text).ok()
 }

@@ -10,12 +10,14 @@ mod explanation;
 mod file_kind;
 mod files;
 mod find;
+mod go;
 mod lanes;
 mod linearizability;
 mod lint;
 mod merge;
 mod output;
 mod plugins;
+mod process;
 mod render;
 mod report;
 mod rules;
@@ -59,6 +61,7 @@ const CLOSED_PIPE_STATUS: u8 = 141;
                         `find` exits with 0 if it finds a counterexample and with 1 if not.")]
 enum Command {
     Run(run::Run),
+    Go(go::Go),
     Rules(rules::Rules),
     #[command(alias = "sift")]
     Lint(lint::Lint),
@@ -85,6 +88,14 @@ enum Command {
         /// The port; 0 takes any free port [default: 8080, or the next free port]
         #[arg(long, value_name = "N")]
         port: Option<u16>,
+        /// A scenario, which the page opens at its first failure
+        file: Option<String>,
+        /// The plug-in that it needs
+        #[arg(long = "plugin", value_name = "FILE")]
+        module: Option<String>,
+        /// Open the page in the default browser
+        #[arg(long)]
+        open: bool,
     },
 }
 
@@ -104,6 +115,7 @@ impl Command {
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, out),
+            Self::Go(command) => command.execute(cx, plugins, out),
             Self::Rules(command) => command.execute(cx, out),
             Self::Lint(command) => command.execute(cx, out),
             Self::Linearizability(command) => command.execute(out),
@@ -144,11 +156,16 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let is_long = matches!(command, Command::Swarm(_) | Command::Sweep(_));
     let mut stdout: &mut dyn Write = if is_long { &mut stdout } else { &mut output::Finishing(stdout) };
     let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
-    if is_long || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_)) {
+    // It loads its own plug-in, and reports on that itself.
+    let is_go = matches!(command, Command::Go(_));
+    if is_long || is_go || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_)) {
         plugins.expect_search();
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
         let done = command.execute(&Context::new(&registry), plugins, out);
+        if is_go {
+            return done;
+        }
         plugins.warnings().iter().for_each(|warning| output::print_error(warning));
         plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
     });

@@ -11,8 +11,8 @@ use super::system::cannot_write;
 use super::{CallError, Status};
 
 const OPTION: &str = "plugin";
-/// The commands that run no protocol.
-const WITHOUT_PLUGINS: [&str; 5] = ["linearizability", "trace", "new", "serve", "help"];
+/// The commands that run no protocol, or bring their own.
+const WITHOUT_PLUGINS: [&str; 6] = ["go", "linearizability", "trace", "new", "serve", "help"];
 
 /// Loads protocols at run time. Errors are sentences for the user.
 pub trait Plugins {

@@ -10,17 +10,25 @@ use std::sync::{Arc, atomic::AtomicBool, atomic::Ordering};
 pub struct Interrupt {
     #[cfg(not(target_arch = "wasm32"))]
     flag: Arc<AtomicBool>,
+    #[cfg(not(target_arch = "wasm32"))]
+    is_released: Arc<AtomicBool>,
 }
 
 #[cfg(not(target_arch = "wasm32"))]
 impl Interrupt {
     /// From now on both signals set a flag instead of ending the process.
     pub fn catch() -> io::Result<Self> {
-        let flag = Arc::new(AtomicBool::new(false));
+        let (flag, is_released) = (Arc::default(), Arc::default());
         for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
+            signal_hook::flag::register_conditional_default(signal, Arc::clone(&is_released))?;
             signal_hook::flag::register(signal, Arc::clone(&flag))?;
         }
-        Ok(Self { flag })
+        Ok(Self { flag, is_released })
+    }
+
+    /// From now on they end the process again.
+    pub fn release(&self) {
+        self.is_released.store(true, Ordering::Relaxed);
     }
 
     /// Whether one of them has arrived.
@@ -32,9 +40,10 @@ impl Interrupt {
 // WASI has no signals, so the host catches them.
 #[cfg(target_arch = "wasm32")]
 #[link(wasm_import_module = "consensus_lab")]
-#[expect(unsafe_code, reason = "importing a function needs the keyword; both are safe to call")]
+#[expect(unsafe_code, reason = "importing a function needs the keyword; all are safe to call")]
 unsafe extern "C" {
     safe fn catch_interrupt();
+    safe fn release_interrupt();
     safe fn is_interrupted() -> i32;
 }
 
@@ -44,6 +53,11 @@ impl Interrupt {
     pub fn catch() -> io::Result<Self> {
         catch_interrupt();
         Ok(Self {})
+    }
+
+    /// From now on they end the process again.
+    pub fn release(&self) {
+        release_interrupt();
     }
 
     /// Whether one of them has arrived.

@@ -22,6 +22,8 @@ pub const PLUGIN_RUNS: &str = "plugin_runs";
 pub const NOTE_KINDS: [&str; 2] = ["Note", "PluginFails"];
 /// The kind of a note that is debug output or a warning. Scripts cannot count it.
 pub const LOG_KIND: &str = "Log";
+/// The only timer of a WASI program, which stands for all of its own.
+pub const WAKE_TIMER: &str = "wake";
 const DRIFT_PERCENT_MAX: u8 = 50;
 
 /// How a node's state is kept and identified.
@@ -68,6 +70,7 @@ parts! {
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
         observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
+        wasi: bool,
     }
     Linearizable {
         id: Option<String>, model: Model, initial: Option<Text>, read: Option<String>, write: Option<String>,
@@ -84,7 +87,7 @@ parts! {
     Message { id: String, shape: Shape }
     Timer { id: String, title: Text, routine: bool }
     Request { line: Text, title: Text, help: Text, example: Text }
-    Property { id: String, title: Text, help: Text, within_ms: Option<u32> }
+    Property { id: String, title: Text, help: Text, within_ms: Option<u32>, claimed: bool }
     Start {
         id: String, title: Text, script: String, requests: Vec<Text>, steps: BTreeMap<String, u8>,
         window_ms: Option<u16>,
@@ -242,6 +245,10 @@ impl Description {
         this.starts.iter_mut().for_each(|start| start.script = script(&start.script));
         this.notes.splice(..0, NOTE_KINDS.map(str::to_owned));
         this.properties.extend(this.linearizable.as_ref().map(Linearizable::property));
+        if this.wasi {
+            this.state = StateKind::Memory;
+            this.timers = vec![Timer { id: WAKE_TIMER.to_owned(), title: Text::default(), routine: true }];
+        }
         this.check()?;
         crate::linearizability::check_declaration(&this)?;
         Ok(this)
@@ -288,6 +295,7 @@ impl Description {
                 self.timing.as_ref().is_some_and(|it| it.drift_percent > DRIFT_PERCENT_MAX),
                 "timing.driftPercent must be 0 to 50",
             ),
+            (!self.wasi && self.properties.iter().any(|it| it.claimed), "only a WASI program can make claims"),
             (self.requests.len() > LIST_LEN_MAX, "too many requests"),
             (self.workload.variants.len() > LIST_LEN_MAX, "too many variants of the workload"),
             (!(1 <= min && min <= max && max <= 7), "workload.nodes must be a range within 1 to 7"),

@@ -129,6 +129,9 @@ impl Exhibit for Plugged {
 
     /// The body without JSON's quotes and outer braces: `ballot: 1, value: x`.
     fn describe(message: &Message, _: &Roster) -> String {
+        if let Some(text) = &message.text.0 {
+            return text.to_string();
+        }
         let body = &*message.body;
         let fields = body.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')).unwrap_or(body);
         plain(&fields.replace("\":", "\": ").replace(",\"", ", \"").replace('"', ""))

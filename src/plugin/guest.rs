@@ -7,6 +7,7 @@ use crate::failure::{Failure, FailureKind};
 use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
 use crate::meter::{self, Linkage};
 use crate::runtime::{Compiled, Instance};
+use crate::wasi::Host;
 use crate::wire;
 
 pub const PRELUDE: &str = include_str!("prelude.js");
@@ -20,10 +21,15 @@ pub struct Program {
     pub module: Option<Arc<dyn Compiled>>,
     pub source: Option<Box<str>>,
     pub linkage: Arc<Linkage>,
+    /// The host of a WASI program, which has its module.
+    pub wasi: Option<Arc<dyn Host>>,
 }
 
 impl Program {
     pub fn start(&self) -> Result<Box<dyn Guest>, Failure> {
+        if let Some(host) = &self.wasi {
+            return host.guest();
+        }
         match (&self.module, &self.source) {
             (Some(module), _) => Ok(Box::new(WasmGuest::start(&**module, self)?)),
             #[cfg(not(target_arch = "wasm32"))]
@@ -54,8 +60,8 @@ pub trait Guest: Send {
     }
 }
 
-struct WasmGuest {
-    instance: Box<dyn Instance>,
+pub struct WasmGuest {
+    pub instance: Box<dyn Instance>,
     /// For JavaScript: the handles of the prelude's function and of `undefined`.
     script: Option<(i32, i32)>,
     linkage: Arc<Linkage>,
@@ -100,10 +106,15 @@ impl Guest for WasmGuest {
 }
 
 impl WasmGuest {
-    fn start(module: &dyn Compiled, program: &Program) -> Result<Self, Failure> {
+    /// An instance in which nothing has run.
+    pub fn new(module: &dyn Compiled, linkage: &Arc<Linkage>) -> Result<Self, Failure> {
         let instance = module.instantiate();
         let instance = instance.map_err(|error| Failure::invalid(format!("the wasm module cannot start: {error}")))?;
-        let mut guest = Self { instance, script: None, linkage: Arc::clone(&program.linkage) };
+        Ok(Self { instance, script: None, linkage: Arc::clone(linkage) })
+    }
+
+    fn start(module: &dyn Compiled, program: &Program) -> Result<Self, Failure> {
+        let mut guest = Self::new(module, &program.linkage)?;
         if guest.instance.has_function("_initialize") {
             guest.invoke("_initialize", &[])?;
         }
@@ -115,7 +126,7 @@ impl WasmGuest {
         Ok(guest)
     }
 
-    fn invoke(&mut self, name: &str, args: &[i32]) -> Result<i32, Failure> {
+    pub fn invoke(&mut self, name: &str, args: &[i32]) -> Result<i32, Failure> {
         self.instance.set_global(meter::DEPTH, 0);
         self.instance.call(name, args).map_err(|_| self.explain_trap())
     }
@@ -141,14 +152,14 @@ impl WasmGuest {
         Failure::new(kind, message)
     }
 
-    fn check_range(&self, at: i32, len: usize) -> Result<usize, Failure> {
+    pub fn check_range(&self, at: i32, len: usize) -> Result<usize, Failure> {
         let at = at as u32 as usize;
         let is_inside = at.checked_add(len).is_some_and(|end| end <= self.instance.memory_len());
         if is_inside { Ok(at) } else { Err(Failure::malformed("a pointer is outside the memory")) }
     }
 
     /// Copies bytes into a buffer that the function `allocate` provides.
-    fn put(&mut self, allocate: &str, bytes: &[u8]) -> Result<i32, Failure> {
+    pub fn put(&mut self, allocate: &str, bytes: &[u8]) -> Result<i32, Failure> {
         let at = self.invoke(allocate, &[bytes.len() as i32])?;
         let start = self.check_range(at, bytes.len())?;
         self.instance.write(start, bytes);
@@ -162,7 +173,7 @@ impl WasmGuest {
     }
 
     /// A text that follows its length.
-    fn sized_text(&self, at: i32) -> Result<String, Failure> {
+    pub fn sized_text(&self, at: i32) -> Result<String, Failure> {
         self.text(at.wrapping_add(4), self.length(at)?)
     }
 

@@ -11,6 +11,7 @@
 
 #![deny(missing_docs)]
 
+mod binary;
 mod client_history;
 mod defaults;
 mod description;
@@ -33,6 +34,7 @@ mod register;
 mod runtime;
 mod text;
 mod values;
+mod wasi;
 mod wire;
 
 pub use description::{INTERFACE_VERSION, PLUGIN_RUNS, StateKind};

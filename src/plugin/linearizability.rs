@@ -28,6 +28,7 @@ enum Verb {
 impl Linearizable {
     pub fn property(&self) -> Property {
         Property {
+            claimed: false,
             id: self.id.clone().unwrap_or_else(|| "linearizable".to_owned()),
             title: Text("Linearizability".to_owned()),
             help: Text(

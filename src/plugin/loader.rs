@@ -7,7 +7,7 @@ use consensus_lab_api::node::fingerprint_of;
 use crate::failure::{Failure, FailureKind};
 use crate::guest::Program;
 use crate::limits::{MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
-use crate::meter::meter;
+use crate::meter::{Plain, meter};
 use crate::plugin::Plugin;
 use crate::runtime::{Compiled, Runtime};
 
@@ -17,6 +17,7 @@ pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
 const QUICKJS_FINGERPRINT: u64 = 0x5930_6c69_2216_898a;
 const NOT_CODE: &str = "expected wasm, or JavaScript in UTF-8";
 
+type LoadWasi = fn(&Loader, &[u8]) -> Result<Option<Program>, Failure>;
 type ReadEngine = Box<dyn Fn() -> Result<Vec<u8>, String> + Send + Sync>;
 
 /// Loads plug-ins. It prepares the JavaScript engine once, when the first one needs it.
@@ -25,6 +26,7 @@ pub struct Loader {
     /// `None` if JavaScript runs in the linked engine.
     read_engine: Option<ReadEngine>,
     engine: OnceLock<Result<Arc<dyn Compiled>, Failure>>,
+    load_wasi: Option<LoadWasi>,
 }
 
 impl Loader {
@@ -33,19 +35,31 @@ impl Loader {
         runtime: impl Runtime + 'static,
         read_engine: impl Fn() -> Result<Vec<u8>, String> + Send + Sync + 'static,
     ) -> Self {
-        Self { runtime: Box::new(runtime), read_engine: Some(Box::new(read_engine)), engine: OnceLock::new() }
+        Self {
+            runtime: Box::new(runtime),
+            read_engine: Some(Box::new(read_engine)),
+            engine: OnceLock::new(),
+            load_wasi: None,
+        }
     }
 
     /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
     #[doc(hidden)]
     #[cfg(not(target_arch = "wasm32"))]
     pub fn with_linked_engine(runtime: impl Runtime + 'static) -> Self {
-        Self { runtime: Box::new(runtime), read_engine: None, engine: OnceLock::new() }
+        Self { runtime: Box::new(runtime), read_engine: None, engine: OnceLock::new(), load_wasi: None }
     }
 
     /// A loader for a host that has compiled the [`metered_engine`] itself, to share it between threads.
     pub fn with_engine(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
         Self { engine: OnceLock::from(Ok(engine)), ..Self::new(runtime, || unreachable!("the engine is set")) }
+    }
+
+    /// Also loads WASI programs. A module that does not call this leaves their host out of its download.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_wasi(self) -> Self {
+        Self { load_wasi: Some(crate::wasi::load), ..self }
     }
 
     /// Loads a wasm module, or the source of a JavaScript module in UTF-8, or in UTF-16 with a byte order mark.
@@ -60,20 +74,23 @@ impl Loader {
         if code.len() > bytes_max {
             return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
         }
-        let program = if is_wasm {
-            let (module, linkage) = meter(code)?;
-            Program { module: Some(self.compile(&module)?), source: None, linkage: Arc::new(linkage) }
+        let wasi = self.load_wasi.filter(|_| is_wasm).map_or(Ok(None), |load| load(self, code))?;
+        let program = if let Some(program) = wasi {
+            program
+        } else if is_wasm {
+            let (module, linkage) = meter(code, &Plain)?;
+            Program { module: Some(self.compile(&module)?), source: None, linkage: Arc::new(linkage), wasi: None }
         } else {
             let source = str::from_utf8(code).map_err(|_| Failure::invalid(NOT_CODE))?;
             let compiled = |read| self.engine.get_or_init(|| self.compile_engine(read)).clone();
             let module = self.read_engine.as_ref().map(compiled).transpose()?;
-            Program { module, source: Some(source.into()), linkage: Arc::default() }
+            Program { module, source: Some(source.into()), linkage: Arc::default(), wasi: None }
         };
         let source = str::from_utf8(code).ok().filter(|_| !is_wasm).unwrap_or_default();
         Plugin::new(fingerprint_of(code), program).map_err(|failure| with_advice(failure, source))
     }
 
-    fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, Failure> {
+    pub(crate) fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, Failure> {
         self.runtime.compile(module).map_err(|error| Failure::invalid(format!("invalid wasm module: {error}")))
     }
 
@@ -92,7 +109,7 @@ pub fn metered_engine(engine: &[u8]) -> Result<Vec<u8>, Failure> {
         let message = format!("the JavaScript engine is not that of {QUICKJS_PACKAGE}");
         return Err(Failure::new(FailureKind::Engine, message));
     }
-    meter(engine).map(|(module, _)| module)
+    meter(engine, &Plain).map(|(module, _)| module)
 }
 
 /// Adds what to do if a source has failed to load because it is TypeScript or has imports.

@@ -9,6 +9,7 @@ use wasmparser::{
     Validator, WasmFeatures,
 };
 
+use crate::binary::{Out, op};
 use crate::failure::Failure;
 use crate::limits::{FUEL_MAX, MEMORY_BYTES_MAX, STACK_MAX, TABLE_LEN_MAX};
 
@@ -26,7 +27,43 @@ pub const CALLED_IMPORT: i32 = 3;
 pub const SAVE_GLOBALS: &str = "lab:save";
 pub const RESTORE_GLOBALS: &str = "lab:restore";
 
-const PAGES_MAX: u64 = MEMORY_BYTES_MAX >> 16;
+/// What a kind of module gets besides the limits.
+pub trait Additions {
+    fn memory_bytes_max(&self) -> u64 {
+        MEMORY_BYTES_MAX
+    }
+
+    /// The names and initial values of exported globals, given the initial pages. They follow [`Globals::reason`].
+    fn globals(&self, _pages: i32) -> Vec<(&'static str, i32)> {
+        Vec::new()
+    }
+
+    /// The names of exported functions without parameters and results, from [`Globals::procedures`] on.
+    fn procedure_names(&self) -> &'static [&'static str] {
+        &[SAVE_GLOBALS, RESTORE_GLOBALS]
+    }
+
+    /// Their bodies, given the index and the declaration of each of the module's own mutable globals.
+    fn procedures(&self, mutable: &[(u32, &[u8])], globals: Globals) -> Vec<Vec<u8>> {
+        let pairs = || mutable.iter().map(|(own, _)| *own).zip(globals.reason + 1..);
+        vec![copy_globals(pairs()), copy_globals(pairs().map(|(own, spare)| (spare, own)))]
+    }
+
+    /// The body that replaces an import, if it is not the usual one.
+    fn import(&self, _path: &str, _ty: &FuncType, _globals: Globals) -> Option<Vec<u8>> {
+        None
+    }
+
+    /// Writes what replaces `memory.grow` or `memory.size`, and returns whether it has.
+    fn resize(&self, _grows: bool, _out: &mut Out, _globals: Globals) -> bool {
+        false
+    }
+}
+
+/// For a plug-in that only answers requests.
+pub struct Plain;
+
+impl Additions for Plain {}
 
 mod section {
     pub const TYPE: u8 = 1;
@@ -37,93 +74,30 @@ mod section {
     pub const CODE: u8 = 10;
 }
 
-mod op {
-    pub const UNREACHABLE: u8 = 0x00;
-    pub const IF: [u8; 2] = [0x04, 0x40];
-    pub const END: u8 = 0x0b;
-    pub const LOCAL_GET: u8 = 0x20;
-    pub const LOCAL_TEE: u8 = 0x22;
-    pub const GLOBAL_GET: u8 = 0x23;
-    pub const GLOBAL_SET: u8 = 0x24;
-    pub const I64_STORE: [u8; 3] = [0x37, 0, 0];
-    pub const I32_CONST: u8 = 0x41;
-    pub const I64_ZERO: [u8; 2] = [0x42, 0];
-    pub const LT_S: u8 = 0x48;
-    pub const GT_S: u8 = 0x4a;
-    pub const ADD: u8 = 0x6a;
-    pub const SUB: u8 = 0x6b;
-    pub const SHR_U: u8 = 0x76;
-    pub const MEMORY_FILL: [u8; 3] = [0xfc, 11, 0];
-    pub const TYPE_I32: u8 = 0x7f;
-    /// A function without parameters and results.
-    pub const TYPE_PROCEDURE: [u8; 3] = [0x60, 0, 0];
-}
-
 impl From<BinaryReaderError> for Failure {
     fn from(error: BinaryReaderError) -> Self {
         Self::invalid(format!("invalid wasm module: {error}"))
     }
 }
 
-/// Bytes in wasm's binary format.
-#[derive(Default)]
-struct Out(Vec<u8>);
-
-impl Out {
-    fn bytes(&mut self, bytes: &[u8]) -> &mut Self {
-        self.0.extend_from_slice(bytes);
-        self
-    }
-
-    fn number(&mut self, mut number: u64) -> &mut Self {
-        while number >= 0x80 {
-            self.0.push(number as u8 | 0x80);
-            number >>= 7;
-        }
-        self.bytes(&[number as u8])
-    }
-
-    fn sized(&mut self, bytes: &[u8]) -> &mut Self {
-        self.number(bytes.len() as u64).bytes(bytes)
-    }
-
-    fn indexed(&mut self, op: u8, index: u32) -> &mut Self {
-        self.bytes(&[op]).number(index.into())
-    }
-
-    /// `i32.const` of a number that is not negative.
-    fn constant(&mut self, mut number: i32) -> &mut Self {
-        self.0.push(op::I32_CONST);
-        while number >= 0x40 {
-            self.0.push(number as u8 | 0x80);
-            number >>= 7;
-        }
-        self.bytes(&[number as u8])
-    }
-
-    /// A section that is a list.
-    fn list(&mut self, id: u8, len: usize, parts: &[&[u8]]) {
-        self.bytes(&[id]).sized(&Self::default().number(len as u64).bytes(&parts.concat()).0);
-    }
-}
-
-/// The indices of the added globals.
+/// The indices of the added globals, and of the first added function.
 #[derive(Clone, Copy)]
-struct Globals {
+pub struct Globals {
     fuel: u32,
     depth: u32,
-    reason: u32,
+    pub reason: u32,
+    pub procedures: u32,
 }
 
 impl Globals {
     /// Subtracts what `cost` pushes from the fuel, and traps if none is left.
-    fn charge(self, out: &mut Out, cost: impl FnOnce(&mut Out) -> &mut Out) {
+    pub fn charge(self, out: &mut Out, cost: impl FnOnce(&mut Out) -> &mut Out) {
         cost(out.indexed(op::GLOBAL_GET, self.fuel)).bytes(&[op::SUB]).indexed(op::GLOBAL_SET, self.fuel);
         out.indexed(op::GLOBAL_GET, self.fuel).constant(0).bytes(&[op::LT_S]);
         out.bytes(&op::IF).bytes(&[op::UNREACHABLE, op::END]);
     }
 
-    fn trap(self, out: &mut Out, reason: i32) -> &mut Out {
+    pub fn trap(self, out: &mut Out, reason: i32) -> &mut Out {
         out.constant(reason).indexed(op::GLOBAL_SET, self.reason).bytes(&[op::UNREACHABLE])
     }
 }
@@ -145,7 +119,7 @@ pub struct Linkage {
 }
 
 /// The metered form of a module.
-pub fn meter(module: &[u8]) -> Result<(Vec<u8>, Linkage), Failure> {
+pub fn meter(module: &[u8], additions: &dyn Additions) -> Result<(Vec<u8>, Linkage), Failure> {
     // Validation also keeps the module from naming the globals and locals that are added here.
     Validator::new_with_features(WasmFeatures::WASM2.difference(WasmFeatures::SIMD)).validate_all(module)?;
     let mut out = Out(module[..8].to_vec());
@@ -155,6 +129,7 @@ pub fn meter(module: &[u8]) -> Result<(Vec<u8>, Linkage), Failure> {
     let mut mutable: Vec<(u32, &[u8])> = Vec::new();
     let mut linkage = Linkage::default();
     let (mut globals, mut code, mut bodies) = (None, Out::default(), 0);
+    let (procedures, pages_max, mut pages) = (additions.procedure_names(), additions.memory_bytes_max() >> 16, 0);
     let incomplete = || Failure::invalid("the wasm module exports no function");
     for payload in Parser::new(0).parse_all(module) {
         let payload = payload?;
@@ -183,8 +158,9 @@ pub fn meter(module: &[u8]) -> Result<(Vec<u8>, Linkage), Failure> {
                 functions = reader.into_iter().collect::<Result<_, _>>()?;
                 let mut stubs = Out::default();
                 imports.iter().for_each(|(_, ty)| _ = stubs.number((*ty).into()));
-                stubs.bytes(entries(content)?.1).number(types.len() as u64).number(types.len() as u64);
-                out.list(section::FUNCTION, imports.len() + functions.len() + 2, &[&stubs.0]);
+                stubs.bytes(entries(content)?.1);
+                procedures.iter().for_each(|_| _ = stubs.number(types.len() as u64));
+                out.list(section::FUNCTION, imports.len() + functions.len() + procedures.len(), &[&stubs.0]);
                 continue;
             }
             Payload::TableSection(reader) => {
@@ -196,11 +172,11 @@ pub fn meter(module: &[u8]) -> Result<(Vec<u8>, Linkage), Failure> {
             }
             Payload::MemorySection(reader) => {
                 for memory in reader {
-                    let initial = memory?.initial;
-                    if initial > PAGES_MAX {
-                        return Err(Failure::invalid(format!("the memory is larger than {} MiB", PAGES_MAX >> 4)));
+                    pages = memory?.initial;
+                    if pages > pages_max {
+                        return Err(Failure::invalid(format!("the memory is larger than {} MiB", pages_max >> 4)));
                     }
-                    out.list(section::MEMORY, 1, &[&Out::default().bytes(&[1]).number(initial).number(PAGES_MAX).0]);
+                    out.list(section::MEMORY, 1, &[&Out::default().bytes(&[1]).number(pages).number(pages_max).0]);
                 }
                 continue;
             }
@@ -216,36 +192,39 @@ pub fn meter(module: &[u8]) -> Result<(Vec<u8>, Linkage), Failure> {
             Payload::ExportSection(_) => {
                 let fuel = own_globals.0 as u32;
                 let (mut added, mut exports) = (Out::default(), Out::default());
-                for (index, (name, value)) in (fuel..).zip([(FUEL, FUEL_MAX), (DEPTH, 0), (REASON, 0)]) {
+                let named = [vec![(FUEL, FUEL_MAX), (DEPTH, 0), (REASON, 0)], additions.globals(pages as i32)].concat();
+                for (index, &(name, value)) in (fuel..).zip(&named) {
                     added.bytes(&[op::TYPE_I32, 1]).constant(value).bytes(&[op::END]);
                     exports.sized(name.as_bytes()).indexed(3, index);
                 }
                 mutable.iter().for_each(|(_, declaration)| _ = added.bytes(declaration));
-                out.list(section::GLOBAL, own_globals.0 + 3 + mutable.len(), &[own_globals.1, &added.0]);
-                for (index, name) in ((imports.len() + functions.len()) as u32..).zip([SAVE_GLOBALS, RESTORE_GLOBALS]) {
+                out.list(section::GLOBAL, own_globals.0 + named.len() + mutable.len(), &[own_globals.1, &added.0]);
+                let first = (imports.len() + functions.len()) as u32;
+                for (index, name) in (first..).zip(procedures) {
                     exports.sized(name.as_bytes()).indexed(0, index);
                 }
                 let (len, own) = entries(content)?;
-                out.list(section::EXPORT, len + 5, &[own, &exports.0]);
-                globals = Some(Globals { fuel, depth: fuel + 1, reason: fuel + 2 });
+                out.list(section::EXPORT, len + named.len() + procedures.len(), &[own, &exports.0]);
+                globals = Some(Globals { fuel, depth: fuel + 1, reason: fuel + 2, procedures: first });
                 continue;
             }
             Payload::CodeSectionStart { .. } => {
                 let globals = globals.ok_or_else(incomplete)?;
                 for (index, (name, ty)) in (0..).zip(&imports) {
-                    code.sized(&stub(index, name, &types[*ty as usize], globals));
+                    let ty = &types[*ty as usize];
+                    let own = additions.import(&linkage.imports[index as usize], ty, globals);
+                    code.sized(&own.unwrap_or_else(|| stub(index, name, ty, globals)));
                 }
                 continue;
             }
             Payload::CodeSectionEntry(body) => {
                 let params = types[functions[bodies] as usize].params().len() as u32;
                 let globals = globals.ok_or_else(incomplete)?;
-                code.sized(&function(module, &body, params, globals, &mut linkage)?);
+                code.sized(&function(module, &body, params, globals, additions, &mut linkage)?);
                 bodies += 1;
                 if bodies == functions.len() {
-                    let pairs = || mutable.iter().map(|(own, _)| *own).zip(globals.reason + 1..);
-                    code.sized(&copy_globals(pairs())).sized(&copy_globals(pairs().map(|(own, spare)| (spare, own))));
-                    out.list(section::CODE, imports.len() + bodies + 2, &[&code.0]);
+                    additions.procedures(&mutable, globals).iter().for_each(|body| _ = code.sized(body));
+                    out.list(section::CODE, imports.len() + bodies + procedures.len(), &[&code.0]);
                 }
             }
             Payload::CustomSection(_) => continue,
@@ -291,6 +270,7 @@ fn function(
     body: &FunctionBody<'_>,
     params: u32,
     globals: Globals,
+    additions: &dyn Additions,
     linkage: &mut Linkage,
 ) -> Result<Vec<u8>, Failure> {
     let mut locals = params;
@@ -320,6 +300,11 @@ fn function(
         match operator {
             Operator::MemoryCopy { .. } | Operator::MemoryFill { .. } | Operator::MemoryInit { .. } => charge_length(6),
             Operator::TableCopy { .. } | Operator::TableFill { .. } | Operator::TableInit { .. } => charge_length(2),
+            Operator::MemoryGrow { .. } | Operator::MemorySize { .. } => {
+                if additions.resize(matches!(operator, Operator::MemoryGrow { .. }), &mut code, globals) {
+                    continue;
+                }
+            }
             Operator::TableGrow { .. } => return Err(Failure::invalid("the wasm module uses table.grow")),
             Operator::Call { .. } | Operator::CallIndirect { .. } => {
                 has_calls = true;

@@ -15,6 +15,7 @@ use crate::guest::{Guest, Program};
 use crate::limits::EXHAUSTIONS_MAX;
 use crate::text::plain;
 use crate::values::Inputs;
+use crate::wasi::Host;
 use crate::wire::{self, Stepped};
 
 /// The memo is emptied when it is about this large.
@@ -29,7 +30,7 @@ const LATE_AUDIT_PERIOD: u64 = 500;
 /// It does so for this many audits, and then for one in this many.
 const RELOADED_AUDITS: u64 = 16;
 /// Each of this many threads has guests of its own. Further threads share them.
-const THREADS_MAX: usize = if cfg!(target_arch = "wasm32") { 1 } else { 64 };
+pub(crate) const THREADS_MAX: usize = if cfg!(target_arch = "wasm32") { 1 } else { 64 };
 /// About how long the lab takes for a remembered answer, and a guest for a new one.
 const LOOKUP_US: u64 = 4;
 const CALL_US: u64 = 10;
@@ -62,6 +63,8 @@ pub struct Plugin {
     /// For each thread.
     calls: Vec<Mutex<Calls>>,
     first_failure: OnceLock<Failure>,
+    warnings: Mutex<Vec<String>>,
+    pub(crate) wasi: Option<Arc<dyn Host>>,
 }
 
 pub(crate) type Outcome<T> = Result<Arc<T>, Failure>;
@@ -84,7 +87,6 @@ struct Calls {
     is_sampling: bool,
     exhaustions: u32,
     last_exhaustion: Option<Failure>,
-    warnings: Vec<String>,
 }
 
 impl fmt::Debug for Plugin {
@@ -101,7 +103,10 @@ impl Plugin {
             true => Failure::new(failure.kind, format!("{}. {NO_START}", failure.message)),
             false => failure,
         })?;
-        let is_script = program.source.is_some();
+        let (is_script, wasi) = (program.source.is_some(), program.wasi.clone());
+        if description.wasi != wasi.is_some() {
+            return Err(Failure::invalid("a WASI program both exports lab_wake and has “wasi” in its description"));
+        }
         let program = Arc::new(program);
         let calls = |_| Calls {
             program: Arc::clone(&program),
@@ -116,10 +121,17 @@ impl Plugin {
             is_sampling: false,
             exhaustions: 0,
             last_exhaustion: None,
-            warnings: Vec::new(),
         };
         let calls = (0..THREADS_MAX).map(calls).map(Mutex::new).collect();
-        let plugin = Arc::new(Self { id, description, is_script, calls, first_failure: OnceLock::new() });
+        let plugin = Arc::new(Self {
+            id,
+            description,
+            is_script,
+            calls,
+            first_failure: OnceLock::new(),
+            warnings: Mutex::default(),
+            wasi,
+        });
         plugin.calls().guest = Some(guest);
         let mut live = LIVE.lock().unwrap_or_else(PoisonError::into_inner);
         live.retain(|other| other.strong_count() > 0);
@@ -147,14 +159,34 @@ impl Plugin {
         self.first_failure.get().cloned()
     }
 
-    /// The likely mistakes that calls on this thread have shown so far, each once.
+    /// The likely mistakes that its calls have shown so far, each once.
     #[doc(hidden)]
     pub fn warnings(&self) -> Vec<String> {
-        self.calls().warnings.clone()
+        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn warn(&self, warning: String) {
+        let mut warnings = self.warnings.lock().unwrap_or_else(PoisonError::into_inner);
+        if warnings.len() < WARNINGS_MAX && !warnings.contains(&warning) {
+            warnings.push(warning);
+        }
+    }
+
+    /// The prelude puts each warning on a line of its own after the answer.
+    fn take_warnings(&self, mut answer: String) -> String {
+        if let Some(end) = answer.find('\n').filter(|_| self.is_script) {
+            answer.split_off(end).lines().skip(1).for_each(|warning| self.warn(plain(warning)));
+        }
+        answer
+    }
+
+    pub(crate) fn is_sampling(&self) -> bool {
+        self.calls().is_sampling
     }
 
     pub(crate) fn work_us(&self) -> u64 {
-        self.calls().work_us
+        let own_us = self.calls().work_us;
+        own_us + self.wasi.as_ref().map_or(0, |host| host.work_us())
     }
 
     pub(crate) fn set_sampling(&self, is_sampling: bool) -> bool {
@@ -163,19 +195,16 @@ impl Plugin {
 
     /// Whether a failure of the observer is only its history outgrowing the limits in a random run. That gets a warning.
     pub(crate) fn excuses(&self, failure: &Failure, history: &str) -> bool {
-        let mut calls = self.calls();
         let is_limit = matches!(failure.kind, FailureKind::Fuel | FailureKind::Memory | FailureKind::Oversized);
-        let is_excused = calls.is_sampling && is_limit && history.len() >= GROWN_HISTORY_BYTES;
+        let is_excused = self.is_sampling() && is_limit && history.len() >= GROWN_HISTORY_BYTES;
         if is_excused {
-            calls.warn(OUTGROWN.to_owned());
+            self.warn(OUTGROWN.to_owned());
         }
         is_excused
     }
 
     fn calls(&self) -> MutexGuard<'_, Calls> {
-        static THREADS: AtomicUsize = AtomicUsize::new(0);
-        thread_local!(static THREAD: usize = THREADS.fetch_add(1, Ordering::Relaxed));
-        self.calls[THREAD.with(|thread| thread % self.calls.len())].lock().unwrap_or_else(PoisonError::into_inner)
+        of_this_thread(&self.calls)
     }
 
     /// Records a failure, with the call that caused it.
@@ -204,7 +233,7 @@ impl Plugin {
         {
             return Err(failure.clone());
         }
-        let answer = call(&mut calls).map(|answer| calls.take_warnings(answer));
+        let answer = call(&mut calls).map(|answer| self.take_warnings(answer));
         if calls.memo_bytes > MEMO_BYTES_MAX {
             calls.memo.clear();
             calls.memo_bytes = 0;
@@ -247,25 +276,18 @@ impl Plugin {
     }
 }
 
+/// The calling thread's own item.
+pub(crate) fn of_this_thread<T>(items: &[Mutex<T>]) -> MutexGuard<'_, T> {
+    static THREADS: AtomicUsize = AtomicUsize::new(0);
+    thread_local!(static THREAD: usize = THREADS.fetch_add(1, Ordering::Relaxed));
+    items[THREAD.with(|thread| thread % items.len())].lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 fn nondeterministic(message: &str) -> Failure {
     Failure::new(FailureKind::Nondeterministic, format!("the same step gave two different results: {message}"))
 }
 
 impl Calls {
-    /// The prelude puts each warning on a line of its own after the answer.
-    fn take_warnings(&mut self, mut answer: String) -> String {
-        if let Some(end) = answer.find('\n').filter(|_| self.program.source.is_some()) {
-            answer.split_off(end).lines().skip(1).for_each(|warning| self.warn(plain(warning)));
-        }
-        answer
-    }
-
-    fn warn(&mut self, warning: String) {
-        if self.warnings.len() < WARNINGS_MAX && !self.warnings.contains(&warning) {
-            self.warnings.push(warning);
-        }
-    }
-
     fn call(&mut self, request: &str) -> Result<String, Failure> {
         let mut guest = self.guest.take().map_or_else(|| self.program.start(), Ok)?;
         self.work_us += CALL_US + request.len() as u64 / REQUEST_BYTES_PER_US;

@@ -7,11 +7,11 @@ use consensus_lab_api::node::{
     Observation, Property, Protocol, Requirement, Roster, fingerprint_of,
 };
 
-use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind};
+use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind, WAKE_TIMER};
 use crate::failure::{Failure, FailureKind};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::Plugin;
-use crate::values::{Disk, Message, Name, Note, Observer, Params, Rules, State, Timer};
+use crate::values::{Disk, Extra, Message, Name, Note, Observer, Params, Rules, State, Timer};
 use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, quoted};
 
 /// Any plug-in. Which one is in the values.
@@ -38,7 +38,7 @@ pub fn context_field(more: &str, nodes: &str, rules: &Rules, params: &Params) ->
     format!(r#""ctx":{{{more}"nodes":{nodes},"rules":{},"params":{}}}"#, rules.json(), params.json())
 }
 
-fn node_context(ctx: &Context<Plugged>) -> String {
+pub fn node_context(ctx: &Context<Plugged>) -> String {
     let more = format!(r#""me":{},"diskGeneration":{},"#, quoted(ctx.name(ctx.me)), ctx.disk_generation);
     let nodes = members(&ctx.params, &ctx.params.complete(&ctx.roster), ctx.cluster.iter().copied());
     context_field(&more, &nodes, &ctx.rules, &ctx.params)
@@ -56,14 +56,18 @@ fn stop(plugin: &Plugin, state: &mut State, failure: Failure, during: &str, out:
     state.failure = Some(failure.into());
 }
 
-/// Takes a step. If it fails, neither the state nor the effects change.
+/// Takes a step, given its `op` and the fields after `ctx`. If it fails, neither the state nor the effects change.
 fn step(
     plugin: &Plugin,
     ctx: &Context<Plugged>,
     state: &mut State,
-    fields: String,
+    (op, rest): (&str, &str),
     out: &mut Effects<Plugged>,
 ) -> Result<(), Failure> {
+    if let Some(host) = &plugin.wasi {
+        return host.step(plugin, ctx, state, (op, rest), out);
+    }
+    let fields = format!(r#""op":"{op}",{},{rest}"#, node_context(ctx));
     let (stepped, inputs) = match plugin.state_kind() {
         StateKind::Value => (plugin.step_value(&fields)?, state.inputs.clone()),
         StateKind::Memory => {
@@ -71,20 +75,24 @@ fn step(
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
-    if stepped.effects.len() > EFFECTS_MAX {
-        let message = format!("oversized answer: a step has at most {EFFECTS_MAX} effects");
-        return Err(Failure::new(FailureKind::Oversized, message));
-    }
-    let roster = ctx.params.complete(&ctx.roster);
-    let effects = stepped.effects.iter().map(|it| effect(plugin, &roster, it)).collect::<Result<Vec<_>, _>>()?;
-    effects.into_iter().for_each(|effect| out.push(effect));
+    effects(plugin, ctx, &stepped.effects)?.into_iter().for_each(|effect| out.push(effect));
     state.json = Arc::clone(&stepped.state.0);
     state.watched = Arc::clone(&stepped.watched.as_ref().unwrap_or(&stepped.state).0);
     state.inputs = inputs;
     Ok(())
 }
 
-fn unknown(what: &str, id: &str) -> Failure {
+/// Checks the effects of a step.
+pub fn effects(plugin: &Plugin, ctx: &Context<Plugged>, all: &[wire::Effect]) -> Result<Vec<Effect<Plugged>>, Failure> {
+    if all.len() > EFFECTS_MAX {
+        let message = format!("oversized answer: a step has at most {EFFECTS_MAX} effects");
+        return Err(Failure::new(FailureKind::Oversized, message));
+    }
+    let roster = ctx.params.complete(&ctx.roster);
+    all.iter().map(|it| effect(plugin, &roster, it)).collect()
+}
+
+pub fn unknown(what: &str, id: &str) -> Failure {
     Failure::malformed(format!("there is no {what} “{id}”"))
 }
 
@@ -98,12 +106,16 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             is_routine: timer.routine,
         })
     };
+    // A program's debug output is plentiful, and would crowd out its notes.
+    let importance = description.wasi.then_some(wire::Importance::Trivial);
+    let log_note = |text| Note { kind: Name(LOG_KIND), text, has_subject: true, importance };
     Ok(match effect {
-        wire::Effect::Send { to, kind, body, label, term } => {
+        wire::Effect::Send { to, kind, body, label, text, term } => {
             let known =
                 description.messages.iter().find(|it| it.id == *kind).ok_or_else(|| unknown("message", kind))?;
             let (body, label) = (Arc::clone(&body.0), label.as_ref().map(|label| label.0.clone()));
-            let message = Message { kind: Name(&known.id), body, shape: known.shape, term: *term, label };
+            let text = Extra(text.as_ref().map(|text| text.0.as_str().into()));
+            let message = Message { kind: Name(&known.id), body, shape: known.shape, term: *term, label, text };
             Effect::Send { to: roster.find(to).ok_or_else(|| unknown("node", to))?, over: None, message }
         }
         wire::Effect::SetTimer { min_ms, max_ms, .. } if *min_ms.min(max_ms) == 0 => {
@@ -132,10 +144,6 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             Effect::Note(Note { kind: Name(kind), text: text.0.clone(), has_subject: true, importance: *importance })
         }
     })
-}
-
-fn log_note(text: String) -> Note {
-    Note { kind: Name(LOG_KIND), text, has_subject: true, importance: None }
 }
 
 /// The event of a request; `None` if its words match no form.
@@ -206,6 +214,9 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
         (None, Some(why)) => return Finding::Broken { why, cells: Vec::new() },
         (None, None) => return Finding::Holds,
     };
+    if let Some(host) = plugin.wasi.as_ref().filter(|_| property.claimed) {
+        return host.judge(cluster, &property.id);
+    }
     if description.linearizable.is_some() && index + 1 == description.properties.len() {
         return judge_clients(cluster);
     }
@@ -286,7 +297,7 @@ impl Protocol for Plugged {
         let started = if disk.len() > DISK_BYTES_MAX {
             Err(Failure::new(FailureKind::Oversized, format!("the disk holds more than {DISK_BYTES_MAX} bytes")))
         } else {
-            step(plugin, ctx, &mut state, format!(r#""op":"start",{},"disk":{disk}"#, node_context(ctx)), out)
+            step(plugin, ctx, &mut state, ("start", &format!(r#""disk":{disk}"#)), out)
         };
         if let Err(failure) = started {
             stop(plugin, &mut state, failure, "starts", out);
@@ -302,18 +313,20 @@ impl Protocol for Plugged {
             }
             return;
         }
+        let op = if plugin.wasi.is_some() && matches!(event, Event::Timer(_)) { WAKE_TIMER } else { "step" };
         let Some((event, during)) = event_json(plugin, &ctx.roster, &event) else { return };
-        let mut fields = format!(r#""op":"step",{},"event":{event}"#, node_context(ctx));
+        let mut fields = format!(r#""event":{event}"#);
         if plugin.state_kind() == StateKind::Value {
             fields.extend([r#","state":"#, &state.json]);
         }
-        if let Err(failure) = step(plugin, ctx, state, fields, out) {
+        if let Err(failure) = step(plugin, ctx, state, (op, &fields), out) {
             stop(plugin, state, failure, &during, out);
         }
     }
 
     fn key_fields(state: &State) -> KeyFields {
-        KeyFields { news: fingerprint_of(&(&state.watched, &state.failure)), ..KeyFields::default() }
+        let watched = state.program.0.as_ref().map_or(0, |program| program.claims_hash);
+        KeyFields { news: fingerprint_of(&(&state.watched, &state.failure)), watched, ..KeyFields::default() }
     }
 
     fn importance(note: &Note) -> Option<Importance> {
@@ -332,11 +345,20 @@ impl Protocol for Plugged {
 
     fn observed_fingerprint(state: &State) -> Option<u64> {
         // An author's observer may react to a state that it has seen before.
-        (!state.code.description().observes).then(|| Self::key_fields(state).news)
+        (!state.code.description().observes && state.program.0.is_none()).then(|| Self::key_fields(state).news)
     }
 
     fn outline(state: &State) -> Vec<(u64, &str)> {
         wire::outline(&state.watched).or_else(|| wire::outline(&state.json)).unwrap_or_default()
+    }
+
+    fn reads_clock(rules: &Rules) -> bool {
+        rules.code.description().wasi
+    }
+
+    fn quiet_ms(state: &State, extensions: u32) -> Option<u32> {
+        let plugin = state.code.0.as_ref()?;
+        plugin.wasi.as_ref()?.quiet_ms(plugin, state, extensions)
     }
 
     fn observes_durable(rules: &Rules) -> bool {
@@ -353,6 +375,9 @@ impl Protocol for Plugged {
                 if seen.code.0.is_none() {
                     seen.code = state.code.clone();
                     seen.asked.iter().for_each(|(at, request)| seen.clients.invoke(&state.code, *at, request));
+                }
+                if let Some(host) = state.code.0.as_ref().and_then(|plugin| plugin.wasi.as_ref()) {
+                    host.observe(seen, node, state);
                 }
                 let asked: Vec<_> = seen.asked.extract_if(.., |(at, _)| *at == node.0).collect();
                 // An outsider has no state.

@@ -66,7 +66,7 @@ pub fn tables(description: &'static Description) -> &'static Tables {
 fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     let mut info = base.clone();
     (info.key, info.title, info.summary) = (&it.name, it.title.or(&it.name), &it.summary.0);
-    if it.state == StateKind::Memory {
+    if it.state == StateKind::Memory && !it.wasi {
         info.summary = format!("{} States are identified by their inputs.", it.summary.0).leak().trim_start();
     }
     if !it.welcome.is_empty() {
@@ -266,7 +266,7 @@ impl Loaded for Registered {
 
     fn step_cost(&self) -> u64 {
         // The same on every host, so that a search takes the same course everywhere.
-        10
+        if self.code.description().wasi { 1_000 } else { 10 }
     }
 
     fn merges_states(&self) -> bool {
@@ -295,7 +295,7 @@ impl Plugin {
         Ok(registrations.fold(registry, Registry::with_registration))
     }
 
-    /// `None` over sockets if a script could not tell one of the plug-in's words from one of theirs.
+    /// `None` over sockets for a WASI program, or if a script could not tell one of the plug-in's words from one of theirs.
     fn registration(self: &Arc<Self>, transport: Transport) -> Option<Registration> {
         let (it, code) = (self.description, Code(Some(Arc::clone(self))));
         let module = &modules(self.name())[transport as usize];
@@ -308,7 +308,7 @@ impl Plugin {
         let is_ambiguous = it.rules.iter().any(|rule| OVER_SOCKETS.find_rule(&rule.id).is_some())
             || it.params.iter().any(|param| OVER_SOCKETS.params.iter().any(|other| other.id == param.id))
             || it.requests.iter().any(|form| OVER_SOCKETS.requests.iter().any(|other| other.verb == form.verb()));
-        (!is_ambiguous).then(|| Registration::loaded::<Socketed<Plugged>>(module, info))
+        (!is_ambiguous && !it.wasi).then(|| Registration::loaded::<Socketed<Plugged>>(module, info))
     }
 }
 

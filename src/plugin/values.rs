@@ -18,6 +18,7 @@ use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::register::tables;
+use crate::wasi::{Ledger, ProgramState};
 use crate::wire::{Importance, OBJECT, joined, quoted};
 
 /// The rules that the shipped protocols got after their first release; see [`RuleSet::is_added`].
@@ -144,6 +145,16 @@ impl<'de> Deserialize<'de> for Inputs {
     }
 }
 
+/// An optional part of a value, which adds nothing to its fingerprint while it is absent.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Extra<T>(pub Option<T>);
+
+impl<T: Hash> Hash for Extra<T> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.0.iter().for_each(|part| part.hash(hasher));
+    }
+}
+
 /// Declares values that the lab can compare, hash, copy and send.
 macro_rules! data {
     ($($item:item)*) => {$(
@@ -164,6 +175,7 @@ data! {
         pub watched: Arc<str>,
         /// Empty for the value kind.
         pub inputs: Inputs,
+        pub program: Extra<ProgramState>,
         /// Set once a step has failed. The node takes no more steps then.
         pub failure: Option<Arc<str>>,
     }
@@ -178,6 +190,8 @@ data! {
         pub shape: Shape,
         pub term: Option<u64>,
         pub label: Option<String>,
+        /// What is shown in place of the body.
+        pub text: Extra<Arc<str>>,
     }
 
     #[derive(Copy, PartialOrd, Ord)]
@@ -205,6 +219,7 @@ data! {
         /// The name of each node that was seen, by its number.
         pub names: SortedMap<u16, Arc<str>>,
         pub clients: ClientHistory,
+        pub claims: Extra<Ledger>,
         /// Whether the history has outgrown the limits, and is no longer kept.
         pub is_outgrown: bool,
         pub failure: Option<Arc<str>>,

@@ -92,7 +92,7 @@ pub struct Stepped {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Effect {
-    Send { to: String, kind: String, body: Json, label: Option<Text>, term: Option<u64> },
+    Send { to: String, kind: String, body: Json, label: Option<Text>, text: Option<Text>, term: Option<u64> },
     SetTimer { id: String, min_ms: u32, max_ms: u32 },
     CancelTimer { id: String },
     Save(BTreeMap<String, Json>),

@@ -1,6 +1,6 @@
 /**
  * Loads a plug-in into its own instance of the module in pkg/plugin, which is then its core. An instance of the larger
- * module in pkg/plugin-tools searches, edits and explains its runs.
+ * module in pkg/plugin-tools searches, edits and explains its runs. For a WASI program, pkg/plugin-wasi is both.
  *
  * The page, the nodes' workers and the checker's worker each import this file by its URL, and only for a plug-in. So it
  * is bundled by itself, and is told where the other files are.
@@ -67,14 +67,30 @@ export async function openEmpty(files, read = download) {
   return { module, glue: await instantiate(files.glue, module) };
 }
 
+/** A module's exports come before its code and data, well within this. */
+const EXPORTS_BYTES_MAX = 1 << 20;
+
+/**
+ * The files of the module that can run this code. Those for a WASI program are no literals, so no bundler copies them.
+ * @param {Files} files
+ * @param {Uint8Array} [wasm]
+ * @returns {Files}
+ */
+function filesFor(files, wasm) {
+  if (!new TextDecoder().decode(wasm?.subarray(0, EXPORTS_BYTES_MAX)).includes('\x08lab_wake\0')) return files;
+  const beside = (/** @type {string} */ name) => new URL(`../plugin-wasi/${name}`, files.module).href;
+  return { ...files, glue: beside('glue.js'), module: beside('core_bg.wasm') };
+}
+
 /**
  * Rejects with an `Error` if the lab's files cannot be loaded, and with `{message, line}` if the plug-in is at fault.
- * @param {Files} files
+ * @param {Files} usual
  * @param {Plugin} plugin
  * @param {Read} [read]
  * @returns {Promise<PluginCore>}
  */
-export async function openPlugin(files, { js, wasm, shipped }, read = download) {
+export async function openPlugin(usual, { js, wasm, shipped }, read = download) {
+  const files = filesFor(usual, wasm);
   const { module, glue } = await openEmpty(files, read);
   const code = wasm ?? new TextEncoder().encode(shipped ? glue.shippedSource(shipped) : js);
   const engine = wasm ? null : await compiled(files.engine, async () => glue.meterEngine(await read(files.engine)));

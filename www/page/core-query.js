@@ -5,7 +5,7 @@
 
 /**
  * @param {string} address - the page's URL
- * @param {'core' | 'plugin'} [name] - of the parameter
+ * @param {'core' | 'plugin' | 'src'} [name] - of the parameter
  * @returns {{core: string, refusal: string}} at most one of the two is non-empty
  */
 export function readCoreQuery(address, name = 'core') {

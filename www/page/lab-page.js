@@ -148,6 +148,13 @@ const nameInAddress = () => (isLink(location.hash) ? '' : location.hash.slice(1)
 
 /** Points the shown element, which has not opened yet, at the scenario that the address names. */
 function followNamedAddress() {
+  const src = location.hash === '' && readCoreQuery(location.href, 'src').core;
+  if (src) {
+    shown().removeAttribute('scenario');
+    shown().setAttribute('src', src);
+    shown().setAttribute('start-at', 'first-failure');
+    return shown().replaceChildren();
+  }
   const named = location.hash === '' && query.core ? 'live' : nameInAddress();
   if (named === '') return;
   for (const name of ['scenario', 'start-at']) shown().removeAttribute(name);
@@ -181,7 +188,7 @@ const autosave = createAutosave({
 });
 const past = autosave.past();
 shown().past = past;
-if (location.hash === '' && past === null && !query.core) void guideFirstSteps(guided);
+if (location.hash === '' && past === null && !query.core && !shown().src) void guideFirstSteps(guided);
 
 /** Names for nodes beyond those in the script. */
 const MORE_NAMES = ['Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];

@@ -141,7 +141,7 @@ function continued(entries, own) {
     if (isReload || (key === own && arrival?.type === 'back_forward' && location.hash === record.address))
       return key === own;
     // A stored run has its own code, which would take the place of the plug-in that the address names.
-    if (location.hash === '') return entry.isShown && !new URLSearchParams(location.search).has('plugin');
+    if (location.hash === '') return entry.isShown && !/[?&](plugin|src)=/.test(location.search);
     return isLink(location.hash) && location.hash === record.address;
   });
   const run = fits.find(({ key }) => key === own) ?? fits[0];

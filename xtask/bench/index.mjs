@@ -11,6 +11,7 @@ import { serve } from '../serve.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
 import { checkerInPage } from './checker.mjs';
+import { goRows } from './go.mjs';
 import { searchRows } from './proof.mjs';
 import { sizeRows } from './sizes.mjs';
 import { RESPONSIVENESS } from './feel.mjs';
@@ -93,6 +94,7 @@ const GROUPS = {
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   bugs: { about: 'searches for planted bugs', rows: bugRows, isNative: true, isExtra: true },
+  go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },
   feel: { about: 'dragging, views, large clusters, first paint', rows: responsiveness, isExtra: true },
   core: { about: 'all criterion benchmarks, and two of them in WebAssembly', rows: coreRows, isExtra: true },

@@ -13,7 +13,7 @@ import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listRuleResults } from './rule-results.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
-import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
+import { PLUGIN, PLUGIN_TOOLS, PLUGIN_WASI, completePluginModule } from './plugins.mjs';
 import { workQueue } from './queue.mjs';
 import { listScenarios } from './scenarios.mjs';
 import { shrink } from './shrink.mjs';
@@ -44,7 +44,7 @@ export const CHECKERS = { checker: ['watercraft', 'raft'], 'checker-2': ['itchai
 /** Computes the chain of a failure over sockets. The checker's modules do so for their protocols. */
 export const EXPLAINER = 'explainer';
 /** The modules whose folders are directly in pkg/. */
-const OTHERS = [PLUGIN, EDITOR, ...Object.keys(CHECKERS), PLUGIN_TOOLS, EXPLAINER, ALL];
+const OTHERS = [PLUGIN, EDITOR, ...Object.keys(CHECKERS), PLUGIN_TOOLS, EXPLAINER, PLUGIN_WASI, ALL];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 /** Further inputs of a `dist` module. */
@@ -210,7 +210,7 @@ async function bind(key, workspace, stamp, tool) {
     // This module imports no source of randomness, so its glue may differ from the protocols'.
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     writeFileSync(script, stubOf(glue, './glue.js'));
-  } else if (key === PLUGIN || key === PLUGIN_TOOLS) {
+  } else if ([PLUGIN, PLUGIN_TOOLS, PLUGIN_WASI].includes(key)) {
     // Each plug-in gets its own instance.
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     rmSync(script);

@@ -17,6 +17,7 @@ const TITLES = {
   trace: 'The trace reader',
   plugin: 'The engine for plug-ins',
   'plugin-tools': 'The checker for plug-ins',
+  'plugin-wasi': 'The host of WASI programs',
   explainer: 'The code that explains failures',
 };
 

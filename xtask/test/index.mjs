@@ -11,6 +11,7 @@ import { apiGrowth } from './api-growth.mjs';
 import { audit } from './audit.mjs';
 import { ensureBrowsers } from './browsers.mjs';
 import { fuzz } from './fuzz.mjs';
+import { goTests } from './go.mjs';
 import { lint, modules, types } from './lint.mjs';
 import { crateTests, nativeTests, scenarioTests, writeNativeFrames } from './native.mjs';
 import { nodeTests } from './node-tests.mjs';
@@ -43,6 +44,7 @@ const USUAL = {
   types: { title: 'The types of the JavaScript', needs: ['modules', 'packages'], run: types },
   unit: { title: 'The page’s unit tests', needs: ['modules', 'packages'], run: () => nodeTests('tests/unit') },
   compat: { title: 'Compatibility with earlier releases', needs: ['bundle'], run: () => nodeTests('tests/compat') },
+  go: { title: 'WASI programs and the command go', needs: ['bundle', 'browsers'], run: goTests },
   e2e: {
     title: 'The page in Chromium and Firefox',
     needs: ['bundle', 'example', 'browsers'],

@@ -71,6 +71,12 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn is_added_rule(&self, switches: &Rules, index: usize) -> bool {
         rules::<P>(switches).is_added_here(index)
     }
+    fn reads_clock(&self, switches: &Rules) -> bool {
+        P::reads_clock(rules::<P>(switches))
+    }
+    fn quiet_ms(&self, state: &Memory, extensions: u32) -> Option<u32> {
+        P::quiet_ms(state.get::<P, _>(), extensions)
+    }
     fn observes_durable(&self, switches: &Rules) -> bool {
         P::observes_durable(rules::<P>(switches))
     }

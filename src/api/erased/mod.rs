@@ -51,6 +51,8 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn new_disk(&self) -> Memory;
     fn write(&self, disk: &mut Memory, write: Value);
     fn is_added_rule(&self, rules: &Rules, index: usize) -> bool;
+    fn reads_clock(&self, rules: &Rules) -> bool;
+    fn quiet_ms(&self, state: &Memory, extensions: u32) -> Option<u32>;
     fn observes_durable(&self, rules: &Rules) -> bool;
     fn is_on(&self, rules: &Rules, index: usize) -> bool;
     fn switch(&self, rules: &mut Rules, index: usize, is_on: bool);
@@ -137,6 +139,12 @@ impl Model for Erased {
     }
     fn is_added_rule(rules: &Rules, index: usize) -> bool {
         rules.switches.protocol().is_added_rule(rules, index)
+    }
+    fn reads_clock(rules: &Rules) -> bool {
+        rules.switches.protocol().reads_clock(rules)
+    }
+    fn quiet_ms(state: &Memory, extensions: u32) -> Option<u32> {
+        state.protocol().quiet_ms(state, extensions)
     }
     fn observes_durable(rules: &Rules) -> bool {
         rules.switches.protocol().observes_durable(rules)

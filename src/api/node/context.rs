@@ -46,6 +46,9 @@ pub struct Context<P: Model> {
     /// How often this node's disk has been wiped or has lost saved writes. Identifiers that must never repeat can
     /// include it, where a real node would use a random boot id. It is not meant for detecting the loss.
     pub disk_generation: u32,
+    /// The time of the step in milliseconds and the seed of the run, if the protocol `reads_clock`.
+    #[doc(hidden)]
+    pub clock: Option<(u64, u64)>,
 }
 
 impl<P: Protocol> Context<P> {
@@ -66,14 +69,32 @@ impl<P: Model> Context<P> {
         params: P::Params,
     ) -> Self {
         let buggify = Buggify::default();
-        Self { me, roster, cluster, contact: None, rules, params, is_disk_slow: false, buggify, disk_generation: 0 }
+        Self {
+            me,
+            roster,
+            cluster,
+            contact: None,
+            rules,
+            params,
+            is_disk_slow: false,
+            buggify,
+            disk_generation: 0,
+            clock: None,
+        }
     }
 
     /// The same node's context for another protocol, such as one that this protocol wraps.
     pub fn for_protocol<Q: Model>(&self, rules: Q::Rules, params: Q::Params) -> Context<Q> {
-        let Self { me, contact, is_disk_slow, buggify, disk_generation, .. } = *self;
+        let Self { me, contact, is_disk_slow, buggify, disk_generation, clock, .. } = *self;
         let (roster, cluster) = (Arc::clone(&self.roster), Arc::clone(&self.cluster));
-        Context { me, roster, cluster, contact, rules, params, is_disk_slow, buggify, disk_generation }
+        Context { me, roster, cluster, contact, rules, params, is_disk_slow, buggify, disk_generation, clock }
+    }
+
+    /// Sets the time, if the protocol reads it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at(self, now_ms: u64) -> Self {
+        Self { clock: self.clock.map(|(_, seed)| (now_ms, seed)), ..self }
     }
 
     /// Sets the initial membership.

@@ -65,6 +65,7 @@ impl<P: Protocol> Driver<P> {
         };
         for (me, disk) in cluster.iter().copied().zip(disks) {
             let ctx = Context {
+                clock: None,
                 me,
                 roster: Arc::clone(&roster),
                 cluster: Arc::clone(&cluster),

@@ -169,6 +169,19 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
         false
     }
 
+    /// Whether its nodes are programs with timers of their own, which get a [`Context::clock`].
+    #[doc(hidden)]
+    fn reads_clock(_rules: &Self::Rules) -> bool {
+        false
+    }
+
+    /// For a node that reads the clock: by how much its timer is extended instead of firing, after this many extensions.
+    /// A program that only polls then costs no frame.
+    #[doc(hidden)]
+    fn quiet_ms(_state: &Self::State, _extensions: u32) -> Option<u32> {
+        None
+    }
+
     /// Whether this timer starts only after all of the node's writes are durable.
     fn waits_for_disk(_timer: &Self::Timer) -> bool {
         false

@@ -48,7 +48,8 @@ fn at_rest<P: Presentation>(
 /// The state with which a crashed node would start from its disk.
 pub fn on_disk<P: Presentation>(world: &World<P>, me: NodeId, machine: &Machine<P>) -> Option<P::State> {
     let ctx = world.context(me).filter(|_| machine.status() == Status::Crashed)?;
-    Some(start(&ctx, machine.disk()).0)
+    // With one time for all frames, a plug-in starts it only once.
+    Some(start(&ctx.at(0), machine.disk()).0)
 }
 
 /// The rows of the State table: `now` compared with `was`.

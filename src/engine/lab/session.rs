@@ -476,6 +476,7 @@ impl<P: Presentation> Session<P> {
             (_, Some((ctx, disk))) if !self.failed_starts.contains(&ctx.me) => (ctx, None, RemoteCall::Start(disk)),
             _ => return false,
         };
+        let ctx = ctx.at(at_ms.max(world.now_ms()));
         remote.call(&ctx, state, &call);
         remote.expect(ctx.me, Expected { reply: None, if_wrong: usize::MAX, if_missing: usize::MAX });
         true

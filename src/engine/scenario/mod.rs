@@ -74,6 +74,8 @@ mod request_status;
 mod roles;
 mod run;
 mod script_cursor;
+#[doc(hidden)]
+pub mod stepper;
 mod stored;
 mod sweep;
 mod switches;

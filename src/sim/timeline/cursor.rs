@@ -57,6 +57,15 @@ impl<P: Model> Cursor<P> {
         true
     }
 
+    /// Like [`advance`](Self::advance), for the events before a time at which the caller may act. Nodes that read the
+    /// clock are run no further than up to each event, so an action does not make them go back.
+    #[doc(hidden)]
+    pub fn advance_before(&mut self, action_ms: u64) -> bool {
+        self.observed.world.extend_quiet_timers(action_ms);
+        self.observed.world.extend_quiet_timers(0);
+        action_ms > 0 && self.advance(action_ms - 1)
+    }
+
     /// The current position.
     pub fn position(&self) -> Position {
         self.position

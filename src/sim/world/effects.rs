@@ -14,6 +14,7 @@ impl<P: Model> World<P> {
             self.finish_step(node, state, effects, &mut step);
         }
         self.network.move_lost(&mut step.lost);
+        self.extend_quiet_timers(self.horizon_ms);
         step
     }
 

@@ -123,6 +123,8 @@ pub struct TimerState {
     pub held_ms: Option<u64>,
     /// The remaining time, if it is idle under the current rules.
     pub(super) idle_ms: Option<u64>,
+    /// How often it was extended because its node stayed quiet.
+    pub(super) extensions: u32,
 }
 
 impl TimerState {

@@ -73,6 +73,10 @@ pub struct World<P: Model> {
     /// The time of the last external action.
     disturbed_ms: u64,
     rng: SimRng,
+    /// The seed, if the protocol reads the clock.
+    clock_seed: Option<u64>,
+    /// Quiet timers are extended only if they are due before this time.
+    horizon_ms: u64,
     roster: Arc<Roster>,
     machines: Vec<Arc<Machine<P>>>,
     timers: SortedMap<(u64, u64), (NodeId, P::Timer)>,
@@ -214,6 +218,8 @@ impl<P: Model> World<P> {
             frame: 0,
             disturbed_ms: 0,
             rng: SimRng::new(beginning.seed),
+            clock_seed: P::reads_clock(&beginning.rules).then_some(beginning.seed),
+            horizon_ms: u64::MAX,
             roster: Arc::default(),
             machines: Vec::new(),
             timers: SortedMap::new(),
@@ -343,6 +349,7 @@ impl<P: Model> World<P> {
         let (cluster, params) = (Arc::clone(&machine.cluster), machine.own.params::<P>(&self.params));
         let mut ctx = Context::from_settings(node, cluster, Arc::clone(roster), self.rules.clone(), params);
         ctx.contact = machine.contact;
+        ctx.clock = self.clock_seed.map(|seed| (self.now_ms, seed));
         ctx.disk_generation = machine.disk_generation;
         ctx.is_disk_slow = machine.own.disk_ms.unwrap_or(self.disk_ms) > 0 || !machine.flushes.is_empty();
         ctx.buggify = self.injector.as_ref().map(|injector| injector.buggify()).unwrap_or_default();
@@ -397,6 +404,7 @@ impl<P: Model> World<P> {
             self.finish_step(node, state, effects, step);
         }
         self.network.move_lost(&mut step.lost);
+        self.extend_quiet_timers(self.horizon_ms);
     }
 
     /// The first half of [`apply`](Self::apply): everything before the node's step.

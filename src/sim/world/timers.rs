@@ -1,6 +1,6 @@
 //! The nodes' timers: setting and cancelling them, clock rates, and timers that the rules leave idle.
 
-use super::{TimerState, World};
+use super::{Action, TimerState, World};
 use crate::model::Model;
 use crate::node::{Delay, NodeId};
 
@@ -11,7 +11,7 @@ impl<P: Model> World<P> {
         let due_ms = self.now_ms.saturating_add(total_ms);
         let number = self.network.number();
         let idle_ms = P::rests(&self.rules, &timer).then_some(total_ms);
-        let timer_state = TimerState { due_ms, total_ms, number, held_ms: None, idle_ms };
+        let timer_state = TimerState { due_ms, total_ms, number, held_ms: None, idle_ms, extensions: 0 };
         if let Some(replaced) = self.machine_mut(node).timers.insert(timer.clone(), timer_state) {
             self.timers.remove(&(replaced.due_ms, replaced.number));
         }
@@ -23,6 +23,25 @@ impl<P: Model> World<P> {
     pub(super) fn cancel_timer(&mut self, node: NodeId, timer: &P::Timer) {
         if let Some(timer_state) = self.machine_mut(node).timers.remove(timer) {
             self.timers.remove(&(timer_state.due_ms, timer_state.number));
+        }
+    }
+
+    /// Extends the first event for as long as it is a timer at which its node would do nothing. A timer keeps its
+    /// sequence number, so the order of events does not depend on when this is done.
+    pub(crate) fn extend_quiet_timers(&mut self, horizon_ms: u64) {
+        self.horizon_ms = horizon_ms;
+        while self.clock_seed.is_some()
+            && let Some((due_ms, Action::Fire { node, timer })) = self.first_event().filter(|it| it.0 < horizon_ms)
+        {
+            let machine = self.machine_mut(node);
+            let (Some(state), Some(running)) = (&machine.state, machine.timers.get_mut(&timer)) else { return };
+            let Some(more_ms) = P::quiet_ms(state, running.extensions) else { return };
+            let (more_ms, number) = (machine.own.on_clock(more_ms.into()), running.number);
+            running.extensions += 1;
+            running.total_ms += more_ms;
+            running.due_ms += more_ms;
+            self.timers.remove(&(due_ms, number));
+            self.timers.insert((due_ms + more_ms, number), (node, timer));
         }
     }
 

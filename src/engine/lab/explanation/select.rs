@@ -41,6 +41,10 @@ const CRASHES_MAX: usize = 16;
 /// In a run with no more requests than this, each is relevant.
 const FEW_REQUESTS: usize = 2;
 
+/// The kind of note with which a plug-in marks a suspicious step, and how many different ones get a line.
+const HINT_KIND: &str = "Hint";
+const HINTS_MAX: usize = 3;
+
 /// The indices of the records that share a line, in order.
 pub(super) type Item = Vec<usize>;
 
@@ -287,6 +291,21 @@ impl Chooser<'_> {
     }
 }
 
+/// The last step with each hint, the latest first. Hints that differ only in their numbers count as one.
+fn hinted(records: &[Record], failure: &Failure) -> Vec<usize> {
+    let (mut steps, mut texts) = (Vec::new(), Vec::new());
+    for (index, record) in records.iter().enumerate().rev() {
+        for note in record.notes().filter(|note| Erased::note_kind(note) == HINT_KIND) {
+            let text = Erased::explain(note, NodeId(0), failure.world.roster()).replace(char::is_numeric, "");
+            if steps.len() < HINTS_MAX && !texts.contains(&text) {
+                steps.push(index);
+                texts.push(text);
+            }
+        }
+    }
+    steps
+}
+
 /// The lines of the chain before the failure's own, in the order of time.
 pub(super) fn choose(records: &[Record], failure: &Failure, turn: Option<&Turn>, faults: &Faults) -> Vec<Item> {
     let last = failure.cause(records);
@@ -310,7 +329,15 @@ pub(super) fn choose(records: &[Record], failure: &Failure, turn: Option<&Turn>,
             None => chooser.add(index),
         }
     }
-    for _ in 0..FAULTS_FIRST {
+    let hinted = hinted(&records[..last.unwrap_or(records.len())], failure);
+    for &index in &hinted {
+        match groups.iter().position(|(item, ..)| item.contains(&index)) {
+            Some(group) => chooser.push(groups.remove(group).0),
+            None if !chooser.taken[index] => chooser.add(index),
+            None => {}
+        }
+    }
+    for _ in hinted.len()..FAULTS_FIRST {
         let Some(group) = groups.iter().rposition(|(.., is_needed)| *is_needed) else { break };
         chooser.push(groups.remove(group).0);
     }

@@ -1,0 +1,3 @@
+module consensuslab/adapter
+
+go 1.24

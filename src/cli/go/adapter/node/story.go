@@ -1,0 +1,188 @@
+//go:build wasip1 && go1.24
+
+package node
+
+// Says what a step has changed, with the lines of the student's code that did it.
+
+import (
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+// variables are the paper's, as far as they are recognised. A number that is not is -1.
+type variables struct {
+	role               string
+	term, vote, commit int
+	log                raftLog
+	logVersion         int
+}
+
+var (
+	// seen is as of the last frame.
+	seen = variables{role: "starting", vote: -1, log: raftLog{first: 1}}
+	// untold are the commands that were applied since then, and hasSnapshotted is the index of a new snapshot.
+	untold         []string
+	hasSnapshotted int
+)
+
+func roleNow() string {
+	v := indirect(roleField.value())
+	switch {
+	case current.Leads:
+		return "leader"
+	case v.Kind() == reflect.String && strings.Contains(strings.ToLower(v.String()), "candid"):
+		return "candidate"
+	case !v.IsValid() || v.Kind() != reflect.String && len(solution.Candidates) == 0:
+		return "non-leader"
+	}
+	for _, constant := range solution.Candidates {
+		c := reflect.ValueOf(constant)
+		if n, ok := number(c); ok && n == roleField.number() || c.Kind() == reflect.String && c.String() == v.String() {
+			return "candidate"
+		}
+	}
+	return "follower"
+}
+
+func variablesNow() variables {
+	now := variables{roleNow(), current.Term, voteField.number(), commitField.number() + commitOffset, logNow(), 0}
+	if termField != nil {
+		now.term = termField.number()
+	}
+	if now.vote < 0 || now.vote >= len(ctx.Nodes) {
+		now.vote = -1
+	}
+	now.logVersion = logVersion
+	return now
+}
+
+// recall takes in the state that Make has left.
+func recall() {
+	isFresh := stored.Indexing == ""
+	if list := indirect(logField.value()); !isFresh {
+		fmt.Sscan(stored.Indexing, &dummies, &commitOffset)
+	} else if list.IsValid() && list.Len() > 0 {
+		dummies = 1
+	} else if commitField != nil && commitField.number() < 0 {
+		commitOffset = 1
+	}
+	seen, checked, atLastSave = variablesNow(), variablesNow(), durableNow()
+	for _, f := range recognised {
+		f.last = f.number()
+	}
+	if isFresh {
+		save("indexing", fmt.Sprint(dummies, commitOffset))
+		return
+	}
+	var parts []string
+	for _, f := range fields {
+		if f == termField || f == commitField || f == baseField || normalised(f.name) == "lastapplied" {
+			parts = append(parts, f.name+" "+text(f.value()))
+		}
+	}
+	if covered > 0 {
+		parts = append(parts, "a snapshot up to index "+strconv.Itoa(covered))
+	}
+	if len(parts) > 0 {
+		note("Recovers", "comes back with %s", strings.Join(parts, ", "))
+	}
+	checkRecovery()
+}
+
+func narrate() {
+	was, now := seen, variablesNow()
+	narrateElection(was, now)
+	if was.logVersion != now.logVersion {
+		narrateLog(was, now)
+	}
+	if now.commit > was.commit {
+		note("Commits", "commits up to index %d%s", now.commit, commitField.at())
+	}
+	narrateApplied()
+	if hasSnapshotted > 0 {
+		note("Snapshots", "takes a snapshot up to index %d", hasSnapshotted)
+	}
+	// While GetState waits, a goroutine is in the middle of an update.
+	if !waiting.has("GetState") {
+		checkStep(checked, now)
+		checked = now
+		for _, f := range recognised {
+			f.places = f.places[:0]
+		}
+	}
+	handled = exchange{}
+	for _, d := range delays[:min(len(delays), blockedMax)] {
+		switch {
+		case d.ms == 0:
+			note("CallFails", "gets false from its call of %s", d.place)
+		case d.isOver:
+			note("Stalls", "resumes a goroutine that has stalled at %s for %d ms", d.place, d.ms)
+		default:
+			note("Stalls", "stalls a goroutine at %s for %d ms", d.place, d.ms)
+		}
+	}
+	seen, hasSnapshotted = now, 0
+}
+
+func narrateElection(was, now variables) {
+	switch {
+	case now.role == "leader" && was.role != "leader":
+		note("Leads", "becomes leader of term %d%s", current.Term, roleField.at())
+	case was.role == "leader" && now.role != "leader":
+		note("StepsDown", "steps down in term %d%s", now.term, roleField.at())
+	case now.term > was.term && (now.role == "candidate" || now.vote == me):
+		note("Campaigns", "starts an election for term %d%s", now.term, termField.at())
+	case now.term != was.term && now.vote < 0:
+		note("Term", "moves to term %d%s", now.term, termField.at())
+	}
+	if now.vote >= 0 && now.vote != me && (now.vote != was.vote || now.term != was.term) {
+		if numberIn(handled.reply, "success") >= 0 && !strings.Contains(handled.name, "Vote") {
+			note("Term", "has %s = %s in term %d%s", voteField.name, nodeName(now.vote), now.term, voteField.at())
+		} else {
+			note("Votes", "votes for %s in term %d%s", nodeName(now.vote), now.term, voteField.at())
+		}
+	}
+}
+
+// firstDifference is the first index after the snapshot at which the logs differ, or that one of them ends before.
+func firstDifference(was, now raftLog) int {
+	for index := max(was.first, now.first, snapshotIndex+1); ; index++ {
+		old, hasOld := was.at(index)
+		if next, hasNext := now.at(index); !hasOld || !hasNext || old != next {
+			return index
+		}
+	}
+}
+
+func narrateLog(was, now variables) {
+	from := firstDifference(was.log, now.log)
+	if from <= was.log.last() {
+		note("Truncates", "removes %s%s", was.log.tail(from), logField.at())
+	}
+	if from <= now.log.last() {
+		note("Appends", "appends %s%s", now.log.tail(from), logField.at())
+	}
+}
+
+func (l raftLog) tail(from int) string {
+	return span(l.entries[from-l.first].command, l.entries[len(l.entries)-1].command, from, l.last())
+}
+
+func span(firstCommand, lastCommand string, first, last int) string {
+	if first == last {
+		return fmt.Sprintf("%s at index %d", firstCommand, first)
+	}
+	if first+1 == last {
+		return fmt.Sprintf("%s, %s at index %d and %d", firstCommand, lastCommand, first, last)
+	}
+	return fmt.Sprintf("%s, …, %s at index %d to %d", firstCommand, lastCommand, first, last)
+}
+
+func narrateApplied() {
+	if count := len(untold); count > 0 {
+		note("Applies", "applies %s%s", span(untold[0], untold[count-1], len(applied)-count+1, len(applied)), bracketed(applyPlace))
+	}
+	untold = untold[:0]
+}

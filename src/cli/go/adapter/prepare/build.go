@@ -1,0 +1,119 @@
+package main
+
+// Writes the copy into a temporary folder, and compiles it.
+
+import (
+	"fmt"
+	"go/ast"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+)
+
+var copiedFilePattern = regexp.MustCompile(`(?m)(?:^|\s)src[/\\]\S*\.go:|^# .*\n`)
+
+// compileError is the text of the compiler.
+type compileError string
+
+func (e compileError) Error() string {
+	text := strings.TrimSpace(string(e))
+	for _, sign := range []string{"GOPROXY=off", "go.sum", "no required module", "is not in std"} {
+		if strings.Contains(text, sign) {
+			return "A package is missing:\n" + text + "\nThe lab downloads nothing. Check the import, run `go mod tidy` in your module, and try again."
+		}
+	}
+	return "The code does not compile:\n" + text + "\nFix that, and try again."
+}
+
+type build struct {
+	*module
+	job
+	registration, work string
+}
+
+func (b build) sources(isInstrumented bool) map[string][]byte {
+	sum, _ := os.ReadFile(filepath.Join(b.root, "go.sum"))
+	all := map[string][]byte{
+		"go.mod": []byte(b.copiedGoMod()),
+		"go.sum": sum,
+		// The course's servers share one generator, so they draw different numbers even after the same rand.Seed.
+		"main.go": fmt.Appendf(nil, "//go:debug randseednop=1\npackage main\n\nimport _ \"%s/%s\"\n\nfunc main() {}\n", moduleName, b.raft.path),
+		"consensuslab/node/env.go": fmt.Appendf(nil,
+			"package node\n\nimport \"os\"\n\nfunc init() {\n\tfor name, value := range (%#v) {\n\t\tos.Setenv(name, value)\n\t}\n}\n", b.Env),
+	}
+	all[b.raft.path+"/zz_consensus_lab.go"] = []byte(b.registration)
+	started := map[string]bool{}
+	for _, file := range b.files() {
+		each(file.File, func(statement *ast.GoStmt) { started[lastName(statement.Call.Fun)] = true })
+	}
+	for _, p := range b.packages {
+		for _, file := range p.files {
+			if isInstrumented && !file.isCourse {
+				all[p.path+"/"+file.name] = file.instrumented(started)
+			} else {
+				all[p.path+"/"+file.name] = file.edited()
+			}
+		}
+	}
+	return all
+}
+
+func (b build) run(isInstrumented bool) error {
+	if err := os.MkdirAll(b.work, 0o700); err != nil {
+		return err
+	}
+	b.removeInterrupted()
+	folder, err := os.MkdirTemp(b.work, "build")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(folder)
+	if err := os.CopyFS(filepath.Join(folder, "consensuslab", "node"), os.DirFS(filepath.Join(b.Adapter, "node"))); err != nil {
+		return err
+	}
+	for name, text := range b.sources(isInstrumented) {
+		file := filepath.Join(folder, name)
+		os.MkdirAll(filepath.Dir(file), 0o700)
+		if err := os.WriteFile(file, text, 0o600); err != nil {
+			return err
+		}
+	}
+	// Without paths and a build id, the same source gives the same module in any folder.
+	compiler := exec.Command("go", "build", "-buildmode=c-shared", "-trimpath", "-buildvcs=false", "-mod=mod",
+		"-ldflags=-s -w -buildid=", "-o", "node.wasm")
+	compiler.Dir = folder
+	compiler.Env = append(compiler.Environ(), "GOOS=wasip1", "GOARCH=wasm")
+	if output, err := compiler.CombinedOutput(); err != nil && len(output) > 0 {
+		return compileError(copiedFilePattern.ReplaceAllStringFunc(string(output), b.original))
+	} else if err != nil {
+		return fmt.Errorf("go build has failed: %w", err)
+	}
+	return os.Rename(filepath.Join(folder, "node.wasm"), filepath.Join(b.work, "node.wasm"))
+}
+
+// removeInterrupted removes the copies that Ctrl-C has left.
+func (b build) removeInterrupted() {
+	entries, _ := os.ReadDir(b.work)
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && strings.HasPrefix(entry.Name(), "build") && time.Since(info.ModTime()) > time.Hour {
+			os.RemoveAll(filepath.Join(b.work, entry.Name()))
+		}
+	}
+}
+
+// original names the student's file in place of its copy, and drops the headings with our import paths.
+func (b build) original(match string) string {
+	if match[0] == '#' {
+		return ""
+	}
+	file := strings.TrimSpace(match)
+	for _, p := range b.packages {
+		if filepath.ToSlash(filepath.Dir(file)) == p.path {
+			return strings.TrimSuffix(match, file) + shown(filepath.Join(p.folder, filepath.Base(file)))
+		}
+	}
+	return match
+}

@@ -1,0 +1,181 @@
+//! Plays a script of the student's servers, and records what the search and the report need to know of it.
+
+use std::fmt::Write;
+
+use consensus_lab_api::info::PropertyKind;
+use consensus_lab_api::node::{NodeId, fingerprint_of};
+use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_engine::scenario::stepper::Stepper;
+use serde::Serialize;
+
+use super::plan::Scope;
+use crate::{Context, SEED};
+
+/// The name of the adapter's protocol.
+pub const PROTOCOL: &str = "go-raft";
+/// The invariant that fails if the lab cannot go on. That is no finding about Raft.
+const LAB_LIMIT: &str = "plugin_runs";
+/// A longer run is given up. A saved run could not hold much more.
+const FRAMES_MAX: u64 = 80_000;
+/// By then all servers have started. A script cannot end before that.
+const STARTED_MS: u64 = 15;
+const HINTS_MAX: usize = 1_000;
+
+/// What all runs of a search share.
+#[derive(Clone, Copy)]
+pub struct Stage<'a> {
+    pub cx: &'a Context,
+    pub scope: Scope,
+    /// Gives a run up in its middle.
+    pub is_stopped: &'a (dyn Fn() -> bool + Sync),
+}
+
+#[derive(Clone, Default)]
+pub struct Script {
+    pub head: String,
+    pub lines: Vec<(u64, String)>,
+}
+
+impl Script {
+    pub fn text(&self, end_ms: u64) -> String {
+        let mut text = self.head.clone();
+        self.lines.iter().for_each(|(at_ms, line)| _ = writeln!(text, "{:10} {line}", format!("at {at_ms}ms")));
+        text + &format!("run        {}ms\n", end_ms.max(STARTED_MS))
+    }
+}
+
+#[derive(Clone)]
+pub struct Violation {
+    pub property: &'static str,
+    pub title: &'static str,
+    pub is_liveness: bool,
+    pub text: String,
+}
+
+impl Violation {
+    pub fn is_limit(&self) -> bool {
+        self.property == LAB_LIMIT
+    }
+}
+
+/// A step that seems to depart from the paper.
+#[derive(Clone, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Hint {
+    pub frame: u64,
+    pub time_ms: u64,
+    pub text: String,
+    /// The same for hints that differ only in their numbers.
+    #[serde(skip)]
+    pub class: u64,
+}
+
+pub fn class_of(hint: &str) -> u64 {
+    fingerprint_of(&hint.replace(|c: char| c.is_ascii_digit() || c == ' ', "").replace("to", ""))
+}
+
+#[derive(Clone, Default)]
+pub struct Record {
+    pub violation: Option<Violation>,
+    /// Whether it was given up, or has ended before the cluster had recovered.
+    pub is_undecided: bool,
+    pub end_ms: u64,
+    pub frames: u64,
+    /// The winner of each election.
+    pub leaders: Vec<usize>,
+    pub hints: Vec<Hint>,
+    /// The lines of its script that were impossible.
+    pub skipped: Vec<(u64, String)>,
+}
+
+/// The run cannot go on.
+pub struct Ended;
+
+pub struct Run<'a> {
+    pub stage: Stage<'a>,
+    pub stepper: Stepper,
+    pub record: Record,
+    /// Liveness is judged only on a network without faults.
+    pub has_liveness: bool,
+    /// The nodes that take themselves for the leader, the latest last.
+    pub leading: Vec<usize>,
+    /// The node of the last step, and the kinds of its notes.
+    pub notes: (usize, Vec<&'static str>),
+    /// The number of requests that a leader has accepted.
+    pub accepted: usize,
+}
+
+impl<'a> Run<'a> {
+    /// Also returns the time at which the script ends.
+    pub fn open(stage: Stage<'a>, script: &str) -> Result<(Self, u64), Diagnostic> {
+        let scenario = stage.cx.read(script, None)?;
+        scenario.info()?.loaded.iter().for_each(|loaded| _ = loaded.set_sampling(true));
+        let (end_ms, seed) = (scenario.end_ms(), scenario.seed.unwrap_or(SEED));
+        let (stepper, record) = (Stepper::new(scenario, seed)?, Record::default());
+        Ok((
+            Self {
+                stage,
+                stepper,
+                record,
+                has_liveness: false,
+                leading: Vec::new(),
+                notes: (0, Vec::new()),
+                accepted: 0,
+            },
+            end_ms,
+        ))
+    }
+
+    /// Takes in the last frame.
+    pub fn see(&mut self) -> Result<(), Ended> {
+        let Self { stepper, record, .. } = self;
+        (record.end_ms, record.frames) = (stepper.now_ms(), stepper.frame());
+        self.notes = stepper.notes().map(|(node, kinds)| (node.index(), kinds)).unwrap_or_default();
+        self.accepted += usize::from(stepper.has_granted());
+        let node = self.notes.0;
+        for (index, kind) in self.notes.1.iter().enumerate() {
+            match *kind {
+                "Leads" => [&mut self.leading, &mut record.leaders].into_iter().for_each(|list| list.push(node)),
+                "StepsDown" => self.leading.retain(|other| *other != node),
+                "Hint" if record.hints.len() < HINTS_MAX => {
+                    let hint = |text: String| Hint {
+                        class: class_of(&text),
+                        frame: record.frames,
+                        time_ms: record.end_ms,
+                        text,
+                    };
+                    record.hints.extend(stepper.note_text(index).map(hint));
+                }
+                _ => {}
+            }
+        }
+        self.leading.retain(|node| stepper.is_up(NodeId(*node as u16)));
+        record.violation = stepper.violation(self.has_liveness).map(|(property, text)| Violation {
+            property: property.id,
+            title: property.title,
+            is_liveness: property.kind != PropertyKind::Safety,
+            text,
+        });
+        record.is_undecided = record.violation.is_none() && (record.frames >= FRAMES_MAX || (self.stage.is_stopped)());
+        if record.violation.is_some() || record.is_undecided { Err(Ended) } else { Ok(()) }
+    }
+
+    /// Plays the frames before a time. Returns `true` as soon as one is the awaited one.
+    pub fn play_before(&mut self, end_ms: u64, is_awaited: impl Fn(&Self) -> bool) -> Result<bool, Ended> {
+        while self.stepper.advance_before(end_ms) {
+            self.see()?;
+            if is_awaited(self) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// Plays a whole script.
+pub fn replay(stage: Stage<'_>, script: &str, has_liveness: bool) -> Result<Record, Diagnostic> {
+    let (mut run, end_ms) = Run::open(stage, script)?;
+    run.has_liveness = has_liveness;
+    _ = run.play_before(end_ms + 1, |_| false);
+    Ok(Record { skipped: run.stepper.skipped, ..run.record })
+}

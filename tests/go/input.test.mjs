@@ -1,0 +1,153 @@
+// The layouts that `go` accepts, half-finished work, and its messages for bad input.
+
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, readFileSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import {
+  ENV,
+  PRINT,
+  PROGRAM,
+  check,
+  files,
+  importing,
+  inHandler,
+  lab,
+  placeOf,
+  student,
+  toy,
+  write,
+} from './student.mjs';
+
+const HANDLER = placeOf(PRINT);
+const TESTER = `package raft
+import ("testing"; "example.org/absent")
+const Interval = 10
+type config struct{ t *testing.T }
+func draw(*config) { absent.Draw() }
+`;
+
+const LAYOUTS = {
+  'no module, with relative imports': {
+    'src/labrpc/labrpc.go': toy('labrpc/labrpc.go'),
+    'src/raft/persister.go': toy('raft/persister.go', ['Save(', 'SaveStateAndSnapshot(']),
+    'src/raft/config.go': TESTER,
+    'src/raft/raft.go': toy('raft/raft.go', ['toy/', '../'], ['.Save(', '.SaveStateAndSnapshot(']),
+  },
+  'a quoted module, other signatures, uses of the tester, and Windows line ends': {
+    ...files(
+      ['ApplyMsg) *Raft', 'ApplyMsg, name string) *Raft'],
+      ['command interface{}', 'command Order'],
+      ['\n', '\r\n'],
+    ),
+    'src/go.mod': 'module "toy"\r\n\r\ngo 1.15\r\n',
+    'src/raft/config.go': TESTER,
+    'src/raft/own.go': '\ufeffpackage raft\ntype Order interface{}\nfunc dump(*config) int { return Interval }\n',
+  },
+  'raft1 with tester1': {
+    'src/go.mod': 'module toy\n\ngo 1.22\n\nrequire example.org/absent v1.0.0\n',
+    'src/labrpc/labrpc.go': toy('labrpc/labrpc.go'),
+    'src/tester1/persister.go': toy('raft/persister.go', ['package raft', 'package tester']),
+    'src/tester1/draw.go': 'package tester\nimport "example.org/absent"\nfunc Annotate(tag string) { absent.Draw() }\n',
+    'src/raft1/test.go': TESTER,
+    'src/raft1/raft.go': toy(
+      'raft/raft.go',
+      importing('toy/tester1'),
+      inHandler('tester.Annotate("x")'),
+      ['*Persister', '*tester.Persister'],
+      ['ApplyMsg) *Raft', 'ApplyMsg) interface{ GetState() (int, bool) }'],
+    ),
+  },
+};
+
+for (const [name, layout] of Object.entries(LAYOUTS)) {
+  test(`layout: ${name}`, () => {
+    const folder = write({ ...layout, 'notes/week/1.txt': '' });
+    const contents = () => [
+      readdirSync(folder, { recursive: true }).sort(),
+      Object.keys(layout).map((file) => readFileSync(path.join(folder, file), 'utf8')),
+    ];
+    const before = contents();
+    const { status, stderr, part } = check(path.join(folder, 'notes', 'week'));
+    assert.deepEqual([status, part], [0, 'snapshots'], stderr);
+    assert.doesNotMatch(stderr, /could not instrument/);
+    assert.deepEqual(contents(), before);
+  });
+}
+
+for (const [part, next, ...edits] of [
+  ['elections', 'log', ['Entry{1, command}', 'Entry{}']],
+  ['log', 'persistence', ['rf.persister.Save(state.Bytes(), snapshot)', '']],
+  ['persistence', 'snapshots', ['rf.covered = index', ''], ['rf.save(data)', '']],
+]) {
+  test(`work without ${next} is checked up to ${part}`, () => {
+    const report = check(student(...edits), '--runs', '3');
+    assert.deepEqual([report.status, report.part], [0, part]);
+    assert.match(report.stderr, new RegExp(`“${next}” seems unimplemented`));
+  });
+}
+
+for (const [name, pattern, ...edits] of [
+  ['a syntax error', `does not compile:\nsrc.raft.${HANDLER}:\\d+: `, inHandler(')')],
+  ['a type error', `does not compile:\nsrc.raft.${HANDLER}:52: undefined: nothing`, inHandler('nothing.Lock()')],
+  ['a missing module', 'package is missing[^]*example.org/absent[^]*go mod tidy', importing('_ "example.org/absent"')],
+  ['a missing folder', '"toy/util" is missing', importing('_ "toy/util"')],
+  ['an unknown layout', 'No Raft lab was found', ['func Make(', 'func New(']],
+  [
+    'a skeleton',
+    'untouched skeleton',
+    ['rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.currentTerm, rf.me == 0', 'return 0, false'],
+  ],
+  ['reading a file', `${HANDLER} calls os.ReadFile, but`, importing('os'), inHandler('os.ReadFile("state")')],
+  ['a socket', `${HANDLER} calls net.Listen, but`, importing('net'), inHandler('net.Listen("unix", "own")')],
+  ['an endless loop', `loop at ${HANDLER} does not end`, inHandler('for i := 0; i < 1; i *= 2 {}')],
+  ['endless recursion', 'stack overflow[^]*calls itself', inHandler('var f func(); f = func() { f() }; f()')],
+  [
+    'runaway memory',
+    'out of memory[^]*no verdict',
+    inHandler('for { rf.log = append(rf.log, make([]Entry, 1<<20)...) }'),
+  ],
+  [
+    'a panic in init',
+    'cannot start[^]*too early[^]*raft.go:',
+    ['type Entry', 'func init() { panic("too early") }; type Entry'],
+  ],
+]) {
+  test(`${name} is an error, and no violation`, () => {
+    const { status, error } = check(student(...edits));
+    assert.equal(status, 2);
+    assert.match(error.message, new RegExp(pattern));
+  });
+}
+
+test('--field maps a field, --env reaches the code, and a log file becomes debug output', () => {
+  const logs = inHandler('f, _ := os.Create("log"); fmt.Fprintln(f, os.Getenv("WORD")); panic(1)');
+  const folder = student(['commitIndex', 'firm'], importing('os'), logs);
+  assert.match(check(folder, '--field', 'commitIndex=frim').error.message, /names no field.*firm/);
+  const { failure } = check(folder, '--field', 'commitIndex=firm', '--env', 'WORD=a"b');
+  const { stdout } = lab(['run', '--notes', '--plugin', failure.moduleFile, failure.scriptFile]);
+  assert.match(stdout, /s0 commits up to index 1[\s\S]*logs “a"b”/);
+});
+
+test('no Go, and an old one', () => {
+  const folder = write({ go: '#!/bin/sh\necho go version go1.21.5 linux/amd64\n' });
+  const message = (PATH) => lab(['go', student()], { env: { ...ENV, PATH } }).stderr;
+  assert.match(message(path.join(folder, 'none')), /Go cannot be run: it was not found. Install Go 1.24/);
+  chmodSync(path.join(folder, 'go'), 0o755);
+  assert.match(message(folder), /Go 1.21 is too old/);
+});
+
+test('Ctrl-C ends a search with a message', async () => {
+  const child = spawn(PROGRAM, ['go', student(), '--time-limit', '1h'], { env: ENV });
+  let output = '';
+  child.stdout.on('data', (text) => (output += text));
+  child.stderr.on('data', (text) => {
+    output += text;
+    if (!child.killed && output.includes('Searching')) child.kill('SIGINT');
+  });
+  const [, signal] = await once(child, 'close');
+  assert.equal(signal, null);
+  assert.match(output, /interrupted/i);
+});

@@ -1,0 +1,58 @@
+// A student's repository, made from the toy with some edits, and the command `go` on it.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { commandLine } from '../../xtask/build/cargo.mjs';
+
+export const PROGRAM = await commandLine();
+export const scratch = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-go-'));
+process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
+export const ENV = { ...process.env, CONSENSUS_LAB_CACHE: path.join(scratch, 'cache') };
+
+/** One of the toy's files. Each edit is a text and its replacement. */
+export function toy(name, ...edits) {
+  let text = readFileSync(new URL(`toy/${name}`, import.meta.url), 'utf8');
+  for (const [from, to] of edits) {
+    assert.ok(text.includes(from), `${name} lacks ${from}`);
+    text = text.replaceAll(from, to);
+  }
+  return text;
+}
+
+/** The place of a text in raft.go. */
+export const placeOf = (text) => `raft.go:${toy('raft/raft.go').split(text)[0].split('\n').length}`;
+
+export function write(files, folder = mkdtempSync(path.join(scratch, 'my lab é'))) {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+    writeFileSync(path.join(folder, name), text);
+  }
+  return folder;
+}
+
+export const files = (...edits) => ({
+  'src/go.mod': toy('go.mod'),
+  'src/labrpc/labrpc.go': toy('labrpc/labrpc.go'),
+  'src/raft/persister.go': toy('raft/persister.go'),
+  'src/raft/raft.go': toy('raft/raft.go', ...edits),
+});
+
+export const student = (...edits) => write(files(...edits));
+
+export const PRINT = 'fmt.Println("got", len(args.Entries), "entries")';
+/** Edits that keep the line numbers. */
+export const inHandler = (code) => [PRINT, `${PRINT}; ${code}`];
+export const importing = (name) => ['"time"\n', `"time"; ${name.includes('"') ? name : `"${name}"`}\n`];
+export const UNORDERED = ['applyCh <- message', 'go func() { applyCh <- message }()'];
+
+export const lab = (args, options) => spawnSync(PROGRAM, args, { encoding: 'utf8', env: ENV, ...options });
+
+/** The report of `go --json`, with the exit status and the standard error. */
+export function check(folder, ...args) {
+  const { status, stdout, stderr } = lab(['go', '--json', '--threads', '1', '--runs', '1', ...args], { cwd: folder });
+  assert.ok(stdout, stderr);
+  return { status, stderr, ...JSON.parse(stdout) };
+}
