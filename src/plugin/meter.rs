@@ -300,11 +300,8 @@ fn function(
         match operator {
             Operator::MemoryCopy { .. } | Operator::MemoryFill { .. } | Operator::MemoryInit { .. } => charge_length(6),
             Operator::TableCopy { .. } | Operator::TableFill { .. } | Operator::TableInit { .. } => charge_length(2),
-            Operator::MemoryGrow { .. } | Operator::MemorySize { .. } => {
-                if additions.resize(matches!(operator, Operator::MemoryGrow { .. }), &mut code, globals) {
-                    continue;
-                }
-            }
+            Operator::MemoryGrow { .. } if additions.resize(true, &mut code, globals) => continue,
+            Operator::MemorySize { .. } if additions.resize(false, &mut code, globals) => continue,
             Operator::TableGrow { .. } => return Err(Failure::invalid("the wasm module uses table.grow")),
             Operator::Call { .. } | Operator::CallIndirect { .. } => {
                 has_calls = true;
