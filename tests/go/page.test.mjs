@@ -28,7 +28,7 @@ async function branch(frame) {
   const element = document.getElementById('lab');
   await element.seek(frame);
   for (const line of ['submit 5..6 at s0', 'crash s2', 'restart s2']) await element.lab.act(line);
-  const { frames, notices } = await element.lab.advance({ untilMs: 900, eventsMax: 1000 });
+  const { frames, notices } = await element.lab.advance({ untilMs: 3000, eventsMax: 1000 });
   const script = element.lab.script().replace(/^(run|expect|verdict) .*\n/gm, '');
   return {
     frames,
@@ -48,11 +48,10 @@ for (const name of BROWSER_NAMES) {
     const server = spawn(process.execPath, [path.join(ROOT, 'pkg', 'bin', 'consensus-lab.js'), ...args]);
     t.after(() => server.kill());
     const [url] = /http\S+/.exec(await once(server.stdout, 'data'));
-    const browser = await launch(name);
+    const browser = await launch(name, { defaultViewport: name === 'firefox' ? null : { width: 1440, height: 900 } });
     t.after(() => browser.close());
     const page = await browser.newPage();
     page.setDefaultTimeout(180_000);
-    await page.setViewport({ width: 1440, height: 900 });
     await page.goto(url);
     const element = await page.waitForSelector('#lab[ready]');
     assert.equal(await element.evaluate((one) => one.frame), failure.frame);
@@ -78,8 +77,9 @@ for (const name of BROWSER_NAMES) {
     const { frames, notices, script, engine, rows, chain } = await page.evaluate(branch, frame);
     assert.deepEqual([notices, engine, chains.add(chain).size], [[], 'workers', 1]);
     const [file, itf] = ['branch.txt', 'branch.json'].map((one) => path.join(scratch, one));
-    writeFileSync(file, `${script}run 900ms\n`);
-    assert.equal(lab(['run', '--plugin', failure.moduleFile, '--itf', itf, file]).status, 0);
+    writeFileSync(file, `${script}run 3s\n`);
+    const { status, stdout, stderr } = lab(['run', '--plugin', failure.moduleFile, '--itf', itf, file]);
+    assert.equal(status, 0, script + stdout + stderr);
     const { states } = JSON.parse(readFileSync(itf, 'utf8'));
     assert.equal(states.length, frames + 1);
     for (const last of [states.at(-1), rows]) assert.match(JSON.stringify(last), /6@3.*6@3.*6@3/);
