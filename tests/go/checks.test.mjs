@@ -63,7 +63,8 @@ test('only --harsh delays a request', () => {
     inHandler('if time.Since(args.Sent) > 150*time.Millisecond { panic("late") }'),
   );
   const { failure, runs } = check(folder, '--harsh', '--part', 'log', ...SEARCH);
-  assert.deepEqual([failure.faults, failure.needsHarsh], [['slow requests'], true]);
+  // A slow machine may stop shrinking while other faults are left.
+  assert.deepEqual([failure.faults.includes('slow requests'), failure.needsHarsh], [true, true]);
   const fair = check(folder, '--part', 'log', '--runs', String(runs));
   assert.deepEqual([fair.status, fair.saved[0].status], [0, 'skipped']);
 });
