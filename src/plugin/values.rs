@@ -190,7 +190,8 @@ data! {
         pub shape: Shape,
         pub term: Option<u64>,
         pub label: Option<String>,
-        /// What is shown in place of the body.
+        /// What is shown in place of the body. A receiver does not need it, so it adds no bytes to a socket.
+        #[serde(skip)]
         pub text: Extra<Arc<str>>,
     }
 
