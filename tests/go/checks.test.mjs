@@ -38,6 +38,7 @@ for (const [name, property, words, ...edits] of BUGS) {
     assert.ok(failure.script.split('\n').length <= 25, failure.script);
     // The search and the lab's ordinary player take the same course.
     assert.equal(failure.explanation.frame, failure.frame);
+    if (property === 'no_panic') assert.match(failure.explanation.chain.at(-1).text, / exits/);
   });
 }
 
@@ -102,4 +103,24 @@ test('a failure is saved, tried first, and honest about a fix', () => {
   assert.equal(after(['me == 0', 'me == 1'], ['me != 0', 'me != 1'], ['peer := 1', 'peer := 0']).status, 'differs');
   writeFileSync(failure.scriptFile, 'nonsense');
   assert.match(after().words, /was not tried/);
+});
+
+test('a saved failure is kept as it is when another check or a limit ends its run', () => {
+  const folder = student(inHandler('args.Entries[0].Command = 7'));
+  const { failure } = check(folder);
+  const module = readFileSync(failure.moduleFile);
+  const stopped = check(write(files(importing('os'), inHandler('os.ReadFile("x")')), folder));
+  assert.equal(stopped.status, 2);
+  assert.match(stopped.stderr, /Saved failure 1 was not played to its end/);
+  const other = check(write(files(inHandler('panic("new")')), folder));
+  assert.equal(other.saved[0].words, 'Saved failure 1 now fails another check.');
+  assert.match(other.failure.script, /property no_panic\n$/);
+  assert.ok(readFileSync(failure.moduleFile).equals(module));
+});
+
+test('a lack of progress that begins later does not pass', () => {
+  const folder = student(['rf.me == 0', 'false']);
+  const { scriptFile, script } = check(folder).failure;
+  writeFileSync(scriptFile, script.replace(/^run .*/m, 'run 10s'));
+  assert.match(check(folder).saved[0].words, /ends before the servers have recovered/);
 });

@@ -13,7 +13,10 @@ import { check, inHandler, lab, placeOf, scratch, student } from './student.mjs'
 
 // The loop uses so much fuel that going back needs snapshots.
 const heavy = inHandler('for i := 0; i < 4000000; i++ {}; args.Entries[0].Command = 7');
-const { failure } = check(student(heavy));
+// With this much data, Chromium does not compile the module synchronously.
+const large = inHandler(`println("${'x'.repeat(4 << 20)}"[args.Term])`);
+const { failure } = check(student(heavy, large));
+assert.ok(readFileSync(failure.moduleFile).length > 8 << 20);
 
 /** Runs in the page: the text that the lab shows at a frame, once it has these words. */
 async function shows(frame, tab, words) {

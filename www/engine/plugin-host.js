@@ -7,7 +7,7 @@
  */
 
 import { importAgain } from './import-again.js';
-import { runtime } from './plugin-runtime.js';
+import { runtime, withRuntime } from './plugin-runtime.js';
 
 /** @typedef {import('./plugins.js').Plugin} Plugin */
 /** @typedef {typeof import('../../pkg/plugin/core.js')} Glue */
@@ -94,7 +94,7 @@ export async function openPlugin(usual, { js, wasm, shipped }, read = download) 
   const { module, glue } = await openEmpty(files, read);
   const code = wasm ?? new TextEncoder().encode(shipped ? glue.shippedSource(shipped) : js);
   const engine = wasm ? null : await compiled(files.engine, async () => glue.meterEngine(await read(files.engine)));
-  glue.loadPlugin(runtime, engine, code);
+  await withRuntime((given) => glue.loadPlugin(given, engine, code));
   return { glue, module, program: { glue: files.glue, module, engine, code }, card: cardOf(glue) };
 }
 

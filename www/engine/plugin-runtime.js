@@ -10,6 +10,9 @@ const WAKE = 'lab_wake';
 const HEAVY_FUEL = 2_000_000;
 /** After heavy calls have blocked the page for this long, further ones are out of fuel. */
 const BLOCKED_MS_MAX = 3000;
+const SYNCHRONOUS_BYTES_MAX = 8 << 20;
+/** A WASI program has an instance for each of up to 16 nodes, and two more. */
+const STOCK = 18;
 
 /** The time that heavy calls have taken since the page last had its turn. */
 let blockedMs = 0;
@@ -29,9 +32,9 @@ class Instance {
   /** @type {any[]} */
   #found = [];
 
-  /** @param {WebAssembly.Module} module */
-  constructor(module) {
-    this.#exports = new WebAssembly.Instance(module, {}).exports;
+  /** @param {WebAssembly.Instance} instance */
+  constructor({ exports }) {
+    this.#exports = exports;
     const { memory, [FUEL]: fuel } = this.#exports;
     if (!(memory instanceof WebAssembly.Memory)) throw new Error('the module exports no memory');
     this.#memory = memory;
@@ -85,5 +88,37 @@ class Instance {
 
 export const runtime = {
   compile: (/** @type {Uint8Array<ArrayBuffer>} */ bytes) => new WebAssembly.Module(bytes),
-  instantiate: (/** @type {WebAssembly.Module} */ module) => new Instance(module),
+  instantiate: (/** @type {WebAssembly.Module} */ module) => new Instance(new WebAssembly.Instance(module, {})),
 };
+
+/**
+ * Calls `load` with a runtime that can run its module. On a page's thread, Chromium refuses to compile or instantiate a
+ * large one synchronously. So the first call only reveals such a module, and a second gets instances from a stock.
+ * @param {(given: typeof runtime) => unknown} load
+ */
+export async function withRuntime(load) {
+  /** @type {Uint8Array<ArrayBuffer> | undefined} */
+  let large;
+  /** @type {typeof runtime.compile} */
+  const compile = (bytes) => {
+    if (bytes.length <= SYNCHRONOUS_BYTES_MAX || !('document' in globalThis)) return runtime.compile(bytes);
+    large = bytes.slice();
+    throw new RangeError('the module is too large to compile synchronously');
+  };
+  try {
+    load({ ...runtime, compile });
+  } catch (error) {
+    if (!large) throw error;
+    const module = await WebAssembly.compile(large);
+    /** @type {WebAssembly.Instance[]} */
+    const stock = [];
+    const refill = async () => stock.push(await WebAssembly.instantiate(module, {}));
+    await Promise.all(Array.from({ length: STOCK }, refill));
+    const instantiate = () => {
+      // If that fails, the stock runs out and the browser's own error is shown.
+      if (stock.length <= STOCK / 2) refill().catch(() => {});
+      return new Instance(stock.pop() ?? new WebAssembly.Instance(module, {}));
+    };
+    load({ compile: () => module, instantiate });
+  }
+}

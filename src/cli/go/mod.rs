@@ -28,7 +28,6 @@ use play::{PROTOCOL, Stage};
 use report::{Finding, Report, Times};
 use saved::Failure;
 use search::{Search, Totals};
-use tester::Trial;
 use toolchain::Built;
 
 const TIME_LIMIT_MS: u64 = 60_000;
@@ -211,28 +210,14 @@ impl Go {
         progress.end();
         report.real_ms.search = ms_since(began);
         let mut trial = failing?;
-        let mut folder = built.work.join("stopped");
-        let violation = trial.record.violation.clone()?;
-        if !violation.is_limit() {
+        if !trial.record.violation.as_ref()?.is_limit() {
             print_error(&format!("Run {} fails. Shrinking it; Ctrl-C shows it as it is.", report.totals.runs));
             let began = Instant::now();
             let ends = SHRINK_MS_MAX.map(|ms| until(began, ms));
             trial = shrink::shrunk([0, 1].map(|index| Stage { is_stopped: &ends[index], ..stage }), trial);
             report.real_ms.shrink = ms_since(began);
-            folder = saved::folder(
-                &built.work,
-                saved::numbers(&built.work).first().map_or(1, |last| last.saturating_add(1)),
-            );
         }
-        let Trial { script, record, .. } = trial;
-        let when = if violation.is_liveness { "" } else { "from 0s " };
-        let script = format!(
-            "title      Violated: {}\n{}expect     {when}property {}\n",
-            violation.title,
-            script.text(record.end_ms),
-            violation.property
-        );
-        Some(Failure { folder, script, record })
+        Some(Failure::new(&built.work, &trial.script.text(trial.record.end_ms), trial.record))
     }
 }
 

@@ -79,6 +79,8 @@ pub struct Record {
     pub violation: Option<Violation>,
     /// Whether it was given up, or has ended before the cluster had recovered.
     pub is_undecided: bool,
+    /// Whether a replay has ended while a liveness timeout was running.
+    pub is_unsettled: bool,
     pub end_ms: u64,
     pub frames: u64,
     /// The winner of each election.
@@ -177,5 +179,6 @@ pub fn replay(stage: Stage<'_>, script: &str, has_liveness: bool) -> Result<Reco
     let (mut run, end_ms) = Run::open(stage, script)?;
     run.has_liveness = has_liveness;
     _ = run.play_before(end_ms + 1, |_| false);
+    run.record.is_unsettled = has_liveness && !run.stepper.is_settled();
     Ok(Record { skipped: run.stepper.skipped, ..run.record })
 }

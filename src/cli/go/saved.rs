@@ -34,6 +34,18 @@ pub struct Failure {
 }
 
 impl Failure {
+    /// A failure in a new folder. Its script gets the title and the expectation of the record's violation.
+    pub fn new(work: &Path, script: &str, record: Record) -> Self {
+        let violation = record.violation.as_ref().expect("the run has failed");
+        let number = numbers(work).first().map_or(1, |last| last.saturating_add(1));
+        let folder = if violation.is_limit() { work.join("stopped") } else { folder(work, number) };
+        let lines = script.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("expect "));
+        let lines: String = lines.flat_map(|line| [line, "\n"]).collect();
+        let (title, when) = (violation.title, if violation.is_liveness { "" } else { "from 0s " });
+        let script = format!("title      Violated: {title}\n{lines}expect     {when}property {}\n", violation.property);
+        Self { folder, script, record }
+    }
+
     pub fn save(&self, module: &Path) -> Result<(), String> {
         let is_liveness = self.record.violation.as_ref().is_some_and(|it| it.is_liveness);
         let scope = super::report::scope_of(&self.script);
@@ -58,7 +70,7 @@ pub fn numbers(work: &Path) -> Vec<u32> {
     all
 }
 
-pub fn folder(work: &Path, number: u32) -> PathBuf {
+fn folder(work: &Path, number: u32) -> PathBuf {
     work.join(format!("failure-{number}"))
 }
 
@@ -74,28 +86,38 @@ pub struct Retried {
 
 pub fn retry(stage: Stage<'_>, work: &Path, number: u32) -> Retried {
     let folder = folder(work, number);
-    let (status, words, failure) = match play(stage, &folder) {
-        Err(why) => ("skipped", format!("was not tried: {why}"), None),
-        Ok((_, script, record)) if record.violation.is_some() => {
-            ("fails", "still fails.".to_owned(), Some(Failure { folder, script, record }))
-        }
-        // The last election may be the violation itself.
-        Ok((Facts { leaders, .. }, _, record))
-            if record.leaders.starts_with(&leaders[..leaders.len().saturating_sub(1).max(leaders.len().min(1))]) =>
-        {
-            (
-                "passes",
-                "passes now, with the same faults and leaders. Timing may have moved, so that is no proof.".to_owned(),
-                None,
-            )
-        }
-        Ok(_) => (
-            "differs",
-            "no longer applies: other servers are elected now, so it says nothing about your fix.".to_owned(),
-            None,
-        ),
+    let retried = |status, words: &str, failure| Retried {
+        number,
+        status,
+        words: format!("Saved failure {number} {words}"),
+        failure,
     };
-    Retried { number, status, words: format!("Saved failure {number} {words}"), failure }
+    let (Facts { leaders, .. }, script, record) = match play(stage, &folder) {
+        Ok(played) => played,
+        Err(why) => return retried("skipped", &format!("was not tried: {why}"), None),
+    };
+    // The last election may be the violation itself.
+    let leaders = &leaders[..leaders.len().saturating_sub(1).max(leaders.len().min(1))];
+    match &record.violation {
+        Some(it) if it.is_limit() => {
+            retried("skipped", "was not played to its end.", Some(Failure::new(work, &script, record)))
+        }
+        Some(it) if script.trim_end().ends_with(&format!("property {}", it.property)) => {
+            retried("fails", "still fails.", Some(Failure { folder, script, record }))
+        }
+        Some(_) => retried("fails", "now fails another check.", Some(Failure::new(work, &script, record))),
+        None if !record.leaders.starts_with(leaders) => {
+            let words = "no longer applies: other servers are elected now, so it says nothing about your fix.";
+            retried("differs", words, None)
+        }
+        None if record.is_unsettled => {
+            retried("differs", "now ends before the servers have recovered, so it says nothing about your fix.", None)
+        }
+        None => {
+            let words = "passes now, with the same faults and leaders. Timing may have moved, so that is no proof.";
+            retried("passes", words, None)
+        }
+    }
 }
 
 fn play(stage: Stage<'_>, folder: &Path) -> Result<(Facts, String, Record), String> {

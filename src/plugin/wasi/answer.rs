@@ -75,6 +75,8 @@ impl Step {
                         return Err(with_output(failure, &output));
                     }
                     step.claims.extend_from_slice(&exited.claims);
+                    let (text, importance) = (Text("exits".to_owned()), Some(wire::Importance::Major));
+                    step.effects.push(Effect::Note { text, kind: None, importance });
                     (step.has_exited, output) = (true, exited.output.clone().unwrap_or(output));
                 }
                 Err(failure) => return Err(failure),

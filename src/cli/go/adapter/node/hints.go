@@ -94,7 +94,8 @@ func checkStep(was, now variables) {
 		hint("saves a snapshot of index %d while %s is %d%s", savedIndex, baseField.name, base, savedAt)
 	}
 	savedIndex = 0
-	if now.role == "leader" {
+	// While GetState waits for a lock, the role is that of an earlier term.
+	if now.role == "leader" && now.term == current.Term {
 		checkLeader(was, now)
 	}
 	if handled.name != "" && stalled == 0 {
@@ -115,7 +116,7 @@ func checkRemoval(was, now variables) {
 	case from > was.log.last() || was.log.first != now.log.first || savedIndex > 0 || len(now.log.entries) == 0 && handled.name == "":
 	case from <= was.commit:
 		hint("removes the committed entry at index %d%s", from, logField.at())
-	case was.role == "leader" && now.role == "leader":
+	case was.role == "leader" && now.role == "leader" && now.term == current.Term:
 		hint("removes index %d from its own log as leader%s", from, logField.at())
 	case from > now.log.last() && numberIn(handled.reply, "success") == 1:
 		// Entries of the sender's own term cannot conflict with its log.
