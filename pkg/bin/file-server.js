@@ -4,7 +4,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { UsageError } from './usage-error.js';
 
 /**
@@ -192,22 +191,6 @@ async function listen(server, port) {
     if (error?.code !== 'EADDRINUSE') throw error;
   }
   throw new UsageError(`Ports ${port} to ${last} are all in use. Choose another with --port.`);
-}
-
-/**
- * Reads the arguments of a command whose only option is `--port N`.
- * @param {string[]} args
- * @param {string} usage  shown after an error
- * @returns {number}
- */
-export function readPort(args, usage) {
-  let given;
-  try {
-    given = parseArgs({ args, options: { port: { type: 'string' } } }).values.port;
-  } catch (error) {
-    throw new UsageError(`${error instanceof Error ? error.message : error}\nUsage: ${usage}`);
-  }
-  return portOf(given);
 }
 
 /** @param {string | undefined} given  the value of `--port` */

@@ -21,3 +21,11 @@ it('?core= refuses everything but http and https on the origin of the page', () 
   }
   assert.equal(read('a.js', 'file:///lab/').core, '');
 });
+
+it('?src= says why it refuses another origin', () => {
+  const { core, refusal } = readCoreQuery('https://lab.test/?src=//other.test/a.txt', 'src');
+  assert.deepEqual(
+    [core, refusal],
+    ['', '//other.test/a.txt was not opened: ?src= accepts only URLs on https://lab.test.'],
+  );
+});

@@ -15,6 +15,8 @@ export function readCoreQuery(address, name = 'core') {
   const url = URL.canParse(given, page) ? new URL(given, page) : null;
   // A blob: URL has its creator's origin, and all file: URLs share an opaque one.
   if (url && /^https?:$/.test(url.protocol) && url.origin === page.origin) return { core: url.href, refusal: '' };
+  if (name === 'src')
+    return { core: '', refusal: `${given} was not opened: ?src= accepts only URLs on ${page.origin}.` };
   const rule = `?${name}= runs code, so it accepts only URLs on ${page.origin}`;
   return { core: '', refusal: `The module ${given} was not loaded: ${rule}.` };
 }

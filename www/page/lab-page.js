@@ -148,8 +148,9 @@ const nameInAddress = () => (isLink(location.hash) ? '' : location.hash.slice(1)
 
 /** Points the shown element, which has not opened yet, at the scenario that the address names. */
 function followNamedAddress() {
-  const src = location.hash === '' && readCoreQuery(location.href, 'src').core;
-  if (src) {
+  const { core: src, refusal } = readCoreQuery(location.href, 'src');
+  query.refusal ||= refusal;
+  if (src && location.hash === '') {
     shown().removeAttribute('scenario');
     shown().setAttribute('src', src);
     shown().setAttribute('start-at', 'first-failure');

@@ -1,6 +1,6 @@
 // `npm start`: serves the lab page as soon as it can run, then builds the other modules, the package and the handbook.
 
-import { readPort } from '../../pkg/bin/file-server.js';
+import { portOf } from '../../pkg/bin/file-server.js';
 import { moduleKeys } from '../build/cargo.mjs';
 import { buildElement } from '../build/element.mjs';
 import { buildFonts } from '../build/fonts.mjs';
@@ -16,7 +16,7 @@ import { whileCompiling } from './compiling.mjs';
 /** @param {import('../main.mjs').Arguments} args */
 export async function main({ values: { port: given } }) {
   const began = Date.now();
-  const port = readPort(given === undefined ? [] : [`--port=${given}`], 'npm start -- --port 9000');
+  const port = portOf(given);
   heading('Building what is missing');
   const assets = ensureNodeModules().then(buildFonts);
   assets.catch(() => {});
