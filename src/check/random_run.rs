@@ -70,16 +70,10 @@ pub struct RunReport<P: Protocol> {
     pub repairs: Vec<Intervention<P>>,
 }
 
-/// Where the interventions come from.
-enum Source<'h, P: Protocol> {
-    Random(Box<Faults>),
-    Given(&'h [Intervention<P>]),
-}
-
 impl<P: Protocol> RandomRun<'_, P> {
     /// Plays the run with the faults that a seed gives.
     pub fn play(&self, seed: u64, clients: &mut dyn Clients<P>) -> RunReport<P> {
-        self.play_from(Source::Random(Box::new(Faults::new(self.chaos, seed))), clients, None)
+        self.play_from(Some(Faults::new(self.chaos, seed)), &[], clients, None)
     }
 
     /// Removes interventions as long as the same violation occurs. `clients` creates fresh clients for each replay.
@@ -89,13 +83,15 @@ impl<P: Protocol> RandomRun<'_, P> {
         violation: &Violation,
         clients: impl Fn() -> C,
     ) -> RunReport<P> {
-        let rerun = |plan: &[Intervention<P>]| self.play_from(Source::Given(plan), &mut clients(), Some(violation));
+        let rerun = |plan: &[Intervention<P>]| self.play_from(None, plan, &mut clients(), Some(violation));
         rerun(&shrink(plan, TRIES_MAX, |plan| rerun(plan).violation.is_some()))
     }
 
+    /// The interventions are drawn if there is a generator, and are otherwise the given ones.
     fn play_from(
         &self,
-        mut source: Source<'_, P>,
+        mut faults: Option<Faults>,
+        mut given: &[Intervention<P>],
         clients: &mut dyn Clients<P>,
         wanted: Option<&Violation>,
     ) -> RunReport<P> {
@@ -103,15 +99,15 @@ impl<P: Protocol> RandomRun<'_, P> {
         // Ensures that the run ends even if none of the drawn actions is possible.
         let mut misses = 0;
         while violation.is_none() && run.world().frame().max(misses) < self.frames {
-            let at_ms = match &source {
-                Source::Random(faults) => faults.next_ms().max(self.calm_ms).min(clients.next_ms()),
-                Source::Given(given) => given.first().map_or(u64::MAX, |next| next.at_ms),
+            let at_ms = match &faults {
+                Some(faults) => faults.next_ms().max(self.calm_ms).min(clients.next_ms()),
+                None => given.first().map_or(u64::MAX, |next| next.at_ms),
             };
             if at_ms < u64::MAX && run.next_ms().is_none_or(|event_ms| at_ms <= event_ms) {
-                let action = match &mut source {
-                    Source::Random(_) if clients.next_ms() == at_ms => clients.next(run.world()),
-                    Source::Random(faults) => faults.next(run.world()),
-                    Source::Given(given) => given.split_off_first().map(|next| next.action.clone()),
+                let action = match &mut faults {
+                    Some(_) if clients.next_ms() == at_ms => clients.next(run.world()),
+                    Some(faults) => faults.next(run.world()),
+                    None => given.split_off_first().map(|next| next.action.clone()),
                 };
                 let Some(action) = action.filter(|action| run.take(at_ms, action.clone()).is_ok()) else {
                     misses += 1;

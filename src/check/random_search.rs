@@ -75,34 +75,20 @@ struct Style {
 impl Style {
     /// Within tight bounds, a fault that spoils an episode cannot be made up for, so there are fewer of them.
     fn draw(rng: &mut Rng, is_tight: bool) -> Self {
-        let style = Self {
+        let loose = |percent| if is_tight { 0 } else { percent };
+        Self {
             starts: EPISODE_STARTS.iter().flat_map(|(kind, weights)| vec![*kind; rng.one_of(weights)]).collect(),
-            completes: rng.one_of(&[10, 40, 70]),
+            completes: rng.one_of(if is_tight { &[15] } else { &[10, 40, 70] }),
             stays: rng.one_of(&[0, 40]),
-            keeps_partition: rng.one_of(&[0, 0, 60]),
+            keeps_partition: loose(rng.one_of(&[0, 0, 60])),
             is_connected: rng.one_of(&[0, 30]),
-            overlaps: rng.one_of(&[0, 0, 50]),
-            has_backlog: rng.one_of(&[0, 30]),
-            is_in_order: rng.one_of(&[0, 90]),
-            holds: rng.one_of(&[0, 0, 15]),
+            overlaps: loose(rng.one_of(&[0, 0, 50])),
+            has_backlog: loose(rng.one_of(&[0, 30])),
+            is_in_order: loose(rng.one_of(&[0, 90])),
+            holds: loose(rng.one_of(&[0, 0, 15])),
             copies: rng.one_of(&[0, 0, 0, 20]),
-            repartitions: rng.one_of(&[0, 0, 20]),
-            forgets: rng.one_of(&[0, 0, 0, 0, 20, 80]),
-        };
-        if is_tight {
-            Self {
-                completes: 15,
-                keeps_partition: 0,
-                overlaps: 0,
-                has_backlog: 0,
-                is_in_order: 0,
-                holds: 0,
-                repartitions: 0,
-                forgets: 0,
-                ..style
-            }
-        } else {
-            style
+            repartitions: loose(rng.one_of(&[0, 0, 20])),
+            forgets: loose(rng.one_of(&[0, 0, 0, 0, 20, 80])),
         }
     }
 }
@@ -271,8 +257,10 @@ impl<P: Model> RandomSearch<P> {
 
     /// Makes a move, with the restart or the crash that may follow it.
     fn take_in_style(&mut self, walk: &mut Walk, style: &Style, Enabled { node, what, .. }: Enabled) {
+        let before = self.space.state(&walk.row).machines()[usize::from(node)];
         let Some(effect) = self.take(walk, node, what) else { return };
-        let is_telling = effect.is_checked && effect.sent.0 < effect.sent.1 && !matches!(what, Move::Request(_));
+        // Any change counts: what a node forgets need not be among the fields that the invariants see.
+        let is_telling = effect.machine != before && effect.sent.0 < effect.sent.1 && !matches!(what, Move::Request(_));
         if what == Move::Crash && self.rng.chance(REBOOT_PERCENT) {
             self.take(walk, node, Move::Restart);
         } else if is_telling && self.rng.chance(style.forgets) && self.take(walk, node, Move::Crash).is_some() {

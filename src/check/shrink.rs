@@ -1,7 +1,10 @@
 //! Delta debugging: shrinks a failing input by removing parts of it.
 
-/// Removes items as long as `still_fails` accepts the rest, halves first and single items last. The predicate is called
-/// at most `tries_max` times. With enough tries, the result is 1-minimal: no single item can be removed.
+/// With at most this many items left, every pair of them is tried.
+const PAIRED_MAX: usize = 12;
+
+/// Removes items as long as `still_fails` accepts the rest: halves first, then single items, then pairs such as a crash
+/// and its restart. The predicate is called at most `tries_max` times. With enough tries, the result is 1-minimal.
 pub fn shrink<T: Clone>(mut items: Vec<T>, tries_max: usize, mut still_fails: impl FnMut(&[T]) -> bool) -> Vec<T> {
     let (mut tries, mut size) = (0, items.len().div_ceil(2));
     while size > 0 {
@@ -15,6 +18,11 @@ pub fn shrink<T: Clone>(mut items: Vec<T>, tries_max: usize, mut still_fails: im
             } else {
                 at = end;
             }
+        }
+        if size == 1 && items.len() == before && before <= PAIRED_MAX {
+            let pairs = (0..before).flat_map(|last| (0..last).map(move |first| (first, last))).take(tries_max - tries);
+            let without = |(first, last)| [&items[..first], &items[first + 1..last], &items[last + 1..]].concat();
+            items = pairs.inspect(|_| tries += 1).map(without).find(|fewer| still_fails(fewer)).unwrap_or(items);
         }
         // Removing one item can make an earlier one removable.
         if size > 1 || items.len() == before || tries >= tries_max {
@@ -41,6 +49,9 @@ mod tests {
         // 1 can be removed only after 5.
         let still_fails = |items: &[u32]| items.contains(&9) && (items.contains(&1) || !items.contains(&5));
         assert_eq!(shrink(vec![1, 5, 9], 1_000, still_fails), [9]);
+        // They can be removed only together.
+        let still_fails = |items: &[u32]| items.contains(&9) && items.contains(&1) == items.contains(&5);
+        assert_eq!(shrink(vec![1, 9, 5], 1_000, still_fails), [9]);
     }
 
     #[test]

@@ -46,6 +46,30 @@ fn each_planted_bug_is_found_with_and_without_its_name() {
 }
 
 #[test]
+fn a_crash_forgets_a_field_that_no_invariant_sees() {
+    let code = planted(include_str!("../../src/plugin/protocols/vr.js"), "durable_view");
+    let found = command("forgets", &code, "find --protocol vr --threads 1 --states 1 --events 0 --moves 200000");
+    assert!(out(&found).contains("durability is violated"), "{}", out(&found));
+}
+
+#[test]
+fn no_wide_walk_delays_a_message_against_the_workload() {
+    let walks = |workload| {
+        let code = bare(ABD).replace("  invariants:", &format!("  workload: {{ {workload} }},\n  invariants:"));
+        let found = command("undelayed", &code, "find --protocol abd --states 1 --moves 10 --events 0");
+        (found.status.code(), out(&found).contains("Wide walks"))
+    };
+    assert_eq!([walks(""), walks("excludedFaults: ['delay']")], [(Some(1), true), (Some(1), false)]);
+}
+
+#[test]
+fn swarm_searches_a_built_in_protocol_too() {
+    let found =
+        command("built-in", ABD, "swarm --protocol raft --transport direct --seeds 6 --no-shrink --rules=-durable_log");
+    assert!(out(&found).contains("raft, search with seed"), "{}", out(&found));
+}
+
+#[test]
 fn the_correct_versions_raise_no_alarm_and_the_result_names_its_limits() {
     for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
         let found = command("correct", code, &format!("find --protocol {protocol} {SHORT}"));

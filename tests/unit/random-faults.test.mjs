@@ -65,7 +65,7 @@ test('a failing seed is found, and its faults are shrunk', async () => {
   const pieces = extractFaults(lab, { from: faulted.from, failure: faulted.failure });
   assert.ok(pieces.faults.length > 50, `${pieces.faults.length}`);
   const few = await shrinkFaults(open, pieces, signal, nothing);
-  assert.ok(few && few.faults.length > 0 && few.faults.length <= 6, few?.faults.join('\n'));
+  assert.ok(few && few.faults.length > 0 && few.faults.length <= 4, few?.faults.join('\n'));
   const stop = new AbortController();
   const some = await shrinkFaults(open, pieces, stop.signal, (left) => left < pieces.faults.length && stop.abort());
   assert.ok(few.faults.length < some.faults.length && some.faults.length < pieces.faults.length, 'the best so far');

@@ -230,7 +230,8 @@ export async function shrinkFaults(open, plan, signal, onProgress) {
   while (!signal.aborted) {
     const kept = nextTrial(plan.faults.length, Uint8Array.from(results));
     if (!kept) break;
-    const fewer = plan.faults.filter((_, index) => kept.includes(index));
+    // The latest faults go first: removing an early one changes what all later ones hit.
+    const fewer = plan.faults.filter((_, index) => kept.includes(plan.faults.length - 1 - index));
     results.push(Number(await stillFails(fewer)));
     if (results.at(-1)) faults = fewer;
     onProgress(faults.length);

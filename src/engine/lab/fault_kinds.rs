@@ -5,82 +5,63 @@ use crate::check::Budget;
 use crate::info::ProtocolInfo;
 use crate::network::SimRng;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Fault {
-    /// A request of the protocol's workload, with its retries.
-    Request,
-    /// Any other request, such as a membership change or a forged message.
-    Command,
-    Crash,
-    CrashMany,
-    Pause,
-    Leave,
-    Spawn,
-    Cut,
-    CutOneWay,
-    Isolate,
-    /// A node sends but does not receive.
-    Deafen,
-    Partition,
-    /// Undoes all faults of nodes and links.
-    Heal,
-    Drop,
-    /// Drops most of the messages of one kind that are in flight.
-    DropMany,
-    Delay,
-    Duplicate,
-    /// Drops all later messages of one kind on some links.
-    Filter,
-    Timeout,
+/// A request of the protocol's workload, with its retries.
+pub const REQUEST: &str = "{request}";
+/// Any other request, such as a membership change or a forged message.
+pub const COMMAND: &str = "{command}";
+pub const HEAL: &str = "merge; restart {crashed}; resume {paused}";
+pub const TIMEOUT: &str = "force {timer}";
+pub const FILTER: &str = "drop every {message-filter}";
+
+#[derive(Clone, Copy)]
+pub struct Kind {
+    /// Its name in a workload or a `chaos` line. A fault without one may be outside any fault model, so it is injected
+    /// only where a comparison with the fix can show that it is tolerated.
+    pub word: &'static str,
+    /// Its weight as a single fault, and as one that lasts for an epoch.
+    pub weights: [usize; 2],
+    /// The steps that stand for it in a walk.
+    budgets: &'static [Budget],
+    /// A template as in a workload. Each step may also have one target, such as `{crashed}`, and is repeated for each of
+    /// its values. The fault waits for a message if the target begins with `message`.
+    pub lines: &'static str,
 }
 
-/// Each fault with its weight in timed runs, the word by which a workload or a `chaos` line names it, and the budgets
-/// that stand for it in a walk. One without a word may be outside any fault model, so it is injected only where a
-/// comparison with the fix can show that it is tolerated.
-const KINDS: [(Fault, usize, Option<&str>, &[Budget]); 19] = [
-    (Fault::Request, 5, Some("request"), &[Budget::Requests]),
-    (Fault::Command, 4, None, &[]),
-    (Fault::Crash, 3, Some("crash"), &[Budget::Crashes, Budget::Restarts]),
-    (Fault::CrashMany, 1, Some("crash"), &[]),
-    (Fault::Pause, 1, Some("pause"), &[]),
-    (Fault::Leave, 1, None, &[]),
-    (Fault::Spawn, 2, None, &[]),
-    (Fault::Cut, 2, Some("cut"), &[Budget::Links]),
-    (Fault::CutOneWay, 1, Some("cut"), &[]),
-    (Fault::Isolate, 2, Some("partition"), &[]),
-    (Fault::Deafen, 1, Some("partition"), &[]),
-    (Fault::Partition, 1, Some("partition"), &[]),
-    (Fault::Heal, 3, Some("heal"), &[]),
-    (Fault::Drop, 3, Some("drop"), &[]),
-    (Fault::DropMany, 2, Some("drop"), &[]),
-    (Fault::Delay, 2, Some("delay"), &[]),
-    (Fault::Duplicate, 1, Some("duplicate"), &[Budget::Duplicates]),
-    (Fault::Filter, 1, None, &[]),
-    (Fault::Timeout, 2, Some("force"), &[Budget::Timers]),
-];
-
-/// The actions that take a timer out of step with real time, each with what it does. The simulator itself refuses the
-/// first two for a timer that a timing assumption covers.
-const UNTIMELY: [(&str, &str); 4] = [
-    ("force", "a timer that fires early"),
-    ("hold", "a timer that is held back"),
-    ("pause", "a paused clock"),
-    ("clock", "a clock that drifts"),
-];
-
-impl Fault {
-    pub fn needs_message(self) -> bool {
-        matches!(self, Self::Drop | Self::DropMany | Self::Delay | Self::Duplicate | Self::Filter)
-    }
+const fn kind(word: &'static str, weights: [usize; 2], budgets: &'static [Budget], lines: &'static str) -> Kind {
+    Kind { word, weights, budgets, lines }
 }
 
-fn drift_percent(info: &ProtocolInfo) -> Option<u8> {
+const KINDS: &[Kind] = &[
+    kind("request", [5, 0], &[Budget::Requests], REQUEST),
+    kind("", [4, 0], &[], COMMAND),
+    kind("crash", [3, 1], &[Budget::Crashes, Budget::Restarts], "crash {node}"),
+    kind("crash", [1, 0], &[], "crash {most}"),
+    kind("crash", [1, 0], &[], "crash {node}; restart {node}{|; crash {other}; restart {other}}"),
+    kind("pause", [1, 0], &[], "pause {node}"),
+    kind("", [1, 0], &[], "leave {node}"),
+    kind("", [2, 0], &[], "spawn {new} through {node}{|||; crash {new}}{|; {admit}|; {admit}}"),
+    kind("cut", [2, 1], &[Budget::Links], "cut {node} - {other}"),
+    kind("cut", [1, 1], &[], "cut {{node} -> {other}|{other} -> {node}}"),
+    kind("partition", [2, 2], &[], "cut {node}"),
+    kind("partition", [1, 0], &[], "cut {inbound}"),
+    kind("partition", [1, 1], &[], "partition {sides}"),
+    kind("heal", [3, 2], &[], HEAL),
+    kind("drop", [3, 0], &[], "drop {message}"),
+    kind("drop", [2, 0], &[], "drop {messages}"),
+    kind("delay", [2, 0], &[], "delay {message-by}"),
+    kind("duplicate", [1, 0], &[Budget::Duplicates], "duplicate {message}"),
+    kind("", [1, 0], &[], FILTER),
+    kind("force", [2, 0], &[Budget::Timers], TIMEOUT),
+];
+
+pub fn drift_percent(info: &ProtocolInfo) -> Option<u8> {
     info.loaded.as_ref()?.drift_percent()
 }
 
-/// Whether the faults with this word are within the protocol's timing assumption, if it has one.
+/// Whether the faults with this word are within the protocol's timing assumption, if it has one. The simulator itself
+/// refuses to force or hold a timer that the assumption covers.
 pub fn is_timely(info: &ProtocolInfo, word: &str) -> bool {
-    drift_percent(info).is_none() || UNTIMELY[2..].iter().all(|(untimely, _)| *untimely != word)
+    drift_percent(info).is_none() || !["pause", "clock"].contains(&word)
 }
 
 /// Whether the protocol claims to tolerate the faults with this word.
@@ -90,31 +71,18 @@ pub fn tolerates(info: &ProtocolInfo, word: &str) -> bool {
 
 /// Whether it tolerates any number of these steps.
 pub fn tolerates_budget(info: &ProtocolInfo, budget: Budget) -> bool {
-    KINDS.iter().any(|(_, _, word, budgets)| budgets.contains(&budget) && word.is_some_and(|it| tolerates(info, it)))
+    KINDS.iter().any(|kind| kind.budgets.contains(&budget) && tolerates(info, kind.word))
 }
 
-/// The faults of timed runs, with their weights.
-pub fn weighted(info: &ProtocolInfo, has_fix: bool) -> Vec<(Fault, usize)> {
-    let is_allowed = |word| tolerates(info, word) || (has_fix && is_timely(info, word));
-    KINDS.iter().filter(|kind| kind.2.map_or(has_fix, is_allowed)).map(|kind| (kind.0, kind.1)).collect()
+/// The faults of timed runs.
+pub fn allowed(info: &ProtocolInfo, has_fix: bool) -> Vec<Kind> {
+    let is_allowed =
+        |word: &str| if has_fix { is_timely(info, word) } else { !word.is_empty() && tolerates(info, word) };
+    KINDS.iter().copied().filter(|kind| is_allowed(kind.word)).collect()
 }
 
 /// Actions that make each clock as fast or as slow as the timing assumption allows.
 pub fn drifting_clocks<'a>(info: &ProtocolInfo, nodes: impl Iterator<Item = &'a str>, rng: &mut SimRng) -> Vec<String> {
     let Some(drift) = drift_percent(info).filter(|drift| *drift > 0).map(u64::from) else { return Vec::new() };
     nodes.map(|node| format!("clock {node} {}%", 100 - drift + 2 * drift * rng.between(0, 1))).collect()
-}
-
-/// A sentence on what the steps of a shrunk counterexample need of timers and clocks, if anything.
-pub fn timing_note(info: &ProtocolInfo, steps: &[&str]) -> Option<String> {
-    let first = |(word, what): &(&str, &str)| {
-        steps.iter().find(|step| step.split(' ').next() == Some(word)).map(|step| format!("{what} (“{step}”)"))
-    };
-    let needs: Vec<String> = UNTIMELY.iter().filter_map(first).collect();
-    let advice = match (&info.loaded, drift_percent(info)) {
-        (None, _) => "",
-        (_, None) => " If the protocol is safe only while timers keep their order, declare that with “timing”.",
-        _ => " That is within the declared timing assumption.",
-    };
-    (!needs.is_empty()).then(|| format!("Timing: the counterexample uses {}.{advice}", needs.join(" and ")))
 }

@@ -33,6 +33,7 @@ pub mod stored;
 pub mod swarm;
 mod tables;
 mod task;
+mod timing_note;
 mod trace_lab;
 mod trace_search;
 pub mod transcript;

@@ -2,15 +2,13 @@
 //! network, heals it, waits for the protocol's convergence timeout, and then expects the nodes to agree and make
 //! progress.
 
-use std::fmt::Write;
-
 use super::coverage::Coverage;
 use super::plan::Scenario;
 use super::run::{Measured, measure};
 use super::{Diagnostic, read_with};
 use crate::info::{PropertyKind, ProtocolInfo};
-use crate::lab::swarm::draw_request;
-use crate::module::{Module, Transport};
+use crate::lab::swarm::{draw_request, head, line};
+use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
 use crate::registry::Registry;
@@ -20,11 +18,16 @@ const NAMES: [&str; 5] = ["a", "b", "c", "d", "e"];
 const BEGINS: (u64, u64) = (200, 250);
 /// The delay between the convergence check and the next request.
 const PAUSE_MS: u64 = 1_000;
-const LOSSY_MS: u64 = 100_000;
-const LINK_CUT_MS: u64 = 30_000;
-const ALL_CUT_MS: u64 = 120_000;
 /// The range of one-way latencies.
 const LATENCY_MS: (u64, u64) = (5, 900);
+
+/// For each [`NetworkFault`]: its name, its title, the network, the fault, and the repair with the time until then.
+const PROFILES: [(&str, &str, &str, &str, &str, u64); 4] = [
+    ("loss", "after 5 % loss for 100 s", "loss=5%", "", "network loss=0%", 100_000),
+    ("link-cut", "after one link was cut for 30 s", "", "cut {link}", "heal {link}", 30_000),
+    ("all-cut", "after all links were cut for 120 s", "", "partition {each}", "merge", 120_000),
+    ("latency", "on a slow network", "latency={latency}ms", "", "", 0),
+];
 
 /// The network fault profile of a trial.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,31 +44,16 @@ pub enum NetworkFault {
 
 impl NetworkFault {
     /// All profiles.
-    pub const ALL: [NetworkFault; 4] =
-        [NetworkFault::Loss, NetworkFault::LinkCut, NetworkFault::AllCut, NetworkFault::Latency];
+    pub const ALL: [Self; 4] = [Self::Loss, Self::LinkCut, Self::AllCut, Self::Latency];
 
     /// The profile's name on the command line.
     pub const fn word(self) -> &'static str {
-        match self {
-            NetworkFault::Loss => "loss",
-            NetworkFault::LinkCut => "link-cut",
-            NetworkFault::AllCut => "all-cut",
-            NetworkFault::Latency => "latency",
-        }
+        PROFILES[self as usize].0
     }
 
     /// Looks up a profile by name.
     pub fn find(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|weather| weather.word() == word)
-    }
-
-    const fn title(self) -> &'static str {
-        match self {
-            NetworkFault::Loss => "after 5 % loss for 100 s",
-            NetworkFault::LinkCut => "after one link was cut for 30 s",
-            NetworkFault::AllCut => "after all links were cut for 120 s",
-            NetworkFault::Latency => "on a slow network",
-        }
     }
 }
 
@@ -107,28 +95,18 @@ impl Trial {
 
 fn write(&Trial { module, weather, seed }: &Trial, info: &ProtocolInfo) -> String {
     let mut rng = SimRng::new(seed);
-    let names = &NAMES
-        [..usize::try_from(rng.between(info.proof.nodes_min.max(2).into(), NAMES.len() as u64)).unwrap_or(NAMES.len())];
+    let size = rng.between(info.proof.nodes_min.max(2).into(), NAMES.len() as u64) as usize;
+    let names = &NAMES[..size.min(NAMES.len())];
     let mut drawn = names.to_vec();
     for place in 1..drawn.len() {
         drawn.swap(place, usize::try_from(rng.between(0, place as u64)).unwrap_or(place));
     }
     let begins_ms = 100 * rng.between(BEGINS.0, BEGINS.1);
-    let singletons = names.join(" | ");
-    let link = format!("{} - {}", drawn[0], drawn[1]);
-    let latency_ms = rng.between(LATENCY_MS.0, LATENCY_MS.1);
-    let (head, planned) = match weather {
-        NetworkFault::Loss => ("loss=5%".to_owned(), vec![(LOSSY_MS, "network loss=0%".to_owned())]),
-        NetworkFault::LinkCut => {
-            (String::new(), vec![(begins_ms, format!("cut {link}")), (begins_ms + LINK_CUT_MS, format!("heal {link}"))])
-        }
-        NetworkFault::AllCut => (
-            String::new(),
-            vec![(begins_ms, format!("partition {singletons}")), (begins_ms + ALL_CUT_MS, "merge".to_owned())],
-        ),
-        NetworkFault::Latency => (format!("latency={latency_ms}ms"), Vec::new()),
-    };
-    let healed_ms = planned.last().map_or(0, |(at_ms, _)| *at_ms);
+    let (_, title, network, fault, repair, for_ms) = PROFILES[weather as usize];
+    let network = network.replace("{latency}", &rng.between(LATENCY_MS.0, LATENCY_MS.1).to_string());
+    let aimed = |text: &str| text.replace("{link}", &drawn[..2].join(" - ")).replace("{each}", &names.join(" | "));
+    let healed_ms = if fault.is_empty() { for_ms } else { begins_ms + for_ms };
+    let mut planned = vec![(begins_ms, aimed(fault)), (healed_ms, aimed(repair))];
     let patience_ms = info.patience_ms;
     let agreed_ms = healed_ms + patience_ms;
     let last_ms = agreed_ms + PAUSE_MS;
@@ -142,7 +120,6 @@ fn write(&Trial { module, weather, seed }: &Trial, info: &ProtocolInfo) -> Strin
     // If the first request may decide everything, half of the trials leave it to the faults.
     let is_one_shot = info.proof.ask.is_empty() || info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
     let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && healed_ms > 0);
-    let mut planned = planned;
     for (number, at_ms) in asks.into_iter().enumerate().skip(skipped) {
         let ask = match info.proof.ask {
             "" => draw_request(info, &drawn, number, &mut rng),
@@ -156,36 +133,14 @@ fn write(&Trial { module, weather, seed }: &Trial, info: &ProtocolInfo) -> Strin
     }
     planned.sort_by_key(|(at_ms, _)| *at_ms);
 
-    let mut script = String::new();
-    // Writing to a string cannot fail.
-    let mut line = |head: &str, rest: &str| _ = writeln!(script, "{head:<10} {rest}");
-    line("title", &format!("{} agrees {}", module.words(), weather.title()));
-    line("protocol", module.protocol);
-    if module.transport != Transport::default() {
-        line("transport", module.transport.word());
-    }
-    line("nodes", &names.join(" "));
-    if !head.is_empty() {
-        line("network", &head);
-    }
-    line("seed", &seed.to_string());
-    for (at_ms, words) in planned {
-        line(&format!("at {}", write_duration_ms(at_ms)), &words);
-    }
-    line("run", &write_duration_ms(last_ms + patience_ms));
+    let start = [("nodes", &*names.join(" ")), ("network", &network), ("seed", &seed.to_string())];
+    let mut script = head(&format!("{} agrees {title}", module.words()), module, &start);
+    script.extend(planned.iter().map(|(at_ms, words)| line(&format!("at {}", write_duration_ms(*at_ms)), words)));
+    script += &line("run", &write_duration_ms(last_ms + patience_ms));
+    let agreed = format!("at {}", write_duration_ms(agreed_ms));
     for property in &info.properties {
-        let id = property.id;
-        match property.kind {
-            PropertyKind::Safety => line("expect", &format!("from 0s property {id}")),
-            PropertyKind::Liveness | PropertyKind::Availability => {
-                line("expect", &format!("at {} property {id}", write_duration_ms(agreed_ms)));
-                line("expect", &format!("property {id}"));
-            }
-        }
+        let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&agreed, ""] };
+        script.extend(times.iter().map(|when| line("expect", &format!("{when} property {}", property.id))));
     }
-    if !info.proof.shows.is_empty() {
-        line("expect", &fill(info.proof.shows, 2));
-    }
-    line("verdict", "holds");
-    script
+    script + &line("expect", &fill(info.proof.shows, 2)) + &line("verdict", "holds")
 }

@@ -78,7 +78,7 @@ fn faults_alone_cause_no_availability_violation() {
             let (protocol, properties) = (card.module.protocol.to_owned(), strings(&["available", "progress"]));
             let (known, report) = finish(&Query { protocol, properties, events: Some(20_000), ..Query::default() });
             assert_eq!(known.found, None);
-            assert!(report.sampling.is_some_and(|sampling| sampling.runs > 50 && sampling.start_states > 0));
+            assert!(report.sampling.is_some_and(|sampling| sampling.runs > 50));
         }
     }
 }

@@ -15,7 +15,7 @@ const STATES_MAX: u64 = 150_000;
 /// Nor is a search repeated that needed more random runs than this.
 const RANDOM_RUNS_MAX: u64 = 100;
 /// The maximum number of rules whose scenario violates a property although the search finds no counterexample.
-const GAPS_MAX: usize = 6;
+const GAPS_MAX: usize = 1;
 
 /// A row of a table.
 struct Row {

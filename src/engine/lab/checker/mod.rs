@@ -24,9 +24,6 @@ mod start_search;
 mod status;
 #[cfg(test)]
 mod tests;
-mod walks;
-#[cfg(not(target_family = "wasm"))]
-mod walks_ahead;
 mod wide;
 
 pub use alternatives::{Alternative, AlternativeList, Alternatives};

@@ -120,7 +120,7 @@ pub struct Injection {
 pub struct Sampling {
     /// How many runs were played.
     pub runs: u64,
-    /// How many start states the runs have discovered.
+    /// How many runs are kept for later ones to continue, because the rule under test has an effect in them.
     pub start_states: usize,
     /// Whether the runs use other clusters than that of the start state too.
     pub varies_cluster: bool,
@@ -259,8 +259,7 @@ impl Sampling {
             return format!("Random search: {runs}; the counterexample was then shrunk.");
         }
         let clusters = if self.varies_cluster { " on generated clusters" } else { "" };
-        let states = count(self.start_states as u64, "discovered start state", "discovered start states");
-        format!("Random search: {runs}{clusters}, with {states}. Checked: {}.", self.properties.join(", "))
+        format!("Random search: {runs}{clusters}. Checked: {}.", self.properties.join(", "))
     }
 }
 

@@ -18,7 +18,7 @@ use super::status::{Ending, SearchStatus};
 use super::wide::Wide;
 use crate::check::Tuning;
 use crate::info::{PropertyKind, ProtocolInfo};
-use crate::lab::fault_kinds;
+use crate::lab::timing_note;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 
@@ -247,7 +247,8 @@ impl Search {
             }
             (Strategy::Timed, _, Some(explorer)) => {
                 explorer.advance(1);
-                explorer.discoveries()
+                // Timed runs have no measure of progress, and their weights allow for that.
+                0
             }
             _ => {
                 self.advance_systematic();
@@ -274,7 +275,7 @@ impl Search {
     fn advance_systematic(&mut self) -> u32 {
         let (index, left) = self.turn;
         let slices = self.searches.iter().fold(1, |sum, search| search.slices.saturating_add(sum));
-        let is_exploring = self.explorer.as_ref().is_some_and(|it| it.found().is_none() && !it.is_over());
+        let is_exploring = self.explorer.as_ref().is_some_and(|it| it.found.is_none() && !it.is_over());
         let search = &mut self.searches[index];
         // A plug-in's slices are already small.
         search.advance(self.effort, index > 0, is_exploring && self.shares.is_none());
@@ -306,7 +307,7 @@ impl Search {
     /// The counterexample of a strategy that proves nothing.
     fn sampled(&self) -> Option<&Found> {
         let walked = self.wide.as_ref().and_then(|wide| wide.found.as_ref());
-        self.adopted.as_ref().or(walked).or(self.explorer.as_ref().and_then(Explorer::found))
+        self.adopted.as_ref().or(walked).or(self.explorer.as_ref().and_then(|it| it.found.as_ref()))
     }
 
     /// The results so far.
@@ -353,7 +354,8 @@ impl Search {
         report.wide_walks = self.wide.as_ref().filter(|_| is_walk != Some(false)).map(Wide::report);
         report.wide_walks.iter_mut().for_each(|walks| walks.moves += moves);
         if let Some(found) = self.sampled() {
-            (report.start, report.other_rules) = (found.start.clone(), found.other_rules.clone());
+            report.start = found.start.clone();
+            report.other_rules = found.altered.iter().flat_map(|cluster| cluster.switches(self.info())).collect();
         }
         let mut report = report.describe(&known, &search.point.fix, search.skipped.as_deref().filter(|_| !is_found));
         if let Some(why) = search.vacuity().filter(|_| known.ending == Ending::NothingToSee) {
@@ -361,7 +363,7 @@ impl Search {
         }
         report.details.extend(match &known.found {
             Some(found) => found.property.and_then(|_| {
-                fault_kinds::timing_note(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())
+                timing_note::of_steps(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())
             }),
             None => self.limits_reached(),
         });

@@ -6,8 +6,7 @@ use std::rc::Rc;
 use super::config::{Findings, SearchConfig};
 use super::report::Bounds;
 use super::start_point::{StartPoint, TimedStep, Violation, plain};
-use super::walks::{Schedule, Walks};
-use crate::check::{Budget, Conclusion, DeepeningSearch, Reduction, Scope, SearchProgress, Tuning};
+use crate::check::{Budget, Conclusion, DeepeningSearch, RandomSearch, Reduction, Scope, SearchProgress, Tuning};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario};
@@ -25,7 +24,8 @@ pub trait Searcher {
     /// Makes about `moves_max` random moves, and returns the total so far.
     fn walk(&mut self, moves_max: u64) -> u64;
 
-    /// Announces calls of [`walk`](Self::walk) with this argument, so that another thread can start on them.
+    /// Has no effect.
+    #[doc(hidden)]
     fn expect_walks(&mut self, _moves_max: u64) {}
 
     /// The requests that clients send, in this order.
@@ -75,9 +75,10 @@ pub(super) fn search_from(
     let requests = question.requests.iter().map(|request| Erased::write_request(request, roster)).collect();
     let properties = question.properties.clone();
     let mut exhaustive = DeepeningSearch::new(point.timeline.here(), question.clone()).map_err(plain)?;
-    let walks = Walks::new(&point, question, is_ordered)?;
+    let mut walks = RandomSearch::new(point.timeline.here(), question, 1).map_err(plain)?;
     if !is_ordered {
         exhaustive.allow_any_request_order();
+        walks.allow_any_request_order();
     }
     let mut searcher = Box::new(Untimed {
         point,
@@ -87,7 +88,6 @@ pub(super) fn search_from(
         is_ordered,
         exhaustive,
         walks,
-        threads: 1,
         finds: Findings::default(),
         exhaustive_lines: usize::MAX,
         differs: false,
@@ -104,8 +104,7 @@ struct Untimed<P: Presentation> {
     properties: Vec<&'static str>,
     is_ordered: bool,
     exhaustive: DeepeningSearch<P>,
-    walks: Walks<P>,
-    threads: usize,
+    walks: RandomSearch<P>,
     finds: Findings,
     /// The length of the last schedule that `exhaustive` found.
     exhaustive_lines: usize,
@@ -118,27 +117,20 @@ impl<P: Presentation> Searcher for Untimed<P> {
         let conclusion = self.exhaustive.advance(states_max);
         if let Some(find) = self.exhaustive.find().filter(|find| find.lines.len() < self.exhaustive_lines) {
             self.exhaustive_lines = find.lines.len();
-            self.keep(Schedule::of(find, &self.point), false);
+            self.keep(self.point.words_at_once(&find.lines), find.property, false);
         }
         conclusion.map(|_| self.judge())
     }
 
     fn walk(&mut self, moves_max: u64) -> u64 {
-        match self.walks.advance(&self.point, moves_max) {
-            Ok(Some(find)) if find.len.saturating_sub(SPARE_LINES) < self.best_lines() => {
-                self.keep(find, self.config.first.is_none());
+        match self.walks.advance(moves_max) {
+            Ok(Some(find)) if find.lines.len().saturating_sub(SPARE_LINES) < self.best_lines() => {
+                self.keep(self.point.words_at_once(&find.lines), find.property, self.config.first.is_none());
             }
             Ok(_) => {}
             Err(_) => self.differs = true,
         }
         self.walks.moves()
-    }
-
-    #[cfg(not(target_family = "wasm"))]
-    fn expect_walks(&mut self, moves_max: u64) {
-        if self.threads > 1 {
-            self.walks.run_ahead(&self.point, &self.config, self.is_ordered, moves_max);
-        }
     }
 
     fn requests(&self) -> &[String] {
@@ -175,7 +167,6 @@ impl<P: Presentation> Searcher for Untimed<P> {
         if self.requests.iter().flat_map(|it| it.split_whitespace()).any(|word| roster.find(word).is_some()) {
             tuning.reduction = tuning.reduction.min(Reduction::Pruning);
         }
-        self.threads = tuning.threads;
         self.exhaustive.tune(tuning);
     }
 
@@ -218,9 +209,9 @@ impl<P: Presentation> Untimed<P> {
     }
 
     /// Keeps a schedule if it is the shortest so far and the fix prevents its violation.
-    fn keep(&mut self, find: Schedule, may_shrink: bool) {
-        let Some(mut lines) = find.lines else { return };
-        let violation = find.property.map(|property| Violation { property, end_ms: None });
+    fn keep(&mut self, lines: Option<Vec<TimedStep>>, property: Option<&'static str>, may_shrink: bool) {
+        let Some(mut lines) = lines else { return };
+        let violation = property.map(|property| Violation { property, end_ms: None });
         match violation {
             Some(violation) if !self.point.blames_rules(&lines, violation, &mut self.finds) => return,
             // A script identifies a message by its kind and not by its contents, so its lines shrink further than the

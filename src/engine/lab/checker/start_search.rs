@@ -132,10 +132,6 @@ impl StartSearch {
             1 => SLICE,
             _ => PLUGIN_SLICE,
         };
-        // Only one start state's walks get a thread.
-        if let Some(searcher) = self.searcher.as_mut().filter(|_| !is_later && self.moves < effort.moves) {
-            searcher.expect_walks(slice.moves);
-        }
         let injector = self.injector.as_mut().map(|(injector, _)| injector);
         let injector = injector.filter(|it| !(has_schedule || has_run) && it.tried().events < effort.events);
         let decay = if may_decay && self.slices >= INJECTION_FULL_SLICES { INJECTION_DECAY } else { 1 };

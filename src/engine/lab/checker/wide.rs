@@ -7,8 +7,7 @@ use super::config::{Findings, SearchConfig};
 use super::explorer::{Cluster, Found};
 use super::query::Query;
 use super::report::{StartState, WideWalks};
-use super::start_point::{StartPoint, TimedStep, Violation};
-use super::walks::Schedule;
+use super::start_point::{StartPoint, Violation};
 use crate::check::{Budget, RandomSearch, STEPS_MAX};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
@@ -44,7 +43,7 @@ pub(super) struct Wide {
 }
 
 impl Wide {
-    /// `None` if there is no invariant to check, or no start state allows untimed steps.
+    /// `None` if there is no invariant to check, messages may not be late, or no start state allows untimed steps.
     pub fn new(
         query: &Query,
         mut starts: Vec<(StartState, Point)>,
@@ -52,7 +51,7 @@ impl Wide {
         moves_max: u64,
     ) -> Option<Self> {
         let first = Rc::clone(&starts[0].1);
-        let info = first.scenario.info().ok()?;
+        let info = first.scenario.info().ok().filter(|info| fault_kinds::tolerates(info, "delay"))?;
         if query.is_start_free() {
             let is_fresh = |state: &StartState| !state.script.contains("\nat ");
             let given = is_fresh(&starts[0].0).then(|| first.timeline.world().roster().len());
@@ -61,7 +60,7 @@ impl Wide {
             let at = usize::from(given.is_some());
             starts.splice(at..at, fresh);
         }
-        let mut config = config.clone();
+        let mut config = SearchConfig { bytes_max: config.bytes_max / starts.len(), ..config.clone() };
         if config.properties.is_empty() {
             let promised = first.properties(&config, |kind| kind == PropertyKind::Safety).ok()?.into_iter();
             let is_promised = |id: &&str| !(first.fix.is_empty() && info.workload.excluded_properties.contains(id));
@@ -113,26 +112,18 @@ impl Wide {
         let is_due = |index: &usize| self.size(*index) <= self.size(0) || self.moves() >= LARGER_DELAY_MOVES;
         let others = (1..self.starts.len()).filter(is_due).filter(|_| self.slices.is_multiple_of(OTHER_STARTS_PERIOD));
         let index = others.min_by_key(|index| self.starts[*index].search.moves()).unwrap_or(0);
-        let Start { point, search, .. } = &mut self.starts[index];
-        match search.advance(SLICE_MOVES).map(|found| found.map(|witness| Schedule::of(&witness, point))) {
-            Ok(Some(Schedule { property: Some(property), lines: Some(lines), .. })) => {
-                self.keep(index, property, lines)
-            }
-            Ok(_) => {}
-            Err(_) => self.differs = true,
+        let Start { state, point, search } = &mut self.starts[index];
+        let Ok(Some(witness)) = search.advance(SLICE_MOVES).inspect_err(|_| self.differs = true) else { return };
+        let Some((property, lines)) = witness.property.zip(point.words_at_once(&witness.lines)) else { return };
+        let violation = Violation { property, end_ms: None };
+        if point.blames_rules(&lines, violation, &mut self.finds) {
+            let lines = point.shrink_steps(lines, violation, &|_| true);
+            self.found = Some(Found::new(point, state.clone(), lines, violation));
         }
     }
 
     fn size(&self, index: usize) -> usize {
         self.starts[index].point.timeline.world().roster().len()
-    }
-
-    fn keep(&mut self, index: usize, property: &'static str, lines: Vec<TimedStep>) {
-        let (Start { state, point, .. }, violation) = (&self.starts[index], Violation { property, end_ms: None });
-        if point.blames_rules(&lines, violation, &mut self.finds) {
-            self.found =
-                Some(Found::new(point, state.clone(), point.shrink_steps(lines, violation, &|_| true), violation));
-        }
     }
 
     pub fn report(&self) -> WideWalks {

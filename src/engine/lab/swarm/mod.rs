@@ -21,10 +21,10 @@ use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::view::Workload;
 
+#[doc(hidden)]
+pub use super::timing_note::timing_note;
 pub use play::{Report, Violation, run};
 pub use profile::Profile;
-#[doc(hidden)]
-pub use searched::timing_note;
 pub use shrink::{shrink, shrink_by};
 use template::{chance, expand, pick};
 pub use variation::vary;
@@ -116,21 +116,13 @@ impl Swarm {
         plan.sort_by_key(|(at_ms, _)| *at_ms);
 
         let or = |own: &'static str, usual| if own.is_empty() { usual } else { own };
-        let mut script = [
-            line("title", &format!("{}, profile {}, seed {seed}", self.module.words(), profile.name)),
-            line("protocol", self.module.protocol),
-            line(
-                "transport",
-                if self.module.transport == Transport::Direct { "" } else { self.module.transport.word() },
-            ),
-            line("nodes", &names[..size].join(" ")),
-            line("spacing", &format!("{spacing_ms}ms")),
-            line("params", &expand(or(variant.params, workload.params), &sizes, rng)),
-            line("rules", &rules.join(" ")),
-            line("network", &expand(or(variant.network, profile.network), &sizes, rng)),
-            line("seed", &seed.to_string()),
-        ]
-        .concat();
+        let title = format!("{}, profile {}, seed {seed}", self.module.words(), profile.name);
+        let mut script = head(&title, &self.module, &[("nodes", &names[..size].join(" "))])
+            + &line("spacing", &format!("{spacing_ms}ms"))
+            + &line("params", &expand(or(variant.params, workload.params), &sizes, rng))
+            + &line("rules", &rules.join(" "))
+            + &line("network", &expand(or(variant.network, profile.network), &sizes, rng))
+            + &line("seed", &seed.to_string());
         script.extend(self.lines.iter().map(|text| format!("{text}\n")));
         script.extend(plan.iter().map(|(at_ms, action)| line(&format!("at {at_ms}ms"), action)));
         // The proof's request could repair what a property is about, so the properties are checked before it.
@@ -168,14 +160,13 @@ impl Swarm {
         (begin_ms, end_ms): (u64, u64),
     ) -> Vec<(u64, String)> {
         let actions = actions_of(&self.workload, &self.info);
-        let weighted = by_weight(&actions);
         let count = rng.between(counts.0, counts.1);
         let mut times: Vec<u64> = (0..count).map(|_| rng.between(begin_ms, end_ms)).collect();
         times.sort_unstable();
 
         let (mut plan, mut clients) = (Vec::new(), Vec::<Client>::new());
         for (n, mut at_ms) in (1..).zip(times) {
-            let Some(action) = pick(rng, &weighted) else { break };
+            let Some(action) = pick(rng, &actions) else { break };
             let is_idle = |client: &Client| client.busy_until_ms <= at_ms && client.serial < REQUESTS_PER_CLIENT;
             let index = clients.iter().position(is_idle).unwrap_or_else(|| {
                 clients.push(Client::default());
@@ -250,30 +241,28 @@ impl Swarm {
     }
 }
 
-/// What clients do, each with its weight. Without a workload they send the examples of the requests, and the proof's.
-fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<(u32, String)> {
-    let mut actions: Vec<(u32, String)> = workload.actions.iter().map(|it| (it.0, it.1.to_owned())).collect();
-    if actions.is_empty() {
+/// What clients do, repeated by weight. Without a workload they send the examples of the requests, and the proof's.
+pub(super) fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<String> {
+    let mut actions: Vec<String> = workload.actions.iter().flat_map(|it| vec![it.1.into(); it.0 as usize]).collect();
+    if workload.actions.is_empty() {
         let examples = info.requests.iter().map(|form| form.example).filter(|example| !example.is_empty());
-        actions.extend(examples.map(|example| (1, format!("{example} at {{node}}"))));
-        actions.extend(Some((1, info.proof.ask.to_owned())).filter(|(_, ask)| !ask.is_empty()));
+        actions.extend(examples.map(|example| format!("{example} at {{node}}")));
+        actions.extend(Some(info.proof.ask.to_owned()).filter(|ask| !ask.is_empty()));
     }
     actions
 }
 
-/// Each action as often as its weight says.
-fn by_weight(actions: &[(u32, String)]) -> Vec<&String> {
-    actions.iter().flat_map(|(weight, action)| (0..*weight).map(move |_| action)).collect()
+/// The values for a request of a new client. `number` makes them distinct.
+pub(super) fn request_values(number: usize) -> Vec<(&'static str, String)> {
+    vec![("key", "x".into()), ("n", number.to_string()), ("client", format!("c{number}")), ("serial", "1".into())]
 }
 
 /// One request of a protocol's workload, as a line. `number` makes its values distinct.
 pub(crate) fn draw_request(info: &ProtocolInfo, names: &[&str], number: usize, rng: &mut SimRng) -> Option<String> {
     let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-    let mut values = vec![("key", "x".to_owned()), ("n", number.to_string()), ("client", format!("c{number}"))];
-    values.extend([("serial", "1".to_owned())].into_iter().chain(draw_nodes(rng, &names)));
-    let actions = actions_of(&info.workload, info);
+    let values = [request_values(number), draw_nodes(rng, &names)].concat();
     let is_request = |step: &String| info.requests.iter().any(|form| step.split(' ').next() == Some(form.verb));
-    let lines: Vec<String> = by_weight(&actions).into_iter().map(|action| expand(action, &values, rng)).collect();
+    let lines: Vec<String> = actions_of(&info.workload, info).iter().map(|it| expand(it, &values, rng)).collect();
     let steps = lines.iter().filter_map(|line| line.split("; ").map(str::to_owned).find(is_request));
     pick(rng, &steps.collect::<Vec<_>>()).cloned()
 }
@@ -294,7 +283,14 @@ fn node_name(index: usize) -> String {
     ('a'..='z').nth(index).map_or_else(|| format!("n{index}"), String::from)
 }
 
+/// The first lines of a script.
+pub(crate) fn head(title: &str, module: &Module, more: &[(&str, &str)]) -> String {
+    let transport = if module.transport == Transport::Direct { "" } else { module.transport.word() };
+    let lines = [("title", title), ("protocol", module.protocol), ("transport", transport)];
+    lines.iter().chain(more).map(|(keyword, rest)| line(keyword, rest)).collect()
+}
+
 /// A line of a script; nothing if `rest` is blank.
-fn line(keyword: &str, rest: &str) -> String {
+pub(crate) fn line(keyword: &str, rest: &str) -> String {
     if rest.trim().is_empty() { String::new() } else { format!("{keyword:<10} {}\n", rest.trim()) }
 }

@@ -8,7 +8,8 @@ use super::super::start_point::StartPoint;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::lab::swarm::template::{chance, expand, pick};
-use crate::module::{Module, Transport};
+use crate::lab::swarm::{head, line};
+use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::{Fix, read_with};
@@ -21,15 +22,11 @@ const NODES_MAX: u8 = NAMES.len() as u8 - 1;
 pub struct Cluster {
     nodes: usize,
     skips_first_name: bool,
-    /// How many of the nodes form a second network.
-    apart: usize,
     spacing_ms: u64,
     network: &'static str,
     params: String,
     /// The indices of the rules that differ from their defaults, apart from those of the fix.
     pub switched: Vec<usize>,
-    /// Whether those rules are a step of one of the protocol's ladders.
-    pub is_ladder: bool,
     pub seed: u64,
 }
 
@@ -59,20 +56,17 @@ impl Cluster {
             nodes,
             spacing_ms: if chance(rng, 50) { 0 } else { 100 },
             network: if chance(rng, 20) { "jitter=15ms" } else { "" },
-            params: if chance(rng, 20) { expand(info.workload.params, &sizes, rng) } else { String::new() },
+            params: if chance(rng, 40) { expand(info.workload.params, &sizes, rng) } else { String::new() },
             seed: rng.between(1, 99),
             ..Self::default()
         }
     }
 
     /// Any cluster, including tiny, slow and oddly configured ones. Only a comparison with the fix can judge those.
-    pub fn any(info: &ProtocolInfo, may_split: bool, rng: &mut SimRng) -> Self {
+    pub fn any(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
         let mut cluster = Self { skips_first_name: chance(rng, 25), ..Self::supported(info, rng) };
         if chance(rng, 15) {
             cluster.nodes = rng.between(1, 3) as usize;
-        }
-        if may_split && chance(rng, 25) {
-            cluster.apart = rng.between(0, cluster.nodes as u64 / 2).max(1).min(cluster.nodes as u64 - 1) as usize;
         }
         if chance(rng, 10) {
             cluster.network = if chance(rng, 50) { "latency=150ms" } else { "latency=400ms" };
@@ -89,15 +83,20 @@ impl Cluster {
         cluster
     }
 
-    /// Two plain clusters that do not know each other.
-    pub fn twins(info: &ProtocolInfo) -> Self {
-        let apart = Self::plain(info).nodes.min(NAMES.len() / 2);
-        Self { nodes: 2 * apart, apart, ..Self::plain(info) }
+    /// Switches a random set of other rules, above all those in the group of the fix.
+    pub fn switch_other_rules(&mut self, info: &ProtocolInfo, fix: &Fix, rng: &mut SimRng) {
+        let fixed: Vec<usize> = fix.switches().filter_map(|(id, _)| info.find_rule(id)).collect();
+        let percent = rng.between(5, 35) as u32;
+        let is_switched = |index: &usize| {
+            let is_related = fixed.iter().any(|rule| (info.group_of)(*rule) == (info.group_of)(*index));
+            chance(rng, if info.rules[*index].default { percent << u32::from(is_related) } else { percent / 4 })
+        };
+        self.switched = (0..info.own_len).filter(|index| !fixed.contains(index)).filter(is_switched).collect();
     }
 
     /// The same cluster with other rules switched.
-    pub fn with_switched(&self, switched: Vec<usize>) -> Self {
-        Self { switched, is_ladder: false, ..self.clone() }
+    pub fn with_switched(&self, switched: &[usize]) -> Self {
+        Self { switched: switched.to_vec(), ..self.clone() }
     }
 
     /// The clusters that are simpler in one respect.
@@ -106,11 +105,10 @@ impl Cluster {
         let mut all = vec![
             Self { network: "", ..this() },
             Self { params: String::new(), ..this() },
-            Self { apart: 0, ..this() },
             Self { spacing_ms: 0, ..this() },
             Self { seed: 1, ..this() },
         ];
-        if self.nodes > Self::plain(info).nodes.max(self.apart + 1) {
+        if self.nodes > Self::plain(info).nodes {
             all.push(Self { nodes: self.nodes - 1, ..this() });
         }
         all.retain(|simpler| simpler != self);
@@ -137,22 +135,11 @@ impl Cluster {
 
     /// The script that starts all nodes, without the fix.
     fn script(&self, module: &Module, info: &ProtocolInfo, fix: &Fix) -> String {
-        let names = &NAMES[usize::from(self.skips_first_name)..][..self.nodes];
-        let (first, second) = names.split_at(self.nodes - self.apart);
-        let nodes =
-            if second.is_empty() { first.join(" ") } else { format!("{} | {}", first.join(" "), second.join(" ")) };
+        let nodes = NAMES[usize::from(self.skips_first_name)..][..self.nodes].join(" ");
         let mut rules = self.switches(info);
         rules.extend(fix.switches().map(|(id, is_on)| format!("{}{id}", if is_on { '-' } else { '+' })));
-        let lines = [
-            ("protocol", module.protocol),
-            ("transport", if module.transport == Transport::default() { "" } else { module.transport.word() }),
-            ("nodes", &nodes),
-            ("spacing", &write_duration_ms(self.spacing_ms)),
-            ("params", self.params.trim()),
-            ("rules", &rules.join(" ")),
-            ("network", self.network),
-            ("run", &write_duration_ms(self.spacing_ms * (self.nodes as u64 - 1))),
-        ];
-        lines.iter().filter(|(_, rest)| !rest.is_empty()).flat_map(|(word, rest)| [*word, " ", *rest, "\n"]).collect()
+        let [spacing, run] = [1, self.nodes as u64 - 1].map(|count| write_duration_ms(count * self.spacing_ms));
+        let start = [("nodes", &*nodes), ("spacing", &spacing), ("params", &self.params), ("rules", &rules.join(" "))];
+        head("", module, &start) + &line("network", self.network) + &line("run", &run)
     }
 }

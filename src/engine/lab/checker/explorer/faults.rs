@@ -1,27 +1,27 @@
-//! Draws the steps of a random run as script lines, looking at the cluster as it is when each step is taken.
+//! Fills in the template of a fault or a request, looking at the cluster as it is at that moment.
 
 use super::player::Player;
+use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
-use crate::lab::fault_kinds::{self, Fault};
+use crate::lab::fault_kinds::{self, COMMAND, Kind, REQUEST};
 use crate::lab::swarm::template::{chance, expand, pick};
+use crate::lab::swarm::{actions_of, request_values};
 use crate::model::{Model, Presentation};
 use crate::network::SimRng;
 use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{envelope_kind, write_envelope};
-use crate::world::{Status, World};
+use crate::world::Status;
 
 /// The faults and requests that runs of one protocol may have.
+#[derive(Default)]
 pub struct Faults {
-    allowed: Vec<(Fault, usize)>,
-    /// Templates in the syntax of a workload, repeated by weight.
+    pub allowed: Vec<Kind>,
     requests: Vec<String>,
     commands: Vec<String>,
     has_fix: bool,
-    /// The node that the last step was about. Steps that interact usually share a node.
-    focus: NodeId,
-    /// Stands in for the leader if no node says that it is one, as in a plug-in.
-    pub busiest: Option<NodeId>,
+    /// The index of the node that the last step was about. Steps that interact usually share a node.
+    focus: usize,
     /// The longest wait for a timer that was seen at a fault. A lease, for one, has no timer until it is requested.
     pub timer_ms_max: u64,
 }
@@ -30,11 +30,9 @@ impl Faults {
     /// If `query` has requests, no others are sent.
     pub fn new(info: &ProtocolInfo, query: &[String], has_fix: bool) -> Self {
         let at_node = |request: &str| format!("{request} at {{node}}");
-        let weighted =
-            info.workload.actions.iter().flat_map(|(weight, action)| (0..*weight).map(|_| action.to_string()));
-        let mut requests: Vec<String> = weighted.collect();
-        if requests.is_empty() {
-            requests.extend(info.requests.iter().filter(|it| !it.example.is_empty()).map(|it| at_node(it.example)));
+        let faults = Self { allowed: fault_kinds::allowed(info, has_fix), has_fix, ..Self::default() };
+        if !query.is_empty() {
+            return Self { requests: query.iter().map(|request| at_node(request)).collect(), ..faults };
         }
         let forms = info.requests.iter().filter(|form| !form.line.replace("{node}", "").contains('{'));
         let mut commands: Vec<String> = forms.map(|form| at_node(&form.line.replace("{node}", "{other}"))).collect();
@@ -43,173 +41,113 @@ impl Faults {
             let general = |word| if nodes.split(' ').any(|node| node == word) { "{other}" } else { word };
             for request in opening.asks {
                 let command = at_node(&request.split(' ').map(general).collect::<Vec<_>>().join(" "));
-                if !commands.contains(&command) {
-                    commands.push(command);
-                }
+                commands.extend((!commands.contains(&command)).then_some(command));
             }
         }
-        if !query.is_empty() {
-            (requests, commands) = (query.iter().map(|request| at_node(request)).collect(), Vec::new());
-        }
-        let allowed = fault_kinds::weighted(info, has_fix);
-        Self { allowed, requests, commands, has_fix, focus: NodeId(0), busiest: None, timer_ms_max: 0 }
+        Self { requests: actions_of(&info.workload, info), commands, ..faults }
     }
 
-    pub fn allows(&self, fault: Fault) -> bool {
-        self.allowed.iter().any(|(allowed, _)| *allowed == fault)
-    }
-
-    /// A random subset of the faults, each repeated by its weight. A fault that is rare among all kinds is common among
-    /// a few (swarm testing, Groce et al. 2012). Early runs have no filters, which make counterexamples hard to read.
-    pub fn subset(&self, is_early: bool, rng: &mut SimRng) -> Vec<Fault> {
-        let percent = |fault| match fault {
-            Fault::Request => 75,
-            Fault::Filter if is_early => 0,
-            _ => 30,
-        };
-        let chosen = self.allowed.iter().filter(|(fault, _)| chance(rng, percent(*fault)));
-        chosen.flat_map(|(fault, weight)| std::iter::repeat_n(*fault, *weight)).collect()
-    }
-
-    /// The lines of one fault, all for the present moment. There are none if it does not apply.
-    pub fn lines(&mut self, fault: Fault, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
-        let world = player.world();
+    /// The lines of one fault. `busiest` stands in for the leader if no node says that it is one, as in a plug-in.
+    pub fn lines(
+        &mut self,
+        fault: &str,
+        player: &Player<'_>,
+        busiest: Option<NodeId>,
+        rng: &mut SimRng,
+    ) -> Vec<String> {
+        let (world, roster) = (player.world(), player.world().roster());
         let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
         self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
-        let all: Vec<NodeId> = world.roster().ids().collect();
-        let leaders: Vec<NodeId> = all.iter().copied().filter(|node| leads(world, *node)).collect();
-        let is_request = matches!(fault, Fault::Request | Fault::Command);
+        let leader_of = |node| Erased::key_fields(world.machine(node)?.state()?).leader;
+        let leaders: Vec<NodeId> = roster.ids().filter(|node| leader_of(*node) == Some(*node)).collect();
+        let (all, is_request) = (Vec::from_iter(roster.ids()), [REQUEST, COMMAND].contains(&fault));
         let preferred = match rng.between(0, 9) {
-            0..=3 => pick(rng, &leaders).or(self.busiest.as_ref()),
-            4..=6 if !is_request => all.get(self.focus.index()),
+            0..=3 => pick(rng, &leaders).or(busiest.as_ref()),
+            4..=6 if !is_request => all.get(self.focus),
             _ => None,
         };
         let Some(&node) = preferred.or_else(|| pick(rng, &all)) else { return Vec::new() };
-        let name = |node: NodeId| world.roster().name(node);
-        let others: Vec<&str> = all.iter().filter(|other| **other != node).map(|other| name(*other)).collect();
-        let focus = all.get(self.focus.index()).filter(|focus| **focus != node && chance(rng, 40));
-        let other = focus.map(|focus| name(*focus)).or_else(|| pick(rng, &others).copied()).unwrap_or(name(node));
-        self.focus = node;
-        let node = name(node);
-        let line = match fault {
-            Fault::Request | Fault::Command => return self.request(fault, (node, other, &others), player, rng),
-            Fault::Heal => return heal(world),
-            Fault::CrashMany => {
-                return all.iter().filter(|_| chance(rng, 70)).map(|node| format!("crash {}", name(*node))).collect();
-            }
-            Fault::Drop | Fault::DropMany | Fault::Delay | Fault::Duplicate | Fault::Filter => {
-                return message_fault(fault, player, rng);
-            }
-            Fault::Crash => format!("crash {node}"),
-            Fault::Pause => format!("pause {node}"),
-            Fault::Leave => format!("leave {node}"),
-            Fault::Spawn => {
-                // Some protocols rank nodes by name, so the newcomer is first or last.
-                let Some(new) = ["a", "z", "y"].into_iter().find(|new| world.roster().find(new).is_none()) else {
-                    return Vec::new();
-                };
-                self.focus = NodeId(all.len() as u16);
-                let mut lines = vec![format!("spawn {new} through {node}")];
-                lines.extend(chance(rng, 25).then(|| format!("crash {new}")));
-                // Some protocols admit a newcomer only on request.
-                let about_a_node: Vec<&String> = self.commands.iter().filter(|it| it.contains("{other}")).collect();
-                let command = pick(rng, &about_a_node).filter(|_| chance(rng, 60));
-                lines.extend(command.map(|command| command.replace("{node}", node).replace("{other}", new)));
-                return lines;
-            }
-            Fault::Cut => format!("cut {node} - {other}"),
-            Fault::CutOneWay if chance(rng, 50) => format!("cut {node} -> {other}"),
-            Fault::CutOneWay => format!("cut {other} -> {node}"),
-            Fault::Isolate => format!("cut {node}"),
-            Fault::Deafen => others.iter().fold("cut".to_owned(), |line, other| format!("{line} {other} -> {node}")),
-            Fault::Partition => {
-                let (near, far): (Vec<&str>, Vec<&str>) = others.iter().partition(|_| chance(rng, 40));
-                format!("partition {} | {}", [&[node], &near[..]].concat().join(" "), far.join(" "))
-            }
-            Fault::Timeout => {
-                let timers = world.timers().filter(|(.., timer)| !Erased::is_measured(world.rules(), timer));
-                let timers: Vec<_> = timers.collect();
-                let Some((_, _, node, timer)) = pick(rng, &timers) else { return Vec::new() };
-                self.focus = *node;
-                format!("force {} at {}", Erased::timer_word(timer, world.roster()), name(*node))
-            }
+        let others: Vec<NodeId> = roster.ids().filter(|other| *other != node).collect();
+        let focus = all.get(self.focus).filter(|focus| **focus != node && chance(rng, 40));
+        let other = *focus.or_else(|| pick(rng, &others)).unwrap_or(&node);
+        self.focus = node.index();
+        let request = pick(rng, if fault == COMMAND { &self.commands } else { &self.requests });
+        let template = if is_request { request.cloned().unwrap_or_default() } else { fault.to_owned() };
+        // A request that names a second node is sometimes also sent the other way, or for all other nodes.
+        let pairs = match (self.has_fix && is_request && template.contains("{other}")).then(|| rng.between(0, 3)) {
+            Some(0) => vec![(node, other), (other, node)],
+            Some(1) => others.iter().map(|other| (node, *other)).collect(),
+            _ => vec![(node, other)],
         };
-        vec![line]
-    }
-
-    /// A request. One that names a second node is sometimes also sent the other way, or for all other nodes.
-    fn request(
-        &self,
-        fault: Fault,
-        (node, other, others): (&str, &str, &[&str]),
-        player: &Player<'_>,
-        rng: &mut SimRng,
-    ) -> Vec<String> {
-        let templates = if fault == Fault::Request { &self.requests } else { &self.commands };
-        let Some(template) = pick(rng, templates) else { return Vec::new() };
-        let mut pairs = vec![(node, other)];
-        match rng.between(0, 3) {
-            _ if !(self.has_fix && template.contains("{other}")) => {}
-            0 => pairs.push((other, node)),
-            1 => pairs = others.iter().map(|other| (node, *other)).collect(),
-            _ => {}
-        }
         let mut lines = Vec::new();
         for (node, other) in pairs {
-            let number = player.lines.len() + lines.len() + 1;
-            let values = [
-                ("node", node.to_owned()),
-                ("other", other.to_owned()),
-                ("nodes", node.to_owned()),
-                ("key", "x".to_owned()),
-                ("n", number.to_string()),
-                ("client", format!("c{number}")),
-                ("serial", "1".to_owned()),
-            ];
-            lines.extend(expand(template, &values, rng).split("; ").map(str::to_owned));
+            let mut values = request_values(player.lines.len() + lines.len() + 1);
+            let names = [("node", node), ("nodes", node), ("other", other)];
+            values.extend(names.map(|(placeholder, node)| (placeholder, roster.name(node).to_owned())));
+            for step in expand(&template, &values, rng).split("; ") {
+                match step.split_once('{').and_then(|(before, rest)| Some((before, rest.split_once('}')?))) {
+                    Some((before, (target, after))) if !is_request => {
+                        let targets = self.targets(target, node, player, rng).unwrap_or_default();
+                        lines.extend(targets.iter().map(|target| format!("{before}{target}{after}")));
+                    }
+                    _ => lines.push(step.to_owned()),
+                }
+            }
         }
         lines
+    }
+
+    /// The values of a target in [`Kind::lines`].
+    fn targets(&mut self, target: &str, node: NodeId, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
+        let (world, roster) = (player.world(), player.world().roster());
+        let name = |node| roster.name(node).to_owned();
+        let having = |status| world.machines().filter(|(_, it)| it.status() == status).map(|it| name(it.0)).collect();
+        let others = roster.ids().filter(|other| *other != node).map(name);
+        // Some protocols rank nodes by name, so a newcomer is first or last.
+        let new = ["a", "z", "y"].into_iter().find(|new| roster.find(new).is_none());
+        Some(match target {
+            "crashed" => having(Status::Crashed),
+            "paused" => having(Status::Paused),
+            "most" => roster.ids().filter(|_| chance(rng, 70)).map(name).collect(),
+            "inbound" => vec![others.map(|other| format!("{other} -> {}", name(node))).collect::<Vec<_>>().join(" ")],
+            "sides" => {
+                let (near, far): (Vec<String>, _) = others.partition(|_| chance(rng, 40));
+                vec![[vec![name(node)], near, vec!["|".to_owned()], far].concat().join(" ")]
+            }
+            "new" => {
+                self.focus = roster.len();
+                vec![new?.to_owned()]
+            }
+            "admit" => {
+                let about_a_node: Vec<&String> = self.commands.iter().filter(|it| it.contains("{other}")).collect();
+                vec![pick(rng, &about_a_node)?.replace("{node}", &name(node)).replace("{other}", new?)]
+            }
+            "timer" => {
+                let timers = Vec::from_iter(world.timers().filter(|it| !Erased::is_measured(world.rules(), &it.3)));
+                let (_, _, node, timer) = pick(rng, &timers)?;
+                self.focus = node.index();
+                vec![format!("{} at {}", Erased::timer_word(timer, roster), name(*node))]
+            }
+            _ => messages(target, player, rng)?,
+        })
     }
 }
 
 /// Picks a kind of message first and then one in flight, so that frequent kinds do not crowd out rare ones.
-fn message_fault(fault: Fault, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
+fn messages(target: &str, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
     let world = player.world();
-    let mut kinds = Vec::new();
-    for kind in world.network().envelopes().map(envelope_kind::<Erased>) {
-        if !kinds.contains(&kind) {
-            kinds.push(kind);
-        }
-    }
-    let Some(&kind) = pick(rng, &kinds) else { return Vec::new() };
-    let envelopes: Vec<_> = world.network().envelopes().filter(|it| envelope_kind::<Erased>(it) == kind).collect();
-    let envelope = pick(rng, &envelopes).expect("the kind is that of a message in flight");
-    let (from, to) = (world.roster().name(envelope.from), world.roster().name(envelope.to));
-    vec![match fault {
-        Fault::DropMany => {
-            let dropped = envelopes.iter().rev().filter(|_| chance(rng, 70));
-            return dropped.map(|envelope| format!("drop {}", write_envelope(world, envelope))).collect();
-        }
-        Fault::Delay => {
-            let most_ms = if chance(rng, 50) { 200 } else { player.timeout_ms / 4 };
-            format!("delay {kind} {from} -> {to} by {}", write_duration_ms(rng.between(1, most_ms / 50 + 1) * 50))
-        }
-        Fault::Duplicate => format!("duplicate {kind} {from} -> {to}"),
-        Fault::Filter => expand(&format!("drop every {kind} {{{from}|any}} -> {{{to}|any}}"), &[], rng),
-        _ => format!("drop {}", write_envelope(world, envelope)),
-    }]
-}
-
-fn heal(world: &World<Erased>) -> Vec<String> {
-    let revive = world.machines().filter_map(|(node, machine)| match machine.status() {
-        Status::Crashed => Some(format!("restart {}", world.roster().name(node))),
-        Status::Paused => Some(format!("resume {}", world.roster().name(node))),
-        Status::Running | Status::Left => None,
-    });
-    world.network().cuts().next().map(|_| "merge".to_owned()).into_iter().chain(revive).collect()
-}
-
-fn leads(world: &World<Erased>, node: NodeId) -> bool {
-    let state = world.machine(node).and_then(|machine| machine.state());
-    state.is_some_and(|state| Erased::key_fields(state).leader == Some(node))
+    let kinds: SortedSet<_> = world.network().envelopes().map(envelope_kind::<Erased>).collect();
+    let kind = **pick(rng, &Vec::from_iter(kinds.iter()))?;
+    let all: Vec<_> = world.network().envelopes().filter(|it| envelope_kind::<Erased>(it) == kind).collect();
+    let (one, words) = (pick(rng, &all)?, |envelope| write_envelope(world, envelope));
+    let (from, to) = (world.roster().name(one.from), world.roster().name(one.to));
+    let most_ms = if chance(rng, 50) { 200 } else { player.timeout_ms / 4 };
+    let delay = write_duration_ms(rng.between(1, most_ms / 50 + 1) * 50);
+    Some(match target {
+        "message" => vec![words(one)],
+        "messages" => all.iter().rev().filter(|_| chance(rng, 70)).map(|it| words(it)).collect(),
+        "message-by" => vec![format!("{kind} {from} -> {to} by {delay}")],
+        "message-filter" => vec![expand(&format!("{kind} {{{from}|any}} -> {{{to}|any}}"), &[], rng)],
+        _ => unreachable!("the table of faults has no placeholder {target}"),
+    })
 }

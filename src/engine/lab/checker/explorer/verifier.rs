@@ -15,15 +15,12 @@ use crate::erased::Erased;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
 use crate::scenario::{measure, read_with};
-use crate::timeline::Cursor;
 
-/// The most replays in one pass of shrinking.
-const SHRINK_TRIES_MAX: usize = 150;
-/// The same for the first pass over a run with hundreds of lines.
-const LONG_SHRINK_TRIES_MAX: usize = 600;
+/// The most replays in one pass of shrinking. A run in epochs has hundreds of lines.
+const SHRINK_TRIES_MAX: usize = 750;
 /// The waits that shrinking tries between two lines.
 const WAITS_MS: [u64; 4] = [100, 1_000, 5_000, 10_000];
-/// The most other rules that a counterexample may switch, unless they are a step of a ladder.
+/// The most other rules that a counterexample may switch.
 const OTHER_RULES_MAX: usize = 4;
 /// The variations that are played before and after shrinking.
 const VARIATIONS_BEFORE: u64 = 3;
@@ -36,6 +33,8 @@ const SHIFT_MS_MAX: u64 = 300;
 const RACE_HOPS_MAX: u64 = 4;
 /// An outage has to outlast this many times the usual wait, so that slow recovery is not reported as none.
 const OUTAGE_FACTOR: u64 = 3;
+
+type Failing = Option<(Violation, Vec<TimedStep>)>;
 
 #[derive(Clone)]
 pub enum Origin {
@@ -54,8 +53,6 @@ pub struct Trial {
 pub struct Found {
     pub counterexample: Counterexample,
     pub start: StartState,
-    /// Empty if there are none, or if the start state names a step of a ladder instead.
-    pub other_rules: Vec<String>,
     /// The cluster, if the search generated it and switched other rules in it.
     pub altered: Option<Cluster>,
     pub lines: Vec<TimedStep>,
@@ -65,7 +62,7 @@ pub struct Found {
 impl Found {
     pub fn new(point: &StartPoint<Erased>, start: StartState, lines: Vec<TimedStep>, violation: Violation) -> Self {
         let counterexample = point.counterexample(&lines, violation);
-        Self { counterexample, start, other_rules: Vec::new(), altered: None, lines, violation }
+        Self { counterexample, start, altered: None, lines, violation }
     }
 }
 
@@ -99,23 +96,11 @@ impl Verifier {
     }
 
     /// Plays the lines without the fix. Returns the violation of one of the properties, and the lines that led to it.
-    pub fn violation(
-        &mut self,
-        point: &StartPoint<Erased>,
-        lines: &[TimedStep],
-        ids: &[&'static str],
-    ) -> Option<(Violation, Vec<TimedStep>)> {
-        self.play(point, point.timeline.here(), lines, ids)
+    pub fn violation(&mut self, point: &StartPoint<Erased>, lines: &[TimedStep], ids: &[&'static str]) -> Failing {
+        self.play(Player::new(point, point.timeline.here(), ids), lines)
     }
 
-    fn play(
-        &mut self,
-        point: &StartPoint<Erased>,
-        start: &Cursor<Erased>,
-        lines: &[TimedStep],
-        ids: &[&'static str],
-    ) -> Option<(Violation, Vec<TimedStep>)> {
-        let mut player = Player::new(point, start, ids);
+    fn play(&mut self, mut player: Player<'_>, lines: &[TimedStep]) -> Failing {
         player.take_all(lines);
         player.settle();
         self.events += player.events;
@@ -141,18 +126,22 @@ impl Verifier {
         holds_at_end && !player.is_stopped()
     }
 
+    /// Whether the fix has an effect on a run: its last frame then comes at another time.
+    pub fn differs_with_fix(&mut self, point: &StartPoint<Erased>, played: &Player<'_>) -> bool {
+        let Some(mut player) = point.fixed.as_ref().map(|start| Player::new(point, start, &[])) else { return false };
+        player.take_all(&played.lines);
+        while player.world().frame() < played.world().frame() && player.step(u64::MAX) {}
+        self.events += player.events;
+        player.world().now_ms() != played.world().now_ms()
+    }
+
     /// Whether the lines violate the property with the fix.
     pub fn fails_with_fix(&mut self, point: &StartPoint<Erased>, lines: &[TimedStep], ids: &[&'static str]) -> bool {
-        point.fixed.as_ref().is_some_and(|start| self.play(point, start, lines, ids).is_some())
+        point.fixed.as_ref().is_some_and(|start| self.play(Player::new(point, start, ids), lines).is_some())
     }
 
     /// Like [`violation`](Self::violation), but only if the fix prevents it.
-    fn blame(
-        &mut self,
-        origin: &Origin,
-        lines: &[TimedStep],
-        property: &'static str,
-    ) -> Option<(Violation, Vec<TimedStep>)> {
+    fn blame(&mut self, origin: &Origin, lines: &[TimedStep], property: &'static str) -> Failing {
         let point = self.point(origin)?;
         self.violation(&point, lines, &[property])
             .filter(|(violation, lines)| self.holds_with_fix(&point, lines, *violation))
@@ -162,15 +151,13 @@ impl Verifier {
     pub fn confirm(&mut self, mut trial: Trial, property: &'static str) -> Option<Found> {
         self.failing_variations(&trial, property, VARIATIONS_BEFORE)?;
         self.shrink_lines(&mut trial, property);
-        let mut other_rules = Vec::new();
         if let Origin::Generated(cluster) = &trial.origin {
-            let cluster = self.shrink_cluster(cluster.clone(), &trial.lines, property)?;
-            other_rules = cluster.switches(&self.info);
-            trial.origin = Origin::Generated(cluster);
+            trial.origin = Origin::Generated(self.shrink_cluster(cluster.clone(), &trial.lines, property)?);
             self.shrink_lines(&mut trial, property);
         }
         let failing = self.failing_variations(&trial, property, VARIATIONS_AFTER)?;
-        if !other_rules.is_empty() && failing < FAILING_VARIATIONS_MIN {
+        if matches!(&trial.origin, Origin::Generated(it) if !it.switched.is_empty()) && failing < FAILING_VARIATIONS_MIN
+        {
             return None;
         }
         self.shorten_waits(&mut trial, property);
@@ -183,25 +170,12 @@ impl Verifier {
         let counterexample = point.counterexample(&lines, violation);
         let scenario = read_with(point.scenario.registry(), &counterexample.script, None).ok()?;
         let is_as_declared = measure(&scenario, point.seed).is_ok_and(|measured| measured.is_as_declared);
-        let start = match trial.origin {
-            Origin::Given(index) => self.starts[index].0.clone(),
-            Origin::Generated(_) => point.generated(),
+        let (start, altered) = match trial.origin {
+            Origin::Given(index) => (self.starts[index].0.clone(), None),
+            Origin::Generated(cluster) => (point.generated(), Some(cluster).filter(|it| !it.switched.is_empty())),
         };
-        let altered = match trial.origin {
-            Origin::Generated(cluster) if !other_rules.is_empty() => Some(cluster),
-            _ => None,
-        };
-        if other_rules.len() > OTHER_RULES_MAX {
-            other_rules.clear();
-        }
         let names_fix = point.fix.is_empty() || scenario.fix().is_some();
-        (is_as_declared && names_fix).then_some(Found { counterexample, start, other_rules, altered, lines, violation })
-    }
-
-    /// As [`confirm`](Self::confirm), for a run with hundreds of lines.
-    pub fn confirm_long(&mut self, Trial { origin, lines }: Trial, property: &'static str) -> Option<Found> {
-        let lines = shrink(lines, LONG_SHRINK_TRIES_MAX, |lines| self.blame(&origin, lines, property).is_some());
-        self.confirm(Trial { origin, lines }, property)
+        (is_as_declared && names_fix).then_some(Found { counterexample, start, altered, lines, violation })
     }
 
     fn shrink_lines(&mut self, trial: &mut Trial, property: &'static str) {
@@ -227,18 +201,12 @@ impl Verifier {
         self.shrink_lines(trial, property);
     }
 
-    /// `None` if the other rules are no step of a ladder, and are too many or break the protocol by themselves.
+    /// `None` if the other rules are too many, or break the protocol by themselves.
     fn shrink_cluster(&mut self, mut cluster: Cluster, lines: &[TimedStep], property: &'static str) -> Option<Cluster> {
         let info = self.info.clone();
         let mut fails = |cluster: &Cluster| self.blame(&Origin::Generated(cluster.clone()), lines, property).is_some();
-        let switched = shrink(cluster.switched.clone(), SHRINK_TRIES_MAX, |switched| {
-            fails(&cluster.with_switched(switched.to_vec()))
-        });
-        let is_few = switched.len() <= OTHER_RULES_MAX;
-        let few = cluster.with_switched(switched);
-        if is_few && (few.switched.is_empty() || self.works_with_fix(&few)) {
-            cluster = few;
-        } else if !cluster.is_ladder {
+        cluster.switched = shrink(cluster.switched.clone(), SHRINK_TRIES_MAX, |it| fails(&cluster.with_switched(it)));
+        if cluster.switched.len() > OTHER_RULES_MAX || !(cluster.switched.is_empty() || self.works_with_fix(&cluster)) {
             return None;
         }
         let mut fails = |cluster: &Cluster| self.blame(&Origin::Generated(cluster.clone()), lines, property).is_some();
@@ -308,9 +276,6 @@ impl Verifier {
         let ids = [property];
         let mut player = Player::new(point, point.timeline.here(), &ids);
         player.timeout_ms *= OUTAGE_FACTOR;
-        player.take_all(lines);
-        player.settle();
-        self.events += player.events;
-        player.violation.is_some()
+        self.play(player, lines).is_some()
     }
 }

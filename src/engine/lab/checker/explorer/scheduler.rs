@@ -1,0 +1,223 @@
+//! Decides when the faults and requests of a timed run happen: a few single ones, or many in epochs.
+//!
+//! Single faults hardly ever keep several related messages in flight while the cluster moves on, as a congested link or
+//! a retransmitting proxy does. So each epoch has its own partition and a few requests, and some of its messages, or
+//! copies of them, arrive only when a later partition heals.
+
+use super::faults::Faults;
+use super::player::Player;
+use crate::lab::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
+use crate::lab::swarm::template::{chance, pick};
+use crate::network::{EnvelopeId, SimRng};
+use crate::node::NodeId;
+use crate::scenario::write_action;
+use crate::world::Action;
+
+const SINGLE_FAULTS_MAX: u64 = 8;
+/// The most requests in a burst or an epoch, and the most epochs in a run.
+const REQUESTS_MAX: u64 = 16;
+const EPOCHS_MAX: u64 = 5;
+/// The longest short epoch, in message delays. A long one lasts for one to two of the longest timeout.
+const SHORT_HOPS_MAX: u64 = 20;
+
+#[derive(Default)]
+struct Epoch {
+    /// The share of its messages that are late, and whether they also arrive on time.
+    late_percent: u32,
+    is_copy: bool,
+    /// The earliest and the latest arrival. If they are equal, the messages keep their order.
+    arrival_ms: (u64, u64),
+    /// The sender and the receiver of each of its messages, and the node that had the most in the last epoch.
+    traffic: Vec<NodeId>,
+    busiest: Option<NodeId>,
+}
+
+pub struct Scheduler {
+    faults: Faults,
+    pub rng: SimRng,
+    epoch: Epoch,
+    /// The newest message for which it is decided whether it is late.
+    newest: Option<EnvelopeId>,
+}
+
+impl Scheduler {
+    pub fn new(faults: Faults, seed: u64) -> Self {
+        Self { faults, rng: SimRng::new(seed), epoch: Epoch::default(), newest: None }
+    }
+
+    /// Injects a few faults of a few kinds: one that is rare among all kinds is common among a few (swarm testing, Groce
+    /// et al. 2012). Early runs have no filters, which make counterexamples hard to read.
+    pub fn play_single_faults(&mut self, player: &mut Player<'_>, is_early: bool, must_heal: bool) {
+        let rng = &mut self.rng;
+        if chance(rng, if player.lines.is_empty() { 75 } else { 25 }) {
+            let until_ms = player.next_line_ms() + player.timeout_ms / 2;
+            while player.is_unsettled() && player.step(until_ms) {}
+            player.run_until(player.next_line_ms() + rng.between(0, 1_500));
+        }
+        let kinds = self.faults.allowed.iter().filter(|kind| !is_early || kind.lines != FILTER);
+        let kinds = kinds.filter(|kind| chance(rng, if kind.lines == REQUEST { 75 } else { 30 }));
+        let kinds: Vec<&str> = kinds.flat_map(|kind| vec![kind.lines; kind.weights[0]]).collect();
+        let count = rng.between(1, SINGLE_FAULTS_MAX);
+        let mut faults: Vec<&str> = (0..count).filter_map(|_| pick(rng, &kinds).copied()).collect();
+        faults.extend((must_heal || chance(rng, 50)).then_some(HEAL));
+        // A stalled cluster may show only once something is asked of it.
+        faults.extend(chance(rng, 50).then_some(REQUEST));
+        for fault in faults {
+            let at_ms = self.wait(player, fault.contains("{message"));
+            let count = if fault == REQUEST && chance(&mut self.rng, 15) { REQUESTS_MAX } else { 1 };
+            (0..count).for_each(|_| self.inject(player, at_ms, fault));
+        }
+        (self.epoch, self.newest) = (Epoch::default(), None);
+    }
+
+    /// Lets the run go on for a random time, or number of events or of state changes. Returns the time for the fault.
+    fn wait(&mut self, player: &mut Player<'_>, needs_message: bool) -> u64 {
+        let (rng, longest_ms) = (&mut self.rng, player.timeout_ms / 2);
+        let (mut events, mut changes, wait_ms) = match rng.between(0, 9) {
+            0 | 1 => (0, 0, 0),
+            2 | 3 => (rng.between(1, 8), 0, 0),
+            4 => (rng.between(1, 40), 0, 0),
+            5 | 6 => (0, rng.between(1, 3), 0),
+            7 => (0, 0, rng.between(1, 2_000)),
+            8 => (0, 0, rng.between(0, longest_ms / 3)),
+            _ => (0, 0, rng.between(0, longest_ms)),
+        };
+        let earliest_ms = player.next_line_ms() + wait_ms;
+        player.run_until(earliest_ms - 1);
+        while (events + changes > 0 || (needs_message && player.world().network().envelopes_len() == 0))
+            && player.step(earliest_ms + longest_ms)
+        {
+            let has_changed = player.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1);
+            (events, changes) = (events.saturating_sub(1), changes.saturating_sub(has_changed.into()));
+        }
+        player.next_line_ms().max(earliest_ms)
+    }
+
+    /// At the end all faults are healed and all late messages have arrived.
+    pub fn play_epochs(&mut self, player: &mut Player<'_>) {
+        let (world, start_ms, rng) = (player.world(), player.next_line_ms(), &mut self.rng);
+        let (hop_ms, seen_ms) = (world.network().options.latency_ms.max(1), self.faults.timer_ms_max);
+        let timer_ms = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(start_ms)).max().unwrap_or(0);
+        let timer_ms = if seen_ms > 2 * timer_ms { rng.between(timer_ms, seen_ms) } else { timer_ms };
+        let long_ms = timer_ms.min(player.timeout_ms / 2).max(SHORT_HOPS_MAX * hop_ms);
+        let mut bounds = vec![start_ms + long_ms];
+        for last in 0..rng.between(2, EPOCHS_MAX) as usize {
+            let length_ms =
+                if chance(rng, 50) { (2 * hop_ms, SHORT_HOPS_MAX * hop_ms) } else { (long_ms, 2 * long_ms) };
+            bounds.push(bounds[last] + rng.between(length_ms.0, length_ms.1));
+        }
+        // Late messages arrive within one message delay of a heal, and so before those that the heal lets through.
+        for (index, start_ms) in bounds.iter().enumerate() {
+            self.inject(player, *start_ms, HEAL);
+            self.epoch.late_percent = 0;
+            self.run_before(player, start_ms + hop_ms);
+            if let [end_ms, later @ ..] = &bounds[index + 1..] {
+                let arrival_ms = *later.first().filter(|_| chance(&mut self.rng, 75)).unwrap_or(end_ms);
+                let spread_ms = if chance(&mut self.rng, 50) { 0 } else { hop_ms - 1 };
+                self.play_epoch(player, start_ms + hop_ms, *end_ms, (arrival_ms, arrival_ms + spread_ms));
+            }
+        }
+        (self.epoch, self.newest) = (Epoch::default(), None);
+    }
+
+    fn play_epoch(&mut self, player: &mut Player<'_>, start_ms: u64, end_ms: u64, arrival_ms: (u64, u64)) {
+        let (rng, kinds, traffic) = (&mut self.rng, &self.faults.allowed, &self.epoch.traffic);
+        let allows = |word| kinds.iter().any(|kind| kind.word == word);
+        let busiest = player.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
+        let late_percent = *pick(rng, &[0, 25, 100, 100]).filter(|_| allows("delay")).unwrap_or(&0);
+        let is_copy = allows("duplicate") && chance(rng, 50);
+        self.epoch = Epoch { late_percent, is_copy, arrival_ms, traffic: Vec::new(), busiest };
+        let lasting: Vec<&str> = kinds.iter().flat_map(|kind| vec![kind.lines; kind.weights[1]]).collect();
+        let mut plan = Vec::from_iter(pick(rng, &lasting).map(|fault| (start_ms, *fault)));
+        plan.extend((allows("force") && chance(rng, 50)).then_some((start_ms, TIMEOUT)));
+        plan.extend((0..rng.between(2, REQUESTS_MAX)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
+        plan.sort_by_key(|(at_ms, _)| *at_ms);
+        plan.into_iter().for_each(|(at_ms, fault)| self.inject(player, at_ms, fault));
+    }
+
+    fn inject(&mut self, player: &mut Player<'_>, at_ms: u64, fault: &str) {
+        self.run_before(player, at_ms);
+        for words in self.faults.lines(fault, player, self.epoch.busiest, &mut self.rng) {
+            player.take((at_ms, words));
+        }
+    }
+
+    /// Plays the events before a time, and decides for each message as soon as it is sent whether it is late.
+    fn run_before(&mut self, player: &mut Player<'_>, end_ms: u64) {
+        let Self { rng, epoch, newest, .. } = self;
+        while let Some(at_ms) = Some(player.next_line_ms()).filter(|at_ms| *at_ms <= end_ms) {
+            player.run_until(at_ms - 1);
+            let sent = player.world().network().envelopes().filter(|it| Some(it.id) > *newest);
+            for (envelope, due_ms, ends) in Vec::from_iter(sent.map(|it| (it.id, it.due_ms, [it.from, it.to]))) {
+                epoch.traffic.extend(ends);
+                let by_ms = rng.between(epoch.arrival_ms.0, epoch.arrival_ms.1).saturating_sub(due_ms);
+                let is_late = by_ms > 0 && chance(rng, epoch.late_percent);
+                let copy = epoch.is_copy.then_some(Action::Duplicate { envelope });
+                for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]).filter(|_| is_late) {
+                    player.take((at_ms, write_action(player.world(), &action)));
+                }
+            }
+            *newest = player.world().network().envelopes().map(|it| it.id).max().max(*newest);
+            if !player.step(end_ms - 1) {
+                return;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::super::{SearchConfig, start_point::StartPoint};
+    use super::*;
+    use crate::scenario::read_with;
+    use crate::world::Status;
+
+    /// An impossible line is skipped, so a misspelt row would inject nothing.
+    #[test]
+    fn each_kind_of_fault_has_only_possible_lines_for_some_seed() {
+        let script = "protocol raft\nnodes a b c d\nat 1s crash d\nat 1s pause c\nat 1s force no_leader at a\nrun 1s";
+        let scenario = read_with(&crate::testing::registry(), script, None).unwrap();
+        let point = StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap();
+        let mut faults = Faults::new(scenario.info().unwrap(), &[], true);
+        for kind in faults.allowed.clone() {
+            let is_whole = |seed| {
+                let mut player = Player::new(&point, point.timeline.here(), &[]);
+                let lines = faults.lines(kind.lines, &player, None, &mut SimRng::new(seed));
+                lines.iter().for_each(|words| player.take((1_001, words.clone())));
+                player.lines.len() == lines.len() && lines.len() >= kind.lines.split("; ").count().min(3)
+            };
+            assert!((0..100).any(is_whole), "{}", kind.lines);
+        }
+    }
+
+    #[test]
+    fn copies_outlast_a_partition_and_every_run_ends_healed() {
+        let scenario = read_with(&crate::testing::registry(), "protocol raft\nnodes a b c\nrun 1s", None).unwrap();
+        let point = StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap();
+        let mut outlasting = 0;
+        for seed in 0..10 {
+            let mut player = Player::new(&point, point.timeline.here(), &[]);
+            Scheduler::new(Faults::new(scenario.info().unwrap(), &[], false), seed).play_epochs(&mut player);
+            let (world, network) = (player.world(), player.world().network());
+            assert!(network.cuts().next().is_none(), "seed {seed}");
+            assert!(world.machines().all(|(_, machine)| machine.status() == Status::Running), "seed {seed}");
+            assert!(network.envelopes().all(|it| it.due_ms <= world.now_ms() + 2 * network.options.latency_ms));
+
+            // A copy that is in flight from before a cut until after it.
+            let mut replay = Player::new(&point, point.timeline.here(), &[]);
+            let mut copied_ms = Vec::new();
+            for (at_ms, words) in &player.lines {
+                replay.take((*at_ms, words.clone()));
+                let network = replay.world().network();
+                if words.starts_with("duplicate") {
+                    copied_ms.push(*at_ms);
+                } else if words == "merge" {
+                    let cut_ms = replay.lines.iter().rfind(|(_, words)| words.starts_with("cut")).map_or(0, |it| it.0);
+                    let is_old = |sent_ms: u64| sent_ms < cut_ms && copied_ms.contains(&(sent_ms + 1));
+                    outlasting += network.envelopes().filter(|it| is_old(it.sent_ms)).count();
+                }
+            }
+        }
+        assert!(outlasting > 10, "{outlasting}");
+    }
+}

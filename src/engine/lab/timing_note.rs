@@ -1,0 +1,34 @@
+//! The sentence of a report that says what a counterexample does to timers and clocks.
+
+use super::fault_kinds::drift_percent;
+use crate::info::ProtocolInfo;
+use crate::registry::Registry;
+use crate::scenario::read_with;
+
+/// The actions that take a timer out of step with real time, each with what it does.
+const UNTIMELY: [(&str, &str); 4] = [
+    ("force", "a timer that fires early"),
+    ("hold", "a timer that is held back"),
+    ("pause", "a paused clock"),
+    ("clock", "a clock that drifts"),
+];
+
+/// A sentence on what the steps of a shrunk counterexample need of timers and clocks, if anything.
+pub fn of_steps(info: &ProtocolInfo, steps: &[&str]) -> Option<String> {
+    let first = |(word, what): &(&str, &str)| {
+        steps.iter().find(|step| step.split(' ').next() == Some(word)).map(|step| format!("{what} (“{step}”)"))
+    };
+    let needs: Vec<String> = UNTIMELY.iter().filter_map(first).collect();
+    let advice = match (&info.loaded, drift_percent(info)) {
+        (None, _) => "",
+        (_, None) => " If the protocol is safe only while timers keep their order, declare that with “timing”.",
+        _ => " That is within the declared timing assumption.",
+    };
+    (!needs.is_empty()).then(|| format!("Timing: the counterexample uses {}.{advice}", needs.join(" and ")))
+}
+
+/// A sentence on what a shrunk script needs of timers and clocks, if anything.
+pub fn timing_note(registry: &Registry, script: &str) -> Option<String> {
+    let actions = script.lines().filter_map(|text| Some(text.strip_prefix("at ")?.trim().split_once(' ')?.1.trim()));
+    of_steps(read_with(registry, script, None).ok()?.info().ok()?, &actions.collect::<Vec<_>>())
+}
