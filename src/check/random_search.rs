@@ -259,8 +259,9 @@ impl<P: Model> RandomSearch<P> {
     fn take_in_style(&mut self, walk: &mut Walk, style: &Style, Enabled { node, what, .. }: Enabled) {
         let before = self.space.state(&walk.row).machines()[usize::from(node)];
         let Some(effect) = self.take(walk, node, what) else { return };
-        // Any change counts: what a node forgets need not be among the fields that the invariants see.
-        let is_telling = effect.machine != before && effect.sent.0 < effect.sent.1 && !matches!(what, Move::Request(_));
+        // What a node forgets need not be among the fields that the invariants see.
+        let has_changed = effect.is_checked || (style.forgets > 0 && effect.machine != before);
+        let is_telling = has_changed && effect.sent.0 < effect.sent.1 && !matches!(what, Move::Request(_));
         if what == Move::Crash && self.rng.chance(REBOOT_PERCENT) {
             self.take(walk, node, Move::Restart);
         } else if is_telling && self.rng.chance(style.forgets) && self.take(walk, node, Move::Crash).is_some() {

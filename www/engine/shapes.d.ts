@@ -1928,7 +1928,7 @@ export type HuntSampling = {
    */
   runs: number;
   /**
-   * How many start states the runs have discovered.
+   * How many runs are kept for later ones to continue, because the rule under test has an effect in them.
    */
   startStates: number;
   /**
