@@ -63,10 +63,11 @@ test('only --harsh delays a request', () => {
     ['CopyArgs{Term', 'CopyArgs{Sent: time.Now(), Term'],
     inHandler('if time.Since(args.Sent) > 150*time.Millisecond { panic("late") }'),
   );
-  const { failure, runs } = check(folder, '--harsh', '--part', 'log', ...SEARCH);
-  // A slow machine may stop shrinking while other faults are left.
-  assert.deepEqual([failure.faults.includes('slow requests'), failure.needsHarsh], [true, true]);
-  const fair = check(folder, '--part', 'log', '--runs', String(runs));
+  // The second run of this seed fails, so there is little to shrink.
+  const search = ['--part', 'log', '--seed', '4', '--runs', '8'];
+  const { failure } = check(folder, '--harsh', ...search);
+  assert.deepEqual([failure.faults, failure.needsHarsh], [['slow requests'], true]);
+  const fair = check(folder, ...search);
   assert.deepEqual([fair.status, fair.saved[0].status], [0, 'skipped']);
 });
 

@@ -40,7 +40,12 @@ var (
 func hint(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); text != lastHint {
 		lastHint = text
-		note("Hint", "%s, apparently against the paper", text)
+		// In brackets, because a sentence may go on with the step's next note.
+		if last := len(text) - 1; text[last] == ')' {
+			note("Hint", "%s; apparently against the paper)", text[:last])
+		} else {
+			note("Hint", "%s (apparently against the paper)", text)
+		}
 	}
 }
 
