@@ -131,6 +131,15 @@ test('--field maps a field, --env reaches the code, and a log file becomes debug
   assert.match(stdout, /s0 commits up to index 1[\s\S]*logs “a"b”/);
 });
 
+test('a long map shows its highest keys', () => {
+  const fills = inHandler(
+    'rf.seen = map[int]int{}; for i := 0; i < 20; i++ { rf.seen[i] = 1 }; args.Entries[0].Command = 7',
+  );
+  const { failure } = check(student(['type Raft struct {', 'type Raft struct { seen map[int]int;'], fills));
+  const { stdout } = lab(['run', '--tables', '--plugin', failure.moduleFile, failure.scriptFile]);
+  assert.match(stdout, /\[17 more, then 17:1 18:1 19:1\]/);
+});
+
 test('no Go, and an old one', () => {
   const folder = write({ go: '#!/bin/sh\necho go version go1.21.5 linux/amd64\n' });
   const message = (PATH) => lab(['go', student()], { env: { ...ENV, PATH } }).stderr;

@@ -22,7 +22,7 @@ assert.ok(readFileSync(failure.moduleFile).length > 8 << 20);
 async function shows(frame, tab, words) {
   const element = document.getElementById('lab');
   await element.seek(frame);
-  [...element.shadowRoot.querySelectorAll('[role=tab]')].find((one) => one.textContent === tab)?.click();
+  element.shadowRoot.querySelector(`[data-tab="${tab}"]`).click();
   return element.shadowRoot.textContent.includes(words);
 }
 
@@ -66,10 +66,10 @@ for (const name of BROWSER_NAMES) {
     const story = await element.evaluate((one) => one.lab.story(1, one.frame));
     const { frame } = story.find((line) => JSON.stringify(line).includes('got 1 entries'));
     for (const [tab, words] of [
-      ['Now', 'currentTerm'],
-      ['Now', placeOf('rf.log = args.Entries')],
-      ['Now', 'got 1 entries'],
-      ['Messages', 'Term: 1, Entries: [{1 101}]'],
+      ['state', 'currentTerm'],
+      ['state', placeOf('rf.log = args.Entries')],
+      ['state', 'got 1 entries'],
+      ['messages', 'Term: 1, Entries: [{1 101}]'],
     ])
       await page.waitForFunction(shows, { polling: 200 }, frame, tab, words);
 

@@ -10,23 +10,24 @@ import { must } from '../shell.mjs';
 const CEILING = 1.05;
 /** With gzip. */
 const MODULE_KB = {
-  watercraft: 325,
-  raft: 375,
-  itchain: 388,
-  pocket: 407,
-  'watercraft-sockets': 444,
-  'raft-sockets': 494,
-  'itchain-sockets': 505,
+  watercraft: 327,
+  raft: 376,
+  itchain: 391,
+  pocket: 410,
+  'watercraft-sockets': 446,
+  'raft-sockets': 497,
+  'itchain-sockets': 507,
   trace: 210,
   editor: 227,
-  checker: 548,
-  'checker-2': 623,
+  checker: 551,
+  'checker-2': 625,
   explainer: 620,
-  plugin: 625,
-  'plugin-tools': 811,
+  plugin: 632,
+  'plugin-tools': 818,
+  'plugin-wasi': 836,
 };
 const SHELL_KB = 5.4;
-const TARBALL_KB = 10_600;
+const TARBALL_KB = 11_760;
 const COPIED = [
   { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 7590 },
   { name: 'consensus-lab', entry: 'element.js', kB: 20_250 },

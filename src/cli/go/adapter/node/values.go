@@ -5,6 +5,7 @@ package node
 // Reads the student's values by reflection, and writes them as text. None of the student's code is called for that.
 
 import (
+	"cmp"
 	"encoding"
 	"encoding/gob"
 	"reflect"
@@ -17,6 +18,8 @@ import (
 const (
 	shownItemsMax = 12
 	shownDepthMax = 5
+	// Of a map with more items, only the last are shown: its keys are usually terms or indices.
+	shownLastPairs = 3
 )
 
 type shape struct {
@@ -143,7 +146,13 @@ func appendText(out []byte, v reflect.Value, depth int) []byte {
 			key := append(appendText(nil, entry.Key(), depth+1), ':')
 			pairs = append(pairs, string(appendText(key, entry.Value(), depth+1)))
 		}
-		slices.Sort(pairs)
+		// Shorter keys come first, which puts numbers in order.
+		slices.SortFunc(pairs, func(a, b string) int {
+			return cmp.Or(strings.IndexByte(a, ':')-strings.IndexByte(b, ':'), strings.Compare(a, b))
+		})
+		if earlier := len(pairs) - shownLastPairs; len(pairs) > shownItemsMax {
+			pairs = append([]string{strconv.Itoa(earlier) + " more, then"}, pairs[earlier:]...)
+		}
 		return appendText(out, reflect.ValueOf(pairs), depth)
 	}
 	return append(out, "…"...)
