@@ -37,6 +37,18 @@ async function secondsOf(program, args) {
   return status === 0 ? (performance.now() - began) / 1000 : Number.POSITIVE_INFINITY;
 }
 
+/**
+ * As `secondsOf`, with the least time limit that gives a counterexample. That leaves out the search for a shorter one.
+ * @type {typeof secondsOf}
+ */
+async function secondsToFirst(program, args) {
+  for (let ms = 50; ms < LIMIT_S * 1000; ms = Math.ceil(1.3 * ms)) {
+    const seconds = await secondsOf(program, args.with(args.indexOf('--time-limit') + 1, `${ms}ms`));
+    if (Number.isFinite(seconds)) return seconds;
+  }
+  return Number.POSITIVE_INFINITY;
+}
+
 /** @param {boolean} quick @returns {Promise<Row[]>} */
 export async function bugRows(quick) {
   await must('Compiling the command line', 'cargo', ['build', '--quiet', '--release', '--bin', 'consensus-lab']);
@@ -44,19 +56,24 @@ export async function bugRows(quick) {
   const [program, file] = [path.join(target, 'release', 'consensus-lab'), path.join(target, 'tmp', 'planted.js')];
   mkdirSync(path.dirname(file), { recursive: true });
   /** @param {string} command @param {string[]} args - a seed follows them */
-  const overSeeds = async (command, args, count = quick ? 1 : 5) => {
+  const overSeeds = async (command, args, count = quick ? 1 : 5, time = secondsOf) => {
     const all = [];
     // Once most seeds have found nothing, the median is known.
     for (let seed = 1; seed <= count && all.filter((s) => !Number.isFinite(s)).length <= count / 2; seed++) {
-      all.push(await secondsOf(command, [...args, String(seed)]));
+      all.push(await time(command, [...args, String(seed)]));
     }
     return median(all);
   };
   /** @param {string} source @param {string} protocol @param {string[]} [more] @param {number} [seeds] */
-  const find = (source, protocol, more = [], seeds = undefined) => {
+  const find = (source, protocol, more = [], seeds = undefined, time = secondsOf) => {
     writeFileSync(file, source);
     const limits = ['--threads', '1', '--time-limit', `${LIMIT_S}s`];
-    return overSeeds(program, ['find', '--plugin', file, '--protocol', protocol, ...limits, ...more, '--seed'], seeds);
+    return overSeeds(
+      program,
+      ['find', '--plugin', file, '--protocol', protocol, ...limits, ...more, '--seed'],
+      seeds,
+      time,
+    );
   };
   /** @param {Bug} bug */
   const planted = ({ plugin, rule }) => edited(read(PLANTED, plugin), RegExp(`ctx\\.rules\\.${rule}\\b`, 'g'), 'false');
@@ -67,6 +84,7 @@ export async function bugRows(quick) {
     'in the code': (bug) => find(planted(bug), bug.protocol),
     'with the rule named': (bug) => find(read(PLANTED, bug.plugin), bug.protocol, ['--off', bug.rule]),
     'without starts and workload': (bug) => find(bare(planted(bug)), bug.protocol),
+    'until the first counterexample': (bug) => find(planted(bug), bug.protocol, [], undefined, secondsToFirst),
     'by the plain scheduler': ({ plugin, rule }) =>
       overSeeds(process.execPath, [path.join(PLANTED, 'baseline.mjs'), path.join(PLANTED, plugin), rule, `${LIMIT_S}`]),
   };
