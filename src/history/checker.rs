@@ -147,14 +147,26 @@ impl<O: Transition, C> Checker<O, C> {
 
     /// Records that a pending operation will never get a response.
     pub fn abandon(&mut self, id: u64, limits: &Limits) {
-        let Some(operation) = self.operation(id) else { return };
+        self.abandon_one_of(&[id], limits);
+    }
+
+    /// The same for one of these equal pending operations. `ids` are as for [`Self::respond`].
+    #[doc(hidden)]
+    pub fn abandon_one_of(&mut self, ids: &[u64], limits: &Limits) {
+        let Some((last, operation)) = ids.last().and_then(|&last| Some((last, self.operation(last)?))) else { return };
         if !operation.is_read() {
             let kind = self.count_abandoned(operation, limits);
-            for candidate in &mut self.candidates {
-                candidate.used[kind] += u32::from(candidate.output(id).is_some());
+            for candidate in std::mem::take(&mut self.candidates) {
+                for &id in ids {
+                    let mut rest = candidate.clone().completed(id, last);
+                    rest.used[kind] += u32::from(candidate.output(id).is_some());
+                    self.candidates.push(rest);
+                }
             }
         }
-        self.cancel(id);
+        self.pending.retain(|pending| pending.id != last);
+        let candidates = std::mem::take(&mut self.candidates);
+        self.keep(candidates, limits);
     }
 
     /// Stops tracking a read, or an update that cannot have taken effect yet.

@@ -80,11 +80,11 @@ impl ClientHistory {
         if let Some(order) = &mut key.order {
             let equal = order.pending().iter().filter(|it| it.caller == node && it.operation == operation);
             let ids: Vec<u64> = equal.map(|it| it.id).collect();
-            match (kind, ids.last()) {
-                (_, None) => {}
-                (AnswerKind::Done, _) => drop(order.respond(&ids, &|expected| expected.accepts(text), &LIMITS)),
-                (AnswerKind::Failed, _) if !is_read => order.fail(&ids, &LIMITS),
-                (_, Some(newest)) => order.abandon(*newest, &LIMITS),
+            match kind {
+                _ if ids.is_empty() => {}
+                AnswerKind::Done => drop(order.respond(&ids, &|expected| expected.accepts(text), &LIMITS)),
+                AnswerKind::Failed if !is_read => order.fail(&ids, &LIMITS),
+                _ => order.abandon_one_of(&ids, &LIMITS),
             }
         }
         let is_proved = key.order.take_if(|order| order.witness().is_none()).map(|order| order.is_exhaustive());

@@ -58,6 +58,35 @@ fn a_stale_read_is_found_among_many_open_requests() {
     );
 }
 
+/// One node with an atomic register. A request takes effect, and is answered, at any later time and in any order.
+const ATOMIC: &str = "
+    const keep = (ctx, s, _, request) => void s.open.push({ request });
+    export default {
+      name: 'atomic', init: () => ({ value: 'none', open: [] }), linearizable: 'register',
+      requests: {
+        read: keep, 'write {value}': keep, 'cas {old} {new}': keep,
+        'apply {index}'(ctx, s, { index }) {
+          const it = s.open[index % s.open.length], words = it?.request.split(' ');
+          if (!it || it.text || (words[0] === 'cas' && words[1] !== s.value)) return;
+          it.text = words[0] === 'read' ? s.value : (s.value = words.at(-1));
+        },
+        'end {index} {how}'(ctx, s, { index, how }) {
+          const [it] = s.open.splice(index % s.open.length, 1);
+          if (it) ctx.reply(it.request, it.text ?? 'no', how === 'unknown' ? how : it.text ? 'done' : 'failed');
+        },
+      },
+    };";
+
+#[test]
+fn no_order_of_answers_to_equal_requests_raises_a_false_alarm() {
+    let steps = ["read", "write 1", "cas 1 2", "apply 0", "apply 1", "end 0 unknown", "end 0 sure", "end 1 sure"];
+    let actions = steps.map(|step| format!("'{step}'")).join(", ");
+    let start = format!("starts: {{ one: {{ script: 'nodes a\\nrun 0s', requests: [{actions}] }} }}, requests: {{");
+    let args = ["find", "--protocol", "atomic", "--requests", "8", "--crashes", "0", "--events", "0", "--moves", "0"];
+    let output = with_plugin("atomic", &ATOMIC.replace("requests: {", &start), &args, "");
+    assert!(out(&output).starts_with("# No invariant is violated within the bounds."), "{}", out(&output));
+}
+
 #[test]
 fn a_store_is_checked_by_key() {
     let histories = [
