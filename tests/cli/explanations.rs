@@ -81,3 +81,19 @@ fn a_plug_in_without_notes_is_explained_by_its_messages_and_cells() {
         assert!(text.contains(line), "{line}: {text}");
     }
 }
+
+#[test]
+fn a_long_cell_shows_its_change_and_a_filter_is_not_one_message() {
+    let code = "export default {
+      name: 'long', init: () => ({ round: 'idle ' + 'x'.repeat(40) }),
+      requests: { ask(ctx) { ctx.broadcast('Ping'); ctx.setTimer('wait', 500); } },
+      on: { Ping: (ctx, s, _, from) => ctx.send(from, 'Pong'), Pong: (ctx) => ctx.cancelTimer('wait') },
+      timers: { wait(ctx, s) { s.round = s.round.replace('idle', 'lost'); } },
+      invariants: { heard: (states) => states.every((s) => s.round.startsWith('idle')) },
+    };";
+    let script = "protocol long\nnodes a b c\nat 1s drop every Pong any -> a\nat 2s ask at a\nrun 3s\n\
+                  expect property heard\nverdict holds\n";
+    let text = out(&super::plugins::with_plugin("long-cell", code, &["run", "-"], script));
+    assert!(text.contains("Round: idle x") && text.contains("… → lost x"), "{text}");
+    assert!(text.contains("One message filter."), "{text}");
+}

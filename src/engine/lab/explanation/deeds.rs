@@ -40,6 +40,7 @@ pub(super) fn fault_noun(action: &Action<Erased>) -> Option<&'static str> {
         Action::Drop { .. } => treated(Treatment::Drop),
         Action::Duplicate { .. } => treated(Treatment::Duplicate),
         Action::Delay { by_ms, .. } => treated(Treatment::Delay { by_ms: *by_ms }),
+        Action::Trap { trap } if trap.nth.is_none() => "message filter",
         Action::Trap { trap } => treated(trap.what),
         _ => return None,
     })
@@ -161,7 +162,7 @@ pub(super) fn deeds_of(record: &Record, is_late: bool, failure: &Failure) -> Vec
     input.into_iter().chain(effects.into_iter().map(|phrase| (step.node, phrase))).collect()
 }
 
-pub(super) fn shown(content: &Content) -> String {
+fn shown(content: &Content) -> String {
     let length = content.text.chars().count();
     match length.checked_sub(CELL_CHARS_MAX) {
         _ if content.values.is_empty() => "none".to_owned(),
@@ -169,6 +170,18 @@ pub(super) fn shown(content: &Content) -> String {
         Some(excess @ 1..) => format!("…{}", content.text.chars().skip(excess).collect::<String>()),
         _ => content.text.clone(),
     }
+}
+
+/// "old → new". Long cells that end alike are shown from where they differ.
+pub(super) fn shown_change(was: &Content, now: &Content) -> String {
+    let mut both = [was, now].map(shown);
+    if both[0] == both[1] && both[0].starts_with('…') {
+        let same = was.text.chars().zip(now.text.chars()).take_while(|(one, other)| one == other).count();
+        let skipped = same.saturating_sub(CELL_CHARS_MAX / 2);
+        let part = |it: &Content| it.text.chars().skip(skipped).take(CELL_CHARS_MAX).collect::<String>();
+        both = [was, now].map(|it| format!("{}{}…", if skipped > 0 { "…" } else { "" }, part(it)));
+    }
+    both.join(" → ")
 }
 
 /// "a does not vote for b", for a phrase of the form "@ ~verb …".

@@ -3,7 +3,7 @@
 use super::super::actions::Description;
 use super::super::caption::sentences_of;
 use super::super::words::{beginning, envelope_words};
-use super::deeds::{deeds, deeds_of, difference, effects, fault_noun, is_bare, is_late, negated, shown};
+use super::deeds::{deeds, deeds_of, difference, effects, fault_noun, is_bare, is_late, negated, shown_change};
 use super::failure::{Failure, Test};
 use super::record::{Change, Kind, Record, index_of};
 use super::select::Item;
@@ -71,9 +71,7 @@ impl Writer<'_> {
         });
         let title = |change: &Change| failure.info.columns[change.column].title;
         let changes = changes.into_iter().take(CHANGES_MAX);
-        parts.extend(
-            changes.map(|change| format!("{}: {} → {}", title(change), shown(&change.was), shown(&change.now))),
-        );
+        parts.extend(changes.map(|change| format!("{}: {}", title(change), shown_change(&change.was, &change.now))));
         parts.join(" · ")
     }
 
