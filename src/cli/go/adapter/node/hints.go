@@ -132,7 +132,8 @@ func checkRemoval(was, now variables) {
 }
 
 func checkLeader(was, now variables) {
-	if e, ok := now.log.at(now.commit); ok && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
+	// In a request's handler, the index comes from another leader.
+	if e, ok := now.log.at(now.commit); ok && handled.name == "" && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
 		hint("commits index %d of term %d by counting replicas in term %d%s", now.commit, e.term, now.term, commitField.at())
 	}
 	if list := indirect(matchField.value()); was.role != "leader" && list.IsValid() && stalled == 0 {
