@@ -25,7 +25,7 @@ pub(super) struct Corpus {
 }
 
 impl Corpus {
-    /// Records the end of a walk whose last step was at this node.
+    /// Records the end of a walk as seen from this node.
     pub fn add<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) {
         let outline =
             |id: &Id| space.interner.machines[*id as usize].machine.state().map(P::outline).unwrap_or_default();

@@ -295,10 +295,11 @@ impl<P: Model> Interner<P> {
         world.make_hollow();
         self.spare_world = Some((links, world));
         let is_still = (machine, links) == (cause.machine, cause.links) && sent.0 == sent.1;
-        let is_idle = is_still && step.replies.is_empty();
+        let has_answer = !step.replies.is_empty();
+        let is_idle = is_still && !has_answer;
         let is_futile = is_still && step.replies.iter().all(|(_, answer)| !matches!(answer, Answer::Done(_)));
         self.has_news |= matches!(step.key_fields, (Some(before), Some(after)) if before != after)
-            || (self.has_history && !is_futile && !step.replies.is_empty());
+            || (self.has_history && !is_futile && has_answer);
         let request = match step.event {
             Some(Event::Request(request)) => Some(request),
             _ => None,
@@ -306,7 +307,7 @@ impl<P: Model> Interner<P> {
         let [before, after] = [cause.machine, machine].map(|id| self.tables.machines[id as usize]);
         // The two fingerprints of a machine differ only if the protocol declares what its observer sees.
         let looks_the_same = before.observed == after.observed && after.observed != after.fingerprint;
-        let is_news = !looks_the_same || request.is_some() || !step.replies.is_empty() || self.goal.is_some();
+        let is_news = !looks_the_same || request.is_some() || has_answer || self.goal.is_some();
         let is_observed = self.has_history && is_news && (step.node.is_some() || cause.what == Move::Crash);
         let observation =
             is_observed.then(|| self.observation(Observation { machine, request, replies: step.replies, measured }));
@@ -331,6 +332,7 @@ impl<P: Model> Interner<P> {
             is_checked,
             is_idle,
             is_futile,
+            has_answer,
             uses_channels,
         };
         tables.effects.push(effect);

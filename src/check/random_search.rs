@@ -14,7 +14,7 @@ use super::replay::{Witness, replay};
 use super::rng::Rng;
 use super::scope::{Budget, STEPS_MAX};
 use super::space::Space;
-use super::tables::{Effect, Move};
+use super::tables::Move;
 use super::walk::Walk;
 use crate::model::Model;
 use crate::timeline::Cursor;
@@ -23,23 +23,23 @@ use crate::timeline::Cursor;
 const CACHE_BYTES_MAX: usize = 96 << 20;
 /// The episodes of a walk from the start state are drawn from these, and those of one that continues another.
 const EPISODES: [u64; 3] = [12, 24, 48];
-const FURTHER_EPISODES: [u64; 3] = [3, 6, 12];
+const FURTHER_EPISODES: [u64; 3] = [4, 8, 24];
 /// A walk has at most this many more episodes than its bounds have steps.
 const LATE_EPISODES: u64 = 5;
 /// The share of walks that continue one of the corpus.
-const CONTINUED_PERCENT: u64 = 75;
+const CONTINUED_PERCENT: u64 = 85;
 /// The deliveries of an episode that is cut short, with three nodes. A request and its response take two.
 const DELIVERIES: [u64; 9] = [0, 0, 1, 2, 2, 2, 3, 4, 6];
 const DELIVERIES_MAX: u64 = 32;
-/// The draws for a first step that has an effect, such as a write to the leader.
-const FIRST_STEP_TRIES: usize = 4;
+/// The draws for a step that has an effect, such as a write to the leader.
+const TRIES: usize = 4;
 /// The share of crashed nodes that restart at once.
 const REBOOT_PERCENT: u64 = 90;
 
 /// The kinds of steps that begin an episode, each with the weights that a walk may give it. `None` is a late message.
 const EPISODE_STARTS: [(Option<Budget>, &[usize]); 6] = [
     (None, &[0, 1, 2, 4]),
-    (Some(Budget::Timers), &[1, 3, 6]),
+    (Some(Budget::Timers), &[1, 1, 3, 6]),
     (Some(Budget::Requests), &[1, 3, 6]),
     (Some(Budget::Crashes), &[0, 0, 1, 3]),
     (Some(Budget::Restarts), &[4]),
@@ -47,29 +47,26 @@ const EPISODE_STARTS: [(Option<Budget>, &[usize]); 6] = [
 ];
 
 /// The probabilities of one walk, in percent.
+#[derive(Default)]
 struct Style {
     /// The kinds of first steps, each repeated by its weight.
     starts: Vec<Option<Budget>>,
-    /// That an episode goes on until its messages are delivered.
+    /// Whether a node gets no request while it owes an answer. Queues hide what the answers would show.
+    is_patient: bool,
+    /// That an episode goes on until its messages are delivered, and that it cuts off no node.
     completes: u64,
-    /// That it begins at the same node as the last.
-    stays: u64,
-    /// That it keeps the last one's partition, and that a new partition cuts off no node.
-    keeps_partition: u64,
     is_connected: u64,
-    /// That it also delivers what the last one has left in flight.
-    overlaps: u64,
-    /// That a late message brings the others to its receiver along.
-    has_backlog: u64,
-    /// That the next delivery is of the oldest message.
-    is_in_order: u64,
-    /// That a message is left for a later episode, and that a copy of it is.
-    holds: u64,
+    /// That it begins at the node that began the last one, or else cuts that node off.
+    stays: u64,
+    deposes: u64,
+    /// That a copy of a message stays in flight.
     copies: u64,
-    /// That the partition changes after a delivery, so that two phases meet different quorums.
-    repartitions: u64,
-    /// That a node which has just changed and sent messages crashes, and recovers before they arrive.
+    /// That a node which has just changed and sent messages gets a message of an earlier episode, or reboots.
+    hears_old: u64,
     forgets: u64,
+    /// That an episode ends with the reboot of a node that it reached, and with a local read at each node.
+    reboots: u64,
+    probes: u64,
 }
 
 impl Style {
@@ -78,17 +75,16 @@ impl Style {
         let loose = |percent| if is_tight { 0 } else { percent };
         Self {
             starts: EPISODE_STARTS.iter().flat_map(|(kind, weights)| vec![*kind; rng.one_of(weights)]).collect(),
-            completes: rng.one_of(if is_tight { &[15] } else { &[10, 40, 70] }),
-            stays: rng.one_of(&[0, 40]),
-            keeps_partition: loose(rng.one_of(&[0, 0, 60])),
+            is_patient: rng.chance(loose(60)),
+            completes: rng.one_of(if is_tight { &[15] } else { &[15, 30, 50, 60] }),
             is_connected: rng.one_of(&[0, 30]),
-            overlaps: loose(rng.one_of(&[0, 0, 50])),
-            has_backlog: loose(rng.one_of(&[0, 30])),
-            is_in_order: loose(rng.one_of(&[0, 90])),
-            holds: loose(rng.one_of(&[0, 0, 15])),
+            stays: if is_tight { rng.one_of(&[0, 40]) } else { 0 },
+            deposes: rng.one_of(&[0, 90, 90]),
             copies: rng.one_of(&[0, 0, 0, 20]),
-            repartitions: loose(rng.one_of(&[0, 0, 20])),
+            hears_old: loose(rng.one_of(&[0, 50])),
             forgets: loose(rng.one_of(&[0, 0, 0, 0, 20, 80])),
+            reboots: loose(rng.one_of(&[0, 0, 40])),
+            probes: loose(rng.one_of(&[0, 100])),
         }
     }
 }
@@ -100,16 +96,6 @@ pub struct RandomSearch<P: Model> {
     corpus: Corpus,
     rng: Rng,
     moves: u64,
-}
-
-/// What an episode leaves to the next.
-#[derive(Default)]
-struct Episode {
-    node: u16,
-    /// The smaller side of the partition.
-    cut_off: Vec<u16>,
-    /// The index of the first message that it may deliver, among those of the walk.
-    first_sent: usize,
 }
 
 impl<P: Model> RandomSearch<P> {
@@ -153,11 +139,7 @@ impl<P: Model> RandomSearch<P> {
     pub fn advance(&mut self, moves_max: u64) -> Result<Option<Witness<P>>, usize> {
         let (until, mut shortest) = (self.moves + moves_max, None::<Witness<P>>);
         while self.moves < until {
-            if let Some(found) = self.walk()?
-                && shortest.as_ref().is_none_or(|shortest| found.lines.len() < shortest.lines.len())
-            {
-                shortest = Some(found);
-            }
+            shortest = shortest.into_iter().chain(self.walk()?).min_by_key(|found| found.lines.len());
         }
         Ok(shortest)
     }
@@ -169,7 +151,7 @@ impl<P: Model> RandomSearch<P> {
             (self.root, self.corpus) = (Walk::start(&mut self.space), Corpus::default());
         }
         let budgeted = u64::from(self.space.bounds.scope.sum());
-        let (style, mut episode) = (Style::draw(&mut self.rng, budgeted < STEPS_MAX.into()), Episode::default());
+        let style = Style::draw(&mut self.rng, budgeted < STEPS_MAX.into());
         let (mut walk, episodes) = match self.rng.chance(CONTINUED_PERCENT).then(|| self.corpus.draw(&mut self.rng)) {
             Some(Some(walk)) => (walk, FURTHER_EPISODES),
             _ => (self.root.clone(), EPISODES),
@@ -177,7 +159,7 @@ impl<P: Model> RandomSearch<P> {
         // A slice ends even if no move is enabled.
         self.moves += 1;
         for _ in 0..self.rng.one_of(&episodes).min(budgeted + LATE_EPISODES) {
-            self.episode(&mut walk, &style, &mut episode);
+            self.episode(&mut walk, &style);
         }
         if !walk.is_found {
             return Ok(None);
@@ -186,104 +168,112 @@ impl<P: Model> RandomSearch<P> {
         replay(&mut self.space, &steps.iter().map(|step| step.cause).collect::<Vec<_>>()).map(Some)
     }
 
-    fn episode(&mut self, walk: &mut Walk, style: &Style, episode: &mut Episode) {
-        let Some(first) = self.first_step(walk, style, episode.node) else { return };
-        episode.node = first.node;
-        if !self.rng.chance(style.overlaps) {
-            episode.first_sent = walk.sent.len();
+    fn episode(&mut self, walk: &mut Walk, style: &Style) {
+        let is_of_kind = |step: &Enabled, kind| {
+            let is_early = style.is_patient && kind == Some(Budget::Requests) && walk.owing.contains(&step.node);
+            step.what.budget() == kind && !is_early
+        };
+        let kinds = style.starts.iter().filter(|kind| walk.enabled.iter().any(|step| is_of_kind(step, **kind)));
+        let kind = self.rng.pick(kinds.copied()).flatten();
+        let stays = self.rng.chance(style.stays);
+        let same = self.draw(walk, &|step| stays && step.node == walk.initiator && is_of_kind(step, kind));
+        let Some(first) = same.or_else(|| self.draw(walk, &|step| is_of_kind(step, kind))) else { return };
+
+        // As many nodes are cut off as a quorum can do without. In an even cluster it may be half of them.
+        let (nodes, first_sent) = (self.space.nodes as u16, walk.sent.len());
+        let mut reached: Vec<u16> = (0..nodes).filter(|node| *node != first.node).collect();
+        for _ in 0..if self.rng.chance(style.is_connected) { 0 } else { (nodes - self.rng.below(2) as u16) / 2 } {
+            let deposed = reached.iter().position(|node| *node == walk.initiator && self.rng.chance(style.deposes));
+            reached.remove(deposed.unwrap_or(self.rng.below(reached.len() as u64) as usize));
         }
-        if !self.rng.chance(style.keeps_partition) {
-            episode.cut_off = if self.rng.chance(style.is_connected) { Vec::new() } else { self.minority(first.node) };
+        if matches!(first.what, Move::Fire(_) | Move::Request(_)) {
+            walk.initiator = first.node;
         }
-        let has_backlog = first.what.budget().is_none() && self.rng.chance(style.has_backlog);
-        let deliveries = if self.rng.chance(style.completes) { DELIVERIES_MAX } else { self.rng.one_of(&DELIVERIES) };
-        self.take_in_style(walk, style, first);
-        let mut held = Vec::new();
-        for _ in 0..deliveries * (self.space.nodes as u64 / 2).max(1) {
-            let age = |step: &Enabled| walk.place_since(episode.first_sent, step.what);
+        let count = if self.rng.chance(style.completes) { DELIVERIES_MAX } else { self.rng.one_of(&DELIVERIES) };
+        self.take_in_style(walk, style, first_sent, first);
+        self.deliver(walk, style, first_sent, count, &|node| node == first.node || reached.contains(&node));
+
+        if let Some(&node) = self.rng.pick(reached.iter()).filter(|_| self.rng.chance(style.reboots)) {
+            self.reboot(walk, node);
+        }
+        for node in 0..if self.rng.chance(style.probes) { nodes } else { 0 } {
+            let requests = walk.enabled.iter().filter(|it| it.node == node && matches!(it.what, Move::Request(_)));
+            if let Some(&read) = self.rng.pick(requests).filter(|it| walk.is_local_read(&mut self.space, **it)) {
+                self.take(walk, node, read.what);
+            }
+        }
+        self.corpus.add(&self.space, walk, first.node);
+    }
+
+    /// Delivers messages that were sent from this index on. `count` is for three nodes.
+    fn deliver(&mut self, walk: &mut Walk, style: &Style, first_sent: usize, count: u64, hears: &dyn Fn(u16) -> bool) {
+        let mut copied = Vec::new();
+        for _ in 0..count * (self.space.nodes as u64 / 2).max(1) {
+            // A connection has to deliver its older messages first.
+            let is_queued = |id| self.space.interner.tables.messages[id as usize].channel != 0;
             let is_due = |step: &&Enabled| match step.what {
-                Move::Deliver(id) => {
-                    // A connection has to deliver its older messages first.
-                    let is_queued = self.space.interner.tables.messages[id as usize].channel != 0;
-                    is_queued || (has_backlog && step.node == first.node) || age(step).is_some()
-                }
+                Move::Deliver(id) => (is_queued(id) || walk.is_sent_since(first_sent, id)) && !copied.contains(&id),
                 other => other == Move::Flush,
             };
-            let is_near = |node| episode.cut_off.contains(&node) == episode.cut_off.contains(&first.node);
-            let due =
-                walk.enabled.iter().filter(|step| is_near(step.node) && !held.contains(&step.what)).filter(is_due);
-            let next =
-                if self.rng.chance(style.is_in_order) { due.min_by_key(|it| age(it)) } else { self.rng.pick(due) };
-            let Some(&next) = next else { return };
-            if self.rng.chance(style.holds) {
-                held.push(next.what);
-                continue;
-            }
+            let Some(&next) = self.rng.pick(walk.enabled.iter().filter(|it| hears(it.node) && is_due(it))) else {
+                return;
+            };
             if let Some(id) = next.what.message().filter(|_| self.rng.chance(style.copies)) {
                 self.take(walk, next.node, Move::Duplicate(id));
-                held.push(next.what);
+                copied.push(id);
             }
-            if self.rng.chance(style.repartitions) {
-                (episode.cut_off, episode.first_sent) = (self.minority(first.node), walk.sent.len());
-            }
-            self.take_in_style(walk, style, next);
+            self.take_in_style(walk, style, first_sent, next);
         }
     }
 
-    /// As many nodes other than this one as a quorum can do without. In an even cluster it may be half of them.
-    fn minority(&mut self, node: u16) -> Vec<u16> {
-        let (nodes, mut minority) = (self.space.nodes as u16, Vec::new());
-        for _ in 0..(nodes - self.rng.below(2) as u16) / 2 {
-            minority.extend(self.rng.pick((0..nodes).filter(|other| *other != node && !minority.contains(other))));
-        }
-        minority
+    /// One of these steps, preferably one with an effect.
+    fn draw(&mut self, walk: &Walk, is_wanted: &dyn Fn(&Enabled) -> bool) -> Option<Enabled> {
+        let mut steps = std::iter::from_fn(|| self.rng.pick(walk.enabled.iter().copied().filter(is_wanted)));
+        steps.by_ref().take(TRIES).find(|step| !walk.effect(&mut self.space, *step).is_futile).or_else(|| steps.next())
     }
 
-    /// Draws a kind of step, and then one of that kind.
-    fn first_step(&mut self, walk: &Walk, style: &Style, last_node: u16) -> Option<Enabled> {
-        let of_kind =
-            |kind: Option<Budget>| walk.enabled.iter().copied().filter(move |step| step.what.budget() == kind);
-        let kinds = style.starts.iter().copied().filter(|kind| of_kind(*kind).next().is_some());
-        let (steps, mut step) = (of_kind(self.rng.pick(kinds).flatten()), None);
-        for _ in 0..FIRST_STEP_TRIES {
-            let stays = self.rng.chance(style.stays) && steps.clone().any(|step| step.node == last_node);
-            step = self.rng.pick(steps.clone().filter(|step| !stays || step.node == last_node));
-            if !walk.effect(&mut self.space, step?).is_futile {
-                break;
-            }
+    /// Makes a move, and what may follow it at the same node.
+    fn take_in_style(
+        &mut self,
+        walk: &mut Walk,
+        style: &Style,
+        first_sent: usize,
+        Enabled { node, what, .. }: Enabled,
+    ) {
+        let machine = |space: &Space<P>, walk: &Walk| space.state(&walk.row).machines()[usize::from(node)];
+        let (before, sent) = (machine(&self.space, walk), walk.sent.len());
+        self.take(walk, node, what);
+        let is_telling = machine(&self.space, walk) != before && walk.sent.len() > sent;
+        if is_telling {
+            self.corpus.add(&self.space, walk, node);
         }
-        step
-    }
-
-    /// Makes a move, with the restart or the crash that may follow it.
-    fn take_in_style(&mut self, walk: &mut Walk, style: &Style, Enabled { node, what, .. }: Enabled) {
-        let before = self.space.state(&walk.row).machines()[usize::from(node)];
-        let Some(effect) = self.take(walk, node, what) else { return };
-        // What a node forgets need not be among the fields that the invariants see.
-        let has_changed = effect.is_checked || (style.forgets > 0 && effect.machine != before);
-        let is_telling = has_changed && effect.sent.0 < effect.sent.1 && !matches!(what, Move::Request(_));
+        let is_old = |it: &Enabled| matches!(it.what, Move::Deliver(id) if !walk.is_sent_since(first_sent, id));
         if what == Move::Crash && self.rng.chance(REBOOT_PERCENT) {
             self.take(walk, node, Move::Restart);
-        } else if is_telling && self.rng.chance(style.forgets) && self.take(walk, node, Move::Crash).is_some() {
-            let first_sent = walk.sent.len();
-            self.take(walk, node, Move::Restart);
-            for _ in 0..DELIVERIES_MAX {
-                let is_new =
-                    |it: &&Enabled| it.what.budget().is_none() && walk.place_since(first_sent, it.what).is_some();
-                let Some(&next) = self.rng.pick(walk.enabled.iter().filter(is_new)) else { return };
-                self.take(walk, next.node, next.what);
-            }
+        } else if is_telling && !matches!(what, Move::Request(_)) && self.rng.chance(style.forgets) {
+            self.reboot(walk, node);
+        } else if is_telling
+            && self.rng.chance(style.hears_old)
+            && let Some(old) = self.draw(walk, &|it| it.node == node && is_old(it))
+            && !walk.effect(&mut self.space, old).is_futile
+        {
+            self.take(walk, node, old.what);
         }
+    }
+
+    /// Crashes a node, and lets it recover before any earlier message arrives.
+    fn reboot(&mut self, walk: &mut Walk, node: u16) {
+        let first_sent = walk.sent.len();
+        self.take(walk, node, Move::Crash);
+        self.take(walk, node, Move::Restart);
+        self.deliver(walk, &Style::default(), first_sent, DELIVERIES_MAX, &|_| true);
     }
 
     /// Makes a move if it is enabled.
-    fn take(&mut self, walk: &mut Walk, node: u16, what: Move) -> Option<Effect> {
-        let next = *walk.enabled.iter().find(|it| (it.node, it.what) == (node, what))?;
-        let effect = walk.take(&mut self.space, next, walk.steps.len());
-        self.moves += 1;
-        if effect.is_checked && !effect.is_futile {
-            self.corpus.add(&self.space, walk, node);
+    fn take(&mut self, walk: &mut Walk, node: u16, what: Move) {
+        if let Some(&next) = walk.enabled.iter().find(|it| (it.node, it.what) == (node, what)) {
+            walk.take(&mut self.space, next, walk.steps.len());
+            self.moves += 1;
         }
-        Some(effect)
     }
 }

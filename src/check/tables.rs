@@ -96,6 +96,7 @@ pub(super) struct Effect {
     pub is_idle: bool,
     /// Whether it would be idle but for answers that are all refusals.
     pub is_futile: bool,
+    pub has_answer: bool,
     /// Whether it receives or sends over a connection.
     pub uses_channels: bool,
 }

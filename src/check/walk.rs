@@ -31,6 +31,10 @@ pub(super) struct Walk {
     pub steps: Vec<Step>,
     /// All messages that were sent, oldest first.
     pub sent: Vec<(Id, Origin)>,
+    /// The nodes that have answered nothing since their last request.
+    pub owing: Vec<u16>,
+    /// The node whose timeout or request last began an episode.
+    pub initiator: u16,
     pub is_found: bool,
 }
 
@@ -41,9 +45,13 @@ impl Walk {
         walk
     }
 
-    /// The place of a move's message among those that were sent from this index on.
-    pub fn place_since(&self, first_sent: usize, what: Move) -> Option<usize> {
-        self.sent[first_sent..].iter().position(|(id, _)| Some(*id) == what.message())
+    pub fn is_sent_since(&self, first_sent: usize, message: Id) -> bool {
+        self.sent[first_sent..].iter().any(|(id, _)| *id == message)
+    }
+
+    /// Whether a request would succeed at once, without a message.
+    pub fn is_local_read<P: Model>(&self, space: &mut Space<P>, request: Enabled) -> bool {
+        matches!(self.effect(space, request), Effect { has_answer: true, is_futile: false, sent, .. } if sent.0 == sent.1)
     }
 
     /// What a move would do.
@@ -53,11 +61,13 @@ impl Walk {
     }
 
     /// Makes a move, unless it is a request that its node ignores.
-    pub fn take<P: Model>(&mut self, space: &mut Space<P>, next: Enabled, serial: usize) -> Effect {
+    pub fn take<P: Model>(&mut self, space: &mut Space<P>, next: Enabled, serial: usize) {
         let effect = self.effect(space, next);
         if effect.is_idle && matches!(next.what, Move::Request(_)) {
-            return effect;
+            return;
         }
+        self.owing.extend(matches!(next.what, Move::Request(_)).then_some(next.node));
+        self.owing.retain(|node| *node != next.node || !(effect.has_answer || next.what == Move::Crash));
         let before = std::mem::take(&mut self.row);
         let state = space.state(&before);
         let transition = space.transition(state, next);
@@ -74,7 +84,6 @@ impl Walk {
         if !self.is_found {
             tables.enabled(&space.bounds, space.state(&self.row), &mut self.enabled);
         }
-        effect
     }
 
     /// Continues with the steps of another walk, skipping those that are not enabled.

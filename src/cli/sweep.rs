@@ -13,7 +13,7 @@ use super::{CallError, Context, Status, args};
 use consensus_lab_api::module::Transport;
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
-use consensus_lab_engine::scenario::{NetworkFault, Trial};
+use consensus_lab_engine::scenario::{NetworkFault, Trial, coverage::Coverage, measure, read_with};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions and latency
 ///
@@ -128,9 +128,14 @@ pub struct Line {
 impl Line {
     /// Runs a trial.
     fn of(cx: &Context, trial: &Trial) -> Self {
-        let measured = trial.measure_with(&cx.registry);
+        let script = trial.script_with(&cx.registry);
+        let scenario = script.as_ref().and_then(|script| read_with(&cx.registry, script, None).ok());
+        // Without a scenario, the trial says why.
+        let measured = scenario.as_ref().map_or_else(|| trial.measure_with(&cx.registry), |it| measure(it, trial.seed));
         let passed = measured.as_ref().is_ok_and(|measured| measured.is_as_declared);
-        let tested = (passed && cx.takes_requests(trial.module)).then(|| trial.coverage_with(&cx.registry).into());
+        let tested = scenario
+            .filter(|_| passed && cx.takes_requests(trial.module))
+            .map(|it| Coverage::of(&it, trial.seed, trial.weather == NetworkFault::Latency).into());
         Self {
             version: JSON_VERSION,
             kind: "trial".to_owned(),
@@ -142,7 +147,7 @@ impl Line {
             frames: measured.as_ref().map_or(0, |measured| measured.frames),
             words: measured.map_or_else(|diagnostic| diagnostic.to_string(), |measured| measured.words),
             tested: tested.unwrap_or_default(),
-            script: trial.script_with(&cx.registry).filter(|_| !passed),
+            script: script.filter(|_| !passed),
         }
     }
 

@@ -27,7 +27,7 @@ const AUDITED_STEPS: u64 = 200;
 const AUDIT_PERIOD: u64 = 50;
 const LATE_AUDIT_PERIOD: u64 = 500;
 /// An engine without snapshots has to load the code again for a fresh auditor, which takes as long as a hundred steps.
-/// It does so for this many audits, and then for one in this many.
+/// It does so for this many audits, and then for one in this many, or ever fewer in a random search.
 const RELOADED_AUDITS: u64 = 16;
 /// Each of this many threads has guests of its own. Further threads share them.
 pub(crate) const THREADS_MAX: usize = if cfg!(target_arch = "wasm32") { 1 } else { 64 };
@@ -303,7 +303,9 @@ impl Calls {
     /// Takes a step twice more in a guest that has taken no other. State outside the node's own shows as a difference.
     fn audit(&mut self, fields: &str, answer: &str) -> Result<(), Failure> {
         self.audits += 1;
-        let may_reuse = self.audits > RELOADED_AUDITS && !self.audits.is_multiple_of(RELOADED_AUDITS);
+        let is_due =
+            self.audits.is_multiple_of(RELOADED_AUDITS) && (!self.is_sampling || self.audits.is_power_of_two());
+        let may_reuse = self.audits > RELOADED_AUDITS && !is_due;
         let restored = self.auditor.take().and_then(|(mut guest, start)| {
             start.as_ref().map_or(may_reuse, |start| guest.restore(start)).then_some((guest, start))
         });

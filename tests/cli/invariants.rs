@@ -131,6 +131,14 @@ fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
 }
 
 #[test]
+fn a_sweep_cuts_links_during_a_request() {
+    for faults in ["link-cut", "all-cut"] {
+        let text = out(&call(&["sweep", "--protocol=raft", "--transport=direct", "--seeds=5", "--faults", faults]));
+        assert!(text.contains("5 passed, 0 failed") && !text.contains("vacuous"), "{text}");
+    }
+}
+
+#[test]
 fn rules_sweep_and_swarm_cover_every_protocol() {
     let sweep = ["sweep", "--transport", "direct", "--faults", "loss", "--seeds", "1"];
     for args in [&["rules"][..], &sweep, &["swarm", "--transport", "direct", "--seeds", "1"]] {

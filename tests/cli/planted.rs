@@ -53,6 +53,22 @@ fn a_crash_forgets_a_field_that_no_invariant_sees() {
 }
 
 #[test]
+fn a_stale_local_read_is_found_in_a_store_that_queues_requests() {
+    let find = "find --protocol hermes --threads 1 --states 0 --events 0 --moves 30000";
+    let code = include_str!("../planted/hermes.js");
+    let found = command("queues", &code.replace("ctx.rules.superseded_stays_invalid", "false"), find);
+    assert!(out(&found).contains("linearizable is violated"), "{}", out(&found));
+    assert_eq!(command("queues", code, find).status.code(), Some(1));
+}
+
+#[test]
+fn a_time_limit_lifts_the_default_limits_without_wide_walks_too() {
+    let code = "export default { name: 'calm', init: () => ({}), workload: { excludedFaults: ['delay'] } };";
+    let found = command("lifted", code, "find --protocol calm --threads 1 --time-limit 5s");
+    assert!(text(&found).contains("the time limit was reached"), "{}", out(&found));
+}
+
+#[test]
 fn no_wide_walk_delays_a_message_against_the_workload() {
     let walks = |workload| {
         let code = bare(ABD).replace("  invariants:", &format!("  workload: {{ {workload} }},\n  invariants:"));

@@ -10,6 +10,8 @@ pub const REQUEST: &str = "{request}";
 /// Any other request, such as a membership change or a forged message.
 pub const COMMAND: &str = "{command}";
 pub const HEAL: &str = "merge; restart {crashed}; resume {paused}";
+pub const CUT: &str = "cut {node} - {other}";
+pub const BLACKOUT: &str = "partition {each}";
 pub const TIMEOUT: &str = "force {timer}";
 pub const FILTER: &str = "drop every {message-filter}";
 
@@ -19,7 +21,8 @@ pub struct Kind {
     /// only where a comparison with the fix can show that it is tolerated.
     pub word: &'static str,
     /// Its weight as a single fault, and as one that lasts for an epoch.
-    pub weights: [usize; 2],
+    pub single: usize,
+    pub lasting: usize,
     /// The steps that stand for it in a walk.
     budgets: &'static [Budget],
     /// A template as in a workload. Each step may also have one target, such as `{crashed}`, and is repeated for each of
@@ -27,8 +30,13 @@ pub struct Kind {
     pub lines: &'static str,
 }
 
-const fn kind(word: &'static str, weights: [usize; 2], budgets: &'static [Budget], lines: &'static str) -> Kind {
-    Kind { word, weights, budgets, lines }
+const fn kind(
+    word: &'static str,
+    [single, lasting]: [usize; 2],
+    budgets: &'static [Budget],
+    lines: &'static str,
+) -> Kind {
+    Kind { word, single, lasting, budgets, lines }
 }
 
 const KINDS: &[Kind] = &[
@@ -40,12 +48,13 @@ const KINDS: &[Kind] = &[
     kind("pause", [1, 0], &[], "pause {node}"),
     kind("", [1, 0], &[], "leave {node}"),
     kind("", [2, 0], &[], "spawn {new} through {node}{|||; crash {new}}{|; {admit}|; {admit}}"),
-    kind("cut", [2, 1], &[Budget::Links], "cut {node} - {other}"),
+    kind("cut", [2, 1], &[Budget::Links], CUT),
     kind("cut", [1, 1], &[], "cut {{node} -> {other}|{other} -> {node}}"),
     kind("partition", [2, 2], &[], "cut {node}"),
     kind("partition", [1, 0], &[], "cut {inbound}"),
     kind("partition", [1, 1], &[], "partition {sides}"),
-    kind("heal", [3, 2], &[], HEAL),
+    kind("partition", [0, 1], &[], BLACKOUT),
+    kind("heal", [3, 4], &[], HEAL),
     kind("drop", [3, 0], &[], "drop {message}"),
     kind("drop", [2, 0], &[], "drop {messages}"),
     kind("delay", [2, 0], &[], "delay {message-by}"),

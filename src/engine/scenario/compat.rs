@@ -3,6 +3,7 @@
 use super::plan::{Fix, Scenario, Verdict};
 use crate::view::Exhibit;
 
+pub use super::NetworkFault as Weather;
 pub use super::act::{envelope_kind as letter_kind, write_envelope as write_letter};
 pub use super::config_warnings::config_warnings as hindrances;
 pub use super::diagnostic::Diagnostic as Complaint;
@@ -10,7 +11,6 @@ pub use super::expectation::Operator as Relation;
 pub use super::plan::PlannedAction as Deed;
 pub use super::redundancy::redundant_lines_with as sift_with;
 pub use super::script_cursor::ScriptCursor as Deeds;
-pub use super::sweep::NetworkFault as Weather;
 
 #[doc(hidden)]
 impl Scenario {

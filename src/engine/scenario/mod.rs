@@ -77,12 +77,12 @@ mod script_cursor;
 #[doc(hidden)]
 pub mod stepper;
 mod stored;
-mod sweep;
 mod switches;
 mod vocabulary;
 mod watch;
 mod write_script;
 
+pub use crate::lab::checker::explorer::sweep::{NetworkFault, Trial};
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 pub use check_lines::{CheckLines, Shortest, read_asked_with};
 pub use completion::Completion;
@@ -106,7 +106,6 @@ pub use redundancy::redundant_lines_with;
 pub use run::{Measured, Played, measure, play, play_up_to};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
-pub use sweep::{NetworkFault, Trial};
 pub use watch::Watch;
 pub use write_script::write_script;
 

@@ -1,13 +1,11 @@
 //! The reports of a search's lanes: copies of its random strategies, each with a seed and a core of its own. A lane may
 //! be another wasm instance, so a report is text, and its counterexample is replayed before it counts.
 
-use super::config::SearchConfig;
 use super::explorer::Found;
 use super::report::StartState;
 use super::start_point::{StartPoint, Violation};
 use crate::collections::SortedMap;
 use crate::erased::Erased;
-use crate::scenario::read_with;
 
 /// A line with the moves and the timed runs so far. A counterexample follows with its start state's id, its property,
 /// its end and its steps, and after an empty line the start state's script.
@@ -52,10 +50,7 @@ impl Lanes {
             if script == given.script {
                 return confirm(first, given.clone());
             }
-            let mut scenario = read_with(first.scenario.registry(), script, None).ok()?;
-            scenario.title.clone_from(&first.scenario.title);
-            let config = SearchConfig { fix: first.fix.clone(), ..SearchConfig::default() };
-            let point = StartPoint::new(&scenario, scenario.seed?, &config).ok()?;
+            let point = first.at_end_of(script, None)?;
             let mut start = point.generated();
             if let Some(declared) = info.openings.iter().find(|it| it.id == id) {
                 (start.id, start.title) = (declared.id, declared.title);

@@ -9,7 +9,7 @@ mod alternatives;
 mod compat;
 mod config;
 mod effect;
-mod explorer;
+pub(crate) mod explorer;
 mod goal;
 mod injector;
 mod knowledge;

@@ -35,7 +35,7 @@ const DEFAULT_EFFORT: Effort = Effort { states: u64::MAX, moves: 1_000_000, even
 const EXPLORER_SHARE: u64 = 5;
 /// The slices in a start state's turn. The first turn is longer, and so is that of a start state for a rule under test.
 const TURN: u32 = 4;
-const SPECIFIC_TURN: u32 = 12;
+const SPECIFIC_TURN: u32 = 20;
 const FIRST_TURN: u32 = 30;
 /// The slices that each start state gets even if the explorer already has a counterexample.
 const SLICES_MIN: u32 = 40;
@@ -45,8 +45,8 @@ const PLUGIN_STATES_MAX: u64 = 20_000_000;
 const WIDE_MOVES_MAX: u64 = 1_000_000;
 /// A plug-in's shares of time; then those where only timed runs can judge a property, where only they fire its timers,
 /// and where its states do not merge.
-const WEIGHTS: [u64; 3] = [2, 8, 2];
-const LIVENESS_WEIGHTS: [u64; 3] = [2, 8, 8];
+const WEIGHTS: [u64; 3] = [2, 12, 2];
+const LIVENESS_WEIGHTS: [u64; 3] = [2, 12, 8];
 const TIMING_WEIGHTS: [u64; 3] = [2, 3, 16];
 const UNMERGED_WEIGHTS: [u64; 3] = [1, 4, 48];
 /// Unless the user sets a limit on states, a plug-in's systematic strategies get this much time for a better
@@ -78,6 +78,10 @@ pub struct Search {
     refining_us: u64,
     query: Query,
     seed: u64,
+}
+
+fn is_unbounded(query: &Query) -> bool {
+    query.reach.is_empty() && query.steps.is_empty() && query.lines.is_none()
 }
 
 impl Search {
@@ -133,9 +137,8 @@ impl Search {
         if explorer.is_none() && searches[0].searcher.is_none() && searches[0].injector.is_none() {
             return Err(Diagnostic::plain("Only timed runs can check these properties, and they are switched off."));
         }
-        let is_unbounded = query.reach.is_empty() && query.steps.is_empty() && query.lines.is_none();
         let wide = narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
-            .filter(|_| loaded.is_some() && is_unbounded && effort.moves > 0)
+            .filter(|_| loaded.is_some() && is_unbounded(query) && effort.moves > 0)
             .and_then(|config| Wide::new(query, starts(), &config, query.moves.unwrap_or(WIDE_MOVES_MAX)));
         let has_liveness = first.scenario.info()?.properties.iter().any(|it| it.kind != PropertyKind::Safety);
         let shares = loaded.map(|loaded| match loaded.drift_percent() {
@@ -178,9 +181,10 @@ impl Search {
     /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
     #[doc(hidden)]
     pub fn use_all_time(&mut self) {
-        let Some(wide) = &mut self.wide else { return };
-        wide.moves_max = self.query.moves.unwrap_or(u64::MAX);
-        self.explorer.iter_mut().filter(|_| self.query.events.is_none()).for_each(Explorer::lift_limit);
+        if self.has_lanes() {
+            self.wide.iter_mut().for_each(|wide| wide.moves_max = self.query.moves.unwrap_or(u64::MAX));
+            self.explorer.iter_mut().filter(|_| self.query.events.is_none()).for_each(Explorer::lift_limit);
+        }
     }
 
     /// Leaves out the systematic strategies.
@@ -192,7 +196,7 @@ impl Search {
     /// Whether further searches for the same query can help it as lanes, each on a core of its own.
     #[doc(hidden)]
     pub fn has_lanes(&self) -> bool {
-        self.wide.is_some()
+        self.shares.is_some() && is_unbounded(&self.query) && (self.wide.is_some() || self.explorer.is_some())
     }
 
     /// Makes this a lane of another search, numbered from 1. Call it after `set_seed` and before the first `advance`.

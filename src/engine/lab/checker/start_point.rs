@@ -57,6 +57,15 @@ impl<P: Presentation> StartPoint<P> {
         Ok(point)
     }
 
+    /// Another start state for the same question. Without `seed`, the script needs its own.
+    pub fn at_end_of(&self, script: &str, seed: Option<u64>) -> Option<Self> {
+        let mut scenario = read_with(self.scenario.registry(), script, None).ok()?;
+        scenario.title.clone_from(&self.scenario.title);
+        let config = SearchConfig { fix: self.fix.clone(), ..SearchConfig::default() };
+        let point = Self::new(&scenario, seed.or(scenario.seed)?, &config).ok()?;
+        Some(Self { must_replay_with_fix: self.must_replay_with_fix, ..point })
+    }
+
     /// Plays to the same point with the fix applied.
     fn apply_fix(&self, frame: Option<usize>) -> Result<Cursor<P>, Diagnostic> {
         let (mut timeline, _) = play_up_to::<P>(&self.scenario.with_fix(&self.fix), self.seed, usize::MAX)?;

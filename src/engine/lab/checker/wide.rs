@@ -27,6 +27,7 @@ const VALUES: usize = 3;
 type Point = Rc<StartPoint<Erased>>;
 
 struct Start {
+    nodes: usize,
     state: StartState,
     point: Point,
     search: RandomSearch<Erased>,
@@ -83,7 +84,7 @@ impl Wide {
             if query.requests.is_empty() {
                 search.allow_any_request_order();
             }
-            Some(Start { state, point, search })
+            Some(Start { nodes: names.len(), state, point, search })
         };
         let starts: Vec<Start> = starts.into_iter().filter_map(start).collect();
         let finds = Findings::default();
@@ -109,10 +110,10 @@ impl Wide {
 
     pub fn advance(&mut self) {
         self.slices += 1;
-        let is_due = |index: &usize| self.size(*index) <= self.size(0) || self.moves() >= LARGER_DELAY_MOVES;
+        let is_due = |at: &usize| self.starts[*at].nodes <= self.starts[0].nodes || self.moves() >= LARGER_DELAY_MOVES;
         let others = (1..self.starts.len()).filter(is_due).filter(|_| self.slices.is_multiple_of(OTHER_STARTS_PERIOD));
         let index = others.min_by_key(|index| self.starts[*index].search.moves()).unwrap_or(0);
-        let Start { state, point, search } = &mut self.starts[index];
+        let Start { state, point, search, .. } = &mut self.starts[index];
         let Ok(Some(witness)) = search.advance(SLICE_MOVES).inspect_err(|_| self.differs = true) else { return };
         let Some((property, lines)) = witness.property.zip(point.words_at_once(&witness.lines)) else { return };
         let violation = Violation { property, end_ms: None };
@@ -122,13 +123,8 @@ impl Wide {
         }
     }
 
-    fn size(&self, index: usize) -> usize {
-        self.starts[index].point.timeline.world().roster().len()
-    }
-
     pub fn report(&self) -> WideWalks {
-        let walked = (0..self.starts.len()).filter(|index| self.starts[*index].search.moves() > 0);
-        let nodes_max = walked.map(|index| self.size(index)).max().unwrap_or(0);
-        WideWalks { moves: self.moves(), nodes_max }
+        let sizes = self.starts.iter().filter(|start| start.search.moves() > 0).map(|start| start.nodes);
+        WideWalks { moves: self.moves(), nodes_max: sizes.max().unwrap_or(0) }
     }
 }

@@ -42,6 +42,9 @@ const REQUESTS_PER_CLIENT: u64 = 30;
 /// One seed in this many is a burst.
 const BURST_PERIOD: u64 = 4;
 
+/// Actions with their times.
+type Plan = Vec<(u64, String)>;
+
 /// A client that numbers its requests and issues them one at a time.
 #[derive(Default)]
 struct Client {
@@ -91,7 +94,9 @@ impl Swarm {
         let spacing_ms = rng.between(0, 100.min(READY_MS / names.len() as u64));
 
         let begin_ms = if is_burst { profile.start_ms } else { READY_MS };
-        let mut plan = self.client_actions(rng, &names, profile.actions, (begin_ms, end_ms));
+        let times =
+            (0..rng.between(profile.actions.0, profile.actions.1)).map(|_| rng.between(begin_ms, end_ms)).collect();
+        let mut plan = self.client_actions(rng, &names, times, end_ms);
         let spawn = |name| (spacing_ms * size as u64, format!("spawn {name} through {}", names[0]));
         plan.splice(0..0, names[size..].iter().map(spawn));
         let clocks = fault_kinds::drifting_clocks(info, names.iter().map(String::as_str), rng);
@@ -151,19 +156,10 @@ impl Swarm {
         all.swap_remove(SimRng::new(!seed).between(0, all.len() as u64 - 1) as usize)
     }
 
-    /// Between `counts.0` and `counts.1` actions of the workload, at random times from `begin_ms` to `end_ms`.
-    fn client_actions(
-        &self,
-        rng: &mut SimRng,
-        names: &[String],
-        counts: (u64, u64),
-        (begin_ms, end_ms): (u64, u64),
-    ) -> Vec<(u64, String)> {
+    /// An action of the workload at each of these times.
+    fn client_actions(&self, rng: &mut SimRng, names: &[String], mut times: Vec<u64>, end_ms: u64) -> Plan {
         let actions = actions_of(&self.workload, &self.info);
-        let count = rng.between(counts.0, counts.1);
-        let mut times: Vec<u64> = (0..count).map(|_| rng.between(begin_ms, end_ms)).collect();
         times.sort_unstable();
-
         let (mut plan, mut clients) = (Vec::new(), Vec::<Client>::new());
         for (n, mut at_ms) in (1..).zip(times) {
             let Some(action) = pick(rng, &actions) else { break };
@@ -195,13 +191,7 @@ impl Swarm {
     }
 
     /// Schedules the recovery after the last fault. Returns the convergence deadline and the proof's expectation.
-    fn recover(
-        &self,
-        rng: &mut SimRng,
-        names: &[String],
-        end_ms: u64,
-        plan: &mut Vec<(u64, String)>,
-    ) -> (u64, Option<String>) {
+    fn recover(&self, rng: &mut SimRng, names: &[String], end_ms: u64, plan: &mut Plan) -> (u64, Option<String>) {
         let mut lines = vec!["network loss=0%".to_owned()];
         if self.module.transport != Transport::Direct {
             // A socket closes when its segments are reordered, so no cluster converges while reordering continues.

@@ -3,7 +3,6 @@
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use super::super::config::SearchConfig;
 use super::super::start_point::StartPoint;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
@@ -12,19 +11,19 @@ use crate::lab::swarm::{head, line};
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
-use crate::scenario::{Fix, read_with};
+use crate::scenario::Fix;
 
-const NAMES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
+pub const NAMES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The largest generated cluster. It leaves one name out, so that a newcomer can have the smallest.
 const NODES_MAX: u8 = NAMES.len() as u8 - 1;
 
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Cluster {
-    nodes: usize,
-    skips_first_name: bool,
-    spacing_ms: u64,
-    network: &'static str,
-    params: String,
+    pub nodes: usize,
+    pub skips_first_name: bool,
+    pub spacing_ms: u64,
+    pub network: &'static str,
+    pub params: String,
     /// The indices of the rules that differ from their defaults, apart from those of the fix.
     pub switched: Vec<usize>,
     pub seed: u64,
@@ -94,25 +93,16 @@ impl Cluster {
         self.switched = (0..info.own_len).filter(|index| !fixed.contains(index)).filter(is_switched).collect();
     }
 
-    /// The same cluster with other rules switched.
-    pub fn with_switched(&self, switched: &[usize]) -> Self {
-        Self { switched: switched.to_vec(), ..self.clone() }
-    }
-
     /// The clusters that are simpler in one respect.
     pub fn simpler(&self, info: &ProtocolInfo) -> Vec<Self> {
-        let this = || self.clone();
-        let mut all = vec![
-            Self { network: "", ..this() },
-            Self { params: String::new(), ..this() },
-            Self { spacing_ms: 0, ..this() },
-            Self { seed: 1, ..this() },
+        let all = [
+            Self { network: "", ..self.clone() },
+            Self { params: String::new(), ..self.clone() },
+            Self { spacing_ms: 0, ..self.clone() },
+            Self { seed: 1, ..self.clone() },
+            Self { nodes: self.nodes - usize::from(self.nodes > Self::plain(info).nodes), ..self.clone() },
         ];
-        if self.nodes > Self::plain(info).nodes {
-            all.push(Self { nodes: self.nodes - 1, ..this() });
-        }
-        all.retain(|simpler| simpler != self);
-        all
+        all.into_iter().filter(|simpler| simpler != self).collect()
     }
 
     /// `-rule` or `+rule` for each of [`switched`](Self::switched).
@@ -123,14 +113,8 @@ impl Cluster {
 
     /// Starts it with the protocol and the fix of another start state; `None` if it cannot be played.
     pub fn start(&self, like: &StartPoint<Erased>) -> Option<Rc<StartPoint<Erased>>> {
-        let StartPoint { scenario: given, fix, .. } = like;
-        let mut scenario =
-            read_with(given.registry(), &self.script(given.module, given.info().ok()?, fix), None).ok()?;
-        scenario.title.clone_from(&given.title);
-        let config = SearchConfig { fix: fix.clone(), ..SearchConfig::default() };
-        let mut point = StartPoint::new(&scenario, self.seed, &config).ok()?;
-        point.must_replay_with_fix = like.must_replay_with_fix;
-        Some(Rc::new(point))
+        let script = self.script(like.scenario.module, like.scenario.info().ok()?, &like.fix);
+        like.at_end_of(&script, Some(self.seed)).map(Rc::new)
     }
 
     /// The script that starts all nodes, without the fix.

@@ -22,6 +22,8 @@ pub struct Faults {
     has_fix: bool,
     /// The index of the node that the last step was about. Steps that interact usually share a node.
     focus: usize,
+    /// The node with the most messages in the last epoch. It stands in for the leader if no node says that it is one.
+    pub busiest: Option<NodeId>,
     /// The longest wait for a timer that was seen at a fault. A lease, for one, has no timer until it is requested.
     pub timer_ms_max: u64,
 }
@@ -47,14 +49,8 @@ impl Faults {
         Self { requests: actions_of(&info.workload, info), commands, ..faults }
     }
 
-    /// The lines of one fault. `busiest` stands in for the leader if no node says that it is one, as in a plug-in.
-    pub fn lines(
-        &mut self,
-        fault: &str,
-        player: &Player<'_>,
-        busiest: Option<NodeId>,
-        rng: &mut SimRng,
-    ) -> Vec<String> {
+    /// The lines of one fault.
+    pub fn lines(&mut self, fault: &str, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
         let (world, roster) = (player.world(), player.world().roster());
         let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
         self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
@@ -62,7 +58,7 @@ impl Faults {
         let leaders: Vec<NodeId> = roster.ids().filter(|node| leader_of(*node) == Some(*node)).collect();
         let (all, is_request) = (Vec::from_iter(roster.ids()), [REQUEST, COMMAND].contains(&fault));
         let preferred = match rng.between(0, 9) {
-            0..=3 => pick(rng, &leaders).or(busiest.as_ref()),
+            0..=3 => pick(rng, &leaders).or(self.busiest.as_ref()),
             4..=6 if !is_request => all.get(self.focus),
             _ => None,
         };
@@ -110,6 +106,7 @@ impl Faults {
             "paused" => having(Status::Paused),
             "most" => roster.ids().filter(|_| chance(rng, 70)).map(name).collect(),
             "inbound" => vec![others.map(|other| format!("{other} -> {}", name(node))).collect::<Vec<_>>().join(" ")],
+            "each" => vec![roster.ids().map(name).collect::<Vec<_>>().join(" | ")],
             "sides" => {
                 let (near, far): (Vec<String>, _) = others.partition(|_| chance(rng, 40));
                 vec![[vec![name(node)], near, vec!["|".to_owned()], far].concat().join(" ")]

@@ -8,15 +8,17 @@ mod cluster;
 mod faults;
 mod player;
 mod scheduler;
+pub(crate) mod sweep;
 mod verifier;
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use super::query::Query;
 use super::report::{Sampling, StartState};
-use super::start_point::StartPoint;
+use super::start_point::{StartPoint, TimedStep};
 use crate::erased::Erased;
-use crate::info::PropertyKind;
+use crate::info::{PropertyKind, ProtocolInfo};
 use crate::lab::fault_kinds::drifting_clocks;
 use crate::lab::swarm::template::{chance, pick};
 use crate::network::SimRng;
@@ -26,7 +28,7 @@ use faults::Faults;
 use player::Player;
 use scheduler::Scheduler;
 pub(super) use verifier::Found;
-use verifier::{Origin, Trial, Verifier};
+use verifier::Suspect;
 
 const CORPUS_MAX: usize = 256;
 /// Other rules stay as they are for this many runs at first, and again to improve on a counterexample.
@@ -39,12 +41,19 @@ const EPOCHS_DELAY_RUNS: u64 = 100;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
 const EVENTS_PER_RUN_MIN: u64 = 250;
 const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
-/// The runs of a control experiment, and how many of them may fail with the fix regardless of the rest.
-const CONTROL_RUNS: u32 = 30;
-const CONTROL_NOISE: u32 = 1;
+
+/// A run as data. It begins in its cluster, or else at the start state with this index.
+#[derive(Clone, Default)]
+struct Run {
+    start: usize,
+    cluster: Option<Cluster>,
+    lines: Vec<TimedStep>,
+}
 
 pub(super) struct Explorer {
-    verifier: Verifier,
+    /// Never empty.
+    starts: Vec<(StartState, Rc<StartPoint<Erased>>)>,
+    info: ProtocolInfo,
     scheduler: Scheduler,
     properties: Vec<&'static str>,
     has_fix: bool,
@@ -52,9 +61,10 @@ pub(super) struct Explorer {
     /// The indices of the start states that the protocol declares for a rule under test.
     specific: Vec<usize>,
     /// Runs that violate nothing, but take another course with the fix.
-    corpus: Vec<Trial>,
+    corpus: Vec<Run>,
     runs: u64,
     runs_max: u64,
+    events: Cell<u64>,
     events_max: u64,
     pub found: Option<Found>,
 }
@@ -84,9 +94,11 @@ impl Explorer {
             corpus: Vec::new(),
             runs: 0,
             runs_max: events_max.div_ceil(events_min),
+            events: Cell::new(0),
             events_max,
             found: None,
-            verifier: Verifier::new(starts, info),
+            starts,
+            info,
         })
     }
 
@@ -101,10 +113,10 @@ impl Explorer {
 
     /// Plays runs for about this many events.
     pub fn advance(&mut self, events: u64) {
-        let until = self.verifier.events + events;
-        while self.verifier.events < until && !self.is_over() {
+        let until = self.events.get() + events;
+        while self.events.get() < until && !self.is_over() {
             // A slice ends even if no run can be played.
-            self.verifier.events += 1;
+            self.events.update(|count| count + 1);
             self.runs += 1;
             let rank = |found: &Found| (found.altered.is_some(), found.lines.len());
             if let Some(found) = self.try_run().filter(|new| self.found.iter().all(|old| rank(new) < rank(old))) {
@@ -115,7 +127,7 @@ impl Explorer {
     }
 
     pub fn is_over(&self) -> bool {
-        self.runs >= self.runs_max || self.verifier.events >= self.events_max
+        self.runs >= self.runs_max || self.events.get() >= self.events_max
     }
 
     pub fn sampling(&self) -> Sampling {
@@ -125,83 +137,61 @@ impl Explorer {
 
     fn try_run(&mut self) -> Option<Found> {
         // Three of a plug-in's runs in four have epochs. They check only invariants: a late message excuses any delay.
-        let info = &self.verifier.info;
+        let info = &self.info;
         let invariants = info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
         let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
         let plugin = info.loaded.as_ref().filter(|_| self.runs % 4 != 1 && !invariants.is_empty());
         let has_epochs = plugin.is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS);
         let properties = if has_epochs { invariants } else { self.properties.clone() };
         let may_switch = self.has_fix && !has_epochs && self.runs > PLAIN_RUNS && self.found.is_none();
-        let (Trial { origin, lines }, is_fresh) = self.draw_start(has_epochs, may_switch);
-        let point = self.verifier.point(&origin)?;
-        let mut player = Player::new(&point, point.timeline.here(), &properties);
+        let (Run { start, cluster, mut lines }, is_fresh) = self.draw_start(has_epochs, may_switch);
+        let (given, point) = &self.starts[start];
+        let point = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point))?;
+        let mut player = Player::new(&point, false, properties, &self.events);
         let roster = point.timeline.world().roster();
         let names = roster.ids().filter(|_| is_fresh).map(|node| roster.name(node));
-        for words in drifting_clocks(&self.verifier.info, names, &mut self.scheduler.rng) {
-            player.take((player.next_line_ms(), words));
-        }
+        let clocks = drifting_clocks(&self.info, names, &mut self.scheduler.rng);
+        lines.extend(clocks.into_iter().map(|words| (player.next_line_ms(), words)));
         player.take_all(&lines);
         if has_epochs {
             self.scheduler.play_epochs(&mut player);
-        } else {
+        } else if self.runs > 1 {
             // The first run has no faults.
-            if self.runs > 1 {
-                self.scheduler.play_single_faults(&mut player, self.runs < PLAIN_RUNS, !self.has_fix);
-            }
-            player.settle();
+            self.scheduler.play_single_faults(&mut player, self.runs < PLAIN_RUNS, !self.has_fix);
         }
-        self.verifier.events += player.events;
-
+        let violation = if has_epochs { player.violation } else { player.play(&[]) };
         let has_room = may_switch && is_fresh && self.corpus.len() < CORPUS_MAX;
-        let is_promising = has_room && !player.is_stopped() && self.verifier.differs_with_fix(&point, &player);
-        let trial = Trial { origin, lines: player.lines };
-        self.corpus.extend(is_promising.then(|| trial.clone()));
-        let property = player.violation.filter(|it| self.verifier.holds_with_fix(&point, &trial.lines, *it))?.property;
-        let found = self.verifier.confirm(trial, property)?;
-        found.altered.as_ref().is_none_or(|cluster| self.is_fix_decisive(cluster, property)).then_some(found)
-    }
-
-    /// A control experiment on fresh runs. If the other rules violate the property about as often with the fix as
-    /// without it, they are the cause, and the fix only happens to avoid one of their failures.
-    fn is_fix_decisive(&mut self, cluster: &Cluster, property: &'static str) -> bool {
-        let Some(point) = self.verifier.point(&Origin::Generated(cluster.clone())) else { return false };
-        let (ids, mut without, mut with) = ([property], 0, 0);
-        for _ in 0..CONTROL_RUNS {
-            let mut player = Player::new(&point, point.timeline.here(), &[]);
-            self.scheduler.play_single_faults(&mut player, false, true);
-            self.verifier.events += player.events;
-            without += u32::from(self.verifier.violation(&point, &player.lines, &ids).is_some());
-            with += u32::from(self.verifier.fails_with_fix(&point, &player.lines, &ids));
+        if has_room && !player.is_stopped() && player.differs_with_fix() {
+            self.corpus.push(Run { start, cluster: cluster.clone(), lines: player.lines.clone() });
         }
-        with <= CONTROL_NOISE || 2 * with <= without
+        let (end_ms, lines, info, events) = (violation?.end_ms, player.lines, &self.info, &self.events);
+        let property = info.properties.iter().find(|it| violation.is_some_and(|found| found.property == it.id))?;
+        let run = Suspect { point, cluster, lines, property, info, events };
+        (!self.has_fix || run.holds_with_fix(&run.lines, end_ms)).then(|| run.confirm(given, &mut self.scheduler))?
     }
 
     /// Also returns whether the run is a new one.
-    fn draw_start(&mut self, has_epochs: bool, may_switch: bool) -> (Trial, bool) {
-        let (rng, info, mut lines) = (&mut self.scheduler.rng, &self.verifier.info, Vec::new());
+    fn draw_start(&mut self, has_epochs: bool, may_switch: bool) -> (Run, bool) {
+        let (rng, info, mut run) = (&mut self.scheduler.rng, &self.info, Run::default());
         let is_fresh = !may_switch || self.corpus.is_empty() || chance(rng, 50);
-        let mut origin = if !is_fresh {
+        if !is_fresh {
             let index = rng.between(0, self.corpus.len() as u64 - 1) as usize;
             let makes_room = self.corpus.len() == CORPUS_MAX && chance(rng, 20);
-            let earlier = if makes_room { self.corpus.swap_remove(index) } else { self.corpus[index].clone() };
-            lines = earlier.lines;
-            earlier.origin
-        } else if !self.may_generate {
-            Origin::Given(0)
-        } else if self.runs == 1 {
-            Origin::Generated(Cluster::plain(info))
+            run = if makes_room { self.corpus.swap_remove(index) } else { self.corpus[index].clone() };
+        } else if !self.may_generate || self.runs == 1 {
+            run.cluster = self.may_generate.then(|| Cluster::plain(info));
         } else if !self.has_fix || has_epochs || self.runs < SUPPORTED_RUNS {
-            Origin::Generated(Cluster::supported(info, rng))
+            run.cluster = Some(Cluster::supported(info, rng));
         } else if let Some(index) = pick(rng, &self.specific).filter(|_| chance(rng, 25)) {
-            Origin::Given(*index)
+            run.start = *index;
         } else if may_switch && chance(rng, 10) {
-            Origin::Given(rng.between(0, self.verifier.starts.len() as u64 - 1) as usize)
+            run.start = rng.between(0, self.starts.len() as u64 - 1) as usize;
         } else {
-            Origin::Generated(Cluster::any(info, rng))
-        };
-        if let (Origin::Generated(cluster), true) = (&mut origin, may_switch && chance(rng, 75)) {
-            cluster.switch_other_rules(info, &self.verifier.starts[0].1.fix, rng);
+            run.cluster = Some(Cluster::any(info, rng));
         }
-        (Trial { origin, lines }, is_fresh)
+        if let (Some(cluster), true) = (&mut run.cluster, may_switch && chance(rng, 75)) {
+            cluster.switch_other_rules(info, &self.starts[0].1.fix, rng);
+        }
+        (run, is_fresh)
     }
 }

@@ -4,6 +4,8 @@
 //! protocol's convergence timeout, and only if the faults do not explain that: either all of them are healed, or the
 //! run is compared with one that has the fix and holds under the same faults.
 
+use std::cell::Cell;
+
 use super::super::start_point::{StartPoint, TimedStep, Violation};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
@@ -19,37 +21,39 @@ const TIMEOUT_MS_DEFAULT: u64 = 10_000;
 
 pub struct Player<'a> {
     point: &'a StartPoint<Erased>,
-    properties: &'a [&'static str],
+    properties: Vec<&'static str>,
     pub run: Cursor<Erased>,
     /// The longest convergence timeout of the protocol's properties.
     pub timeout_ms: u64,
     /// The lines that were possible.
     pub lines: Vec<TimedStep>,
     is_after_line: bool,
-    pub events: u64,
+    /// Counts the events of a search's runs. This one is abandoned when the count exceeds `events_max`.
+    events: &'a Cell<u64>,
+    pub events_max: u64,
     pub violation: Option<Violation>,
 }
 
 impl<'a> Player<'a> {
-    /// `start` is the frame of `point`, with or without the fix.
-    pub fn new(point: &'a StartPoint<Erased>, start: &Cursor<Erased>, properties: &'a [&'static str]) -> Self {
+    pub fn new(point: &'a StartPoint<Erased>, has_fix: bool, ids: Vec<&'static str>, events: &'a Cell<u64>) -> Self {
+        let start = point.fixed.as_ref().filter(|_| has_fix).unwrap_or(point.timeline.here());
         let indices = 0..start.standings().len();
         let longest = |params| indices.clone().map(|index| Erased::timeout_ms(&params, index)).max();
         let timeout_ms = start.world().all_params().filter_map(longest).max().filter(|ms| *ms > 0);
-        let timeout_ms = timeout_ms.unwrap_or(TIMEOUT_MS_DEFAULT);
         // Starting a cluster is work too.
-        let events = 1 + start.world().roster().len() as u64;
+        events.update(|count| count + start.world().roster().len() as u64);
         let mut player = Self {
             point,
-            properties,
+            properties: ids,
             run: start.clone(),
-            timeout_ms,
+            timeout_ms: timeout_ms.unwrap_or(TIMEOUT_MS_DEFAULT),
             lines: Vec::new(),
             is_after_line: false,
             events,
+            events_max: events.get() + EVENTS_MAX,
             violation: None,
         };
-        player.check();
+        player.check(false);
         player
     }
 
@@ -64,15 +68,14 @@ impl<'a> Player<'a> {
 
     /// Whether the run has a violation or was abandoned.
     pub fn is_stopped(&self) -> bool {
-        self.violation.is_some() || self.events > EVENTS_MAX
+        self.violation.is_some() || self.events.get() > self.events_max
     }
 
     /// Plays the next event if it is due by `until_ms`.
     pub fn step(&mut self, until_ms: u64) -> bool {
         let has_stepped = !self.is_stopped() && self.run.advance(until_ms);
         if has_stepped {
-            (self.events, self.is_after_line) = (self.events + 1, false);
-            self.check();
+            self.check(false);
         }
         has_stepped
     }
@@ -85,14 +88,21 @@ impl<'a> Player<'a> {
     pub fn take(&mut self, line: TimedStep) {
         self.run_until(line.0.saturating_sub(1));
         if !self.is_stopped() && self.point.take(&mut self.run, &line).is_some() {
-            (self.events, self.is_after_line) = (self.events + 1, true);
             self.lines.push(line);
-            self.check();
+            self.check(true);
         }
     }
 
     pub fn take_all(&mut self, lines: &[TimedStep]) {
         lines.iter().for_each(|line| self.take(line.clone()));
+    }
+
+    /// Whether the fix has an effect on this run: its last frame then comes at another time.
+    pub fn differs_with_fix(&self) -> bool {
+        let mut fixed = Self::new(self.point, true, Vec::new(), self.events);
+        fixed.take_all(&self.lines);
+        while fixed.world().frame() < self.world().frame() && fixed.step(u64::MAX) {}
+        fixed.world().now_ms() != self.world().now_ms()
     }
 
     /// Whether any of the protocol's properties is false now, however briefly.
@@ -105,19 +115,20 @@ impl<'a> Player<'a> {
         self.run.properties().any(|(it, standing)| it.id == id && matches!(standing.reported(), Finding::Broken { .. }))
     }
 
-    /// Leaves the cluster alone. A property that is false throughout the second timeout is violated. The run ends early
-    /// once all properties have held for a quarter of the timeout.
-    pub fn settle(&mut self) {
+    /// Takes the lines and leaves the cluster alone. A property that is false throughout the second timeout is violated.
+    /// The run ends early once all properties have held for a quarter of the timeout.
+    pub fn play(&mut self, lines: &[TimedStep]) -> Option<Violation> {
+        self.take_all(lines);
         let last_ms = self.lines.last().map_or(self.point.scenario.end_ms(), |(at_ms, _)| *at_ms);
         let (middle_ms, end_ms) = (last_ms + self.timeout_ms, last_ms + 2 * self.timeout_ms);
-        let (mut lasting, mut calm_since_ms) = (self.properties.to_vec(), last_ms);
+        let (mut lasting, mut calm_since_ms) = (self.properties.clone(), last_ms);
         loop {
             // The present state lasts until then.
             let next_ms = self.run.next_ms().unwrap_or(u64::MAX);
             if self.is_unsettled() {
                 calm_since_ms = next_ms;
             } else if next_ms.saturating_sub(calm_since_ms) > self.timeout_ms / 4 {
-                return;
+                return self.violation;
             }
             if next_ms > middle_ms {
                 lasting.retain(|id| self.fails(id));
@@ -129,9 +140,12 @@ impl<'a> Player<'a> {
         if !self.is_stopped() && self.must_converge() {
             self.violation = lasting.first().map(|property| Violation { property, end_ms: Some(end_ms) });
         }
+        self.violation
     }
 
-    fn check(&mut self) {
+    fn check(&mut self, is_after_line: bool) {
+        self.events.update(|count| count + 1);
+        self.is_after_line = is_after_line;
         if !self.run.standings().iter().any(|standing| standing.is_broken) {
             return;
         }

@@ -1,4 +1,5 @@
-//! Decides when the faults and requests of a timed run happen: a few single ones, or many in epochs.
+//! Decides when the faults and requests of a timed run happen: a few single ones, many in epochs, or the one outage
+//! of a sweep.
 //!
 //! Single faults hardly ever keep several related messages in flight while the cluster moves on, as a congested link or
 //! a retransmitting proxy does. So each epoch has its own partition and a few requests, and some of its messages, or
@@ -6,18 +7,19 @@
 
 use super::faults::Faults;
 use super::player::Player;
+use crate::erased::Erased;
 use crate::lab::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
 use crate::lab::swarm::template::{chance, pick};
 use crate::network::{EnvelopeId, SimRng};
 use crate::node::NodeId;
-use crate::scenario::write_action;
+use crate::scenario::{envelope_kind, write_action};
 use crate::world::Action;
 
 const SINGLE_FAULTS_MAX: u64 = 8;
 /// The most requests in a burst or an epoch, and the most epochs in a run.
 const REQUESTS_MAX: u64 = 16;
 const EPOCHS_MAX: u64 = 5;
-/// The longest short epoch, in message delays. A long one lasts for one to two of the longest timeout.
+/// The longest short epoch, in message delays. Others last for up to one, or up to two, of the longest timeout.
 const SHORT_HOPS_MAX: u64 = 20;
 
 #[derive(Default)]
@@ -25,38 +27,41 @@ struct Epoch {
     /// The share of its messages that are late, and whether they also arrive on time.
     late_percent: u32,
     is_copy: bool,
+    /// The only kind of message that is late, so that one phase of a protocol succeeds and the next stalls.
+    late_kind: Option<&'static str>,
     /// The earliest and the latest arrival. If they are equal, the messages keep their order.
     arrival_ms: (u64, u64),
-    /// The sender and the receiver of each of its messages, and the node that had the most in the last epoch.
+    /// The sender and the receiver of each of its messages.
     traffic: Vec<NodeId>,
-    busiest: Option<NodeId>,
 }
 
 pub struct Scheduler {
     faults: Faults,
     pub rng: SimRng,
     epoch: Epoch,
+    /// Those that any run has sent.
+    message_kinds: Vec<&'static str>,
     /// The newest message for which it is decided whether it is late.
     newest: Option<EnvelopeId>,
 }
 
 impl Scheduler {
     pub fn new(faults: Faults, seed: u64) -> Self {
-        Self { faults, rng: SimRng::new(seed), epoch: Epoch::default(), newest: None }
+        Self { faults, rng: SimRng::new(seed), epoch: Epoch::default(), message_kinds: Vec::new(), newest: None }
     }
 
     /// Injects a few faults of a few kinds: one that is rare among all kinds is common among a few (swarm testing, Groce
     /// et al. 2012). Early runs have no filters, which make counterexamples hard to read.
     pub fn play_single_faults(&mut self, player: &mut Player<'_>, is_early: bool, must_heal: bool) {
         let rng = &mut self.rng;
-        if chance(rng, if player.lines.is_empty() { 75 } else { 25 }) {
+        if chance(rng, if player.lines.iter().all(|(_, words)| words.starts_with("clock ")) { 75 } else { 25 }) {
             let until_ms = player.next_line_ms() + player.timeout_ms / 2;
             while player.is_unsettled() && player.step(until_ms) {}
             player.run_until(player.next_line_ms() + rng.between(0, 1_500));
         }
-        let kinds = self.faults.allowed.iter().filter(|kind| !is_early || kind.lines != FILTER);
+        let kinds = self.faults.allowed.iter().filter(|kind| kind.single > 0 && (!is_early || kind.lines != FILTER));
         let kinds = kinds.filter(|kind| chance(rng, if kind.lines == REQUEST { 75 } else { 30 }));
-        let kinds: Vec<&str> = kinds.flat_map(|kind| vec![kind.lines; kind.weights[0]]).collect();
+        let kinds: Vec<&str> = kinds.flat_map(|kind| vec![kind.lines; kind.single]).collect();
         let count = rng.between(1, SINGLE_FAULTS_MAX);
         let mut faults: Vec<&str> = (0..count).filter_map(|_| pick(rng, &kinds).copied()).collect();
         faults.extend((must_heal || chance(rng, 50)).then_some(HEAL));
@@ -93,6 +98,13 @@ impl Scheduler {
         player.next_line_ms().max(earliest_ms)
     }
 
+    /// Injects a fault while the messages of a request at `asked_ms` are in flight. Returns its time.
+    pub fn interrupt(&mut self, player: &mut Player<'_>, asked_ms: u64, fault: &str) -> u64 {
+        let at_ms = asked_ms + self.rng.between(0, 2 * player.world().network().options.latency_ms);
+        self.inject(player, at_ms, fault);
+        at_ms
+    }
+
     /// At the end all faults are healed and all late messages have arrived.
     pub fn play_epochs(&mut self, player: &mut Player<'_>) {
         let (world, start_ms, rng) = (player.world(), player.next_line_ms(), &mut self.rng);
@@ -102,9 +114,9 @@ impl Scheduler {
         let long_ms = timer_ms.min(player.timeout_ms / 2).max(SHORT_HOPS_MAX * hop_ms);
         let mut bounds = vec![start_ms + long_ms];
         for last in 0..rng.between(2, EPOCHS_MAX) as usize {
-            let length_ms =
-                if chance(rng, 50) { (2 * hop_ms, SHORT_HOPS_MAX * hop_ms) } else { (long_ms, 2 * long_ms) };
-            bounds.push(bounds[last] + rng.between(length_ms.0, length_ms.1));
+            let limits_ms = [2 * hop_ms, SHORT_HOPS_MAX * hop_ms, long_ms, 2 * long_ms];
+            let class = rng.between(0, 2) as usize;
+            bounds.push(bounds[last] + rng.between(limits_ms[class], limits_ms[class + 1]));
         }
         // Late messages arrive within one message delay of a heal, and so before those that the heal lets through.
         for (index, start_ms) in bounds.iter().enumerate() {
@@ -117,41 +129,47 @@ impl Scheduler {
                 self.play_epoch(player, start_ms + hop_ms, *end_ms, (arrival_ms, arrival_ms + spread_ms));
             }
         }
-        (self.epoch, self.newest) = (Epoch::default(), None);
+        (self.epoch, self.newest, self.faults.busiest) = (Epoch::default(), None, None);
     }
 
     fn play_epoch(&mut self, player: &mut Player<'_>, start_ms: u64, end_ms: u64, arrival_ms: (u64, u64)) {
         let (rng, kinds, traffic) = (&mut self.rng, &self.faults.allowed, &self.epoch.traffic);
         let allows = |word| kinds.iter().any(|kind| kind.word == word);
-        let busiest = player.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
-        let late_percent = *pick(rng, &[0, 25, 100, 100]).filter(|_| allows("delay")).unwrap_or(&0);
-        let is_copy = allows("duplicate") && chance(rng, 50);
-        self.epoch = Epoch { late_percent, is_copy, arrival_ms, traffic: Vec::new(), busiest };
-        let lasting: Vec<&str> = kinds.iter().flat_map(|kind| vec![kind.lines; kind.weights[1]]).collect();
+        self.faults.busiest =
+            player.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
+        let late_percent = *pick(rng, &[0, 0, 25, 100, 100, 100, 100]).filter(|_| allows("delay")).unwrap_or(&0);
+        let is_copy = allows("duplicate") && chance(rng, 35);
+        let late_kind = pick(rng, &self.message_kinds).copied().filter(|_| late_percent == 100 && chance(rng, 60));
+        self.epoch = Epoch { late_percent, is_copy, late_kind, arrival_ms, traffic: Vec::new() };
+        let lasting: Vec<&str> = kinds.iter().flat_map(|kind| vec![kind.lines; kind.lasting]).collect();
         let mut plan = Vec::from_iter(pick(rng, &lasting).map(|fault| (start_ms, *fault)));
         plan.extend((allows("force") && chance(rng, 50)).then_some((start_ms, TIMEOUT)));
-        plan.extend((0..rng.between(2, REQUESTS_MAX)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
+        let most = REQUESTS_MAX >> rng.between(0, 4);
+        plan.extend((0..rng.between(1, most)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
         plan.sort_by_key(|(at_ms, _)| *at_ms);
         plan.into_iter().for_each(|(at_ms, fault)| self.inject(player, at_ms, fault));
     }
 
     fn inject(&mut self, player: &mut Player<'_>, at_ms: u64, fault: &str) {
         self.run_before(player, at_ms);
-        for words in self.faults.lines(fault, player, self.epoch.busiest, &mut self.rng) {
+        for words in self.faults.lines(fault, player, &mut self.rng) {
             player.take((at_ms, words));
         }
     }
 
     /// Plays the events before a time, and decides for each message as soon as it is sent whether it is late.
     fn run_before(&mut self, player: &mut Player<'_>, end_ms: u64) {
-        let Self { rng, epoch, newest, .. } = self;
+        let Self { rng, epoch, newest, message_kinds, .. } = self;
         while let Some(at_ms) = Some(player.next_line_ms()).filter(|at_ms| *at_ms <= end_ms) {
             player.run_until(at_ms - 1);
             let sent = player.world().network().envelopes().filter(|it| Some(it.id) > *newest);
-            for (envelope, due_ms, ends) in Vec::from_iter(sent.map(|it| (it.id, it.due_ms, [it.from, it.to]))) {
+            let sent = sent.map(|it| (it.id, it.due_ms, [it.from, it.to], envelope_kind::<Erased>(it)));
+            for (envelope, due_ms, ends, kind) in Vec::from_iter(sent) {
                 epoch.traffic.extend(ends);
                 let by_ms = rng.between(epoch.arrival_ms.0, epoch.arrival_ms.1).saturating_sub(due_ms);
-                let is_late = by_ms > 0 && chance(rng, epoch.late_percent);
+                message_kinds.extend((!message_kinds.contains(&kind)).then_some(kind));
+                let is_late =
+                    by_ms > 0 && epoch.late_kind.is_none_or(|it| it == kind) && chance(rng, epoch.late_percent);
                 let copy = epoch.is_copy.then_some(Action::Duplicate { envelope });
                 for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]).filter(|_| is_late) {
                     player.take((at_ms, write_action(player.world(), &action)));
@@ -177,12 +195,12 @@ mod tests {
     fn each_kind_of_fault_has_only_possible_lines_for_some_seed() {
         let script = "protocol raft\nnodes a b c d\nat 1s crash d\nat 1s pause c\nat 1s force no_leader at a\nrun 1s";
         let scenario = read_with(&crate::testing::registry(), script, None).unwrap();
-        let point = StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap();
+        let (point, events) = (StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap(), 0.into());
         let mut faults = Faults::new(scenario.info().unwrap(), &[], true);
         for kind in faults.allowed.clone() {
             let is_whole = |seed| {
-                let mut player = Player::new(&point, point.timeline.here(), &[]);
-                let lines = faults.lines(kind.lines, &player, None, &mut SimRng::new(seed));
+                let mut player = Player::new(&point, false, Vec::new(), &events);
+                let lines = faults.lines(kind.lines, &player, &mut SimRng::new(seed));
                 lines.iter().for_each(|words| player.take((1_001, words.clone())));
                 player.lines.len() == lines.len() && lines.len() >= kind.lines.split("; ").count().min(3)
             };
@@ -193,10 +211,10 @@ mod tests {
     #[test]
     fn copies_outlast_a_partition_and_every_run_ends_healed() {
         let scenario = read_with(&crate::testing::registry(), "protocol raft\nnodes a b c\nrun 1s", None).unwrap();
-        let point = StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap();
-        let mut outlasting = 0;
-        for seed in 0..10 {
-            let mut player = Player::new(&point, point.timeline.here(), &[]);
+        let (point, events) = (StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap(), 0.into());
+        let mut outlasting = std::collections::BTreeSet::new();
+        for seed in 0..30 {
+            let mut player = Player::new(&point, false, Vec::new(), &events);
             Scheduler::new(Faults::new(scenario.info().unwrap(), &[], false), seed).play_epochs(&mut player);
             let (world, network) = (player.world(), player.world().network());
             assert!(network.cuts().next().is_none(), "seed {seed}");
@@ -204,7 +222,7 @@ mod tests {
             assert!(network.envelopes().all(|it| it.due_ms <= world.now_ms() + 2 * network.options.latency_ms));
 
             // A copy that is in flight from before a cut until after it.
-            let mut replay = Player::new(&point, point.timeline.here(), &[]);
+            let mut replay = Player::new(&point, false, Vec::new(), &events);
             let mut copied_ms = Vec::new();
             for (at_ms, words) in &player.lines {
                 replay.take((*at_ms, words.clone()));
@@ -214,10 +232,10 @@ mod tests {
                 } else if words == "merge" {
                     let cut_ms = replay.lines.iter().rfind(|(_, words)| words.starts_with("cut")).map_or(0, |it| it.0);
                     let is_old = |sent_ms: u64| sent_ms < cut_ms && copied_ms.contains(&(sent_ms + 1));
-                    outlasting += network.envelopes().filter(|it| is_old(it.sent_ms)).count();
+                    outlasting.extend(network.envelopes().filter(|it| is_old(it.sent_ms)).map(|it| (seed, it.id)));
                 }
             }
         }
-        assert!(outlasting > 10, "{outlasting}");
+        assert!(outlasting.len() > 10, "{outlasting:?}");
     }
 }

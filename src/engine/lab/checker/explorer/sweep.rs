@@ -1,0 +1,123 @@
+//! Generates liveness trials for any protocol from a module, a fault profile and a seed. Each script degrades the
+//! network, heals it, waits for the protocol's convergence timeout, and then expects the nodes to agree and make
+//! progress.
+
+use super::super::{SearchConfig, start_point::StartPoint};
+use super::{Faults, Player, Scheduler, cluster::NAMES};
+use crate::info::PropertyKind;
+use crate::lab::fault_kinds::{BLACKOUT, CUT};
+use crate::lab::swarm::{draw_request, head, line, template::expand};
+use crate::module::Module;
+use crate::network::SimRng;
+use crate::node::write_duration_ms;
+use crate::registry::Registry;
+use crate::scenario::{Diagnostic, Measured, measure, read_with};
+
+const NODES_MAX: u64 = 5;
+/// When links are cut. The cluster has formed by then.
+const BEGINS_MS: (u64, u64) = (20_000, 25_000);
+/// The delay between the convergence check and the next request.
+const PAUSE_MS: u64 = 1_000;
+
+/// The network fault profile of a trial.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NetworkFault {
+    /// 5 % of all messages are lost for 100 s, then none.
+    Loss,
+    /// One link is cut for 30 s.
+    LinkCut,
+    /// All links are cut for 120 s.
+    AllCut,
+    /// All messages have the same latency, drawn once per trial from 5 to 900 ms.
+    Latency,
+}
+
+impl NetworkFault {
+    /// All profiles.
+    pub const ALL: [Self; 4] = [Self::Loss, Self::LinkCut, Self::AllCut, Self::Latency];
+
+    /// The profile's name on the command line.
+    pub const fn word(self) -> &'static str {
+        ["loss", "link-cut", "all-cut", "latency"][self as usize]
+    }
+
+    /// Looks up a profile by name.
+    pub fn find(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|weather| weather.word() == word)
+    }
+}
+
+/// One run of a sweep.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Trial {
+    /// The protocol and its transport.
+    pub module: &'static Module,
+    /// The fault profile.
+    pub weather: NetworkFault,
+    /// Seeds both the simulation and the script generator.
+    pub seed: u64,
+}
+
+impl Trial {
+    /// Generates the trial's script; `None` if the registry lacks the module.
+    pub fn script_with(&self, registry: &Registry) -> Option<String> {
+        write(self, registry).ok()
+    }
+
+    /// Runs the trial and checks its verdict.
+    ///
+    /// # Errors
+    /// As [`measure`].
+    pub fn measure_with(&self, registry: &Registry) -> Result<Measured, Diagnostic> {
+        measure(&read_with(registry, &write(self, registry)?, None)?, self.seed)
+    }
+}
+
+fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Result<String, Diagnostic> {
+    let info = registry.info(module.key).ok_or_else(|| Diagnostic::absent_from(registry, module))?;
+    let (title, network, fault, repair, for_ms) = match weather {
+        NetworkFault::Loss => ("after 5 % loss for 100 s", "loss=5%", None, "network loss=0%", 100_000),
+        NetworkFault::LinkCut => ("after one link was cut for 30 s", "", Some(CUT), "merge", 30_000),
+        NetworkFault::AllCut => ("after all links were cut for 120 s", "", Some(BLACKOUT), "merge", 120_000),
+        NetworkFault::Latency => ("on a slow network", "latency={5..900}ms", None, "", 0),
+    };
+    let (rng, proof) = (&mut SimRng::new(seed), info.proof);
+    let names = &NAMES[..rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize];
+    let start = [("nodes", &*names.join(" ")), ("network", &expand(network, &[], rng)), ("seed", &seed.to_string())];
+    let mut script = head(&format!("{} agrees {title}", module.words()), module, &start);
+    let formed = read_with(registry, &format!("{script}run 1s"), None)?;
+    let (point, events) = (StartPoint::new(&formed, seed, &SearchConfig::default())?, 0.into());
+    let mut player = Player::new(&point, false, Vec::new(), &events);
+    player.events_max = crate::timeline::FRAMES_MAX as u64;
+
+    let (begins_ms, first) = (rng.between(BEGINS_MS.0, BEGINS_MS.1), rng.between(1, names.len() as u64) as usize);
+    let fill =
+        |text: &str, n: usize| text.replace("{n}", &n.to_string()).replace("{node}", names[(first + n) % names.len()]);
+    let [before, interrupted, during, after] = [0, 1, 2, 3].map(|number| match proof.ask {
+        "" => draw_request(info, names, number, rng).unwrap_or_default(),
+        ask => fill(ask, number),
+    });
+    // If the first request may decide everything, half of the trials leave it to the faults.
+    let is_one_shot = proof.ask.is_empty() || info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
+    let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && for_ms > 0);
+    // A late request might still be in flight at the convergence check.
+    let early = [(begins_ms / 2, before), (begins_ms, interrupted)].into_iter().skip(skipped);
+    early.filter(|(at_ms, _)| for_ms > 0 || *at_ms <= info.patience_ms / 2).for_each(|line| player.take(line));
+    let mut scheduler = Scheduler::new(Faults::default(), !seed);
+    let healed_ms = for_ms + fault.map_or(0, |fault| scheduler.interrupt(&mut player, begins_ms, fault));
+    if for_ms > 0 {
+        player.take((begins_ms.midpoint(healed_ms), during));
+    }
+    let agreed_ms = healed_ms + info.patience_ms;
+    // A workload's request may name a role that no node has. A repeated one is then skipped, where a line would fail.
+    let after = if proof.ask.is_empty() && !after.is_empty() { format!("every 1ms {after} for 1ms") } else { after };
+    let at = |ms| format!("at {}", write_duration_ms(ms));
+    player.lines.extend([(healed_ms, repair.to_owned()), (agreed_ms + PAUSE_MS, after)]);
+    script.extend(player.lines.iter().map(|(at_ms, words)| line(&at(*at_ms), words)));
+    script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.patience_ms));
+    for property in &info.properties {
+        let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&at(agreed_ms), ""] };
+        script.extend(times.iter().map(|when| line("expect", &format!("{when} property {}", property.id))));
+    }
+    Ok(script + &line("expect", &fill(proof.shows, 3)) + &line("verdict", "holds"))
+}
