@@ -152,10 +152,8 @@ impl<P: Model> RandomSearch<P> {
         }
         let budgeted = u64::from(self.space.bounds.scope.sum());
         let style = Style::draw(&mut self.rng, budgeted < STEPS_MAX.into());
-        let (mut walk, episodes) = match self.rng.chance(CONTINUED_PERCENT).then(|| self.corpus.draw(&mut self.rng)) {
-            Some(Some(walk)) => (walk, FURTHER_EPISODES),
-            _ => (self.root.clone(), EPISODES),
-        };
+        let earlier = self.rng.chance(CONTINUED_PERCENT).then(|| self.corpus.draw(&mut self.rng, self.moves)).flatten();
+        let (mut walk, episodes) = earlier.map_or_else(|| (self.root.clone(), EPISODES), |it| (it, FURTHER_EPISODES));
         // A slice ends even if no move is enabled.
         self.moves += 1;
         for _ in 0..self.rng.one_of(&episodes).min(budgeted + LATE_EPISODES) {

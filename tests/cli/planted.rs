@@ -62,6 +62,13 @@ fn a_stale_local_read_is_found_in_a_store_that_queues_requests() {
 }
 
 #[test]
+fn walks_continue_from_a_rare_phase() {
+    let code = include_str!("../planted/e3pc.js").replace("ctx.rules.latest_attempt_decides", "false");
+    let found = command("phases", &code, "find --protocol e3pc --threads 1 --states 0 --events 0 --moves 200000");
+    assert!(out(&found).contains("agreement is violated"), "{}", out(&found));
+}
+
+#[test]
 fn a_time_limit_lifts_the_default_limits_without_wide_walks_too() {
     let code = "export default { name: 'calm', init: () => ({}), workload: { excludedFaults: ['delay'] } };";
     let found = command("lifted", code, "find --protocol calm --threads 1 --time-limit 5s");

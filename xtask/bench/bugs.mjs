@@ -49,6 +49,14 @@ async function secondsToFirst(program, args) {
   return Number.POSITIVE_INFINITY;
 }
 
+/** @param {Bug} bug */
+const baseline = ({ plugin, rule }) => [
+  path.join(PLANTED, 'baseline.mjs'),
+  path.join(PLANTED, plugin),
+  rule,
+  `${LIMIT_S}`,
+];
+
 /** @param {boolean} quick @returns {Promise<Row[]>} */
 export async function bugRows(quick) {
   await must('Compiling the command line', 'cargo', ['build', '--quiet', '--release', '--bin', 'consensus-lab']);
@@ -85,8 +93,8 @@ export async function bugRows(quick) {
     'with the rule named': (bug) => find(read(PLANTED, bug.plugin), bug.protocol, ['--off', bug.rule]),
     'without starts and workload': (bug) => find(bare(planted(bug)), bug.protocol),
     'until the first counterexample': (bug) => find(planted(bug), bug.protocol, [], undefined, secondsToFirst),
-    'by the plain scheduler': ({ plugin, rule }) =>
-      overSeeds(process.execPath, [path.join(PLANTED, 'baseline.mjs'), path.join(PLANTED, plugin), rule, `${LIMIT_S}`]),
+    'by the plain scheduler': (bug) => overSeeds(process.execPath, ['--single-threaded', ...baseline(bug)]),
+    'by the same with background threads': (bug) => overSeeds(process.execPath, baseline(bug)),
   };
   /** @type {Bug[]} */
   const bugs = JSON.parse(read(PLANTED, 'bugs.json'));
