@@ -83,7 +83,7 @@ fn no_order_of_answers_to_equal_requests_raises_a_false_alarm() {
     let actions = steps.map(|step| format!("'{step}'")).join(", ");
     let start = format!("starts: {{ one: {{ script: 'nodes a\\nrun 0s', requests: [{actions}] }} }}, requests: {{");
     let args = ["find", "--protocol", "atomic", "--requests", "8", "--crashes", "0", "--events", "0", "--moves", "0"];
-    let output = with_plugin("atomic", &ATOMIC.replace("requests: {", &start), &args, "");
+    let output = with_plugin("atomic", ATOMIC.replace("requests: {", &start), &args, "");
     assert!(out(&output).starts_with("# No invariant is violated within the bounds."), "{}", out(&output));
 }
 

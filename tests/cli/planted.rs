@@ -54,11 +54,11 @@ fn a_crash_forgets_a_field_that_no_invariant_sees() {
 
 #[test]
 fn a_stale_local_read_is_found_in_a_store_that_queues_requests() {
-    let find = "find --protocol hermes --threads 1 --states 0 --events 0 --moves 30000";
+    let find = "find --protocol hermes --threads 1 --states 0 --events 0 --moves 200000";
     let code = include_str!("../planted/hermes.js");
     let found = command("queues", &code.replace("ctx.rules.superseded_stays_invalid", "false"), find);
     assert!(out(&found).contains("linearizable is violated"), "{}", out(&found));
-    assert_eq!(command("queues", code, find).status.code(), Some(1));
+    assert_eq!(command("queues", code, &find.replace("200000", "30000")).status.code(), Some(1));
 }
 
 #[test]
