@@ -20,7 +20,7 @@ pub struct Kind {
     /// Its name in a workload or a `chaos` line. A fault without one may be outside any fault model, so it is injected
     /// only where a comparison with the fix can show that it is tolerated.
     pub word: &'static str,
-    /// Its weight as a single fault, and as one that lasts for an epoch.
+    /// Its weight as a single fault, and as one that lasts for an epoch. With neither, only a sweep injects it.
     pub single: usize,
     pub lasting: usize,
     /// The steps that stand for it in a walk.
@@ -53,8 +53,8 @@ const KINDS: &[Kind] = &[
     kind("partition", [2, 2], &[], "cut {node}"),
     kind("partition", [1, 0], &[], "cut {inbound}"),
     kind("partition", [1, 1], &[], "partition {sides}"),
-    kind("partition", [0, 1], &[], BLACKOUT),
-    kind("heal", [3, 4], &[], HEAL),
+    kind("partition", [0, 0], &[], BLACKOUT),
+    kind("heal", [3, 2], &[], HEAL),
     kind("drop", [3, 0], &[], "drop {message}"),
     kind("drop", [2, 0], &[], "drop {messages}"),
     kind("delay", [2, 0], &[], "delay {message-by}"),

@@ -7,19 +7,18 @@
 
 use super::faults::Faults;
 use super::player::Player;
-use crate::erased::Erased;
 use crate::lab::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
 use crate::lab::swarm::template::{chance, pick};
 use crate::network::{EnvelopeId, SimRng};
 use crate::node::NodeId;
-use crate::scenario::{envelope_kind, write_action};
+use crate::scenario::write_action;
 use crate::world::Action;
 
 const SINGLE_FAULTS_MAX: u64 = 8;
 /// The most requests in a burst or an epoch, and the most epochs in a run.
 const REQUESTS_MAX: u64 = 16;
 const EPOCHS_MAX: u64 = 5;
-/// The longest short epoch, in message delays. Others last for up to one, or up to two, of the longest timeout.
+/// The longest short epoch, in message delays. A long one lasts for one to two of the longest timeout.
 const SHORT_HOPS_MAX: u64 = 20;
 
 #[derive(Default)]
@@ -27,8 +26,6 @@ struct Epoch {
     /// The share of its messages that are late, and whether they also arrive on time.
     late_percent: u32,
     is_copy: bool,
-    /// The only kind of message that is late, so that one phase of a protocol succeeds and the next stalls.
-    late_kind: Option<&'static str>,
     /// The earliest and the latest arrival. If they are equal, the messages keep their order.
     arrival_ms: (u64, u64),
     /// The sender and the receiver of each of its messages.
@@ -39,15 +36,13 @@ pub struct Scheduler {
     faults: Faults,
     pub rng: SimRng,
     epoch: Epoch,
-    /// Those that any run has sent.
-    message_kinds: Vec<&'static str>,
     /// The newest message for which it is decided whether it is late.
     newest: Option<EnvelopeId>,
 }
 
 impl Scheduler {
     pub fn new(faults: Faults, seed: u64) -> Self {
-        Self { faults, rng: SimRng::new(seed), epoch: Epoch::default(), message_kinds: Vec::new(), newest: None }
+        Self { faults, rng: SimRng::new(seed), epoch: Epoch::default(), newest: None }
     }
 
     /// Injects a few faults of a few kinds: one that is rare among all kinds is common among a few (swarm testing, Groce
@@ -114,9 +109,9 @@ impl Scheduler {
         let long_ms = timer_ms.min(player.timeout_ms / 2).max(SHORT_HOPS_MAX * hop_ms);
         let mut bounds = vec![start_ms + long_ms];
         for last in 0..rng.between(2, EPOCHS_MAX) as usize {
-            let limits_ms = [2 * hop_ms, SHORT_HOPS_MAX * hop_ms, long_ms, 2 * long_ms];
-            let class = rng.between(0, 2) as usize;
-            bounds.push(bounds[last] + rng.between(limits_ms[class], limits_ms[class + 1]));
+            let length_ms =
+                if chance(rng, 50) { (2 * hop_ms, SHORT_HOPS_MAX * hop_ms) } else { (long_ms, 2 * long_ms) };
+            bounds.push(bounds[last] + rng.between(length_ms.0, length_ms.1));
         }
         // Late messages arrive within one message delay of a heal, and so before those that the heal lets through.
         for (index, start_ms) in bounds.iter().enumerate() {
@@ -137,15 +132,13 @@ impl Scheduler {
         let allows = |word| kinds.iter().any(|kind| kind.word == word);
         self.faults.busiest =
             player.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
-        let late_percent = *pick(rng, &[0, 0, 25, 100, 100, 100, 100]).filter(|_| allows("delay")).unwrap_or(&0);
-        let is_copy = allows("duplicate") && chance(rng, 35);
-        let late_kind = pick(rng, &self.message_kinds).copied().filter(|_| late_percent == 100 && chance(rng, 60));
-        self.epoch = Epoch { late_percent, is_copy, late_kind, arrival_ms, traffic: Vec::new() };
+        let late_percent = *pick(rng, &[0, 25, 100, 100]).filter(|_| allows("delay")).unwrap_or(&0);
+        let is_copy = allows("duplicate") && chance(rng, 50);
+        self.epoch = Epoch { late_percent, is_copy, arrival_ms, traffic: Vec::new() };
         let lasting: Vec<&str> = kinds.iter().flat_map(|kind| vec![kind.lines; kind.lasting]).collect();
         let mut plan = Vec::from_iter(pick(rng, &lasting).map(|fault| (start_ms, *fault)));
         plan.extend((allows("force") && chance(rng, 50)).then_some((start_ms, TIMEOUT)));
-        let most = REQUESTS_MAX >> rng.between(0, 4);
-        plan.extend((0..rng.between(1, most)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
+        plan.extend((0..rng.between(2, REQUESTS_MAX)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
         plan.sort_by_key(|(at_ms, _)| *at_ms);
         plan.into_iter().for_each(|(at_ms, fault)| self.inject(player, at_ms, fault));
     }
@@ -159,17 +152,14 @@ impl Scheduler {
 
     /// Plays the events before a time, and decides for each message as soon as it is sent whether it is late.
     fn run_before(&mut self, player: &mut Player<'_>, end_ms: u64) {
-        let Self { rng, epoch, newest, message_kinds, .. } = self;
+        let Self { rng, epoch, newest, .. } = self;
         while let Some(at_ms) = Some(player.next_line_ms()).filter(|at_ms| *at_ms <= end_ms) {
             player.run_until(at_ms - 1);
             let sent = player.world().network().envelopes().filter(|it| Some(it.id) > *newest);
-            let sent = sent.map(|it| (it.id, it.due_ms, [it.from, it.to], envelope_kind::<Erased>(it)));
-            for (envelope, due_ms, ends, kind) in Vec::from_iter(sent) {
+            for (envelope, due_ms, ends) in Vec::from_iter(sent.map(|it| (it.id, it.due_ms, [it.from, it.to]))) {
                 epoch.traffic.extend(ends);
                 let by_ms = rng.between(epoch.arrival_ms.0, epoch.arrival_ms.1).saturating_sub(due_ms);
-                message_kinds.extend((!message_kinds.contains(&kind)).then_some(kind));
-                let is_late =
-                    by_ms > 0 && epoch.late_kind.is_none_or(|it| it == kind) && chance(rng, epoch.late_percent);
+                let is_late = by_ms > 0 && chance(rng, epoch.late_percent);
                 let copy = epoch.is_copy.then_some(Action::Duplicate { envelope });
                 for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]).filter(|_| is_late) {
                     player.take((at_ms, write_action(player.world(), &action)));
