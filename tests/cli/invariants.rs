@@ -131,6 +131,19 @@ fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
 }
 
 #[test]
+fn a_sweep_reports_a_request_that_it_cannot_read_with_its_script() {
+    let code = "export default { name: 'typo', init: () => ({}), invariants: { fine: () => true },
+        requests: { 'put {value}': (ctx, s, blanks, request) => ctx.reply(request) },
+        workload: { actions: [[1, 'put at {node}'], [1, 'put 1 at {node}']] } };";
+    let file = folder("typo", &[("typo.js", code)]).join("typo.js");
+    let args = ["sweep", "--protocol=typo", "--transport=direct", "--faults=loss", "--seeds=8", "--json", "--plugin"];
+    let text = out(&call(&[&args[..], &[&file.to_string_lossy()]].concat()));
+    let failed: Vec<&str> = text.lines().filter(|line| line.contains(r#""passed":false"#)).collect();
+    assert!(failed.iter().all(|line| line.contains(r#""script":"#)), "{text}");
+    assert!(failed.iter().any(|line| line.contains("at 1s      put at ")), "{text}");
+}
+
+#[test]
 fn a_sweep_cuts_links_during_a_request() {
     for faults in ["link-cut", "all-cut"] {
         let text = out(&call(&["sweep", "--protocol=raft", "--transport=direct", "--seeds=5", "--faults", faults]));

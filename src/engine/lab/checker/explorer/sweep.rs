@@ -61,7 +61,7 @@ pub struct Trial {
 impl Trial {
     /// Generates the trial's script; `None` if the registry lacks the module.
     pub fn script_with(&self, registry: &Registry) -> Option<String> {
-        write(self, registry).ok()
+        write(self, registry)
     }
 
     /// Runs the trial and checks its verdict.
@@ -69,12 +69,14 @@ impl Trial {
     /// # Errors
     /// As [`measure`].
     pub fn measure_with(&self, registry: &Registry) -> Result<Measured, Diagnostic> {
-        measure(&read_with(registry, &write(self, registry)?, None)?, self.seed)
+        let script = write(self, registry).ok_or_else(|| Diagnostic::absent_from(registry, self.module))?;
+        measure(&read_with(registry, &script, None)?, self.seed)
     }
 }
 
-fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Result<String, Diagnostic> {
-    let info = registry.info(module.key).ok_or_else(|| Diagnostic::absent_from(registry, module))?;
+/// A script that cannot be read or started has only its requests, so that playing it gives the error.
+fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Option<String> {
+    let info = registry.info(module.key)?;
     let (title, network, fault, repair, for_ms) = match weather {
         NetworkFault::Loss => ("after 5 % loss for 100 s", "loss=5%", None, "network loss=0%", 100_000),
         NetworkFault::LinkCut => ("after one link was cut for 30 s", "", Some(CUT), "merge", 30_000),
@@ -84,12 +86,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Resul
     let (rng, proof) = (&mut SimRng::new(seed), info.proof);
     let names = &NAMES[..rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize];
     let start = [("nodes", &*names.join(" ")), ("network", &expand(network, &[], rng)), ("seed", &seed.to_string())];
-    let mut script = head(&format!("{} agrees {title}", module.words()), module, &start);
-    let formed = read_with(registry, &format!("{script}run 1s"), None)?;
-    let (point, events) = (StartPoint::new(&formed, seed, &SearchConfig::default())?, 0.into());
-    let mut player = Player::new(&point, false, Vec::new(), &events);
-    player.events_max = crate::timeline::FRAMES_MAX as u64;
-
+    let header = head(&format!("{} agrees {title}", module.words()), module, &start);
     let (begins_ms, first) = (rng.between(BEGINS_MS.0, BEGINS_MS.1), rng.between(1, names.len() as u64) as usize);
     let fill =
         |text: &str, n: usize| text.replace("{n}", &n.to_string()).replace("{node}", names[(first + n) % names.len()]);
@@ -97,6 +94,15 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Resul
         "" => draw_request(info, names, number, rng).unwrap_or_default(),
         ask => fill(ask, number),
     });
+    // The player would skip a request that it cannot read, as it skips one for a role that no node has.
+    let requests = [&before, &interrupted, &during].map(|request| line("at 1s", request)).concat();
+    let formed = read_with(registry, &format!("{header}{requests}"), None).and_then(|_| {
+        StartPoint::new(&read_with(registry, &format!("{header}run 1s"), None)?, seed, &SearchConfig::default())
+    });
+    let Ok(point) = formed else { return Some(format!("{header}{requests}")) };
+    let events = 0.into();
+    let mut player = Player::new(&point, false, Vec::new(), &events);
+    player.events_max = crate::timeline::FRAMES_MAX as u64;
     // If the first request may decide everything, half of the trials leave it to the faults.
     let is_one_shot = proof.ask.is_empty() || info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
     let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && for_ms > 0);
@@ -113,11 +119,11 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Resul
     let after = if proof.ask.is_empty() && !after.is_empty() { format!("every 1ms {after} for 1ms") } else { after };
     let at = |ms| format!("at {}", write_duration_ms(ms));
     player.lines.extend([(healed_ms, repair.to_owned()), (agreed_ms + PAUSE_MS, after)]);
-    script.extend(player.lines.iter().map(|(at_ms, words)| line(&at(*at_ms), words)));
+    let mut script = player.lines.iter().fold(header, |script, (at_ms, words)| script + &line(&at(*at_ms), words));
     script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.patience_ms));
     for property in &info.properties {
         let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&at(agreed_ms), ""] };
         script.extend(times.iter().map(|when| line("expect", &format!("{when} property {}", property.id))));
     }
-    Ok(script + &line("expect", &fill(proof.shows, 3)) + &line("verdict", "holds"))
+    Some(script + &line("expect", &fill(proof.shows, 3)) + &line("verdict", "holds"))
 }
