@@ -22,8 +22,9 @@ const TEXTS_DELAY_MOVES: u64 = 20_000;
 #[derive(Default)]
 pub(super) struct Corpus {
     indices: FingerprintMap<Id>,
-    /// By relations and by texts. Each has the number of times that its kind was reached or continued.
-    walks: [Vec<(Walk, u64)>; 2],
+    /// Each walk has the number of times that its kind was reached or continued.
+    by_relations: Vec<(Walk, u64)>,
+    by_texts: Vec<(Walk, u64)>,
 }
 
 impl Corpus {
@@ -31,11 +32,9 @@ impl Corpus {
     pub fn add<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) {
         let outline =
             |id: &Id| space.interner.machines[*id as usize].machine.state().map(P::outline).unwrap_or_default();
-        let all: Vec<_> = space.state(&walk.row).machines().iter().map(outline).collect();
-        let own = &all[usize::from(node)];
-        if own.is_empty() || walk.is_found || walk.steps.len() > STEPS_MAX {
-            return;
-        }
+        let is_useful = !walk.is_found && walk.steps.len() <= STEPS_MAX;
+        let all: Vec<_> = space.state(&walk.row).machines().iter().filter(|_| is_useful).map(outline).collect();
+        let Some(own) = all.get(usize::from(node)).filter(|own| !own.is_empty()) else { return };
         let relations = all.iter().map(|other| {
             own.iter().zip(other).fold(1, |hash, ((size, text), (other_size, other_text))| {
                 let is_conflict = !text.starts_with(other_text) && !other_text.starts_with(text);
@@ -44,7 +43,7 @@ impl Corpus {
         });
         let texts = all.iter().map(|it| fingerprint_of(&Vec::from_iter(it.iter().filter(|it| it.1.starts_with('"')))));
         let kinds = [relations.fold(1, u64::wrapping_add), texts.fold(1, u64::wrapping_add)];
-        for (kind, walks) in kinds.into_iter().zip(&mut self.walks) {
+        for (kind, walks) in kinds.into_iter().zip([&mut self.by_relations, &mut self.by_texts]) {
             if let Some((shortest, count)) = self.indices.get(kind).and_then(|index| walks.get_mut(index as usize)) {
                 *count += 1;
                 if walk.steps.len() < shortest.steps.len() {
@@ -58,8 +57,8 @@ impl Corpus {
     }
 
     pub fn draw(&mut self, rng: &mut Rng, moves: u64) -> Option<Walk> {
-        let is_by_texts = moves > TEXTS_DELAY_MOVES && !self.walks[1].is_empty() && rng.below(3) == 0;
-        let walks = &mut self.walks[usize::from(is_by_texts)];
+        let is_by_texts = moves > TEXTS_DELAY_MOVES && !self.by_texts.is_empty() && rng.below(3) == 0;
+        let walks = if is_by_texts { &mut self.by_texts } else { &mut self.by_relations };
         let rarest = (0..CANDIDATES).filter_map(|_| rng.pick(0..walks.len())).min_by_key(|index| walks[*index].1)?;
         walks[rarest].1 += 1;
         Some(walks[rarest].0.clone())

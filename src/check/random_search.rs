@@ -196,8 +196,8 @@ impl<P: Model> RandomSearch<P> {
         }
         for node in 0..if self.rng.chance(style.probes) { nodes } else { 0 } {
             let requests = walk.enabled.iter().filter(|it| it.node == node && matches!(it.what, Move::Request(_)));
-            if let Some(&read) = self.rng.pick(requests).filter(|it| walk.is_local_read(&mut self.space, **it)) {
-                self.take(walk, node, read.what);
+            if let Some(&probe) = self.rng.pick(requests).filter(|it| walk.is_local_request(&mut self.space, **it)) {
+                self.take(walk, node, probe.what);
             }
         }
         self.corpus.add(&self.space, walk, first.node);

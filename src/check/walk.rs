@@ -50,7 +50,7 @@ impl Walk {
     }
 
     /// Whether a request would succeed at once, without a message.
-    pub fn is_local_read<P: Model>(&self, space: &mut Space<P>, request: Enabled) -> bool {
+    pub fn is_local_request<P: Model>(&self, space: &mut Space<P>, request: Enabled) -> bool {
         matches!(self.effect(space, request), Effect { has_answer: true, is_futile: false, sent, .. } if sent.0 == sent.1)
     }
 

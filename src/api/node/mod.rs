@@ -204,7 +204,7 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     }
 
     /// The fields by which random walks compare nodes, to recognise a new kind of cluster. Each has a size, and a text
-    /// that grows only at its end while the field is appended to.
+    /// that grows only at its end while the field is appended to. The text of a role or a phase is in double quotes.
     #[doc(hidden)]
     fn outline(_state: &Self::State) -> Vec<(u64, &str)> {
         Vec::new()

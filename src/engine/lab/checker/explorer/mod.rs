@@ -157,7 +157,8 @@ impl Explorer {
             self.scheduler.play_epochs(&mut player);
         } else if self.runs > 1 {
             // The first run has no faults.
-            self.scheduler.play_single_faults(&mut player, self.runs < PLAIN_RUNS, !self.has_fix);
+            let is_untouched = is_fresh || player.lines.is_empty();
+            self.scheduler.play_single_faults(&mut player, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
         }
         let violation = if has_epochs { player.violation } else { player.play(&[]) };
         let has_room = may_switch && is_fresh && self.corpus.len() < CORPUS_MAX;
@@ -167,7 +168,7 @@ impl Explorer {
         let (end_ms, lines, info, events) = (violation?.end_ms, player.lines, &self.info, &self.events);
         let property = info.properties.iter().find(|it| violation.is_some_and(|found| found.property == it.id))?;
         let run = Suspect { point, cluster, lines, property, info, events };
-        (!self.has_fix || run.holds_with_fix(&run.lines, end_ms)).then(|| run.confirm(given, &mut self.scheduler))?
+        run.holds_with_fix(&run.lines, end_ms).then(|| run.confirm(given, &mut self.scheduler))?
     }
 
     /// Also returns whether the run is a new one.

@@ -46,10 +46,10 @@ impl Scheduler {
     }
 
     /// Injects a few faults of a few kinds: one that is rare among all kinds is common among a few (swarm testing, Groce
-    /// et al. 2012). Early runs have no filters, which make counterexamples hard to read.
-    pub fn play_single_faults(&mut self, player: &mut Player<'_>, is_early: bool, must_heal: bool) {
+    /// et al. 2012). Most fresh runs settle first. Early runs have no filters, which make counterexamples hard to read.
+    pub fn play_single_faults(&mut self, player: &mut Player<'_>, is_fresh: bool, is_early: bool, must_heal: bool) {
         let rng = &mut self.rng;
-        if chance(rng, if player.lines.iter().all(|(_, words)| words.starts_with("clock ")) { 75 } else { 25 }) {
+        if chance(rng, if is_fresh { 75 } else { 25 }) {
             let until_ms = player.next_line_ms() + player.timeout_ms / 2;
             while player.is_unsettled() && player.step(until_ms) {}
             player.run_until(player.next_line_ms() + rng.between(0, 1_500));

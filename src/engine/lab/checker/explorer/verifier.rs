@@ -98,11 +98,15 @@ impl Suspect<'_> {
         self.player(has_fix, |_| false).play(lines).is_some()
     }
 
-    /// Whether the lines violate no invariant with the fix, nor the property at `end_ms` or later.
+    /// Whether the lines violate no invariant with the fix, nor the property at `end_ms` or later. True without a fix.
     pub fn holds_with_fix(&self, lines: &[TimedStep], end_ms: Option<u64>) -> bool {
+        if self.point.fix.is_empty() {
+            return true;
+        }
         let mut player = self.player(true, |kind| kind == PropertyKind::Safety);
         player.take_all(lines);
-        let fails_at_end = end_ms.inspect(|it| player.run_until(*it)).is_some() && player.fails(self.property.id);
+        end_ms.into_iter().for_each(|end_ms| player.run_until(end_ms));
+        let fails_at_end = end_ms.is_some() && player.fails(self.property.id);
         !fails_at_end && player.play(&[]).is_none() && !player.is_stopped()
     }
 
@@ -110,7 +114,7 @@ impl Suspect<'_> {
     fn blame(&self, lines: &[TimedStep]) -> Option<(Violation, Vec<TimedStep>)> {
         let mut player = self.player(false, |_| false);
         let (violation, lines) = (player.play(lines)?, player.lines);
-        (self.point.fix.is_empty() || self.holds_with_fix(&lines, violation.end_ms)).then_some((violation, lines))
+        self.holds_with_fix(&lines, violation.end_ms).then_some((violation, lines))
     }
 
     fn shrink_lines(&mut self) {
@@ -191,7 +195,7 @@ impl Suspect<'_> {
         let (mut without, mut with) = (0, 0);
         for _ in 0..CONTROL_RUNS {
             let mut player = Player::new(&self.point, false, Vec::new(), self.events);
-            scheduler.play_single_faults(&mut player, false, true);
+            scheduler.play_single_faults(&mut player, true, false, true);
             without += u32::from(self.fails(false, &player.lines));
             with += u32::from(self.fails(true, &player.lines));
         }
