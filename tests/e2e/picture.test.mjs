@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, choose, focused, press, resize, settle, textOf, until, view } from './lab.mjs';
+import { ask, choose, focused, pauseLed, press, resize, settle, textOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../www/engine/messages.js').Lab} Lab */
@@ -298,4 +298,18 @@ eachBrowser('a message that a partition stops is drawn between its two regions',
     return lost.right > one.right && lost.left < other.left;
   });
   assert.ok(isBetween);
+});
+
+eachBrowser('a legend that is wider than the picture wraps', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  const clipped = await ask(page, ({ shadowRoot }) => {
+    const legend = shadowRoot.querySelector('.cluster-legend');
+    const box = legend.getBoundingClientRect();
+    return [...legend.children].map((key) => {
+      const { left, right } = key.getBoundingClientRect();
+      return left < box.left || right > box.right;
+    });
+  });
+  assert.deepEqual(clipped, [false, false, false, false]);
 });
