@@ -12,7 +12,7 @@ import { audit } from './audit.mjs';
 import { ensureBrowsers } from './browsers.mjs';
 import { fuzz } from './fuzz.mjs';
 import { goTests } from './go.mjs';
-import { lint, modules, types } from './lint.mjs';
+import { lint, modules, slowLint, types } from './lint.mjs';
 import { crateTests, nativeTests, scenarioTests, writeNativeFrames } from './native.mjs';
 import { nodeTests } from './node-tests.mjs';
 import { countExit, summary } from './results.mjs';
@@ -30,7 +30,7 @@ const handbook = () => (chapterCount ??= buildHandbook());
 
 /** The parts of `npm test`. @type {Record<string, Part>} */
 const USUAL = {
-  lint: { title: 'Biome, rustfmt, Clippy and rustdoc', needs: ['target', 'packages'], run: lint },
+  lint: { title: 'Biome, rustfmt and Clippy', needs: ['target', 'packages'], run: lint },
   rust: { title: 'The native tests', needs: ['rust', 'packages'], run: nativeTests },
   swarm: { title: 'Random runs from this commit’s seeds', needs: ['rust'], run: swarmTests },
   wasm: { title: 'The wasm tests in Chromium and Firefox', needs: ['target', 'packages', 'browsers'], run: wasmTests },
@@ -59,6 +59,7 @@ const USUAL = {
 
 /** What `npm run test:all` adds. @type {Record<string, Part>} */
 const SLOW = {
+  'slow-lint': { title: 'rustdoc, and Clippy with Wasmtime', needs: ['rust'], run: slowLint },
   access: {
     title: 'axe in every view and size',
     needs: ['bundle', 'browsers'],
@@ -130,8 +131,12 @@ function chosenParts(names, otherwise) {
 /** The tests that this run skips, each with the command that runs them. @param {Record<string, Part>} parts */
 function leftOut(parts) {
   const absent = (/** @type {object} */ tier) => Object.keys(tier).filter((name) => !(name in parts));
-  const isSampled = process.env['CONSENSUS_LAB_TESTS'] !== 'all' && ('e2e' in parts || 'unit' in parts);
-  const slow = [...absent(SLOW), ...(isSampled ? ['Firefox beyond the main paths, exhaustive cases'] : [])];
+  const isSampled =
+    process.env['CONSENSUS_LAB_TESTS'] !== 'all' && ['rust', 'unit', 'e2e'].some((name) => name in parts);
+  const slow = [
+    ...absent(SLOW),
+    ...(isSampled ? ['long browser tests, Firefox beyond the main paths, exhaustive cases'] : []),
+  ];
   return [
     ...(absent(USUAL).length > 0 ? [`${absent(USUAL).join(', ')} (npm test)`] : []),
     ...(slow.length > 0 ? [`${slow.join(', ')} (npm run test:all)`] : []),

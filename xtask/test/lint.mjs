@@ -1,7 +1,7 @@
 // Static checks: formatting, lints, documentation and types.
 
 import path from 'node:path';
-import { TEST_FEATURES } from '../build/cargo.mjs';
+import { BINDINGS, TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
@@ -12,10 +12,21 @@ import { countExit, sum } from './results.mjs';
 
 /** Generated or downloaded folders. Some npm packages of the host tests contain Rust files. */
 const FOREIGN_FOLDERS = ['target', 'node_modules', 'built'];
+const DENIED = ['-Dwarnings', '--cfg', 'without_aliases'];
 
 /** @returns {Promise<Count>} */
 export async function lint() {
-  return sum([await biome(), await rustfmt(), await clippy(), await rustdoc()]);
+  return sum([await biome(), await rustfmt(), await clippy()]);
+}
+
+/**
+ * The checks that compile a lot for little code: rustdoc, and the program with Wasmtime.
+ * @returns {Promise<Count>}
+ */
+export async function slowLint() {
+  if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
+  const program = await run('cargo', ['clippy', '--bin', 'consensus-lab', '--', ...DENIED]);
+  return sum([countExit(program), await rustdoc()]);
 }
 
 /** @returns {Promise<Count>} */
@@ -47,12 +58,13 @@ async function rustfmt() {
 async function clippy() {
   if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
   // The test runner is only a few lines, but has more dependencies than everything else.
-  const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', '--features', 'cli'];
+  const excluded = ['test-runner', BINDINGS].flatMap((name) => ['--exclude', name]);
+  const native = ['--workspace', ...excluded, '--all-targets', ...TEST_FEATURES];
   // This run covers the bindings and excludes tests, so it can forbid `unwrap`: library code must use `expect`.
   // It uses the default features, as wasm-pack does.
   const wasm = ['--target', WASM_TARGET, '--lib'];
   return sum([
-    countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings', '--cfg', 'without_aliases'])),
+    countExit(await run('cargo', ['clippy', ...native, '--', ...DENIED])),
     countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings', '-Dclippy::unwrap_used'])),
   ]);
 }

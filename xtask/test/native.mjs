@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
+import { BINDINGS, TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
 import { ROOT, Stop, must, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 
@@ -26,12 +26,12 @@ async function cargoTest(args) {
 /** @returns {Promise<Count>} */
 export async function nativeTests() {
   hasRun = true;
-  const all = [
-    ...TEST_FEATURES,
-    ...['consensus-lab', ...(await packagesOf([]))].flatMap((name) => ['--package', name]),
-  ];
+  const packages = ['consensus-lab', ...(await packagesOf([]))].filter((name) => name !== BINDINGS);
+  const all = [...TEST_FEATURES, ...packages.flatMap((name) => ['--package', name])];
   return sum([
     await cargoTest([...all, '--lib', ...UNOPTIMISED]),
+    await cargoTest([...all, '--doc', ...UNOPTIMISED]),
+    // Last, because cargo keeps only one build of a cdylib, and later parts use this one.
     await cargoTest([
       ...TEST_FEATURES,
       '--package',
@@ -42,7 +42,6 @@ export async function nativeTests() {
       '--test',
       '*',
     ]),
-    await cargoTest([...all, '--doc', ...UNOPTIMISED]),
   ]);
 }
 
