@@ -1,18 +1,18 @@
 //! After any user action at any frame of a scenario, the exported script replays the run frame by frame, for every
 //! protocol and transport.
 //!
-//! The first frames of each scenario are covered exhaustively and later ones at random; `CONSENSUS_LAB_SEED=7` picks
-//! others.
+//! Each scenario gets actions at one of its first frames, or under `npm run test:all` at all of them, and at random
+//! later ones; `CONSENSUS_LAB_SEED=7` picks others.
 
 use std::collections::BTreeSet;
 
 use consensus_lab::lab::{Job, Lab, Limits, Progress};
 use consensus_lab::protocol::{self, Transport};
 
-use crate::runs::{in_parallel, scripts};
+use crate::runs::{in_parallel, is_full_tier, scripts};
 use crate::shipped::{open, read, read_over, registry};
 
-/// The number of initial frames at which every scenario gets an action.
+/// The number of initial frames that get more actions than later ones.
 const FIRST_FRAMES: usize = 4;
 /// The number of frames to run after the action.
 const FOLLOWING: usize = 16;
@@ -141,9 +141,10 @@ fn variants(name: &str, script: &str, rng: &mut Rng) -> Vec<(String, String)> {
     variants
 }
 
-/// Acts before each of the first frames: both at the end of the run and in its past, which creates a branch.
+/// Acts before the first frames: both at the end of the run and in its past, which creates a branch.
 fn do_early(name: &str, script: &str, rng: &mut Rng) -> Result<(), String> {
-    for frame in 0..FIRST_FRAMES {
+    let chosen = rng.below(FIRST_FRAMES as u64) as usize;
+    for frame in (0..FIRST_FRAMES).filter(|frame| *frame == chosen || is_full_tier()) {
         for is_branch in [false, true] {
             let mut lab = open(script, Some("7"), false).expect("the scenario is valid");
             run_to(&mut *lab, if is_branch { frame + FOLLOWING } else { frame });

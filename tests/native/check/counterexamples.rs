@@ -8,12 +8,16 @@ use consensus_lab::lab::checker::{Ending, Query, Search, SearchStatus};
 use consensus_lab::protocol::{self, Module, Transport};
 use consensus_lab::scenario::measure;
 
+use crate::runs::is_full_tier;
 use crate::shipped::{read, registry};
 
 /// Proofs that need more states than this are not repeated.
 const STATES_MAX: u64 = 150_000;
 /// Nor is a search repeated that needed more random runs than this.
 const RANDOM_RUNS_MAX: u64 = 100;
+/// Only `npm run test:all` repeats a search that needed more states or more runs with injected faults than these.
+const QUICK_STATES_MAX: u64 = 50_000;
+const QUICK_RUNS_MAX: u64 = 100;
 /// The maximum number of rules whose scenario violates a property although the search finds no counterexample.
 const GAPS_MAX: usize = 1;
 
@@ -94,7 +98,8 @@ fn quick_counterexamples_are_found_and_proved_again() {
             let Some((lines, proof)) = found else { continue };
             let effort = |unit: &str| proof.rsplit_once('(')?.1.split_once(unit)?.0.parse::<u64>().ok();
             let (states, random_runs) = (effort(" states"), effort(" random runs"));
-            if random_runs.is_some_and(|runs| runs > RANDOM_RUNS_MAX) {
+            let is_slow = states > Some(QUICK_STATES_MAX) || effort(" runs") > Some(QUICK_RUNS_MAX);
+            if random_runs > Some(RANDOM_RUNS_MAX) || (is_slow && !is_full_tier()) {
                 continue;
             }
             let is_proved = proof.starts_with("shortest") && states.is_some_and(|states| states <= STATES_MAX);
