@@ -263,7 +263,7 @@ eachBrowser('a link takes precedence over the saved run, which can still be rest
   assert.match(link, new RegExp(`^${url}`));
 });
 
-eachBrowser.main('an edited run behind the shown one survives a reload, until it is discarded', async ({ open }) => {
+eachBrowser('an edited run behind the shown one survives a reload, until it is discarded', async ({ open }) => {
   const page = await open();
   await actByHand(page);
   const before = await standing(page);
@@ -284,7 +284,7 @@ eachBrowser.main('an edited run behind the shown one survives a reload, until it
   await listed(page, 0);
 });
 
-eachBrowser('an edited run that makes room for newer ones stays in the list', async ({ open }) => {
+eachBrowser.slow('an edited run that makes room for newer ones stays in the list', async ({ open }) => {
   const page = await open();
   await actByHand(page);
   const before = await standing(page);
@@ -298,32 +298,35 @@ eachBrowser('an edited run that makes room for newer ones stays in the list', as
   assert.deepEqual(await standing(page), before);
 });
 
-eachBrowser('each tab keeps its own run, and a later tab finds those of the closed ones', async ({ open, url }) => {
-  const first = await open();
-  await actByHand(first);
-  const ofFirst = await standing(first);
-  await untilStored(first);
-  const second = await newTab(first, url + PAGE);
-  assert.equal(await ask(second, ({ lab }) => lab.setup.title), 'First steps', 'the other tab’s run stays there');
-  await ask(second, (element) => element.seek(30).then(() => element.act('crash Zoé')));
-  const ofSecond = await standing(second);
-  await second.reload();
-  assert.deepEqual(await standing(second), ofSecond);
-  await listed(second, 0);
-  await first.bringToFront();
-  await first.reload();
-  assert.deepEqual(await standing(first), ofFirst);
+eachBrowser.slow(
+  'each tab keeps its own run, and a later tab finds those of the closed ones',
+  async ({ open, url }) => {
+    const first = await open();
+    await actByHand(first);
+    const ofFirst = await standing(first);
+    await untilStored(first);
+    const second = await newTab(first, url + PAGE);
+    assert.equal(await ask(second, ({ lab }) => lab.setup.title), 'First steps', 'the other tab’s run stays there');
+    await ask(second, (element) => element.seek(30).then(() => element.act('crash Zoé')));
+    const ofSecond = await standing(second);
+    await second.reload();
+    assert.deepEqual(await standing(second), ofSecond);
+    await listed(second, 0);
+    await first.bringToFront();
+    await first.reload();
+    assert.deepEqual(await standing(first), ofFirst);
 
-  await untilStored(first);
-  for (const tab of [first, second]) await tab.goto(`${url}/tests/fixture/blank.html`);
-  const third = await newTab(first, `${url}${PAGE}#raft/fig-8`);
-  await listed(third, 2);
-  await openListed(third, 'First steps');
-  assert.deepEqual(await standing(third), ofSecond);
-  await listed(third, 2);
-  await openListed(third, '3 branches');
-  assert.deepEqual(await standing(third), ofFirst);
-});
+    await untilStored(first);
+    for (const tab of [first, second]) await tab.goto(`${url}/tests/fixture/blank.html`);
+    const third = await newTab(first, `${url}${PAGE}#raft/fig-8`);
+    await listed(third, 2);
+    await openListed(third, 'First steps');
+    assert.deepEqual(await standing(third), ofSecond);
+    await listed(third, 2);
+    await openListed(third, '3 branches');
+    assert.deepEqual(await standing(third), ofFirst);
+  },
+);
 
 eachBrowser('an unedited run leaves no notice and no entry in the list', async ({ open, url }) => {
   const page = await open(`${PAGE}#raft/fig-8`);
@@ -351,7 +354,7 @@ eachBrowser('a slow lock or a failed write does not end the saving', async ({ op
   await until(page, () => document.querySelector('#keep').checked);
 });
 
-eachBrowser(
+eachBrowser.slow(
   'a reload keeps the place in a tour or a mission, and the presentation',
   async ({ open }) => {
     const page = await open(LIVE);
@@ -399,7 +402,7 @@ eachBrowser(
   { browsers: ['chromium'] /* Firefox cannot emulate reduced motion. */ },
 );
 
-eachBrowser('turning saving off deletes the saved run and saves nothing more', async ({ open, url }) => {
+eachBrowser.slow('turning saving off deletes the saved run and saves nothing more', async ({ open, url }) => {
   const page = await open();
   await actByHand(page);
   await untilStored(page);

@@ -71,7 +71,7 @@ eachBrowser('the shortest counterexample without a rule is found, played, and fi
   await assertAccessible(page);
 });
 
-eachBrowser('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
+eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');
   await search(page);
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
@@ -115,7 +115,7 @@ eachBrowser('a counterexample can be compared with the fixed run and turned into
   await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');
 });
 
-eachBrowser.main('a run in which something happens is found from the moment that is shown', async ({ open }) => {
+eachBrowser('a run in which something happens is found from the moment that is shown', async ({ open }) => {
   const page = await openPanel(open, '');
   await page.select('#checker-goal', '?');
   await page.select('#checker-from', 'here');

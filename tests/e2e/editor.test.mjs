@@ -168,42 +168,45 @@ eachBrowser(
   },
 );
 
-eachBrowser('a script that is being edited survives a reload, whether or not it has run', async ({ open, url }) => {
-  const page = await open();
-  const reloaded = async () => {
-    await page.reload();
-    await page.waitForSelector('#editor:not([hidden]) #code >>> .cm-content');
-    return scriptOf(page);
-  };
-  await openEditor(page);
-  await write(page, FIVE);
-  assert.equal(await reloaded(), FIVE);
-  await page.keyboard.type('# ');
-  const typed = await scriptOf(page);
-  assert.notEqual(typed, FIVE);
-  assert.equal(await reloaded(), typed);
+eachBrowser.slow(
+  'a script that is being edited survives a reload, whether or not it has run',
+  async ({ open, url }) => {
+    const page = await open();
+    const reloaded = async () => {
+      await page.reload();
+      await page.waitForSelector('#editor:not([hidden]) #code >>> .cm-content');
+      return scriptOf(page);
+    };
+    await openEditor(page);
+    await write(page, FIVE);
+    assert.equal(await reloaded(), FIVE);
+    await page.keyboard.type('# ');
+    const typed = await scriptOf(page);
+    assert.notEqual(typed, FIVE);
+    assert.equal(await reloaded(), typed);
 
-  // With saving turned off, only the URL describes the run, and it contains no comments.
-  await page.$eval('#keep', (box) => box.click());
-  const valid = 'title Mine\nprotocol raft\nnodes a b # two are enough\n';
-  await write(page, valid);
-  await page.locator('#run').click();
-  await until(page, (element) => element.lab?.setup.title === 'Mine');
-  assert.equal(await reloaded(), valid);
-  assert.equal(await reloaded(), valid);
+    // With saving turned off, only the URL describes the run, and it contains no comments.
+    await page.$eval('#keep', (box) => box.click());
+    const valid = 'title Mine\nprotocol raft\nnodes a b # two are enough\n';
+    await write(page, valid);
+    await page.locator('#run').click();
+    await until(page, (element) => element.lab?.setup.title === 'Mine');
+    assert.equal(await reloaded(), valid);
+    assert.equal(await reloaded(), valid);
 
-  await choose(page, 'raft/fig-8');
-  await until(page, () => document.querySelector('#script').value.includes('Figure 8'));
-  await page.goto('about:blank');
-  await page.goto(url + LIVE);
-  await untilHead(page);
-  assert.equal(await page.$eval('#editor', (editor) => editor.hidden), true, 'an unmodified scenario is not a draft');
-  await page.locator('#edit').click();
-  await page.locator('#restore-draft').click();
-  assert.equal(await scriptOf(page), valid, 'the last script is still offered');
+    await choose(page, 'raft/fig-8');
+    await until(page, () => document.querySelector('#script').value.includes('Figure 8'));
+    await page.goto('about:blank');
+    await page.goto(url + LIVE);
+    await untilHead(page);
+    assert.equal(await page.$eval('#editor', (editor) => editor.hidden), true, 'an unmodified scenario is not a draft');
+    await page.locator('#edit').click();
+    await page.locator('#restore-draft').click();
+    assert.equal(await scriptOf(page), valid, 'the last script is still offered');
 
-  await page.goto('about:blank');
-  await page.goto(`${url}${PAGE}#raft/fig-8`);
-  await untilHead(page);
-  assert.match(await scriptOf(page), /Figure 8/, 'a draft does not attach itself to another address');
-});
+    await page.goto('about:blank');
+    await page.goto(`${url}${PAGE}#raft/fig-8`);
+    await untilHead(page);
+    assert.match(await scriptOf(page), /Figure 8/, 'a draft does not attach itself to another address');
+  },
+);

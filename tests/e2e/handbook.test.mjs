@@ -57,7 +57,7 @@ eachBrowser(
   WITHOUT_SCRIPTS,
 );
 
-eachBrowser(
+eachBrowser.slow(
   'every page of the handbook fits a phone, and its links lead to existing pages and anchors',
   async ({ open, url }) => {
     const page = await open(`${BOOK}glossary.html`, { ...PHONE, before });

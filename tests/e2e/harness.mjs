@@ -9,9 +9,10 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { IS_FULL } from '../../xtask/test/tier.mjs';
-import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
+import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
+import { limitFrameRate } from './frame-rate.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../xtask/test/browsers.mjs').BrowserName} BrowserName */
@@ -126,6 +127,7 @@ async function play(browserName, body, allowed, signal) {
     page.setDefaultTimeout(HANG_MS);
     watch(page, errors);
     await page.setViewport({ width, height });
+    if (browserName === 'chromium') await page.evaluateOnNewDocument(limitFrameRate, FRAME_RATE);
     await before?.(page);
     await page.goto(site.url + path, { waitUntil: 'load' });
     return page;

@@ -107,7 +107,7 @@ eachBrowser('the node filter persists across frames', async ({ open }) => {
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.sheet tbody').length === 0);
 });
 
-eachBrowser('the table is accessible, also on a phone', async ({ open }) => {
+eachBrowser.slow('the table is accessible, also on a phone', async ({ open }) => {
   for (const size of [
     { width: 1280, height: 900 },
     { width: 360, height: 740 },

@@ -123,7 +123,7 @@ eachBrowser('a small element meets its layout budget', async ({ open }) => {
   }
 });
 
-eachBrowser('no popover leaves the window, at any width', async ({ open }) => {
+eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) => {
   const page = await open(LIVE);
   await pauseLed(page);
   await page.waitForSelector('#scenario:not([disabled])');

@@ -144,22 +144,25 @@ function rowsOfCards(page) {
   );
 }
 
-eachBrowser('the tables of 25 nodes show the leader and the failing node, and all on request', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/r-vote-once`, { width: 1366, height: 700 });
-  await explore(page);
-  const nodes = Array.from({ length: 25 }, (_, node) => `n${node + 1}`).join(' ');
-  const script = `protocol raft\nnodes ${nodes}\nspacing 0ms\nat 10ms force no_leader at n24
+eachBrowser.slow(
+  'the tables of 25 nodes show the leader and the failing node, and all on request',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#raft/r-vote-once`, { width: 1366, height: 700 });
+    await explore(page);
+    const nodes = Array.from({ length: 25 }, (_, node) => `n${node + 1}`).join(' ');
+    const script = `protocol raft\nnodes ${nodes}\nspacing 0ms\nat 10ms force no_leader at n24
 expect at 1s role n19 is leader\nrun 1s\nverdict broken`;
-  await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
-  await showFailure(page);
-  assert.match(await textOf(page, '.moment.is-failing tr:has(.tone-leader) th'), /^n24/);
-  assert.ok((await textsOf(page, '.moment.is-failing tbody th')).includes('n19'));
-  assert.match(await textOf(page, '.moment.is-failing .more-rows'), /^\d+ more nodes$/);
-  await press(page, '.moment.is-failing .more-rows');
-  assert.equal((await textsOf(page, '.moment.is-failing tbody th')).length, 25);
-});
+    await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
+    await showFailure(page);
+    assert.match(await textOf(page, '.moment.is-failing tr:has(.tone-leader) th'), /^n24/);
+    assert.ok((await textsOf(page, '.moment.is-failing tbody th')).includes('n19'));
+    assert.match(await textOf(page, '.moment.is-failing .more-rows'), /^\d+ more nodes$/);
+    await press(page, '.moment.is-failing .more-rows');
+    assert.equal((await textsOf(page, '.moment.is-failing tbody th')).length, 25);
+  },
+);
 
-eachBrowser('the cards of a broadcast draw its tree, and their rows line up', async ({ open }) => {
+eachBrowser.slow('the cards of a broadcast draw its tree, and their rows line up', async ({ open }) => {
   const page = await open(`${PAGE}#pocket/p-32d-all-but-clean-up`, { width: 1440, height: 900 });
   await showFailure(page);
   await drawn(page);

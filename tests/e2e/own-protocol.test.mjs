@@ -85,7 +85,7 @@ eachBrowser('an element without a custom core does not load the code for one', a
   assert.equal(await ask(page, (element) => element.lab?.setup.protocol.key), 'raft');
 });
 
-eachBrowser.main('the lab page finds and plays a counterexample of a custom core', async ({ open }) => {
+eachBrowser('the lab page finds and plays a counterexample of a custom core', async ({ open }) => {
   const page = await open(`${PAGE}?core=${CORE}`);
   await untilHead(page);
   assert.deepEqual(await ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.engine]), ['election', 'workers']);

@@ -357,7 +357,7 @@ eachBrowser.main('the terminal replays the page’s run of a plug-in with the sa
   assert.match(replay(''), /^2 .*needs the plug-in “mine”: add --plugin FILE/s);
 });
 
-eachBrowser('random faults, the embed dialog and a saved run’s file keep the plug-in', async ({ open }) => {
+eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep the plug-in', async ({ open }) => {
   const page = await open();
   // Without the disk, a restarted node votes again.
   const js = STARTER.replaceAll(/ctx\.save\(.*\);/g, '');

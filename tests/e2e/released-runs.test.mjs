@@ -7,7 +7,7 @@ import { PAGE, eachBrowser } from './harness.mjs';
 import { drop, textsOf, until, untilHead } from './lab.mjs';
 
 /** The unit tests open all of them, without a browser. */
-const isInSample = (_, index) => index % 5 === 0;
+const isInSample = (_, index) => index % 12 === 0;
 
 async function assertOpens(page, fixture) {
   await until(page, (element) => element.lab && element.lab !== window.before);

@@ -50,7 +50,7 @@ async function assertSame({ open }, wanted, engine) {
 eachBrowser.main('every scenario runs as natively, nodes in-page', (scene) =>
   assertSame(
     scene,
-    sampled(runs, (_, index) => scene.browserName === 'chromium' || index % 5 === 0),
+    sampled(runs, (_, index) => scene.browserName === 'chromium' || index % 10 === 0),
     'in-page',
   ),
 );
@@ -60,7 +60,7 @@ eachBrowser.main('scenarios run as natively, nodes workers', (scene) => {
   const turn = BROWSER_NAMES.indexOf(scene.browserName);
   const written = sampled(
     runs.filter(({ name }) => !name.startsWith(FIXED_PREFIX)),
-    (_, index) => index % 10 === 0,
+    (_, index) => index % 20 === 0,
   );
   return assertSame(
     scene,

@@ -35,7 +35,7 @@ eachBrowser('an invalid script is reported with line and column, and the run is 
   await until(page, (element) => element.lab?.setup.title === 'Three');
 });
 
-eachBrowser.main('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
+eachBrowser('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
   const page = await open();
   await choose(page, 'watercraft/w-03-crossed-dials');
   // Each scenario starts at the default speed.
@@ -74,7 +74,7 @@ eachBrowser.main('a scenario that breaks is marked where it breaks, and one pres
   assert.equal(await textOf(page, '.try'), '');
 });
 
-eachBrowser(
+eachBrowser.slow(
   'a scenario is found by words of its title, its id or its rule, with the keyboard alone',
   async ({ open }) => {
     const page = await open();
@@ -266,7 +266,7 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   assert.deepEqual(await state(), before);
 });
 
-eachBrowser('a scenario without a seed runs the same for every user, and can be reseeded', async ({ open }) => {
+eachBrowser.slow('a scenario without a seed runs the same for every user, and can be reseeded', async ({ open }) => {
   const id = 'watercraft/w-01-remove-silent';
   const seeds = [];
   for (const reader of ['one', 'other']) {
@@ -299,7 +299,7 @@ eachBrowser('a scenario without a seed runs the same for every user, and can be 
   assert.deepEqual(seeds[0], seeds[1]);
 });
 
-eachBrowser('rules are grouped and searchable, with non-default ones first', async ({ open }) => {
+eachBrowser.slow('rules are grouped and searchable, with non-default ones first', async ({ open }) => {
   const page = await open();
   await choose(page, 'raft/b-15b-committed-and-lost');
   await until(page, (element) => element.lab?.setup.endMs);

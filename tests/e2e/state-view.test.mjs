@@ -140,7 +140,7 @@ eachBrowser('nothing overflows its cell, in a compact table, on a phone or on a 
   assert.deepEqual(found, []);
 });
 
-eachBrowser('it-chain and the sockets have diagrams, and Raft does not load their code', async ({ open }) => {
+eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load their code', async ({ open }) => {
   /** @param {string} scenario @param {number} frame */
   const at = async (scenario, frame) => {
     const page = await open(`/pkg/page/#${scenario}`, { width: 1440, height: 900 });

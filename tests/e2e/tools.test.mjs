@@ -81,7 +81,7 @@ async function untilScore(page, words) {
   );
 }
 
-eachBrowser('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
+eachBrowser.slow('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
   const page = await open(PAGE, { width: 360, height: 740 });
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
@@ -290,7 +290,7 @@ eachBrowser('each direction of a link has its own latency and loss', async ({ op
   assert.equal(await textOf(page, '[data-way="Jean -> Aïcha"]'), '500ms');
 });
 
-eachBrowser('a snippet shows the same cells before and after scripts', async ({ open }) => {
+eachBrowser.slow('a snippet shows the same cells before and after scripts', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
   await standAt(page, 13);
   await page.evaluate(() => {
@@ -404,7 +404,7 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   assert.equal(await ask(page, (element) => element.lab?.status().outcome.standing), 'broken');
 });
 
-eachBrowser('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {
+eachBrowser.slow('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
   await standAt(page, 13);
   await page.evaluate(() => {

@@ -56,6 +56,9 @@ const CHROMIUM_FLAGS = [
   '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup',
 ];
 
+/** Frames per second of a page that is not timed. Without a GPU, a playing page at 60 keeps a core busy. */
+export const FRAME_RATE = 20;
+
 /**
  * Options that save CPU time when rendering is neither inspected nor timed.
  * @type {Record<BrowserName, import('puppeteer-core').LaunchOptions>}
@@ -65,7 +68,7 @@ export const UNWATCHED = {
     // Skip GPU emulation, and the spare renderer process that a fresh profile cannot use.
     args: ['--disable-gpu', '--disable-software-rasterizer', '--disable-features=SpareRendererForSitePerProcess'],
   },
-  firefox: { extraPrefsFirefox: { 'layout.frame_rate': 20 } },
+  firefox: { extraPrefsFirefox: { 'layout.frame_rate': FRAME_RATE } },
 };
 
 /**
