@@ -9,10 +9,15 @@ import { drop, textsOf, until, untilHead } from './lab.mjs';
 /** The unit tests open all of them, without a browser. */
 const isInSample = (_, index) => index % 12 === 0;
 
+/** What the page says about the stored trace, as about any such file. */
+const WITHOUT_STATUS =
+  'This file does not say whether it is a counterexample: it has no known “status”. Apalache and “quint verify” write none.';
+
 async function assertOpens(page, fixture) {
   await until(page, (element) => element.lab && element.lab !== window.before);
   assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
-  assert.deepEqual(await textsOf(page, '.notice span'), fixture.notices, fixture.name);
+  const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
+  assert.deepEqual(await textsOf(page, '.notice span'), notices, fixture.name);
 }
 
 for (const { release, links, records } of releases) {
