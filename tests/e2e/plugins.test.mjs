@@ -9,7 +9,7 @@ import { targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
 import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, openChecker, press, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
+import { ask, choose, drawn, openChecker, press, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -419,6 +419,8 @@ eachBrowser('a plug-in without styles is legible, and is searched as it is', asy
   await page.click('#plugin-close');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.node-role'));
   assert.match(await textOf(page, '.node-role'), /^ready, n \d$/);
+  // Closing the editor resizes the table.
+  await drawn(page);
   const height = await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.pane-state tbody tr').offsetHeight);
   assert.ok(height < 45, `the object makes its row ${height} px high`);
   await openChecker(page);
