@@ -33,9 +33,6 @@ export async function moduleKeys() {
   return (await workspace()).modules;
 }
 
-/** The crate that only builds for the browser use. Its tests are tests/web*.rs. */
-export const BINDINGS = 'consensus-lab-wasm';
-
 /** Everything but Wasmtime, which takes minutes to build. */
 export const TEST_FEATURES = ['--no-default-features', '--features', 'cli,protocols'];
 

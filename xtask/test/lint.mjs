@@ -1,7 +1,7 @@
 // Static checks: formatting, lints, documentation and types.
 
 import path from 'node:path';
-import { BINDINGS, TEST_FEATURES } from '../build/cargo.mjs';
+import { TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
@@ -58,8 +58,7 @@ async function rustfmt() {
 async function clippy() {
   if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
   // The test runner is only a few lines, but has more dependencies than everything else.
-  const excluded = ['test-runner', BINDINGS].flatMap((name) => ['--exclude', name]);
-  const native = ['--workspace', ...excluded, '--all-targets', ...TEST_FEATURES];
+  const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', ...TEST_FEATURES];
   // This run covers the bindings and excludes tests, so it can forbid `unwrap`: library code must use `expect`.
   // It uses the default features, as wasm-pack does.
   const wasm = ['--target', WASM_TARGET, '--lib'];

@@ -2,13 +2,15 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { BINDINGS, TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
+import { TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
 import { ROOT, Stop, must, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
 
 const PREFIX = 'consensus-lab-';
+/** The JavaScript bindings have no native tests. Theirs are tests/web*.rs. */
+const BINDINGS = 'consensus-lab-wasm';
 /** The scenario folders whose name differs from their protocol's crate. @type {Record<string, string>} */
 const SCENARIO_FOLDERS = { sockets: 'pocket' };
 
