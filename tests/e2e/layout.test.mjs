@@ -1,7 +1,6 @@
 // Layout: the table gets its budgeted space at each size, and no popover leaves the window.
 
 import assert from 'node:assert/strict';
-import { sampled } from '../../xtask/test/tier.mjs';
 import { BUDGETS, SMALL } from './budgets.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drawn, explore, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
@@ -138,7 +137,7 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
         : JSON.stringify({ left, right, top, bottom });
     }, selector);
   const widths = [320, 360, 480, 600, 768, 900, 1024, 1280, 1366, 1536, 1920];
-  for (const width of sampled(widths, (_, index) => index % 5 === 0)) {
+  for (const width of widths) {
     await resize(page, { width, height: 700 });
     await page.locator('#scenario').click();
     assert.equal(await isInside('#scenarios'), 'inside', `the list of scenarios at ${width} px`);
@@ -178,7 +177,7 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(Embed)').click();
   await page.waitForSelector('.embed[open]');
-  for (const width of sampled(widths, (_, index) => index % 5 === 0)) {
+  for (const width of widths) {
     await resize(page, { width, height: 700 });
     assert.equal(await isInside('.embed'), 'inside', `the embed dialog at ${width} px`);
     assert.ok(await page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth), `${width} px`);
