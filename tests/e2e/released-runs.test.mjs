@@ -1,6 +1,7 @@
 // The links and saved runs of every release, in the real page.
 
 import assert from 'node:assert/strict';
+import { releases as fixtures } from '../../xtask/release/releases.mjs';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
 import { PAGE, eachBrowser } from './harness.mjs';
@@ -70,5 +71,35 @@ for (const { release, links, records } of releases) {
     await page.locator('[data-shelf="runs"]').click();
     await page.locator('#scenarios [data-id="stored aside"]').click();
     await assertOpens(page, aside);
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('store.json'))) {
+  eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
+    const { shows, ...stored } = release.json('store.json');
+    const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
+    const page = await open('/tests/fixture/blank.html');
+    await page.evaluate(async ({ runs, localStorage: settings }) => {
+      const { createStore, setMany } = await import('/pkg/lib/idb-keyval.js');
+      await setMany(Object.entries(runs), createStore('consensus-lab', 'runs'));
+      Object.assign(localStorage, settings);
+    }, stored);
+    await page.goto(url + PAGE);
+    await assertOpens(page, last);
+    await untilHead(page);
+    await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
+    await page.locator('#scenarios [data-id^="stored "]').click();
+    await assertOpens(page, other);
+  });
+
+  eachBrowser(`a link of ${release.name} to a comparison shows both branches`, async ({ open }) => {
+    const link = releases.find((one) => one.release === release.name).links.find((one) => one.comparison);
+    assert.match(link.fragment, /^#v4\./);
+    const page = await open(PAGE + link.fragment);
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.compare .contrasts'));
+    const [shown] = await textsOf(page, '.compare');
+    for (const side of [link.comparison.a, link.comparison.b])
+      assert.ok(shown.includes(link.shows.branches[side].name), shown);
   });
 }

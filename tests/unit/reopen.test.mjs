@@ -50,9 +50,10 @@ for (const { release, links, records } of releases) {
     assert.ok(links.length > 0 && records.length > 0);
     for (const fixture of [...links, ...records]) {
       const { fragment, text } = fixture;
-      const { lab, notices } = await (text ? openRecord(readRecord(text).record) : open({ fragment }));
+      const { lab, notices, comparison } = await (text ? openRecord(readRecord(text).record) : open({ fragment }));
       assertShows(shownBy(lab), fixture);
       assert.deepEqual(notices, fixture.notices, fixture.name);
+      if (fixture.comparison) assert.deepEqual(comparison, { ...fixture.comparison, run: comparison.run });
       lab.dispose();
     }
   });

@@ -5,11 +5,14 @@ import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildPackage, buildWasm, commandLine } from '../build/index.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
+import { ensureBrowsers } from '../test/browsers.mjs';
+import { writeBrowserStore } from './browser-store.mjs';
 import { Cli } from './cli.mjs';
 import { ROOT, Stop, announced, say } from '../shell.mjs';
 import { ITF_SCRIPT, SAMPLES } from './cli-samples.mjs';
 import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
 import { elementNames } from './element.mjs';
+import { writeGoFailure } from './go-failure.mjs';
 import { RELEASED, releases } from './releases.mjs';
 import { apiChecks } from './rust-api.mjs';
 import { buildLibrary, failingChecks, vocabulary } from './rustc.mjs';
@@ -26,7 +29,7 @@ export async function main({ positionals: [name = '', ...rest] }) {
   if (existsSync(target))
     throw new Stop(`${path.relative(ROOT, target)} exists. The fixtures of a release are never written again.`);
 
-  await Promise.all([ensureRust().then(ensureWasmTarget), ensureNodeModules()]);
+  await Promise.all([ensureRust().then(ensureWasmTarget), ensureNodeModules(), ensureBrowsers()]);
   await buildWasm();
   await buildPackage({ isQuick: true });
   // A step that fails must not leave half a release behind.
@@ -34,6 +37,8 @@ export async function main({ positionals: [name = '', ...rest] }) {
     writeScripts(folder);
     await announced('Recording the package', () => writePackage(folder));
     await announced('Recording links and saved runs', () => writeStoredRuns(folder));
+    await announced('Recording the browser’s store', () => writeBrowserStore(folder));
+    await announced('Recording a saved failure of go', () => writeGoFailure(folder));
     await announced('Recording the command line', () => writeCli(folder));
     await announced('Recording the Rust API', () => writeRust(folder));
     mkdirSync(target);

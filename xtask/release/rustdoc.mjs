@@ -2,9 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { TEST_FEATURES } from '../build/cargo.mjs';
 import { must } from '../shell.mjs';
 
 /** @typedef {import('./rustdoc-types.mjs').Json} Json */
+
+/** One call for all crates, so that their dependencies are checked once. */
+export const DOC_ARGUMENTS = ['doc', '--no-deps', ...TEST_FEATURES, '--lib', '--package', 'consensus-lab*'];
 
 /**
  * @returns {Promise<{library: Json, members: Json[]}>} `members`: the crates of the workspace that the library
@@ -21,13 +25,13 @@ export async function rustdocJson() {
       if (dependency.kind === null && packages.has(dependency.name)) names.add(dependency.name);
   }
   const crates = [...names].map((name) => name.replaceAll('-', '_'));
-  // The JSON output is unstable. Naming the crates unlocks it for them alone, so no dependency is compiled again.
-  const env = { RUSTC_BOOTSTRAP: crates.join(',') };
-  const documents = [];
-  for (const [at, name] of [...names].entries()) {
-    const doc = ['rustdoc', '--quiet', '--package', name, '--lib', '--all-features'];
-    await must('rustdoc', 'cargo', [...doc, '--', '-Zunstable-options', '--output-format=json'], { env });
-    documents.push(JSON.parse(readFileSync(path.join(metadata.target_directory, 'doc', `${crates[at]}.json`), 'utf8')));
-  }
+  // The JSON output is unstable. Naming the crates unlocks it for them alone.
+  const documented = [...packages.keys()].filter((name) => name.startsWith('consensus-lab'));
+  const unlocked = documented.map((name) => name.replaceAll('-', '_'));
+  const env = { RUSTC_BOOTSTRAP: unlocked.join(','), RUSTDOCFLAGS: '-Zunstable-options --output-format=json' };
+  await must('rustdoc', 'cargo', [...DOC_ARGUMENTS, '--quiet'], { env });
+  const documents = crates.map((name) =>
+    JSON.parse(readFileSync(path.join(metadata.target_directory, 'doc', `${name}.json`), 'utf8')),
+  );
   return { library: documents[0], members: documents.slice(1) };
 }

@@ -58,6 +58,12 @@ const runs = () => ({
   'own-plugin': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
 });
 
+/** The runs that also get a link to a comparison of two branches. @type {Record<string, object>} */
+const COMPARISONS = {
+  'raft-branches': { a: 0, b: 1, at: 1 },
+  'itchain-branches': { a: 1, b: 0, at: 0, search: { title: 'Counterexample', facts: [['Searched', '9 states']] } },
+};
+
 /**
  * The lab's visible state, in the fixtures' format. Self-contained, so that it can be serialized and run in a browser.
  * @param {any} lab
@@ -105,9 +111,15 @@ export async function writeStoredRuns(folder) {
     const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7', core: js && { js } }));
     for (const step of made) await take(lab, step);
     const view = { unit: 'key', tab: 'state', isFree: lab.setup.endMs === null };
-    const fragment = await captureLink(lab, { ...view, hasActions: lab.actions().length > 0 });
+    const linkView = { ...view, hasActions: lab.actions().length > 0 };
+    const fragment = await captureLink(lab, linkView);
     const shows = shownBy(lab);
     links.push(JSON.stringify({ name, made, fragment, shows }));
+    const comparison = COMPARISONS[name];
+    if (comparison) {
+      const compared = await captureLink(lab, linkView, comparison);
+      links.push(JSON.stringify({ name: `${name}-compared`, made, fragment: compared, shows, comparison }));
+    }
     writeFileSync(path.join(folder, 'records', `${name}.txt`), captureRun(lab, { ...view, address: fragment }).text);
     writeFileSync(path.join(folder, 'records', `${name}.json`), `${JSON.stringify({ name, made, shows })}\n`);
     lab.dispose();

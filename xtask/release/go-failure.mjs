@@ -1,0 +1,55 @@
+// Records a failure as the command `go` saves it in its cache, with the student's repository that it belongs to.
+
+import { readFileSync, readdirSync, mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { brotliCompressSync } from 'node:zlib';
+import { commandLine } from '../build/cargo.mjs';
+import { filesUnder } from '../build/files.mjs';
+import { ROOT, Stop, run } from '../shell.mjs';
+import { NO_GO, ensureGo } from '../test/go.mjs';
+import { keysOf } from './json-keys.mjs';
+import { inScratch } from './scratch.mjs';
+
+const TOY = path.join(ROOT, 'tests', 'go', 'toy');
+/** The bug of docs/handbook/go.md. */
+const CORRECT = 'applyCh <- message';
+const BUGGY = 'go func() { applyCh <- message }()';
+
+/** The toy with the bug, by path. @returns {Record<string, string>} */
+function buggyRepository() {
+  const files = filesUnder(TOY).map((file) => [
+    `src/${path.relative(TOY, file).replaceAll(path.sep, '/')}`,
+    readFileSync(file, 'utf8').replace(CORRECT, BUGGY),
+  ]);
+  return Object.fromEntries(files);
+}
+
+/** @param {string} file @param {string | Buffer} content */
+function write(file, content) {
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, content);
+}
+
+/** @param {string} folder - of the release; gets `go.json`, and the failure's files in `go/` */
+export async function writeGoFailure(folder) {
+  if (!(await ensureGo())) throw new Stop(NO_GO);
+  const program = await commandLine();
+  const repository = buggyRepository();
+  await inScratch(async (scratch) => {
+    const cwd = path.join(scratch, 'lab');
+    for (const [name, text] of Object.entries(repository)) write(path.join(cwd, name), text);
+    const env = { CONSENSUS_LAB_CACHE: path.join(scratch, 'cache') };
+    const { status, output } = await run(program, ['go', '--json', '--runs', '80'], { mode: 'quiet', cwd, env });
+    if (status !== 1) throw new Stop(`The command go did not find the toy's bug.\n${output}`);
+    const report = JSON.parse(output);
+    const saved = path.dirname(report.failure.scriptFile);
+    for (const name of readdirSync(saved)) {
+      const bytes = readFileSync(path.join(saved, name));
+      if (name.endsWith('.wasm')) write(path.join(folder, 'go', `${name}.br`), brotliCompressSync(bytes));
+      else write(path.join(folder, 'go', name), bytes);
+    }
+    const { property, frame, words } = report.failure;
+    const recorded = { repository, property, frame, words, keys: { go: keysOf([report]) } };
+    write(path.join(folder, 'go.json'), `${JSON.stringify(recorded, null, 1)}\n`);
+  });
+}
