@@ -3,6 +3,7 @@
 //! `adapter` is Go. It builds the student's package into a WASI plug-in, and has the checks. The Rust modules stand in
 //! for the course's tester. Nothing outside this folder knows of Go or of the course.
 
+mod follow_up;
 mod page;
 mod plan;
 mod play;
@@ -12,6 +13,7 @@ mod search;
 mod shrink;
 mod tester;
 mod toolchain;
+mod totals;
 
 use std::io::{self, IsTerminal, Write};
 use std::num::{NonZeroU64, NonZeroUsize};
@@ -27,8 +29,9 @@ use plan::{Part, Scope};
 use play::{PROTOCOL, Stage};
 use report::{Finding, Report, Times};
 use saved::Failure;
-use search::{Search, Totals};
+use search::Search;
 use toolchain::Built;
+use totals::Totals;
 
 const TIME_LIMIT_MS: u64 = 60_000;
 /// When the shrinking of the plan, and that of the script, end on a slow machine.
@@ -145,7 +148,8 @@ impl Go {
                 return Err(limit_error(failure, &violation.text, &report.warnings));
             }
             Some((failure, violation)) => {
-                (report.passed, report.failure) = (false, Some(Finding::new(cx, failure, violation)))
+                report.passed = false;
+                report.failure = Some(Finding::new(cx, failure, violation));
             }
             None if report.totals.runs == report.totals.undecided_runs => return Err(unchecked_error(&report)),
             None => {}
@@ -155,7 +159,12 @@ impl Go {
         } else {
             report.write(out)?;
             out.flush()?;
-            report.failure.iter().filter(|_| !report.is_interrupted && page::is_wanted()).for_each(page::open);
+            if let Some(finding) = &report.failure
+                && !report.is_interrupted
+                && page::is_wanted()
+            {
+                page::open(finding);
+            }
         }
         Ok(if report.passed { Status::Passed } else { Status::Failed })
     }
@@ -167,7 +176,9 @@ impl Go {
         let part = self.part.unwrap_or(implemented);
         let parts: Vec<&str> = Part::ALL[..=part as usize].iter().map(|part| part.word()).collect();
         let mut lines = vec![format!("Checking {}: {}.", built.package, parts.join(", "))];
-        if let Some((next, why)) = missing.filter(|_| part >= implemented) {
+        if let Some((next, why)) = missing
+            && part >= implemented
+        {
             let advice =
                 if part == implemented { format!(" --part {} checks it anyway.", next.word()) } else { String::new() };
             lines.push(format!("The part “{}” seems unimplemented: {why}.{advice}", next.word()));
@@ -177,7 +188,9 @@ impl Go {
             .registry
             .info(PROTOCOL)
             .ok_or_else(|| CallError::Usage("The module is not the adapter's.".to_owned()))?;
-        lines.extend((info.summary.contains("--field") && part >= Part::Log).then(|| info.summary.to_owned()));
+        if info.summary.contains("--field") && part >= Part::Log {
+            lines.push(info.summary.to_owned());
+        }
         if !lanes::is_helper() {
             print_error(&lines.join("\n"));
         }
@@ -185,13 +198,19 @@ impl Go {
     }
 
     fn retry_saved(&self, stage: Stage<'_>, built: &Built, report: &mut Report<'_>) -> Option<Failure> {
-        saved::numbers(&built.work).into_iter().filter(|_| !self.is_fresh && !lanes::is_helper()).find_map(|number| {
+        if self.is_fresh || lanes::is_helper() {
+            return None;
+        }
+        for number in saved::numbers(&built.work) {
             let mut retried = saved::retry(stage, &built.work, number);
             print_error(&retried.words);
             let failure = retried.failure.take();
             report.saved.push(retried);
-            failure
-        })
+            if failure.is_some() {
+                return failure;
+            }
+        }
+        None
     }
 
     fn search(&self, stage: Stage<'_>, built: &Built, report: &mut Report<'_>) -> Option<Failure> {
@@ -259,7 +278,9 @@ impl Progress {
         let now_ms = ms_since(self.began);
         if now_ms >= self.next_ms {
             let (start, end, period_ms) = if self.is_terminal { ("\r", "", 200) } else { ("", "\n", 10_000) };
-            let (seconds, runs, simulated) = (now_ms / 1_000, totals.runs, totals.simulated_ms / 1_000);
+            let seconds = now_ms / 1_000;
+            let runs = totals.runs;
+            let simulated = totals.simulated_ms / 1_000;
             _ = write!(
                 io::stderr(),
                 "{start}Searching for {seconds} s: {runs} runs, {simulated} s of simulated time{end}"

@@ -41,6 +41,8 @@ pub struct Scope {
 const REPLY_DELAY_MS_MAX: u64 = 2_200;
 /// A multiple of every number of choices that a pick is reduced to.
 const PICKS: u64 = 60;
+/// The kinds of endings that the follow-ups of a hint take in turn.
+pub const ENDINGS: u64 = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Target {
@@ -163,7 +165,8 @@ impl Plan {
         if number == 0 {
             return calm;
         }
-        (p.nodes, p.burst_max) = (p.one_of(&[3, 3, 5]), p.one_of(&[1, 2, 4, 8]));
+        p.nodes = p.one_of(&[3, 3, 5]);
+        p.burst_max = p.one_of(&[1, 2, 4, 8]);
         if scope.part >= Part::Snapshots {
             p.snapshot_every = p.one_of(&[0, 0, 3, 4, 10]);
         }
@@ -218,7 +221,7 @@ impl Planner {
 
     /// Makes the cluster rely on what one node has: on its disk, in a minority, or for the next election.
     fn press(&mut self, turn: u64) {
-        match turn % 4 {
+        match turn % ENDINGS {
             0 => {
                 self.remove(100, Subject);
                 self.moves.push(Restart);
@@ -278,7 +281,8 @@ impl Planner {
     }
 
     fn split(&mut self, node: Target, companions: &[usize]) {
-        let (companions, pick) = (self.one_of(companions), self.pick());
+        let companions = self.one_of(companions);
+        let pick = self.pick();
         self.moves.push(Split { node, companions, pick });
     }
 
@@ -297,7 +301,8 @@ impl Planner {
 
     /// A deposed leader gets the newest entries before the others, and so is likely to lead again with old memories.
     fn hand_back(&mut self) {
-        let (count, ms) = (self.rng.between(1, 8), self.rng.between(120, 400));
+        let count = self.rng.between(1, 8);
+        let ms = self.rng.between(120, 400);
         self.moves.push(AwaitLeader);
         self.split(Leader, &[self.nodes / 2 - 1]);
         self.moves.extend([Submit { at: Leader, count }, AwaitLeader, Move::Pair(Leader, Former)]);
@@ -308,7 +313,8 @@ impl Planner {
 
     /// A follower misses commands, and has to catch up while more arrive.
     fn lag(&mut self) {
-        let (follower, count) = (Other(self.pick()), self.rng.between(1, self.burst_max + self.snapshot_every));
+        let follower = Other(self.pick());
+        let count = self.rng.between(1, self.burst_max + self.snapshot_every);
         self.moves.push(AwaitLeader);
         if self.chance(60) {
             self.remove(40, follower);
@@ -384,7 +390,9 @@ impl Planner {
             (Treatment::Duplicate, false),
         ];
         let (what, is_reply) = self.one_of(&all[..if self.scope.is_harsh { 10 } else { 5 }]);
-        let (method, node) = (self.pick(), Some(self.target()).filter(|_| self.chance(60)));
+        let method = self.pick();
+        let target = self.target();
+        let node = if self.chance(60) { Some(target) } else { None };
         let is_once = what == Treatment::Drop || self.chance(35);
         self.maybe(70, AwaitLeader);
         self.moves.push(Move::Trap { what, method, is_reply, node, is_once });
@@ -400,7 +408,9 @@ impl Planner {
 
     fn churn(&mut self) {
         for _ in 0..self.rng.between(2, 5) {
-            let (node, other, pick) = (self.target(), self.target(), self.pick());
+            let node = self.target();
+            let other = self.target();
+            let pick = self.pick();
             match self.rng.between(0, if self.scope.is_harsh { 8 } else { 6 }) {
                 0 | 1 => self.remove(40, node),
                 2 => self.moves.extend([Restart, Rejoin { pick }]),

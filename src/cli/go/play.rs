@@ -39,7 +39,9 @@ pub struct Script {
 impl Script {
     pub fn text(&self, end_ms: u64) -> String {
         let mut text = self.head.clone();
-        self.lines.iter().for_each(|(at_ms, line)| _ = writeln!(text, "{:10} {line}", format!("at {at_ms}ms")));
+        for (at_ms, line) in &self.lines {
+            _ = writeln!(text, "{:10} {line}", format!("at {at_ms}ms"));
+        }
         text + &format!("run        {}ms\n", end_ms.max(STARTED_MS))
     }
 }
@@ -111,9 +113,13 @@ impl<'a> Run<'a> {
     /// Also returns the time at which the script ends.
     pub fn open(stage: Stage<'a>, script: &str) -> Result<(Self, u64), Diagnostic> {
         let scenario = stage.cx.read(script, None)?;
-        scenario.info()?.loaded.iter().for_each(|loaded| _ = loaded.set_sampling(true));
-        let (end_ms, seed) = (scenario.end_ms(), scenario.seed.unwrap_or(SEED));
-        let (stepper, record) = (Stepper::new(scenario, seed)?, Record::default());
+        if let Some(loaded) = &scenario.info()?.loaded {
+            loaded.set_sampling(true);
+        }
+        let end_ms = scenario.end_ms();
+        let seed = scenario.seed.unwrap_or(SEED);
+        let stepper = Stepper::new(scenario, seed)?;
+        let record = Record::default();
         Ok((
             Self {
                 stage,
@@ -131,13 +137,17 @@ impl<'a> Run<'a> {
     /// Takes in the last frame.
     pub fn see(&mut self) -> Result<(), Ended> {
         let Self { stepper, record, .. } = self;
-        (record.end_ms, record.frames) = (stepper.now_ms(), stepper.frame());
+        record.end_ms = stepper.now_ms();
+        record.frames = stepper.frame();
         self.notes = stepper.notes().map(|(node, kinds)| (node.index(), kinds)).unwrap_or_default();
         self.accepted += usize::from(stepper.has_granted());
         let node = self.notes.0;
         for (index, kind) in self.notes.1.iter().enumerate() {
             match *kind {
-                "Leads" => [&mut self.leading, &mut record.leaders].into_iter().for_each(|list| list.push(node)),
+                "Leads" => {
+                    self.leading.push(node);
+                    record.leaders.push(node);
+                }
                 "StepsDown" => self.leading.retain(|other| *other != node),
                 "Hint" if record.hints.len() < HINTS_MAX => {
                     let hint = |text: String| Hint {

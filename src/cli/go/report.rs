@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::plan::{Part, Scope};
 use super::play::{Hint, PROTOCOL, Violation};
 use super::saved::{Failure, MODULE, Retried, SCRIPT};
-use super::search::Totals;
+use super::totals::Totals;
 use crate::{Context, explanation};
 
 const HINTS_MAX: usize = 4;
@@ -123,7 +123,9 @@ impl Finding {
             out,
             "Faults needed: {faults}. {fairness}.\n\nThe run, which is saved and is tried first the next time:"
         )?;
-        self.script.lines().try_for_each(|line| writeln!(out, "  {line}"))?;
+        for line in self.script.lines() {
+            writeln!(out, "  {line}")?;
+        }
         writeln!(
             out,
             "\nTo see it as tables over time:\n  {}",
@@ -162,7 +164,9 @@ pub struct Times {
 
 impl Report<'_> {
     pub fn write(&self, out: &mut dyn Write) -> io::Result<()> {
-        self.warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
+        for warning in &self.warnings {
+            writeln!(out, "warning: {warning}")?;
+        }
         if let Some(finding) = &self.failure {
             return finding.write(out);
         }
@@ -181,7 +185,9 @@ impl Report<'_> {
         }
         if !hints.is_empty() {
             writeln!(out, "Hints from your fields, which have led to no failure:")?;
-            hints.iter().try_for_each(|hint| writeln!(out, "  {hint}"))?;
+            for hint in hints {
+                writeln!(out, "  {hint}")?;
+            }
         }
         let harsh = if self.scope.is_harsh { "" } else { ", or --harsh" };
         writeln!(

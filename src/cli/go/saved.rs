@@ -41,7 +41,8 @@ impl Failure {
         let folder = if violation.is_limit() { work.join("stopped") } else { folder(work, number) };
         let lines = script.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("expect "));
         let lines: String = lines.flat_map(|line| [line, "\n"]).collect();
-        let (title, when) = (violation.title, if violation.is_liveness { "" } else { "from 0s " });
+        let title = violation.title;
+        let when = if violation.is_liveness { "" } else { "from 0s " };
         let script = format!("title      Violated: {title}\n{lines}expect     {when}property {}\n", violation.property);
         Self { folder, script, record }
     }
@@ -52,12 +53,11 @@ impl Failure {
         let facts = to_json(&Facts { version: VERSION, scope, is_liveness, leaders: self.record.leaders.clone() });
         let module = fs::read(module).map_err(|error| cannot_read(module, &error))?;
         fs::create_dir_all(&self.folder).map_err(|error| cannot_write(&self.folder, &error))?;
-        [(MODULE, &module[..]), (SCRIPT, self.script.as_bytes()), (FACTS, facts.as_bytes())].iter().try_for_each(
-            |(name, bytes)| {
-                let file = self.folder.join(name);
-                fs::write(&file, bytes).map_err(|error| cannot_write(&file, &error))
-            },
-        )
+        for (name, bytes) in [(MODULE, &module[..]), (SCRIPT, self.script.as_bytes()), (FACTS, facts.as_bytes())] {
+            let file = self.folder.join(name);
+            fs::write(&file, bytes).map_err(|error| cannot_write(&file, &error))?;
+        }
+        Ok(())
     }
 }
 

@@ -1,64 +1,25 @@
 //! Plays the plans of a seed on all cores. Results are taken in the order of the plans, so the failure that is found
 //! does not depend on the number of cores.
 //!
-//! A hint marks damage that may stay hidden, so a plan with one is played again with other endings. The rarer the hint,
-//! the more of them. Lanes share nothing, so each learns what is common from the same first plans.
+//! The follow-ups of a plan depend on how common its hints are. Lanes share nothing, so each learns that from the same
+//! first plans.
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde::{Deserialize, Serialize};
 
+use super::follow_up::HintSample;
 use super::plan::Plan;
-use super::play::{Record, Stage, class_of};
+use super::play::Stage;
 use super::tester::{Trial, carry_out};
-use crate::lanes;
+use super::totals::Totals;
+use crate::lanes::{self, Receive};
 use crate::report::to_json;
 
-const HINTS_MAX: usize = 3;
+/// The first plans, which show what hints are common and get no follow-ups. They are few, as every lane plays them.
 const SAMPLED_PLANS: u64 = 12;
-/// By the number of sampled plans that have the hint. Each further class gets one for every fourth plan.
-const FOLLOW_UPS: [u64; 4] = [8, 4, 2, 1];
-
-/// What a search has done.
-#[derive(Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Totals {
-    pub runs: u64,
-    /// The runs that grew too long, or in which no leader accepted a command at the end.
-    pub undecided_runs: u64,
-    pub simulated_ms: u64,
-    pub frames: u64,
-    pub elections: usize,
-    /// The first few that differ in more than their numbers.
-    pub hints: Vec<String>,
-}
-
-impl Totals {
-    fn of(record: &Record) -> Self {
-        Self {
-            runs: 1,
-            undecided_runs: record.is_undecided.into(),
-            simulated_ms: record.end_ms,
-            frames: record.frames,
-            elections: record.leaders.len(),
-            hints: record.hints.iter().map(|hint| hint.text.clone()).collect(),
-        }
-    }
-
-    fn add(&mut self, other: Self) {
-        self.runs += other.runs;
-        self.undecided_runs += other.undecided_runs;
-        self.simulated_ms += other.simulated_ms;
-        self.frames += other.frames;
-        self.elections += other.elections;
-        for hint in other.hints {
-            if self.hints.len() < HINTS_MAX && !self.hints.iter().any(|known| class_of(known) == class_of(&hint)) {
-                self.hints.push(hint);
-            }
-        }
-    }
-}
+/// The lane that takes the results of the others.
+const MAIN_LANE: usize = 0;
 
 pub struct Search<'a> {
     pub stage: Stage<'a>,
@@ -69,75 +30,125 @@ pub struct Search<'a> {
     pub threads: usize,
 }
 
-/// For each class of hints, the number of sampled plans that have it.
-type Counts = BTreeMap<u64, usize>;
+/// What another lane sends for each of its plans.
+#[derive(Serialize, Deserialize)]
+enum Outcome {
+    /// The plan and its follow-ups have passed.
+    Passed(Totals),
+    /// One of them has failed, and the lane ends. A lane sends only text, so the main lane plays them again.
+    Failed,
+}
 
 impl Search<'_> {
-    /// Plays a plan and its follow-ups, until one fails.
-    fn play(&self, stage: Stage<'_>, number: u64, counts: &mut Counts, totals: &mut Totals) -> Option<Trial> {
-        let mut play = |plan: &Plan| {
-            let trial = carry_out(stage, plan);
-            if !(trial.record.is_undecided && (stage.is_stopped)()) {
-                totals.add(Totals::of(&trial.record));
-            }
-            trial
-        };
-        let trial = play(&Plan::draw(stage.scope, self.seed, number));
-        if trial.record.violation.is_some() {
-            return Some(trial);
-        }
-        let mut classes: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
-        trial
-            .record
-            .hints
-            .iter()
-            .enumerate()
-            .for_each(|(index, hint)| classes.entry(hint.class).or_default().push(index));
-        if number < SAMPLED_PLANS {
-            classes.into_keys().for_each(|class| *counts.entry(class).or_default() += 1);
-            return None;
-        }
-        let plans = classes.iter().flat_map(|(class, hints)| {
-            let attempts = FOLLOW_UPS.get(counts.get(class).copied().unwrap_or(0)).copied();
-            let attempts = 0..attempts.unwrap_or(u64::from((class ^ trial.plan.seed).is_multiple_of(4)));
-            let hint = |attempt| hints[((attempt / 4 + number) % hints.len() as u64) as usize];
-            attempts
-                .map(|attempt| trial.up_to_hint(hint(attempt)).followed_up(stage.scope, attempt))
-                .collect::<Vec<_>>()
-        });
-        plans.take_while(|_| !(stage.is_stopped)()).map(|plan| play(&plan)).find(|it| it.record.violation.is_some())
-    }
-
     /// Returns the first failing run.
     pub fn run(&self, totals: &mut Totals, on_progress: &mut dyn FnMut(&Totals)) -> Option<Trial> {
         let is_over = AtomicBool::new(false);
         let is_stopped = || is_over.load(Ordering::Relaxed) || (self.stage.is_stopped)();
         let stage = Stage { is_stopped: &is_stopped, ..self.stage };
-        let threads = if self.runs_max > SAMPLED_PLANS { self.threads } else { 1 };
-        let lane_of = |number| if number < SAMPLED_PLANS { 0 } else { (number % threads as u64) as usize };
-        // A lane sends the totals of each plan, and ends with `null` at a failure.
-        let help = |lane: usize, send: &dyn Fn(String) -> bool| {
-            let mut counts = Counts::new();
-            _ = (0..self.runs_max).filter(|number| *number < SAMPLED_PLANS || lane_of(*number) == lane).all(|number| {
-                let mut totals = Totals::default();
-                let holds = self.play(stage, number, &mut counts, &mut totals).is_none();
-                !is_stopped() && (number < SAMPLED_PLANS || send(to_json(&holds.then_some(totals)))) && holds
-            });
-        };
-        lanes::run(threads, &help, |receive| {
-            let (mut counts, mut failing, mut number) = (Counts::new(), None, 0);
-            while failing.is_none() && totals.runs < self.runs_max && !is_stopped() {
-                on_progress(totals);
-                let sent = Some(lane_of(number)).filter(|lane| *lane > 0).and_then(|lane| receive(lane, true));
-                match sent.and_then(|text| serde_json::from_str(&text).ok()) {
-                    Some(Some(sent)) => totals.add(sent),
-                    Some(None) => failing = self.play(self.unhurried, number, &mut counts, totals),
-                    None => failing = self.play(stage, number, &mut counts, totals),
-                }
-                number += 1;
-            }
+        let help = |lane: usize, send: &dyn Fn(String) -> bool| self.run_other_lane(stage, lane, send);
+        lanes::run(self.lane_count(), &help, |receive| {
+            let failing = self.run_main_lane(stage, receive, totals, on_progress);
             is_over.store(true, Ordering::Relaxed);
             failing
         })
     }
+
+    fn lane_count(&self) -> usize {
+        if self.runs_max > SAMPLED_PLANS { self.threads } else { 1 }
+    }
+
+    /// The lane whose result counts for the plan with this number.
+    fn lane_of(&self, number: u64) -> usize {
+        if number < SAMPLED_PLANS { MAIN_LANE } else { (number % self.lane_count() as u64) as usize }
+    }
+
+    /// Goes through all plans in order, and plays those for which no other lane has a result.
+    fn run_main_lane(
+        &self,
+        stage: Stage<'_>,
+        receive: Receive<'_>,
+        totals: &mut Totals,
+        on_progress: &mut dyn FnMut(&Totals),
+    ) -> Option<Trial> {
+        let mut sample = HintSample::default();
+        let mut failing = None;
+        let mut number = 0;
+        while failing.is_none() && totals.runs < self.runs_max && !(stage.is_stopped)() {
+            on_progress(totals);
+            match self.wait_for_outcome(receive, number) {
+                Some(Outcome::Passed(sent)) => totals.add(sent),
+                Some(Outcome::Failed) => failing = self.play(self.unhurried, number, &mut sample, totals),
+                None => failing = self.play(stage, number, &mut sample, totals),
+            }
+            number += 1;
+        }
+        failing
+    }
+
+    /// `None` if the plan is the main lane's own, or if its lane has ended.
+    fn wait_for_outcome(&self, receive: Receive<'_>, number: u64) -> Option<Outcome> {
+        let lane = self.lane_of(number);
+        if lane == MAIN_LANE {
+            return None;
+        }
+        let text = receive(lane, true)?;
+        serde_json::from_str(&text).ok()
+    }
+
+    /// Plays the sampled plans and then the lane's own, until one fails or the search is over.
+    fn run_other_lane(&self, stage: Stage<'_>, lane: usize, send: &dyn Fn(String) -> bool) {
+        let mut sample = HintSample::default();
+        for number in 0..self.runs_max {
+            let is_sampled = number < SAMPLED_PLANS;
+            if !is_sampled && self.lane_of(number) != lane {
+                continue;
+            }
+            let mut totals = Totals::default();
+            let has_failed = self.play(stage, number, &mut sample, &mut totals).is_some();
+            if (stage.is_stopped)() {
+                return;
+            }
+            if !is_sampled {
+                let outcome = if has_failed { Outcome::Failed } else { Outcome::Passed(totals) };
+                if !send(to_json(&outcome)) {
+                    return;
+                }
+            }
+            if has_failed {
+                return;
+            }
+        }
+    }
+
+    /// Plays a plan and its follow-ups, and returns the first that fails.
+    fn play(&self, stage: Stage<'_>, number: u64, sample: &mut HintSample, totals: &mut Totals) -> Option<Trial> {
+        let trial = play_and_count(stage, &Plan::draw(stage.scope, self.seed, number), totals);
+        if trial.record.violation.is_some() {
+            return Some(trial);
+        }
+        if number < SAMPLED_PLANS {
+            sample.add(&trial);
+            return None;
+        }
+        for plan in sample.follow_ups(stage.scope, &trial, number) {
+            if (stage.is_stopped)() {
+                break;
+            }
+            let follow_up = play_and_count(stage, &plan, totals);
+            if follow_up.record.violation.is_some() {
+                return Some(follow_up);
+            }
+        }
+        None
+    }
+}
+
+/// Plays one run, and adds it to the totals unless the end of the search has cut it short.
+fn play_and_count(stage: Stage<'_>, plan: &Plan, totals: &mut Totals) -> Trial {
+    let trial = carry_out(stage, plan);
+    let is_cut_short = trial.record.is_undecided && (stage.is_stopped)();
+    if !is_cut_short {
+        totals.add(Totals::of(&trial.record));
+    }
+    trial
 }

@@ -61,7 +61,8 @@ pub fn shrunk(stages: [Stage<'_>; 2], failing: Trial) -> Trial {
             break;
         }
     }
-    (shrinker.stage, shrinker.frames_left) = (stages[1], SCRIPT_FRAMES_MAX);
+    shrinker.stage = stages[1];
+    shrinker.frames_left = SCRIPT_FRAMES_MAX;
     // Without one of the lines that heal, a lack of progress would not be the student's fault.
     if shrinker.best.record.violation.as_ref().is_some_and(|it| !it.is_liveness) {
         shrink(shrinker.best.script.lines.clone(), usize::MAX, |lines| shrinker.try_lines(lines));
@@ -86,8 +87,7 @@ impl Shrinker<'_> {
 
     /// Any change moves the election timeouts, so every second round tries other seeds.
     fn shrink_plan(&mut self, round: u64) {
-        let simplify = |this: &mut Self| SIMPLIFICATIONS.iter().for_each(|change| _ = this.try_plan(round, change));
-        simplify(self);
+        self.simplify(round);
         let count = self.best.plan.moves.len();
         // A run that fails earlier drops more moves than were removed, so each success starts afresh.
         let mut is_outdated = true;
@@ -101,7 +101,13 @@ impl Shrinker<'_> {
             });
         }
         if self.best.plan.moves.len() < count {
-            simplify(self);
+            self.simplify(round);
+        }
+    }
+
+    fn simplify(&mut self, round: u64) {
+        for change in SIMPLIFICATIONS {
+            self.try_plan(round, change);
         }
     }
 
@@ -121,13 +127,19 @@ impl Shrinker<'_> {
     }
 
     fn try_lines(&mut self, lines: &[(u64, String)]) -> bool {
+        if self.is_spent() {
+            return false;
+        }
         let mut script = Script { head: self.best.script.head.clone(), lines: lines.to_vec() };
-        let played = (!self.is_spent()).then(|| replay(self.stage, &script.text(self.best.record.end_ms), false).ok());
-        let Some(record) = played.flatten().filter(|record| self.accepts(record)) else { return false };
+        let Ok(record) = replay(self.stage, &script.text(self.best.record.end_ms), false) else { return false };
+        if !self.accepts(&record) {
+            return false;
+        }
         script
             .lines
             .retain(|(at_ms, line)| *at_ms <= record.end_ms && !record.skipped.contains(&(*at_ms, line.clone())));
-        (self.best.script, self.best.record) = (script, record);
+        self.best.script = script;
+        self.best.record = record;
         true
     }
 }

@@ -74,7 +74,8 @@ fn head(plan: &Plan) -> String {
     let params: String =
         params.iter().filter(|it| it.1 > 0).map(|(id, value, unit)| format!(" {id}={value}{unit}")).collect();
     let params = if params.is_empty() { params } else { format!("params    {params}\n") };
-    let (nodes, seed) = (nodes.join(" "), plan.seed);
+    let nodes = nodes.join(" ");
+    let seed = plan.seed;
     format!(
         "protocol   {PROTOCOL}\nnodes      {nodes}\nspacing    {SPACING_MS}ms\nnetwork    latency=1ms {network}\n{params}seed       {seed}\n"
     )
@@ -96,22 +97,32 @@ pub fn carry_out(stage: Stage<'_>, plan: &Plan) -> Trial {
         moves: Vec::new(),
         hinted_after: Vec::new(),
     };
-    let started = tester.wait(SPACING_MS * plan.nodes as u64, |_| false);
-    let played = started.and_then(|_| plan.moves.iter().try_for_each(|step| tester.take_and_keep(*step)));
-    _ = played.and_then(|()| tester.recover(plan));
+    // The record says why a run has ended early.
+    _ = tester.play(plan);
     let Tester { moves, script, run, hinted_after, .. } = tester;
     Trial { plan: Plan { moves, ..plan.clone() }, script, record: run.record, hinted_after }
 }
 
 impl Tester<'_> {
+    fn play(&mut self, plan: &Plan) -> Result<(), Ended> {
+        self.wait(SPACING_MS * plan.nodes as u64, |_| false)?;
+        for step in &plan.moves {
+            self.take_and_keep(*step)?;
+        }
+        self.recover(plan)
+    }
+
     fn take_and_keep(&mut self, step: Move) -> Result<(), Ended> {
-        let (before_ms, lines) = (self.now_ms, self.script.lines.len());
+        let before_ms = self.now_ms;
+        let lines = self.script.lines.len();
         let taken = self.take(step);
         let is_wait = self.now_ms > before_ms;
         self.hinted_after.resize(self.run.record.hints.len(), self.moves.len() + usize::from(!is_wait));
         // Such a wait may be needed once other moves are gone.
         let is_aim = matches!(step, Move::AwaitLeader | Move::AwaitHint(_)) && self.moves.last() != Some(&step);
-        self.moves.extend((is_wait || is_aim || self.script.lines.len() > lines).then_some(step));
+        if is_wait || is_aim || self.script.lines.len() > lines {
+            self.moves.push(step);
+        }
         taken
     }
 
@@ -128,7 +139,8 @@ impl Tester<'_> {
         self.now_ms += ms_max;
         let has_come = self.run.play_before(self.now_ms, is_awaited)?;
         if has_come {
-            (self.subject, self.now_ms) = (self.run.notes.0, self.run.stepper.now_ms() + 1);
+            self.subject = self.run.notes.0;
+            self.now_ms = self.run.stepper.now_ms() + 1;
             self.run.play_before(self.now_ms, |_| false)?;
         }
         Ok(has_come)
@@ -173,7 +185,8 @@ impl Tester<'_> {
     }
 
     fn take(&mut self, step: Move) -> Result<(), Ended> {
-        let (nodes, mut groups) = (self.groups.len(), self.groups.clone());
+        let nodes = self.groups.len();
+        let mut groups = self.groups.clone();
         match step {
             Move::Wait { ms } => self.wait(ms, |_| false).map(drop),
             Move::Await(kind) => {
@@ -197,13 +210,17 @@ impl Tester<'_> {
             Move::Submit { .. } if self.next_command >= FIRST_COMMAND + COMMANDS_MAX => Ok(()),
             Move::Submit { at, count } => self.submit(self.node(at), count),
             Move::Split { node, companions, pick } => {
-                let (node, mut groups) = (self.node(node), vec![0; nodes]);
+                let node = self.node(node);
+                let mut groups = vec![0; nodes];
                 groups[node] = 1;
-                (0..companions).for_each(|offset| groups[self.besides(node, pick + offset)] = 1);
+                for offset in 0..companions {
+                    groups[self.besides(node, pick + offset)] = 1;
+                }
                 self.connect(&groups)
             }
             Move::Pair(one, other) => {
-                (groups[self.node(one)], groups[self.node(other)]) = (nodes, nodes);
+                groups[self.node(one)] = nodes;
+                groups[self.node(other)] = nodes;
                 self.connect(&groups)
             }
             Move::Isolate(node) => {
@@ -213,17 +230,27 @@ impl Tester<'_> {
             Move::Rejoin { pick } => {
                 let main = groups[(0..nodes).max_by_key(|node| self.reach(*node)).unwrap_or(0)];
                 let apart = (0..nodes).map(|offset| (pick + offset) % nodes).find(|node| groups[*node] != main);
-                apart.into_iter().for_each(|node| groups[node] = main);
+                if let Some(node) = apart {
+                    groups[node] = main;
+                }
                 self.connect(&groups)
             }
             Move::Heal => {
-                std::mem::take(&mut self.repairs).into_iter().try_for_each(|line| self.act(line))?;
+                for line in std::mem::take(&mut self.repairs) {
+                    self.act(line)?;
+                }
                 self.connect(&vec![0; nodes])
             }
             Move::Crash(node) if self.is_up(self.node(node)) => self.act(format!("crash s{}", self.node(node))),
             Move::Crash(_) => Ok(()),
-            Move::Restart => (0..nodes)
-                .try_for_each(|node| if self.is_up(node) { Ok(()) } else { self.act(format!("restart s{node}")) }),
+            Move::Restart => {
+                for node in 0..nodes {
+                    if !self.is_up(node) {
+                        self.act(format!("restart s{node}"))?;
+                    }
+                }
+                Ok(())
+            }
             Move::Trap { what, method, is_reply, node, is_once } => self.trap(what, method, is_reply, node, is_once),
             Move::CutOneWay(from, to) => {
                 self.has_cuts |= self.node(from) != self.node(to);
@@ -257,7 +284,8 @@ impl Tester<'_> {
         if !self.run.leading.contains(&node) {
             return Ok(());
         }
-        let (first, last) = (self.next_command, self.next_command + count - 1);
+        let first = self.next_command;
+        let last = self.next_command + count - 1;
         self.next_command += count;
         self.act(if count == 1 {
             format!("submit {first} at s{node}")
@@ -315,7 +343,8 @@ impl Tester<'_> {
         if self.run.stage.scope.part == Part::Elections {
             return self.wait(RECOVERY_MS_MAX, is_settled).map(drop);
         }
-        let (accepted, elections) = (self.run.accepted, self.run.record.leaders.len());
+        let accepted = self.run.accepted;
+        let elections = self.run.record.leaders.len();
         self.submit(self.node(Target::Leader), 1)?;
         // A new leader owes nothing for the commands that an earlier one has accepted.
         let is_done = |run: &Run<'_>| run.accepted > accepted && run.stepper.is_settled();

@@ -100,7 +100,8 @@ pub fn build(
     [fields, env]: [&[(String, String)]; 2],
     on_first_use: impl FnOnce(),
 ) -> Result<Built, String> {
-    let (version, store) = (version()?, cache()?);
+    let version = version()?;
+    let store = cache()?;
     let adapter = store.join(format!("adapter-{:016x}", fingerprint_of(&(ADAPTER, version))));
     for (name, text) in ADAPTER {
         let file = adapter.join(name);
@@ -110,14 +111,16 @@ pub fn build(
         }
     }
     // Windows needs the extension, and no other system minds it.
-    let (tool, adapter) = (adapter.join("prepare.exe"), adapter.to_string_lossy());
+    let tool = adapter.join("prepare.exe");
+    let adapter = adapter.to_string_lossy();
     if !tool.is_file() {
         on_first_use();
         let built = run("go", &["build", "-C", &adapter, "-trimpath", "-o", "prepare.exe", "./prepare"], &[]);
         built.map_err(|why| format!("Go cannot build the lab's adapter: {why}. {GET_GO}"))?;
     }
     let map = |pairs: &[(String, String)]| pairs.iter().cloned().collect::<BTreeMap<_, _>>();
-    let (folder, store) = (folder.to_string_lossy(), store.to_string_lossy());
+    let folder = folder.to_string_lossy();
+    let store = store.to_string_lossy();
     let job = serde_json::json!({ "folder": folder, "adapter": adapter, "store": store, "fields": map(fields), "env": map(env) });
     let root = run("go", &["env", "GOROOT"], &[])?;
     let answer = run(&tool.to_string_lossy(), &[&job.to_string()], &[("GOROOT", root.trim())]);
