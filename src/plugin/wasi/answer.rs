@@ -75,9 +75,11 @@ impl Step {
                         return Err(with_output(failure, &output));
                     }
                     step.claims.extend_from_slice(&exited.claims);
-                    let (text, importance) = (Text("exits".to_owned()), Some(wire::Importance::Major));
+                    let text = Text("exits".to_owned());
+                    let importance = Some(wire::Importance::Major);
                     step.effects.push(Effect::Note { text, kind: None, importance });
-                    (step.has_exited, output) = (true, exited.output.clone().unwrap_or(output));
+                    step.has_exited = true;
+                    output = exited.output.clone().unwrap_or(output);
                 }
                 Err(failure) => return Err(failure),
             }
@@ -86,7 +88,8 @@ impl Step {
             let more = lines.count();
             step.effects.extend((more > 0).then(|| Effect::Log(Text(format!("… and {more} more lines")))));
         }
-        let (id, ms) = (WAKE_TIMER.to_owned(), (wake_ms - at_ms) as u32);
+        let id = WAKE_TIMER.to_owned();
+        let ms = (wake_ms - at_ms) as u32;
         step.effects.push(if step.has_exited {
             Effect::CancelTimer { id }
         } else {

@@ -121,7 +121,8 @@ impl Host for Programs {
             return Ok(());
         }
         let (now_ms, run_seed) = ctx.clock.unwrap_or_default();
-        let (mut request, mut seed) = (String::new(), 0);
+        let mut request = String::new();
+        let mut seed = 0;
         if op != WAKE_TIMER {
             request = format!(r#"{{"op":"{op}","#);
             let settings = fingerprint_of(&(ctx.rules.bits, &ctx.params.values));
@@ -136,10 +137,15 @@ impl Host for Programs {
         }
         let inputs = state.inputs.then(Call { at_ms: now_ms + program.ahead_ms, seed, request: &request }.write());
         let step = of_this_thread(&self.nodes).step(plugin, &state.name, &inputs)?;
-        step.claims.iter().try_for_each(|claim| claim.check(plugin.description))?;
-        effects(plugin, ctx, &step.effects)?.into_iter().for_each(|effect| out.push(effect));
+        for claim in &step.claims {
+            claim.check(plugin.description)?;
+        }
+        for effect in effects(plugin, ctx, &step.effects)? {
+            out.push(effect);
+        }
         if let Some((json, watched)) = &step.view {
-            (state.json, state.watched) = (Arc::clone(json), Arc::clone(watched));
+            state.json = Arc::clone(json);
+            state.watched = Arc::clone(watched);
         } else if state.watched.is_empty() {
             state.watched = "null".into();
         }
@@ -147,7 +153,9 @@ impl Host for Programs {
             program.claims_hash = fingerprint_of(&(program.claims_hash, &step.claims));
         }
         program.claims.clone_from(&step.claims);
-        (state.inputs, program.ahead_ms, program.has_exited) = (inputs, step.at_ms - now_ms, step.has_exited);
+        state.inputs = inputs;
+        program.ahead_ms = step.at_ms - now_ms;
+        program.has_exited = step.has_exited;
         Ok(())
     }
 

@@ -81,7 +81,10 @@ impl Node {
     }
 
     fn settle(&mut self, inputs: Option<u64>, at_ms: u64) {
-        (self.inputs, self.stepped_ms, self.called_ms, self.pending) = (inputs, at_ms, at_ms, None);
+        self.inputs = inputs;
+        self.stepped_ms = at_ms;
+        self.called_ms = at_ms;
+        self.pending = None;
         self.gaps.clear();
     }
 
@@ -89,7 +92,8 @@ impl Node {
         while self.inputs.is_some() && self.pending.is_none() && self.due_ms() <= call.wakes_until_ms() {
             self.wake();
         }
-        let (mut reactions, at_ms) = (Vec::from_iter(self.pending.take()), call.at_ms.max(self.called_ms));
+        let mut reactions = Vec::from_iter(self.pending.take());
+        let at_ms = call.at_ms.max(self.called_ms);
         let is_running = |reactions: &[Reaction]| reactions.iter().all(|it| it.answer.is_ok());
         if !call.request.is_empty() && is_running(&reactions) {
             let booted = if self.inputs.is_none() { self.process.boot(at_ms, call.seed) } else { Ok(()) };
@@ -126,8 +130,13 @@ pub struct Nodes {
 
 impl Nodes {
     pub fn new(image: &Arc<Image>) -> Self {
-        let (image, checkpoints) = (Arc::clone(image), VecDeque::new());
-        Self { image, nodes: Vec::new(), checkpoints, memo: BTreeMap::new(), memo_bytes: 0 }
+        Self {
+            image: Arc::clone(image),
+            nodes: Vec::new(),
+            checkpoints: VecDeque::new(),
+            memo: BTreeMap::new(),
+            memo_bytes: 0,
+        }
     }
 
     pub fn work_us(&self) -> u64 {
@@ -139,9 +148,11 @@ impl Nodes {
         if let Some(known) = self.memo.get(&inputs.hash()) {
             return known.step.clone();
         }
-        let (index, is_kept) = (self.index_of(name)?, !plugin.is_sampling());
+        let index = self.index_of(name)?;
+        let is_kept = !plugin.is_sampling();
         let reactions = self.reach(index, inputs, None, is_kept)?;
-        let (node, bytes) = (&self.nodes[index], reactions.iter().map(Reaction::bytes).sum::<usize>());
+        let node = &self.nodes[index];
+        let bytes = reactions.iter().map(Reaction::bytes).sum::<usize>();
         let step = Step::read(plugin, reactions, node.stepped_ms, node.due_ms()).map(Arc::new);
         if is_kept || step.is_err() {
             if self.memo_bytes > MEMO_BYTES_MAX {
@@ -199,7 +210,9 @@ impl Nodes {
         mut until_ms: Option<u64>,
         is_kept: bool,
     ) -> Result<Vec<Reaction>, Failure> {
-        let (node, mut missing, mut older) = (&mut self.nodes[index], Vec::new(), inputs.iter());
+        let node = &mut self.nodes[index];
+        let mut missing = Vec::new();
+        let mut older = inputs.iter();
         loop {
             let Some(input) = older.next() else { break node.settle(None, 0) };
             if let Some(until_ms) = until_ms {
@@ -219,7 +232,8 @@ impl Nodes {
             until_ms = Some(call.wakes_until_ms());
             missing.push((call, input.hash));
         }
-        let (mut reactions, is_replay) = (Vec::new(), missing.len() > 1);
+        let mut reactions = Vec::new();
+        let is_replay = missing.len() > 1;
         for (call, hash) in missing.into_iter().rev() {
             reactions = self.nodes[index].apply(call, hash);
             if is_kept || is_replay {
@@ -231,7 +245,10 @@ impl Nodes {
 
     fn keep_checkpoint(&mut self, index: usize) -> Result<(), Failure> {
         let Node { process, base, inputs, stepped_ms, .. } = &mut self.nodes[index];
-        let Some(inputs) = inputs.filter(|_| process.fuel >= base.1 + SNAPSHOT_PERIOD_FUEL) else { return Ok(()) };
+        let Some(inputs) = *inputs else { return Ok(()) };
+        if process.fuel < base.1 + SNAPSHOT_PERIOD_FUEL {
+            return Ok(());
+        }
         let snapshot = Arc::new(process.snapshot(&base.0)?);
         *base = (Arc::clone(&snapshot), process.fuel);
         self.checkpoints.push_back(Checkpoint { inputs, at_ms: *stepped_ms, clock: process.clock, snapshot });

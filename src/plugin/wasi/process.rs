@@ -136,9 +136,9 @@ impl Process {
         }
         self.set(Global::Written, 0);
         let len = written.min(self.get(Global::OutputSize) as usize);
-        let at = self.guest.check_range(self.get(Global::OutputAt) as i32, len).ok().filter(|_| len > 0);
-        let Some(at) = at else {
-            return format!("({written} bytes of output are lost: call lab.output with a buffer)");
+        let at = match self.guest.check_range(self.get(Global::OutputAt) as i32, len) {
+            Ok(at) if len > 0 => at,
+            _ => return format!("({written} bytes of output are lost: call lab.output with a buffer)"),
         };
         let mut bytes = vec![0; len];
         self.guest.instance.read(at, &mut bytes);

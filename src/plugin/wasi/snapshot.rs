@@ -21,7 +21,8 @@ pub struct Snapshot {
 impl Snapshot {
     pub fn take(guest: &mut WasmGuest, earlier: &Self) -> Result<Self, Failure> {
         let globals = GLOBAL_NAMES.map(|name| guest.instance.global(name));
-        let (mut chunk, zeros) = (vec![0; CHUNK_BYTES], vec![0; CHUNK_BYTES]);
+        let mut chunk = vec![0; CHUNK_BYTES];
+        let zeros = vec![0; CHUNK_BYTES];
         let chunks = (0..globals[Global::Pages as usize] as usize * CHUNKS_PER_PAGE).map(|index| {
             guest.instance.read(index * CHUNK_BYTES, &mut chunk);
             match earlier.chunks.get(index) {
@@ -46,9 +47,13 @@ impl Snapshot {
         guest.instance.set_global(GLOBAL_NAMES[Global::Operand as usize], self.globals[Global::Pages as usize]);
         guest.invoke(GROW, &[])?;
         for (index, chunk) in self.chunks.iter().enumerate() {
-            chunk.iter().for_each(|chunk| guest.instance.write(index * CHUNK_BYTES, chunk));
+            if let Some(chunk) = chunk {
+                guest.instance.write(index * CHUNK_BYTES, chunk);
+            }
         }
-        GLOBAL_NAMES.iter().zip(self.globals).for_each(|(name, value)| guest.instance.set_global(name, value));
+        for (name, value) in GLOBAL_NAMES.iter().zip(self.globals) {
+            guest.instance.set_global(name, value);
+        }
         Ok(())
     }
 
@@ -60,7 +65,8 @@ impl Snapshot {
 
 /// In wasm, `==` compares single bytes.
 fn is_same(one: &[u8], other: &[u8]) -> bool {
-    let (one, other) = (one.as_chunks().0, other.as_chunks().0);
+    let one = one.as_chunks().0;
+    let other = other.as_chunks().0;
     let mut index = 0;
     while index < one.len() && u128::from_ne_bytes(one[index]) == u128::from_ne_bytes(other[index]) {
         index += 1;
