@@ -32,8 +32,10 @@ impl Corpus {
     pub fn add<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) {
         let outline =
             |id: &Id| space.interner.machines[*id as usize].machine.state().map(P::outline).unwrap_or_default();
-        let is_useful = !walk.is_found && walk.steps.len() <= STEPS_MAX;
-        let all: Vec<_> = space.state(&walk.row).machines().iter().filter(|_| is_useful).map(outline).collect();
+        if walk.is_found || walk.steps.len() > STEPS_MAX {
+            return;
+        }
+        let all: Vec<_> = space.state(&walk.row).machines().iter().map(outline).collect();
         let Some(own) = all.get(usize::from(node)).filter(|own| !own.is_empty()) else { return };
         let relations = all.iter().map(|other| {
             own.iter().zip(other).fold(1, |hash, ((size, text), (other_size, other_text))| {

@@ -106,7 +106,8 @@ impl<P: Model> DeepeningSearch<P> {
                 self.proved_lines = self.proved_lines.max(lines);
             }
             if let Some(find) = self.search.find() {
-                (self.best, self.witness) = (Some((find.lines.len() as u32, None)), Some(find.clone()));
+                self.best = Some((find.lines.len() as u32, None));
+                self.witness = Some(find.clone());
             }
             match (self.stage, ending) {
                 (Stage::Fewer(_), None) if states > FEWER_STATES_MAX => self.start_stage(Stage::Whole),
@@ -132,7 +133,8 @@ impl<P: Model> DeepeningSearch<P> {
     /// shorter ones are searched.
     pub fn set_upper_bound(&mut self, lines: u32, used: Scope) {
         if self.best.is_none_or(|(best, _)| lines < best) {
-            (self.best, self.is_over) = (Some((lines, None)), lines <= self.proved_lines() + 1);
+            self.is_over = lines <= self.proved_lines() + 1;
+            self.best = Some((lines, None));
             self.start_stage(Stage::Part(used));
         }
     }
@@ -164,7 +166,8 @@ impl<P: Model> DeepeningSearch<P> {
 
     /// The conclusion if the search ended now.
     pub fn conclusion(&self) -> Conclusion {
-        let (progress, proved) = (self.search.progress(), self.proved_lines());
+        let progress = self.search.progress();
+        let proved = self.proved_lines();
         let is_complete = self.stage == Stage::Whole && progress.ending == Some(SearchEnd::Exhausted);
         let is_vacuous = !progress.met.leaders && progress.met.committed_max == 0;
         match self.best {

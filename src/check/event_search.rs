@@ -92,7 +92,9 @@ impl<P: Model> EventSearch<P> {
 
     /// Starts over in a part of the scope. The cached steps are kept.
     pub(super) fn restart_within(&mut self, scope: Scope, steps_max: u32, depth_max: u32) {
-        (self.bounds.scope, self.bounds.steps_max, self.depth_max) = (scope, steps_max, depth_max);
+        self.bounds.scope = scope;
+        self.bounds.steps_max = steps_max;
+        self.depth_max = depth_max;
         self.restart();
     }
 
@@ -108,7 +110,9 @@ impl<P: Model> EventSearch<P> {
         }
         (self.frontier, self.offset, self.store, self.witness) = Default::default();
         #[cfg(not(target_family = "wasm"))]
-        self.pipeline.iter_mut().for_each(|pipeline| pipeline.next_state = None);
+        if let Some(pipeline) = &mut self.pipeline {
+            pipeline.next_state = None;
+        }
         self.is_symmetric = self.space.interner.tables.symmetry.is_some();
         self.add_start(&self.space.start.clone());
         let ending = (self.depth_max == 0).then_some(SearchEnd::LinesMax);
@@ -134,7 +138,8 @@ impl<P: Model> EventSearch<P> {
     pub(super) fn advance_with(&mut self, states_max: usize, visit: Visitor<'_, P>) -> &SearchProgress {
         let mut left = states_max;
         while left > 0 && self.progress.ending.is_none() {
-            let (frontier, level) = (Rc::clone(&self.frontier), self.level(self.progress.lines));
+            let frontier = Rc::clone(&self.frontier);
+            let level = self.level(self.progress.lines);
             if self.offset == 0 && level.checks_only {
                 self.store.visited = FingerprintSet::default();
             }
@@ -147,7 +152,8 @@ impl<P: Model> EventSearch<P> {
             let found = if self.has_lost_symmetry() { None } else { self.run_slice(&level, &chunks) };
             self.progress.bytes = self.progress.bytes.max(self.bytes() as u64);
             self.store.counts = found.unwrap_or(self.store.counts);
-            (self.progress.states, self.progress.generated) = (self.store.counts.states, self.store.counts.generated);
+            self.progress.states = self.store.counts.states;
+            self.progress.generated = self.store.counts.generated;
             if self.has_lost_symmetry() {
                 self.restart();
             } else if found.is_some() {
@@ -194,7 +200,8 @@ impl<P: Model> EventSearch<P> {
     /// How to expand the states at this depth.
     fn level(&mut self, depth: u32) -> Level {
         let only = (depth == 0 && self.space.question.first.is_some()).then(|| {
-            let (root, mut enabled) = (self.space.root(), Vec::new());
+            let root = self.space.root();
+            let mut enabled = Vec::new();
             self.space.enabled(self.space.state(&root), true, &mut enabled);
             enabled
         });
@@ -248,7 +255,8 @@ impl<P: Model> EventSearch<P> {
         self.progress.lines += 1;
         self.progress.states_by_line.push(self.progress.states);
         self.store.next.shrink_to_fit();
-        (self.frontier, self.offset) = (Rc::new(std::mem::take(&mut self.store.next)), 0);
+        self.frontier = Rc::new(std::mem::take(&mut self.store.next));
+        self.offset = 0;
     }
 
     /// Ends the search at a successor of the state that is being expanded, and replays the schedule in the simulator.
@@ -263,9 +271,13 @@ impl<P: Model> EventSearch<P> {
     /// this walks forward from the start, each time to the successor whose canonical form is next on the path.
     fn reconstruct(&mut self) -> Result<Vec<Cause>, usize> {
         let (_, path) = self.path_to(self.store.counts.expanded);
-        let (mut row, mut causes, mut enabled) = (self.space.root(), Vec::new(), Vec::new());
+        let mut row = self.space.root();
+        let mut causes = Vec::new();
+        let mut enabled = Vec::new();
         for depth in 0..=path.len() {
-            let (level, state, mut next) = (self.level(depth as u32), self.space.state(&row), Vec::new());
+            let level = self.level(depth as u32);
+            let state = self.space.state(&row);
+            let mut next = Vec::new();
             self.space.interner.tables.enabled_at(&level, state, &mut enabled);
             let step = enabled.iter().find(|step| {
                 next.clear();
@@ -304,7 +316,8 @@ fn split_chunks<'r>(
         for _ in 0..CHUNK_STATES.min(*left) {
             let Some((state, after)) = State::split(rest, nodes) else { break };
             visit(state);
-            (rest, *left) = (after, *left - 1);
+            rest = after;
+            *left -= 1;
         }
         chunks.push(&rows[..rows.len() - rest.len()]);
         rows = rest;

@@ -124,7 +124,8 @@ impl Tables {
                     Ok(None) => {}
                     Ok(successor) => successors.push(successor),
                     Err(_) => {
-                        let (cause, observer) = (step.cause(state), state.observer());
+                        let cause = step.cause(state);
+                        let observer = state.observer();
                         unknown.push(Unknown { index: successors.len(), offset, step, cause, observer });
                         successors.push(None);
                     }
@@ -182,8 +183,8 @@ impl Tables {
             }
         }
         // The canonical form has the representative of the observer's orbit, and then the smallest fingerprint.
-        let mut permutations;
-        (transition.observer, permutations) = (orbit.representative, orbit.permutations);
+        transition.observer = orbit.representative;
+        let mut permutations = orbit.permutations;
         best.transition = transition;
         while permutations != 0 {
             let permutation = permutations.trailing_zeros() as u8;
@@ -193,7 +194,8 @@ impl Tables {
                 _ => self.permuted_fingerprint_after(state, transition, permutation.into()),
             };
             if fingerprint <= best.fingerprint {
-                (best.fingerprint, best.permutation) = (fingerprint, permutation);
+                best.fingerprint = fingerprint;
+                best.permutation = permutation;
             }
         }
         Ok(Some(best))
@@ -222,7 +224,8 @@ impl Tables {
     /// Replaces the contents of `enabled` with the moves of a state, in a deterministic order.
     pub fn enabled(&self, bounds: &Bounds, state: State<'_>, enabled: &mut Vec<Enabled>) {
         enabled.clear();
-        let (used, machines) = (state.used(), state.machines());
+        let used = state.used();
+        let machines = state.machines();
         let has_steps_left = used.sum() < bounds.steps_max;
         let allows = |budget: Budget| has_steps_left && used.of(budget) < bounds.scope.of(budget);
         let mut previous = u64::MAX;

@@ -263,7 +263,8 @@ impl<P: Model> Interventions<P> {
         let now_ms = cursor.world().now_ms();
         while let Some(next_ms) = cursor.next_ms().filter(|next_ms| *next_ms <= last_ms) {
             if next_ms > now_ms.max(branch.at_ms) {
-                (branch.at_ms, branch.options) = (next_ms, self.options(cursor.world()));
+                branch.at_ms = next_ms;
+                branch.options = self.options(cursor.world());
                 return true;
             }
             self.progress.events += 1;
@@ -272,7 +273,8 @@ impl<P: Model> Interventions<P> {
         // If no more events are due, all remaining times are equivalent.
         let is_quiet = branch.at_ms == 0 && now_ms < last_ms;
         if is_quiet {
-            (branch.at_ms, branch.options) = (now_ms + 1, self.options(cursor.world()));
+            branch.at_ms = now_ms + 1;
+            branch.options = self.options(cursor.world());
         }
         is_quiet
     }
@@ -355,7 +357,8 @@ impl<P: Model> Interventions<P> {
         let count = least + draw((self.plan.sampled_max.max(least) - least + 1) as u64) as usize;
         let mut times: Vec<u64> = (0..count).map(|_| draw(self.plan.window_ms)).collect();
         times.sort_unstable();
-        let (mut cursor, mut interventions) = (self.start.clone(), Vec::new());
+        let mut cursor = self.start.clone();
+        let mut interventions = Vec::new();
         let start_ms = cursor.world().now_ms();
         for after_ms in times {
             while cursor.advance(start_ms + after_ms) {

@@ -182,7 +182,7 @@ impl<P: Model> Interner<P> {
 
     fn machine(&mut self, world: &World<P>, node: NodeId) -> Id {
         let machine = world.shared_machine(node).expect("the node is in this world");
-        let contact = machine.contact().filter(|_| !self.ignores_contact);
+        let contact = if self.ignores_contact { None } else { machine.contact() };
         let fingerprint = fingerprint_of(&("machine", node, machine.fingerprint(), contact));
         self.ids.get(fingerprint).unwrap_or_else(|| {
             let running = machine.timers().filter(|(_, alarm)| alarm.runs()).map(|(timer, _)| timer);
@@ -219,14 +219,17 @@ impl<P: Model> Interner<P> {
     fn links(&mut self, world: &World<P>) -> Id {
         let fingerprint = fingerprint_of(&("links", world.links_fingerprint()));
         self.ids.get(fingerprint).unwrap_or_else(|| {
-            let (network, mut moves) = (world.network(), Vec::new());
-            for node in world.roster().ids().filter(|_| self.may_change_links) {
-                for peer in world.roster().ids().filter(|peer| *peer > node) {
-                    if !network.is_up(node, peer) || !network.is_up(peer, node) {
-                        moves.push((node.0, Move::Heal(peer)));
-                    } else if network.has_connections() {
-                        // Only a connection notices a cut: a datagram that is never delivered is as good as lost.
-                        moves.push((node.0, Move::Cut(peer)));
+            let network = world.network();
+            let mut moves = Vec::new();
+            if self.may_change_links {
+                for node in world.roster().ids() {
+                    for peer in world.roster().ids().filter(|peer| *peer > node) {
+                        if !network.is_up(node, peer) || !network.is_up(peer, node) {
+                            moves.push((node.0, Move::Heal(peer)));
+                        } else if network.has_connections() {
+                            // Only a connection notices a cut: a datagram that is never delivered is as good as lost.
+                            moves.push((node.0, Move::Cut(peer)));
+                        }
                     }
                 }
             }
@@ -320,7 +323,9 @@ impl<P: Model> Interner<P> {
             .fold(tables.machines[machine as usize].fingerprint, |sum, it| sum.wrapping_add(it.fingerprint))
             .wrapping_sub(tables.machines[cause.machine as usize].fingerprint)
             .wrapping_sub(taken.map_or(0, |message| message.fingerprint));
-        let (node, budget, key) = (node.0, cause.what.budget(), tables.effect_key(cause));
+        let node = node.0;
+        let budget = cause.what.budget();
+        let key = tables.effect_key(cause);
         let effect = Effect {
             delta,
             links,
@@ -341,7 +346,8 @@ impl<P: Model> Interner<P> {
 
     fn add_observer(&mut self, before: Id, observation: Id) {
         let InternedObserver { observer, counters, .. } = &self.observers[before as usize];
-        let (mut observer, mut counters) = (observer.clone(), counters.clone());
+        let mut observer = observer.clone();
+        let mut counters = counters.clone();
         let Observation { machine, request, replies, measured } = &self.observations[observation as usize];
         let InternedMachine { node, machine, .. } = &self.machines[*machine as usize];
         observe::<P>(&mut observer, *node, request.as_ref(), machine.state(), replies);

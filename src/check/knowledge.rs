@@ -61,7 +61,8 @@ impl<P: Model> Knowledge<P> {
 
     /// Checks the facts at an earlier frame of the actual run.
     pub fn see(&mut self, earlier: &Cursor<P>) {
-        let (world, doubt) = (earlier.world(), Doubt { frame: earlier.position().frame, lines: 0 });
+        let world = earlier.world();
+        let doubt = Doubt { frame: earlier.position().frame, lines: 0 };
         for ((node, then), (_, now)) in world.machines().zip(self.search.space.start.world().machines()) {
             if then.fingerprint() != now.fingerprint() {
                 continue;

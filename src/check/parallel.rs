@@ -65,7 +65,8 @@ impl Pipeline {
     }
 
     pub fn new(tables: &mut Tables) -> Self {
-        let (replica, replication) = (RwLock::new(tables.clone()), Replication::start(tables));
+        let replica = RwLock::new(tables.clone());
+        let replication = Replication::start(tables);
         Self { replica, replication, slots: Vec::new(), next_state: None }
     }
 
@@ -79,7 +80,8 @@ impl Pipeline {
         store: &mut Store,
     ) -> bool {
         let Self { replica, replication, slots, next_state } = self;
-        let (all, mut update) = ([chunks, later].concat(), Update::default());
+        let all = [chunks, later].concat();
+        let mut update = Update::default();
         replication.collect(&mut slice.space.interner.tables, &mut update);
         update.apply(replica.get_mut().expect(HEALTHY));
         slots.resize_with(slots.len().max(all.len()), Mutex::default);
@@ -186,7 +188,9 @@ impl Shared<'_> {
         has_store_failed: &dyn Fn() -> bool,
     ) {
         let Progress { claimed, resolved, admitted, .. } = &self.progress;
-        let (mut len, mut index, mut checked) = (self.len, 0, 0);
+        let mut len = self.len;
+        let mut index = 0;
+        let mut checked = 0;
         while checked < len {
             if checked < admitted.load(SeqCst) {
                 slice.check(&self.slot(checked).unchecked);
@@ -218,7 +222,8 @@ impl Shared<'_> {
 
     /// The work of the first helper: stage 3, and its share of stage 1.
     fn fill_store(&self, store: &mut Store) {
-        let (mut applied, mut index) = (0, 0);
+        let mut applied = 0;
+        let mut index = 0;
         while !self.progress.is_closed.load(SeqCst) {
             let resolved = self.progress.resolved.load(SeqCst);
             if applied < resolved {

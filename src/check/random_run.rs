@@ -5,9 +5,9 @@
 
 use super::injection::Intervention;
 use super::shrink::shrink;
-use crate::node::{Answer, NodeId, Property, Protocol};
+use crate::node::{Answer, Property, Protocol};
 use crate::timeline::Cursor;
-use crate::world::{Action, Chaos, Faults, Machine, Status, World, next_repair};
+use crate::world::{Action, Chaos, Faults, Status, World, next_repair};
 
 /// The most replays for shrinking a run.
 const TRIES_MAX: usize = 300;
@@ -95,7 +95,10 @@ impl<P: Protocol> RandomRun<'_, P> {
         clients: &mut dyn Clients<P>,
         wanted: Option<&Violation>,
     ) -> RunReport<P> {
-        let (mut run, mut plan, mut repairs, mut violation) = (self.start.clone(), Vec::new(), Vec::new(), None);
+        let mut run = self.start.clone();
+        let mut plan = Vec::new();
+        let mut repairs = Vec::new();
+        let mut violation = None;
         // Ensures that the run ends even if none of the drawn actions is possible.
         let mut misses = 0;
         while violation.is_none() && run.world().frame().max(misses) < self.frames {
@@ -140,31 +143,37 @@ impl<P: Protocol> RandomRun<'_, P> {
         wanted: Option<&Violation>,
         is_end: bool,
     ) -> Option<Violation> {
-        let properties = run.standings().iter().zip(P::properties()).enumerate();
-        let violated = properties
-            .filter(|(_, (status, property))| status.is_broken && (self.must_hold)(property, is_end))
-            .map(|(index, _)| Violation::Property(index))
-            .find(|violated| wanted.is_none_or(|wanted| wanted == violated));
-        if violated.is_some() || matches!(wanted, Some(Violation::Property(_))) {
-            return violated;
+        for (index, (status, property)) in run.standings().iter().zip(P::properties()).enumerate() {
+            if status.is_broken && (self.must_hold)(property, is_end) {
+                let violation = Violation::Property(index);
+                if wanted.is_none_or(|wanted| *wanted == violation) {
+                    return Some(violation);
+                }
+            }
         }
-        let disagreement = || is_end.then(|| (self.disagreement)(run.world())).flatten();
+        if matches!(wanted, Some(Violation::Property(_))) {
+            return None;
+        }
+        let disagreement = || if is_end { (self.disagreement)(run.world()) } else { None };
         clients.diagnostic(run.world(), is_end).or_else(disagreement).map(Violation::Agreement)
     }
 
     /// Restarts and resumes all nodes, heals all links and turns message loss off.
     fn heal(&self, run: &mut Cursor<P>, clients: &mut dyn Clients<P>) -> Vec<Intervention<P>> {
-        let heal = |(node, machine): (NodeId, &Machine<P>)| match machine.status() {
-            Status::Paused => Some(Action::Resume { node }),
-            Status::Crashed if !machine.is_damaged() => Some(Action::Restart { node }),
-            Status::Crashed | Status::Running | Status::Left => None,
-        };
-        let network = |(id, value): (&str, &str)| Action::Network { id: id.to_owned(), value: value.to_owned() };
-        let mut repairs: Vec<Action<P>> = run.world().machines().filter_map(heal).collect();
+        let mut repairs: Vec<Action<P>> = Vec::new();
+        for (node, machine) in run.world().machines() {
+            match machine.status() {
+                Status::Paused => repairs.push(Action::Resume { node }),
+                Status::Crashed if !machine.is_damaged() => repairs.push(Action::Restart { node }),
+                Status::Crashed | Status::Running | Status::Left => {}
+            }
+        }
         repairs.push(Action::Merge);
-        repairs.extend([("loss", "0%"), ("jitter", "5ms")].map(network));
+        repairs.push(Action::Network { id: "loss".to_owned(), value: "0%".to_owned() });
+        repairs.push(Action::Network { id: "jitter".to_owned(), value: "5ms".to_owned() });
         let mut repairs = repairs.into_iter().chain(self.repairs.iter().cloned());
-        let (at_ms, mut done) = (run.world().now_ms(), Vec::new());
+        let at_ms = run.world().now_ms();
+        let mut done = Vec::new();
         while let Some(action) = repairs.next().or_else(|| next_repair(run.world())) {
             run.take(at_ms, action.clone()).expect("every fault can be healed");
             deliver_replies(run, clients);

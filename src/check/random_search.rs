@@ -5,6 +5,13 @@
 //! followed by some deliveries of the messages that it causes, among a subset of the nodes. The other messages stay in
 //! flight. Each walk draws its own [`Style`], because a step that is rare among many kinds is common among a few (swarm
 //! testing, Groce et al. 2012).
+//!
+//! A style has the probabilities of each kind of episode (a timeout, request, crash or late message), of finishing one,
+//! of copying a message, and of staying at or cutting off the node that began the last episode. In a plug-in, most
+//! walks continue from a rare kind of cluster, as distinguished by the nodes' `watch` fields (`corpus.rs`).
+//!
+//! Walks do not keep a partition over several episodes or change it within one, hold single messages back, or deliver
+//! in order. None of these finds the bugs in `tests/planted` sooner, and neither do PCT and partial-order sampling.
 
 use super::CheckError;
 use super::corpus::Corpus;
@@ -137,7 +144,8 @@ impl<P: Model> RandomSearch<P> {
     /// # Errors
     /// The step after which the simulator disagrees with the search, which is a bug in the checker.
     pub fn advance(&mut self, moves_max: u64) -> Result<Option<Witness<P>>, usize> {
-        let (until, mut shortest) = (self.moves + moves_max, None::<Witness<P>>);
+        let until = self.moves + moves_max;
+        let mut shortest: Option<Witness<P>> = None;
         while self.moves < until {
             shortest = shortest.into_iter().chain(self.walk()?).min_by_key(|found| found.lines.len());
         }
@@ -148,7 +156,8 @@ impl<P: Model> RandomSearch<P> {
     fn walk(&mut self) -> Result<Option<Witness<P>>, usize> {
         if self.space.interner.bytes() > CACHE_BYTES_MAX.min(self.space.question.bytes_max) {
             self.space.clear();
-            (self.root, self.corpus) = (Walk::start(&mut self.space), Corpus::default());
+            self.root = Walk::start(&mut self.space);
+            self.corpus = Corpus::default();
         }
         let budgeted = u64::from(self.space.bounds.scope.sum());
         let style = Style::draw(&mut self.rng, budgeted < STEPS_MAX.into());
@@ -178,7 +187,8 @@ impl<P: Model> RandomSearch<P> {
         let Some(first) = same.or_else(|| self.draw(walk, &|step| is_of_kind(step, kind))) else { return };
 
         // As many nodes are cut off as a quorum can do without. In an even cluster it may be half of them.
-        let (nodes, first_sent) = (self.space.nodes as u16, walk.sent.len());
+        let nodes = self.space.nodes as u16;
+        let first_sent = walk.sent.len();
         let mut reached: Vec<u16> = (0..nodes).filter(|node| *node != first.node).collect();
         for _ in 0..if self.rng.chance(style.is_connected) { 0 } else { (nodes - self.rng.below(2) as u16) / 2 } {
             let deposed = reached.iter().position(|node| *node == walk.initiator && self.rng.chance(style.deposes));
@@ -191,7 +201,9 @@ impl<P: Model> RandomSearch<P> {
         self.take_in_style(walk, style, first_sent, first);
         self.deliver(walk, style, first_sent, count, &|node| node == first.node || reached.contains(&node));
 
-        if let Some(&node) = self.rng.pick(reached.iter()).filter(|_| self.rng.chance(style.reboots)) {
+        if let Some(&node) = self.rng.pick(reached.iter())
+            && self.rng.chance(style.reboots)
+        {
             self.reboot(walk, node);
         }
         for node in 0..if self.rng.chance(style.probes) { nodes } else { 0 } {
@@ -216,7 +228,9 @@ impl<P: Model> RandomSearch<P> {
             let Some(&next) = self.rng.pick(walk.enabled.iter().filter(|it| hears(it.node) && is_due(it))) else {
                 return;
             };
-            if let Some(id) = next.what.message().filter(|_| self.rng.chance(style.copies)) {
+            if let Some(id) = next.what.message()
+                && self.rng.chance(style.copies)
+            {
                 self.take(walk, next.node, Move::Duplicate(id));
                 copied.push(id);
             }
@@ -239,7 +253,8 @@ impl<P: Model> RandomSearch<P> {
         Enabled { node, what, .. }: Enabled,
     ) {
         let machine = |space: &Space<P>, walk: &Walk| space.state(&walk.row).machines()[usize::from(node)];
-        let (before, sent) = (machine(&self.space, walk), walk.sent.len());
+        let before = machine(&self.space, walk);
+        let sent = walk.sent.len();
         self.take(walk, node, what);
         let is_telling = machine(&self.space, walk) != before && walk.sent.len() > sent;
         if is_telling {

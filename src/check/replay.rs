@@ -29,12 +29,15 @@ pub struct Witness<P: Model> {
 /// # Errors
 /// The first step, counted from 1, after which the simulator and the search disagree.
 pub(super) fn replay<P: Model>(space: &mut Space<P>, causes: &[Cause]) -> Result<Witness<P>, usize> {
-    let (mut run, mut row) = (space.start.clone(), space.root());
+    let mut run = space.start.clone();
+    let mut row = space.root();
     let goal = space.question.goal.clone();
     let mut counters = goal.as_ref().map(|goal| goal.counters()).unwrap_or_default();
-    let (mut actions, mut enabled) = (Vec::new(), Vec::new());
+    let mut actions = Vec::new();
+    let mut enabled = Vec::new();
     for (number, cause) in (1..).zip(causes) {
-        let (state, mut after) = (space.state(&row), Vec::new());
+        let state = space.state(&row);
+        let mut after = Vec::new();
         space.enabled(state, number == 1, &mut enabled);
         let transition = space.transition(state, *enabled.iter().find(|it| it.cause(state) == *cause).ok_or(number)?);
         space.write(state, transition, &mut after);

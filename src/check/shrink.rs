@@ -6,9 +6,11 @@ const PAIRED_MAX: usize = 12;
 /// Removes items as long as `still_fails` accepts the rest: halves first, then single items, then pairs such as a crash
 /// and its restart. The predicate is called at most `tries_max` times. With enough tries, the result is 1-minimal.
 pub fn shrink<T: Clone>(mut items: Vec<T>, tries_max: usize, mut still_fails: impl FnMut(&[T]) -> bool) -> Vec<T> {
-    let (mut tries, mut size) = (0, items.len().div_ceil(2));
+    let mut tries = 0;
+    let mut size = items.len().div_ceil(2);
     while size > 0 {
-        let (mut at, before) = (0, items.len());
+        let mut at = 0;
+        let before = items.len();
         while at < items.len() && tries < tries_max {
             tries += 1;
             let end = (at + size).min(items.len());

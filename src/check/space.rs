@@ -23,7 +23,8 @@ use crate::world::{Action, Status, World};
 /// A frame or a question that cannot be searched.
 pub fn enabled_actions<P: Model>(start: &Cursor<P>, question: Question<P>) -> Result<Vec<Action<P>>, CheckError> {
     let mut space = Space::new(start, Question { first: None, ..question })?;
-    let (row, mut enabled) = (space.root(), Vec::new());
+    let row = space.root();
+    let mut enabled = Vec::new();
     let state = space.state(&row);
     space.enabled(state, true, &mut enabled);
     Ok(enabled.iter().filter_map(|step| space.interner.action(start.world(), step.cause(state))).collect())
@@ -47,7 +48,8 @@ impl<P: Model> Space<P> {
         check_start(start, if question.goal.is_some() { &[] } else { &question.properties })?;
         let ids = start.properties().map(|(property, _)| property.id);
         let invariants = ids.map(|id| question.properties.contains(&id).then_some(id)).collect();
-        let (interner, nodes) = (Interner::new(&question, start.world().rules()), start.world().roster().len());
+        let interner = Interner::new(&question, start.world().rules());
+        let nodes = start.world().roster().len();
         let requests = question.requests.len() as Id;
         let bounds = Bounds { scope: question.scope, steps_max: u32::MAX, requests, are_requests_ordered: true };
         Ok(Self { start: start.clone(), question, interner, nodes, bounds, invariants })
@@ -104,7 +106,7 @@ impl<P: Model> Space<P> {
                 !interner.tables.effects[effect as usize].is_idle
             }
         });
-        if let Some(first) = self.question.first.filter(|_| is_root) {
+        if is_root && let Some(first) = self.question.first {
             *enabled = enabled.get(first).copied().into_iter().collect();
         }
     }
@@ -116,7 +118,8 @@ impl<P: Model> Space<P> {
 
     /// Appends the row of a successor to `rows`. Returns whether it violates a property or reaches the goal.
     pub fn write(&mut self, state: State<'_>, transition: Transition, rows: &mut Vec<Id>) -> bool {
-        let (start, tables) = (rows.len(), &self.interner.tables);
+        let start = rows.len();
+        let tables = &self.interner.tables;
         tables.write_after(state, transition, rows);
         let is_checked = self.question.goal.is_some() || tables.effects[transition.effect as usize].is_checked;
         is_checked && self.is_target(&rows[start..], tables.cluster(self.state(&rows[start..])))

@@ -144,13 +144,15 @@ impl Tables {
             sum = sum.wrapping_add(self.message_fingerprint(*message, ahead));
             self.insert_message(&mut row, HEADER + machines.len(), *message);
         }
-        (row[SUM], row[SUM + 1]) = ((sum >> 32) as Id, sum as Id);
+        row[SUM] = (sum >> 32) as Id;
+        row[SUM + 1] = sum as Id;
         row
     }
 
     /// Appends the row of the successor to `rows`.
     pub fn write_after(&self, state: State<'_>, transition: Transition, rows: &mut Vec<Id>) {
-        let (start, effect) = (rows.len(), &self.effects[transition.effect as usize]);
+        let start = rows.len();
+        let effect = &self.effects[transition.effect as usize];
         let first_message = start + HEADER + state.nodes;
         rows.extend_from_slice(state.row);
         if transition.taken != NO_MESSAGE {
@@ -159,7 +161,8 @@ impl Tables {
         for message in self.sent(effect) {
             self.insert_message(rows, first_message, *message);
         }
-        let (used, sum) = (state.used().plus(effect.budget), self.sum_after(state, effect, transition.taken));
+        let used = state.used().plus(effect.budget);
+        let sum = self.sum_after(state, effect, transition.taken);
         let count = (rows.len() - first_message) as Id;
         let header = [effect.links, transition.observer, used.bits(), count, (sum >> 32) as Id, sum as Id];
         rows[start..start + HEADER].copy_from_slice(&header);
@@ -169,7 +172,8 @@ impl Tables {
     /// Permutes the machines and messages of the last row of `rows`, which starts at `start`.
     pub fn permute(&self, rows: &mut Vec<Id>, start: usize, nodes: usize, permutation: usize) {
         let symmetry = self.symmetry.as_ref().expect("only symmetry reduction permutes");
-        let (first_message, end) = (start + HEADER + nodes, rows.len());
+        let first_message = start + HEADER + nodes;
+        let end = rows.len();
         // The new machines and messages are built after the row, and then replace the old ones.
         rows.resize(end + nodes, 0);
         for node in 0..nodes {
@@ -183,7 +187,8 @@ impl Tables {
         }
         rows.copy_within(end.., start + HEADER);
         rows.truncate(end);
-        (rows[start + SUM], rows[start + SUM + 1]) = ((sum >> 32) as Id, sum as Id);
+        rows[start + SUM] = (sum >> 32) as Id;
+        rows[start + SUM + 1] = sum as Id;
     }
 
     #[inline]
@@ -208,7 +213,8 @@ impl Tables {
 
     /// The correction to [`Effect::delta`] for the positions of messages in their channels.
     fn queueing_delta(&self, state: State<'_>, effect: &Effect, taken: usize) -> u64 {
-        let (messages, mut delta) = (state.messages(), 0_u64);
+        let messages = state.messages();
+        let mut delta = 0_u64;
         let mut reposition = |message: Id, from: usize, to: usize| {
             delta = delta.wrapping_sub(self.message_fingerprint(message, from));
             delta = delta.wrapping_add(self.message_fingerprint(message, to));
@@ -242,7 +248,8 @@ impl Tables {
     /// Inserts a message among those in `rows[first..]`, after all that do not sort later.
     #[inline]
     fn insert_message(&self, rows: &mut Vec<Id>, first: usize, message: Id) {
-        let (key, mut index) = (self.sort_key(message), rows.len());
+        let key = self.sort_key(message);
+        let mut index = rows.len();
         rows.push(message);
         while index > first && self.sort_key(rows[index - 1]) > key {
             rows[index] = rows[index - 1];

@@ -85,7 +85,8 @@ impl Store {
                     self.add(tables, level, state, *successor, unchecked);
                 }
             }
-            (start, self.counts.expanded) = (*end, self.counts.expanded + 1);
+            start = *end;
+            self.counts.expanded += 1;
             self.is_full = self.bytes() > bytes_max;
         }
     }

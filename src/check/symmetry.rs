@@ -52,7 +52,8 @@ impl Symmetry {
                 products.extend(permutations.iter().position(|permutation| *permutation == product));
             }
         }
-        let (order, orbits) = (permutations.len(), FingerprintMap::default());
+        let order = permutations.len();
+        let orbits = FingerprintMap::default();
         let mut symmetry = Self { permutations, products, machines: Vec::new(), messages: Vec::new(), orbits };
         for node in 0..machines.len() {
             let images: Vec<Id> = (0..order).map(|permutation| machines[symmetry.node(node, permutation)]).collect();
@@ -152,14 +153,17 @@ fn orbit_key(observer: Id) -> u64 {
 /// `false` if that contradicts an earlier entry.
 fn record(table: &mut Vec<Id>, products: &[usize], images: &[Id]) -> bool {
     let order = images.len();
-    images.iter().zip(products.chunks(order)).all(|(image, products)| {
+    for (image, products) in images.iter().zip(products.chunks(order)) {
         let start = *image as usize * order;
         table.resize(table.len().max(start + order), UNKNOWN);
-        products.iter().zip(&mut table[start..]).all(|(product, entry)| {
+        for (product, entry) in products.iter().zip(&mut table[start..]) {
             let old = std::mem::replace(entry, images[*product]);
-            old == UNKNOWN || old == *entry
-        })
-    })
+            if old != UNKNOWN && old != *entry {
+                return false;
+            }
+        }
+    }
+    true
 }
 
 #[cfg(test)]

@@ -1,5 +1,8 @@
 //! The settings that decide how fast an exhaustive search is. None changes its verdict or the length of a shortest
 //! counterexample.
+//!
+//! There is no partial-order reduction. Invariants and the observer look at all nodes, so postponing a step could hide
+//! the shortest counterexample. Independent steps are tried in both orders, and meet again in the visited set.
 
 /// Which states an exhaustive search may skip.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -74,11 +74,14 @@ impl Walk {
         self.is_found = space.write(state, transition, &mut self.row);
         let origin = self.sent.iter().rfind(|(id, _)| Some(*id) == next.what.message()).map(|(_, origin)| *origin);
         self.steps.push(Step { cause: next.cause(state), serial, origin });
-        let (tables, first) = (&space.interner.tables, self.sent.len());
-        for &id in tables.sent(&effect).iter().filter(|_| !matches!(next.what, Move::Duplicate(_))) {
-            let to = tables.messages[id as usize].to;
-            let earlier = self.sent[first..].iter().filter(|(_, origin)| origin.1 == to).count();
-            self.sent.push((id, (serial, to, earlier)));
+        let tables = &space.interner.tables;
+        let first = self.sent.len();
+        if !matches!(next.what, Move::Duplicate(_)) {
+            for &id in tables.sent(&effect) {
+                let to = tables.messages[id as usize].to;
+                let earlier = self.sent[first..].iter().filter(|(_, origin)| origin.1 == to).count();
+                self.sent.push((id, (serial, to, earlier)));
+            }
         }
         self.enabled.clear();
         if !self.is_found {

@@ -29,7 +29,9 @@ impl Context {
         // This loads the shipped plug-ins. One that cannot be loaded ends the command with an error, after the others.
         let modules = self.registry.modules().filter(is_wanted).filter(|it| self.registry.info(it.key).is_some());
         let modules: Vec<_> = modules.collect();
-        if let Some(name) = protocol.filter(|_| modules.is_empty()) {
+        if let Some(name) = protocol
+            && modules.is_empty()
+        {
             return Err(CallError::Usage(scenario::unknown_protocol(&self.registry, name).to_string()));
         }
         let over = |module: &&Module| transport.is_none_or(|it| it == module.transport);

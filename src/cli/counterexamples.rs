@@ -64,7 +64,8 @@ impl Counterexamples {
             let mut rows = Vec::new();
             for rule in &rules {
                 let is_its_row = |row: &&str| row.starts_with('|') && row.split('`').nth(1) == Some(rule.id);
-                if let Some(row) = old.lines().find(is_its_row).filter(|_| self.only.iter().all(|id| id != rule.id)) {
+                let is_named = self.only.iter().any(|id| id == rule.id);
+                if !is_named && let Some(row) = old.lines().find(is_its_row) {
                     rows.push(row.to_owned());
                     continue;
                 }
@@ -114,7 +115,8 @@ impl Counterexamples {
             if stopped == Some(Stop::Signal) {
                 return Ok(None);
             }
-            let (known, report) = (search.known(), search.report());
+            let known = search.known();
+            let report = search.report();
             let needs_proof = known.ending == Ending::Short && report.bounds.is_some() && known.states >= states;
             if best.is_none() || known.found.is_some() {
                 best = Some((known, report));
@@ -129,7 +131,9 @@ impl Counterexamples {
     /// The scenarios whose verdict names a fix, shortest first.
     fn read_scenarios(&self, cx: &Context) -> Result<Vec<(PathBuf, Scenario)>, CallError> {
         let mut files = Vec::new();
-        self.scenarios.iter().try_for_each(|folder| find_files(folder, &mut files))?;
+        if let Some(folder) = &self.scenarios {
+            find_files(folder, &mut files)?;
+        }
         let mut texts =
             files.into_iter().map(|path| Ok((read_file(&path)?, path))).collect::<Result<Vec<_>, CallError>>()?;
         texts.retain(|(text, _)| text.contains("fixed by"));
@@ -148,7 +152,9 @@ impl Counterexamples {
                 && scenario.fix().is_some_and(|fix| fix.by == [rule.id] && fix.without.is_empty())
         });
         let effects = fixed.filter_map(|(path, it)| Some((path, rule_effect(it, it.seed.unwrap_or(SEED))?)));
-        let (id, title, purpose) = (rule.id, rule.title, cell(rule.breaks_without));
+        let id = rule.id;
+        let title = rule.title;
+        let purpose = cell(rule.breaks_without);
         // Prefer a scenario that violates a property, so that a missed counterexample is always reported.
         match effects.min_by_key(|(_, effect)| effect.violated.is_none()) {
             Some((path, effect)) => {
@@ -241,7 +247,8 @@ fn link(folder: &Path, target: &Path) -> String {
         }
         names
     };
-    let (from, to) = (names(folder), names(target));
+    let from = names(folder);
+    let to = names(target);
     let shared = from.iter().zip(&to).take_while(|(one, other)| one == other).count();
     "../".repeat(from.len() - shared) + &to[shared..].join("/")
 }

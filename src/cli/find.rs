@@ -101,12 +101,15 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
     let stopped = lanes::run(count, &help, |receive| {
         supervisor.finish_search("Searching", &mut search, |search| {
             for lane in 1..count {
-                std::iter::from_fn(|| receive(lane, false)).for_each(|report| search.merge_lane(lane, &report));
+                while let Some(report) = receive(lane, false) {
+                    search.merge_lane(lane, &report);
+                }
             }
             search.advance()
         })
     });
-    let (known, mut report) = (search.known(), search.report());
+    let known = search.known();
+    let mut report = search.report();
     // A process runs one command, and freeing each of the search's values would only delay its exit.
     std::mem::forget(search);
     report.details.extend(stopped.map(Stop::describe));
@@ -153,11 +156,13 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
 
 /// Writes text in lines that start with `prefix`. Lines after the first are indented.
 fn write_wrapped(out: &mut dyn Write, prefix: &str, text: &str) -> Result<(), CallError> {
-    let (mut line, mut is_empty) = (prefix.to_owned(), true);
+    let mut line = prefix.to_owned();
+    let mut is_empty = true;
     for word in text.split_whitespace() {
         if !is_empty && line.chars().count() + word.chars().count() >= COLUMNS {
             writeln!(out, "{line}")?;
-            (line, is_empty) = (format!("{prefix}  "), true);
+            line = format!("{prefix}  ");
+            is_empty = true;
         }
         line.extend([if is_empty { "" } else { " " }, word]);
         is_empty = false;
@@ -168,11 +173,14 @@ fn write_wrapped(out: &mut dyn Write, prefix: &str, text: &str) -> Result<(), Ca
 /// Runs each script's search and compares the result with the script's expectation.
 fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status, CallError> {
     let mut files = Vec::new();
-    check.paths.iter().try_for_each(|path| find_files(path, &mut files))?;
+    for path in &check.paths {
+        find_files(path, &mut files)?;
+    }
     if files.is_empty() {
         return Err(CallError::Usage("There is no .txt file to check.".to_owned()));
     }
-    let (mut done, mut passed) = (Status::Passed, 0);
+    let mut done = Status::Passed;
+    let mut passed = 0;
     // Signals are caught only after reading, so that Ctrl-C ends a wait for the standard input.
     let texts: Vec<_> = files.iter().map(|path| (path, read_script(path))).collect();
     let supervisor = Supervisor::new(check.time_limit_ms)?;
@@ -188,12 +196,15 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
         let is_passed = status == Status::Passed;
         passed += usize::from(is_passed);
         if check.is_json {
-            let (words, basis) = (report.to_line().trim_end().to_owned(), Basis::new(&report, stopped));
+            let words = report.to_line().trim_end().to_owned();
+            let basis = Basis::new(&report, stopped);
             let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words, basis };
             writeln!(out, "{}", to_json(&line))?;
         } else {
             writeln!(out, "{}  {file}: {}", if is_passed { "passed" } else { "FAILED" }, report.summary)?;
-            report.details.iter().try_for_each(|detail| write_wrapped(out, "        ", detail))?;
+            for detail in &report.details {
+                write_wrapped(out, "        ", detail)?;
+            }
         }
         out.flush()?;
     }
@@ -227,7 +238,8 @@ fn check_one(
         |search| search.advance(slice_size(search.progress().states)).is_some(),
         |search| format!("{file}: {} states", search.progress().states),
     );
-    let (conclusion, mut report) = (search.judge(), Report::of(&*search, scope));
+    let conclusion = search.judge();
+    let mut report = Report::of(&*search, scope);
     report.details.extend(stopped.map(Stop::describe));
     let steps = search.finds().found.as_ref().map(|found| found.lines.len() as u32);
     let (is_passed, expectation) = match expected {

@@ -1,6 +1,8 @@
 //! Runs parts of a command on other cores. A lane is a thread; under WASI, which has none, it is another instance of the
 //! program that `pkg/bin/lanes.js` starts with the same arguments. So lanes share nothing, and only send texts.
 
+use std::num::NonZeroUsize;
+
 /// The work of the lane with a number from 1. It sends with the second argument, and ends once that returns `false`.
 pub type Work<'a> = &'a (dyn Fn(usize, &dyn Fn(String) -> bool) + Sync);
 
@@ -12,8 +14,13 @@ pub const LANES_MAX: usize = 32;
 
 /// The number of CPUs.
 pub fn available() -> usize {
-    let hosted = || std::env::var("CONSENSUS_LAB_CPUS").ok().filter(|_| cfg!(target_os = "wasi"))?.parse().ok();
-    hosted().or_else(|| std::thread::available_parallelism().ok()).map_or(1, std::num::NonZeroUsize::get)
+    if cfg!(target_os = "wasi")
+        && let Ok(text) = std::env::var("CONSENSUS_LAB_CPUS")
+        && let Ok(count) = text.parse::<NonZeroUsize>()
+    {
+        return count.get();
+    }
+    std::thread::available_parallelism().map_or(1, NonZeroUsize::get)
 }
 
 /// Whether this is another instance of the program, which has only to reach [`run`].

@@ -166,7 +166,9 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
         if is_go {
             return done;
         }
-        plugins.warnings().iter().for_each(|warning| output::print_error(warning));
+        for warning in &plugins.warnings() {
+            output::print_error(warning);
+        }
         plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
     });
     match done {

@@ -31,7 +31,9 @@ impl Linearizability {
         for path in &self.paths {
             files.append(&mut find_histories(path)?);
         }
-        let (mut done, mut good, mut bad) = (Status::Passed, 0, 0);
+        let mut done = Status::Passed;
+        let mut good = 0;
+        let mut bad = 0;
         for path in &files {
             let (status, report) = match self.read(path) {
                 Ok(history) => {

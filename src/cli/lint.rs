@@ -19,8 +19,11 @@ pub struct Lint {
 impl Lint {
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
         let mut files = Vec::new();
-        self.paths.iter().try_for_each(|path| find_files(path, &mut files))?;
-        let (mut done, mut lines) = (Status::Passed, 0);
+        for path in &self.paths {
+            find_files(path, &mut files)?;
+        }
+        let mut done = Status::Passed;
+        let mut lines = 0;
         for path in &files {
             let (diagnostics, of) = match read_script(path).and_then(|text| cx.lint(&text)) {
                 Ok(diagnostics) if diagnostics.is_empty() => continue,

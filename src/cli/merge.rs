@@ -37,7 +37,10 @@ impl ShardOutput {
         let truncated =
             || CallError::Usage(format!("{name} is truncated: it has no total line. Run this shard again."));
         let mut lines: Vec<&str> = text.lines().collect();
-        let last = lines.pop().filter(|_| text.ends_with('\n')).ok_or_else(truncated)?;
+        if !text.ends_with('\n') {
+            return Err(truncated());
+        }
+        let last = lines.pop().ok_or_else(truncated)?;
         let total: Total = serde_json::from_str(last).map_err(|_| truncated())?;
         if total.kind != "total" {
             return Err(truncated());
@@ -84,10 +87,12 @@ impl Merge {
 
 /// Checks that the shards belong to one sweep and that each occurs exactly once.
 fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
-    let (first, count) = (&parts[0], parts[0].shard()?.1);
+    let first = &parts[0];
+    let count = parts[0].shard()?.1;
     let mut numbers: Vec<(u64, &ShardOutput)> = Vec::new();
     for part in parts {
-        let (one, other) = (first.path.display(), part.path.display());
+        let one = first.path.display();
+        let other = part.path.display();
         let (number, of) = part.shard()?;
         let reason = if part.total.program != first.total.program {
             format!("{one} and {other} come from different builds of this program: all shards must use the same build.")

@@ -103,7 +103,8 @@ impl New {
         if self.rust {
             return super::rust_starter::write(&self.name, out);
         }
-        let (name, file) = (&self.name, format!("{}.js", self.name));
+        let name = &self.name;
+        let file = format!("{}.js", self.name);
         let source = plugins.starter(name).ok_or_else(|| CallError::Usage(UNSUPPORTED.to_owned()))?;
         let created = OpenOptions::new().write(true).create_new(true).open(&file);
         let written = created.and_then(|mut created| created.write_all(source.as_bytes()));

@@ -51,11 +51,12 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
             if let Ok(Played { scenario, measured, .. }) = &mut report.outcome {
                 // A user who crashes nodes by hand does not claim that the scenario's expectations still hold.
                 if scenario.verdict.is_none() && run.rules.is_none() && !measured.is_as_declared {
-                    (report.done, measured.words) = (Status::Passed, measured.given.words.clone());
+                    report.done = Status::Passed;
+                    measured.words = measured.given.words.clone();
                 }
                 if summary.differs {
-                    (report.done, measured.words) =
-                        (Status::Failed, "the replay differs from the saved run".to_owned());
+                    report.done = Status::Failed;
+                    measured.words = "the replay differs from the saved run".to_owned();
                 }
             }
             Report { saved: Some(summary), ..report }
@@ -80,7 +81,8 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         Err(_) => Status::Invalid,
     };
     let has_transcript = run.has_tables || run.has_notes;
-    let tables = outcome.as_ref().ok().filter(|_| has_transcript).map(|Played { scenario, seed, .. }| {
+    let transcribed = if has_transcript { outcome.as_ref().ok() } else { None };
+    let tables = transcribed.map(|Played { scenario, seed, .. }| {
         let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
         let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed, &run.layout)));
         let notes = run.has_notes.then(|| text(tables::notes(scenario, *seed)));
@@ -167,7 +169,8 @@ impl Report {
     /// Marks a run in which the plug-in failed. A property that throws looks violated, but the run proves nothing.
     pub fn blame_plugin(&mut self) {
         if let Ok(Played { measured, .. }) = &mut self.outcome {
-            (self.done, measured.words) = (Status::Invalid, "the plug-in failed".to_owned());
+            self.done = Status::Invalid;
+            measured.words = "the plug-in failed".to_owned();
         }
     }
 

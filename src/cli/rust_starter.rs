@@ -55,7 +55,8 @@ pub(crate) fn write(name: &str, out: &mut dyn Write) -> Result<Status, CallError
     }
     let others = [("Cargo.toml", MANIFEST), ("sdk/Cargo.toml", SDK_MANIFEST), (".gitignore", "/target\n")];
     for (file, text) in STARTER_SOURCES.into_iter().chain(others) {
-        let (file, text) = (folder.join(file), text.replacen(r#""name": "mine""#, &format!(r#""name": "{name}""#), 1));
+        let file = folder.join(file);
+        let text = text.replacen(r#""name": "mine""#, &format!(r#""name": "{name}""#), 1);
         fs::write(&file, text).map_err(|error| failed(&file, error))?;
     }
     writeln!(

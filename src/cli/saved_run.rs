@@ -137,7 +137,8 @@ fn parse_rest(rest: &str) -> Result<SavedRun, String> {
     }
     let mut run: SavedRun = serde_json::from_str(body).map_err(|error| format!("it is malformed: {error}"))?;
     if let Some(deeds) = run.deeds.take() {
-        (run.actions, run.settings) = (deeds, Some(DEEDS.to_owned()));
+        run.actions = deeds;
+        run.settings = Some(DEEDS.to_owned());
     }
     let frames = run.branches.iter().fold(0, |sum: usize, branch| sum.saturating_add(branch.frames));
     if frames > FRAMES_MAX {
@@ -168,7 +169,8 @@ impl SavedRun {
         let lab = lab.as_mut();
         for (done, action) in self.actions.iter().enumerate() {
             if let Err(error) = self.repeat(lab, action) {
-                let (left, all) = (self.actions.len() - done, self.actions.len());
+                let left = self.actions.len() - done;
+                let all = self.actions.len();
                 warnings.push(format!("The last {left} of its {all} actions could not be repeated. {error}"));
                 differs = true;
                 break;

@@ -81,7 +81,8 @@ fn slurm_number(id: u64, count: u64, slurm: &dyn Fn(&str) -> Option<u64>) -> Res
     if let Some(tasks) = slurm("COUNT").filter(|tasks| *tasks != count) {
         return Err(format!("There are {count} shards, but the size of the Slurm array is {tasks}. {advice}"));
     }
-    let (first, step) = (slurm("MIN").unwrap_or(0), slurm("STEP").unwrap_or(1).max(1));
+    let first = slurm("MIN").unwrap_or(0);
+    let step = slurm("STEP").unwrap_or(1).max(1);
     let index = |id: u64| id.checked_sub(first).map(|offset| offset / step);
     // `--array=0-15:4` may report 12 or 15 as its last id.
     let is_even = slurm("MAX").is_none_or(|last| index(last) == Some(count - 1));

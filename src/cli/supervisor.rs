@@ -52,7 +52,8 @@ impl Supervisor {
         advance: impl Fn(&mut S) -> bool,
         progress: impl Fn(&S) -> String,
     ) -> Option<Stop> {
-        let (start, is_terminal) = (Instant::now(), io::stderr().is_terminal());
+        let start = Instant::now();
+        let is_terminal = io::stderr().is_terminal();
         let mut next_progress = FIRST_PROGRESS;
         let stopped = loop {
             if advance(search) {

@@ -178,7 +178,9 @@ impl Swarm {
         let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
         let count = self.seeds.unwrap_or(if self.time_limit_ms.is_some() { u64::MAX } else { SEEDS });
         let (first, count) = self.seed.map_or((self.from, count), |seed| (seed, 1));
-        let (sources, stop, began) = (self.sources(cx)?, Interrupt::catch()?, Instant::now());
+        let sources = self.sources(cx)?;
+        let stop = Interrupt::catch()?;
+        let began = Instant::now();
         let seeds = || (0..count).map(|offset| first.wrapping_add(offset)).filter(|seed| shard.has(*seed)).enumerate();
         let due = |nth: usize| {
             let has_sockets = nth < SOCKETS_PERIOD || nth.is_multiple_of(SOCKETS_PERIOD);
@@ -200,17 +202,22 @@ impl Swarm {
         // The kind of a run follows from its seed with a short period, so a plain remainder would load lanes unevenly.
         let lane_of = |nth: usize| (nth + nth / threads + nth / SOCKETS_PERIOD) % threads;
         let help = |lane, send: &dyn Fn(String) -> bool| {
-            let mut own = seeds().filter(|(nth, _)| lane_of(*nth) == lane);
-            _ = own.all(|(nth, seed)| {
-                due(nth).all(|(_, source)| self.play(cx, source, seed).is_ok_and(|it| send(to_json(&it))))
-            });
+            for (nth, seed) in seeds().filter(|(nth, _)| lane_of(*nth) == lane) {
+                for (_, source) in due(nth) {
+                    let Ok(outcome) = self.play(cx, source, seed) else { return };
+                    if !send(to_json(&outcome)) {
+                        return;
+                    }
+                }
+            }
         };
         let mut totals = vec![Totals::default(); sources.len()];
         lanes::run(threads, &help, |receive| {
             for (nth, seed) in wanted {
                 for (index, source) in due(nth) {
                     // What a lane could not play is played here, which reports the error.
-                    let text = Some(lane_of(nth)).filter(|lane| *lane > 0).and_then(|lane| receive(lane, true));
+                    let lane = lane_of(nth);
+                    let text = if lane > 0 { receive(lane, true) } else { None };
                     let sent = text.and_then(|text| serde_json::from_str(&text).ok());
                     let outcome: Outcome = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
                     let totals = &mut totals[index];
@@ -236,35 +243,47 @@ impl Swarm {
         out: &mut dyn Write,
     ) -> Result<Status, CallError> {
         let named = || sources.iter().map(|source| &source.name).zip(totals);
-        for (name, Totals { tally, undecided, events }) in named().filter(|_| !self.is_json) {
-            let (Tally { passed, failed, .. }, remark) = (tally, tally.remark());
-            writeln!(
-                out,
-                "# {name:<32} {passed} passed ({undecided} undecided), {failed} failed, {events} events{remark}"
-            )?;
+        if !self.is_json {
+            for (name, Totals { tally, undecided, events }) in named() {
+                let Tally { passed, failed, .. } = tally;
+                let remark = tally.remark();
+                writeln!(
+                    out,
+                    "# {name:<32} {passed} passed ({undecided} undecided), {failed} failed, {events} events{remark}"
+                )?;
+            }
         }
         let Tally { passed, failed, .. } = totals.iter().map(|totals| totals.tally).sum();
         // There may be more shards than seeds.
-        let judged = named().filter(|_| is_whole || passed > 0);
-        let untested: Vec<String> = judged.filter_map(|(name, totals)| totals.tally.untested(name)).collect();
+        let is_judged = is_whole || passed > 0;
+        let untested: Vec<String> = if is_judged {
+            named().filter_map(|(name, totals)| totals.tally.untested(name)).collect()
+        } else {
+            Vec::new()
+        };
         if self.is_json {
             let total = TotalLine { version: JSON_VERSION, kind: "total", passed, failed, untested: &untested };
             writeln!(out, "{}", to_json(&total))?;
         } else {
-            untested.iter().try_for_each(|why| writeln!(out, "# FAILED: {why}"))?;
+            for why in &untested {
+                writeln!(out, "# FAILED: {why}")?;
+            }
             writeln!(out, "# {passed} passed, {failed} failed")?;
         }
         Ok(if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed })
     }
 
     fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Outcome, Diagnostic> {
-        source.plugin.iter().for_each(|plugin| _ = plugin.set_sampling(true));
+        if let Some(plugin) = &source.plugin {
+            plugin.set_sampling(true);
+        }
         let mut script = self.script(cx, source, seed)?;
         let swarm::Report { mut violation, events, is_undecided, .. } = swarm::run(&cx.registry, &script)?;
         if let (None, Generator::Protocol(swarm)) = (&violation, &source.generator)
             && let Some(searched) = swarm.searched_script(&cx.registry, seed)
         {
-            (violation, script) = (swarm::run(&cx.registry, &searched)?.violation, searched);
+            violation = swarm::run(&cx.registry, &searched)?.violation;
+            script = searched;
         }
         let Some(violation) = violation else {
             let scenario = cx.read(&script, None)?;
@@ -286,12 +305,16 @@ impl Swarm {
         mut script: String,
         out: &mut dyn Write,
     ) -> Result<(), CallError> {
-        if let Some(note) = swarm::timing_note(&cx.registry, &script).filter(|_| !self.is_unshrunk) {
+        if !self.is_unshrunk
+            && let Some(note) = swarm::timing_note(&cx.registry, &script)
+        {
             script.insert_str(script.find('\n').unwrap_or_default(), &format!("\n# {note}"));
         }
         let explained = explanation::of_script(cx, &script);
         if self.is_json {
-            let (source, seed, explanation) = (&*source.name, seed.to_string(), explained.as_ref());
+            let source = &*source.name;
+            let seed = seed.to_string();
+            let explanation = explained.as_ref();
             let line =
                 FailureLine { version: JSON_VERSION, kind: "failure", source, seed, script: &script, explanation };
             writeln!(out, "{}", to_json(&line))?;

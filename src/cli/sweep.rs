@@ -81,15 +81,17 @@ impl Sweep {
         }
         let mut counts = Counts::default();
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
-            for (module, weather) in modules.iter().flat_map(|module| profiles.clone().map(move |it| (*module, it))) {
-                let line = Line::of(cx, &Trial { module, weather, seed });
-                counts.add(&line);
-                if self.is_json {
-                    writeln!(out, "{}", to_json(&line))?;
-                } else {
-                    line.write_if_failed(out)?;
+            for &module in &modules {
+                for weather in profiles.clone() {
+                    let line = Line::of(cx, &Trial { module, weather, seed });
+                    counts.add(&line);
+                    if self.is_json {
+                        writeln!(out, "{}", to_json(&line))?;
+                    } else {
+                        line.write_if_failed(out)?;
+                    }
+                    out.flush()?;
                 }
-                out.flush()?;
             }
         }
         let total = Total {
@@ -133,9 +135,12 @@ impl Line {
         // Without a scenario, the trial says why.
         let measured = scenario.as_ref().map_or_else(|| trial.measure_with(&cx.registry), |it| measure(it, trial.seed));
         let passed = measured.as_ref().is_ok_and(|measured| measured.is_as_declared);
-        let tested = scenario
-            .filter(|_| passed && cx.takes_requests(trial.module))
-            .map(|it| Coverage::of(&it, trial.seed, trial.weather == NetworkFault::Latency).into());
+        let tested = match scenario {
+            Some(scenario) if passed && cx.takes_requests(trial.module) => {
+                Coverage::of(&scenario, trial.seed, trial.weather == NetworkFault::Latency).into()
+            }
+            _ => Tested::default(),
+        };
         Self {
             version: JSON_VERSION,
             kind: "trial".to_owned(),
@@ -146,8 +151,8 @@ impl Line {
             passed,
             frames: measured.as_ref().map_or(0, |measured| measured.frames),
             words: measured.map_or_else(|diagnostic| diagnostic.to_string(), |measured| measured.words),
-            tested: tested.unwrap_or_default(),
-            script: script.filter(|_| !passed),
+            tested,
+            script: if passed { None } else { script },
         }
     }
 
@@ -161,7 +166,20 @@ impl Line {
 
 /// A tally for each protocol over a transport and each fault profile, in the order of their first runs.
 #[derive(Default)]
-pub struct Counts(Vec<(String, String, Tally)>);
+pub struct Counts {
+    rows: Vec<Row>,
+}
+
+struct Row {
+    /// The protocol, and its transport unless that is the direct one.
+    module: String,
+    profile: String,
+    tally: Tally,
+}
+
+fn sum(rows: &[Row]) -> Tally {
+    rows.iter().map(|row| row.tally).sum()
+}
 
 impl Counts {
     pub fn add(&mut self, line: &Line) {
@@ -169,11 +187,12 @@ impl Counts {
             Some(Transport::Direct) => line.protocol.clone(),
             _ => format!("{} over {}", line.protocol, line.transport),
         };
-        let index = self.0.iter().position(|row| row.0 == module && row.1 == line.weather).unwrap_or_else(|| {
-            self.0.push((module, line.weather.clone(), Tally::default()));
-            self.0.len() - 1
-        });
-        let tally = &mut self.0[index].2;
+        let known = self.rows.iter().position(|row| row.module == module && row.profile == line.weather);
+        let index = known.unwrap_or(self.rows.len());
+        if known.is_none() {
+            self.rows.push(Row { module, profile: line.weather.clone(), tally: Tally::default() });
+        }
+        let tally = &mut self.rows[index].tally;
         if line.passed { tally.pass(line.tested) } else { tally.failed += 1 }
     }
 
@@ -185,19 +204,25 @@ impl Counts {
         is_json: bool,
         out: &mut dyn Write,
     ) -> Result<Status, CallError> {
-        let sum = |rows: &[(String, String, Tally)]| rows.iter().map(|row| row.2).sum::<Tally>();
-        let modules = self.0.chunk_by(|one, other| one.0 == other.0).filter(|_| is_whole);
-        let untested: Vec<String> = modules.filter_map(|rows| sum(rows).untested(&rows[0].0)).collect();
-        let all @ Tally { passed, failed, .. } = sum(&self.0);
+        let mut untested = Vec::new();
+        if is_whole {
+            for rows in self.rows.chunk_by(|one, other| one.module == other.module) {
+                untested.extend(sum(rows).untested(&rows[0].module));
+            }
+        }
+        let all @ Tally { passed, failed, .. } = sum(&self.rows);
         let status = if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed };
         if is_json {
             writeln!(out, "{}", to_json(&Total { passed, failed, vacuous: all.vacuous(), untested, ..total }))?;
             return Ok(status);
         }
-        for (module, weather, tally @ Tally { passed, failed, .. }) in &self.0 {
-            writeln!(out, "{module:<24} {weather:<9} {passed} passed, {failed} failed{}", tally.remark())?;
+        for Row { module, profile, tally } in &self.rows {
+            let Tally { passed, failed, .. } = tally;
+            writeln!(out, "{module:<24} {profile:<9} {passed} passed, {failed} failed{}", tally.remark())?;
         }
-        untested.iter().try_for_each(|why| writeln!(out, "FAILED: {why}"))?;
+        for why in &untested {
+            writeln!(out, "FAILED: {why}")?;
+        }
         writeln!(out, "{passed} passed, {failed} failed")?;
         Ok(status)
     }

@@ -18,7 +18,8 @@ pub struct Interrupt {
 impl Interrupt {
     /// From now on both signals set a flag instead of ending the process.
     pub fn catch() -> io::Result<Self> {
-        let (flag, is_released) = (Arc::default(), Arc::default());
+        let flag = Arc::default();
+        let is_released = Arc::default();
         for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
             signal_hook::flag::register_conditional_default(signal, Arc::clone(&is_released))?;
             signal_hook::flag::register(signal, Arc::clone(&flag))?;
@@ -83,7 +84,10 @@ pub fn portable(path: &Path) -> PathBuf {
 }
 
 fn with_slashes(path: &Path, has_backslashes: bool) -> PathBuf {
-    path.to_str().filter(|_| has_backslashes).map_or_else(|| path.to_owned(), |text| text.replace('\\', "/").into())
+    match path.to_str() {
+        Some(text) if has_backslashes => text.replace('\\', "/").into(),
+        _ => path.to_owned(),
+    }
 }
 
 /// The width of the standard output in characters, if it is a terminal. `COLUMNS` overrides it.

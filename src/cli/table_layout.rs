@@ -46,7 +46,8 @@ pub struct Candidate<'c> {
 impl Layout {
     /// The screen for the tables. Columns that the user has asked for are never cut.
     pub fn screen(&self) -> Screen {
-        Screen { width: self.screen.width.filter(|_| self.columns.is_empty()), ..self.screen }
+        let width = if self.columns.is_empty() { self.screen.width } else { None };
+        Screen { width, ..self.screen }
     }
 
     /// The indices of the columns that `--columns` names among `ids`; `None` if it names none, or all.
@@ -76,7 +77,8 @@ impl Layout {
         let Some(width) = self.screen().width else { return Ok((ranked, String::new())) };
         ranked.sort_by_key(|column| column.rank);
         let mut free = width.saturating_sub(GAP.len() + name_width);
-        let (mut shown, mut left_out) = (Vec::new(), Vec::new());
+        let mut shown = Vec::new();
+        let mut left_out = Vec::new();
         for column in ranked {
             let claim = GAP.len() + column.width.min(CLAIM_MAX).max(column.title.width());
             if claim <= free || shown.is_empty() {
@@ -140,14 +142,16 @@ fn shortened(text: &str, width: usize) -> String {
         chars.take_while(|c| free.checked_sub(c.width().unwrap_or(0)).map(|rest| free = rest).is_some()).collect()
     };
     let head = (width - 1) / 3;
-    let (start, end) = (take(&mut text.chars(), head), take(&mut text.chars().rev(), width - 1 - head));
+    let start = take(&mut text.chars(), head);
+    let end = take(&mut text.chars().rev(), width - 1 - head);
     start.into_iter().chain(['…']).chain(end.into_iter().rev()).collect()
 }
 
 impl Screen {
     /// A text as lines that fit, each ending in a line break.
     pub fn paragraph(self, text: &str) -> String {
-        let (mut lines, mut column) = (String::new(), 0);
+        let mut lines = String::new();
+        let mut column = 0;
         for word in one_line(text).split(' ') {
             if column > 0 {
                 let fits = self.width.is_none_or(|width| column + 1 + word.width() <= width);
@@ -169,7 +173,8 @@ impl Screen {
                 .map(|column| cells(column).map(|cell: &TextCell| cell.width(has_was)).max().unwrap_or(0))
                 .collect()
         };
-        let (mut fitted, least) = (widths(true), widths(false));
+        let mut fitted = widths(true);
+        let least = widths(false);
         let room = self.width.map_or(usize::MAX, |width| width.saturating_sub(GAP.len() * count));
         // Old values go first, those that take the most room.
         while fitted.iter().sum::<usize>() > room
@@ -196,9 +201,9 @@ impl Screen {
         let text = cell.fitted(width);
         let padding = " ".repeat(width.saturating_sub(text.width()));
         let colour = if cell.is_failed { Some(RED) } else { cell.is_changed.then_some(YELLOW) };
-        match colour.filter(|_| self.has_colour && !text.is_empty()) {
-            Some(colour) => format!("\x1b[{colour}m{text}\x1b[0m{padding}"),
-            None => text + &padding,
+        match colour {
+            Some(colour) if self.has_colour && !text.is_empty() => format!("\x1b[{colour}m{text}\x1b[0m{padding}"),
+            _ => text + &padding,
         }
     }
 }

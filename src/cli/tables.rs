@@ -18,7 +18,8 @@ const NOTES_MAX: usize = 20_000;
 
 /// The state table of each key frame, followed by the changed rows of the protocol's sheets.
 pub fn key_frames(scenario: &Scenario, seed: u64, layout: &Layout) -> Result<String, Diagnostic> {
-    let (keys, info) = (transcript::key_frames(scenario, seed, TABLES_MAX)?, scenario.info()?);
+    let keys = transcript::key_frames(scenario, seed, TABLES_MAX)?;
+    let info = scenario.info()?;
     let rows: Vec<&Row> = keys.frames.iter().flat_map(|key| &key.rows).collect();
     let cells = |index: usize| rows.iter().filter_map(move |row| row.cells.get(index));
     let is_expected = |id: &str| scenario.expectations.iter().any(|line| line.text.split(' ').any(|word| word == id));
@@ -30,9 +31,11 @@ pub fn key_frames(scenario: &Scenario, seed: u64, layout: &Layout) -> Result<Str
     // A column that is always empty would only make the table wider.
     let is_used = |column: &Candidate<'_>| cells(column.index).any(|cell| !["", "–"].contains(&cell.text.as_str()));
     let (columns, left_out) = layout.choose(&candidates, is_used, name_width(&rows))?;
-    let (screen, mut text) = (layout.screen(), String::new());
+    let screen = layout.screen();
+    let mut text = String::new();
     for key in &keys.frames {
-        let (time, table) = (write_duration_ms(key.at_ms), state_table(&key.rows, &columns, screen));
+        let time = write_duration_ms(key.at_ms);
+        let table = state_table(&key.rows, &columns, screen);
         let _ = writeln!(text, "frame {}  {time}  {}\n{}{table}", key.frame, key.mark, screen.paragraph(&key.sentence));
         text.extend(key.sheets.iter().map(|sheet| changed_rows(sheet, screen) + "\n"));
     }

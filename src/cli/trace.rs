@@ -40,7 +40,9 @@ pub fn write_itf(
         None => as_script(&text),
         Some(saved) => match saved.and_then(|saved| saved.replay(cx)) {
             Ok(replayed) => {
-                replayed.warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
+                for warning in &replayed.warnings {
+                    writeln!(out, "warning: {warning}")?;
+                }
                 Ok(replayed.script)
             }
             Err(error) => Err(error),
@@ -94,18 +96,23 @@ const NONE: &str = "This is not a trace: it is not JSON or a Jepsen history, and
 
 /// Prints the table of each state in which something changes, and then the verdicts.
 fn print(lab: &mut dyn Lab, path: &Path, command: &Trace, out: &mut dyn Write) -> Result<Status, CallError> {
-    let (is_one_of_several, screen) = (command.paths.len() > 1, command.layout.screen());
+    let is_one_of_several = command.paths.len() > 1;
+    let screen = command.layout.screen();
     let setup = lab.setup();
     let status = lab.status();
-    let title = match portable(path).file_name().filter(|_| path.as_os_str() != "-") {
+    let is_stdin = path.as_os_str() == "-";
+    let title = match portable(path).file_name() {
         _ if is_one_of_several && setup.title == UNTITLED => path.display().to_string(),
         _ if is_one_of_several => format!("{}: {}", path.display(), setup.title),
-        Some(name) if setup.title == UNTITLED => name.to_string_lossy().into_owned(),
+        Some(name) if !is_stdin && setup.title == UNTITLED => name.to_string_lossy().into_owned(),
         _ => setup.title.clone(),
     };
     writeln!(out, "{}\n", one_line(&title))?;
-    status.notices.iter().try_for_each(|notice| writeln!(out, "{notice}\n"))?;
-    let (mut since, mut tables) = (0, Vec::new());
+    for notice in &status.notices {
+        writeln!(out, "{notice}\n")?;
+    }
+    let mut since = 0;
+    let mut tables = Vec::new();
     for number in 0..=status.keys.min(TABLES_MAX) {
         let at = if number == 0 { 0 } else { lab.over_time(number - 1, 1).first().map_or(0, |moment| moment.frame) };
         if lab.seek(at, None).is_err() {
@@ -163,11 +170,14 @@ fn omit_unchanged(cell: &mut Cell) {
         cell.text = "[unchanged]".to_owned();
         return;
     }
-    let (was, now): (Vec<char>, Vec<char>) = (was.chars().collect(), cell.text.chars().collect());
+    let was: Vec<char> = was.chars().collect();
+    let now: Vec<char> = cell.text.chars().collect();
     let start = was.iter().zip(&now).take_while(|(was, now)| was == now).count();
     let end = was[start..].iter().rev().zip(now[start..].iter().rev()).take_while(|(was, now)| was == now).count();
-    let (start, end) = (start.saturating_sub(CONTEXT_CHARS), end.saturating_sub(CONTEXT_CHARS));
+    let start = start.saturating_sub(CONTEXT_CHARS);
+    let end = end.saturating_sub(CONTEXT_CHARS);
     let gap = |count: usize| if count == 0 { String::new() } else { format!("[{count} characters unchanged]") };
     let excerpt = |text: &[char]| gap(start) + &String::from_iter(&text[start..text.len() - end]) + &gap(end);
-    (cell.was, cell.text) = (Some(excerpt(&was)), excerpt(&now));
+    cell.was = Some(excerpt(&was));
+    cell.text = excerpt(&now);
 }

@@ -54,7 +54,9 @@ impl ClientHistory {
         if key.order.take_if(|it| it.pending().len() >= PENDING_MAX).is_some() {
             self.report(node, format!("is asked “{request}” while too many requests are unanswered to check"), false);
         }
-        key.freshness.iter_mut().for_each(|it| it.begin(node, operation.written()));
+        if let Some(freshness) = &mut key.freshness {
+            freshness.begin(node, operation.written());
+        }
         if let Some(order) = &mut key.order {
             // Ids are reused, so that a search sees equal histories as equal.
             order.invoke(order.pending().last().map_or(0, |it| it.id + 1), operation.clone(), node);
@@ -65,7 +67,9 @@ impl ClientHistory {
     pub fn answer(&mut self, code: &Code, node: u16, request: &str, answer: &Answer) {
         let Some(operation) = Operation::read(code, request) else { return };
         let Some(key) = self.keys.get_mut(&operation.key()).map(Arc::make_mut) else { return };
-        let (kind, text, is_read) = (answer.kind(), answer.text(), Transition::is_read(&operation));
+        let kind = answer.kind();
+        let text = answer.text();
+        let is_read = Transition::is_read(&operation);
         let mut is_fresh = true;
         if let Some(freshness) = &mut key.freshness {
             match kind {
@@ -100,7 +104,9 @@ impl ClientHistory {
     /// The requests that a node has not answered may take effect at any later time, or never.
     pub fn stop(&mut self, node: u16) {
         for Key { order, freshness } in self.keys.iter_mut().map(|(_, key)| Arc::make_mut(key)) {
-            freshness.iter_mut().for_each(|it| it.stop(node));
+            if let Some(freshness) = freshness {
+                freshness.stop(node);
+            }
             while let Some(order) = order
                 && let Some(id) = order.pending().iter().find(|it| it.caller == node).map(|it| it.id)
             {

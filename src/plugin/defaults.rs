@@ -12,7 +12,8 @@ const PLACEHOLDER: &str = "x";
 /// meet. So does a word of the author's example that may be one of a fixed few, as in `vote yes`.
 fn fill(description: &Description, form: &Request, earlier: &str, last: &str) -> String {
     let example: Vec<&str> = form.example.0.split(' ').collect();
-    let (given, count) = (form.blanks(&example).unwrap_or_default(), form.blank_names().count());
+    let given = form.blanks(&example).unwrap_or_default();
+    let count = form.blank_names().count();
     let is_store = description.linearizable.as_ref().is_some_and(|it| it.model == Model::Kv);
     form.blank_names().enumerate().fold(form.line.0.clone(), |line, (index, name)| {
         let given = given.get(index).map_or(PLACEHOLDER, |(_, word)| word);

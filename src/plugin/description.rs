@@ -209,7 +209,8 @@ impl Request {
                 let end = rest.chars().next().map_or(Some(word.len()), |next| word.find(next));
                 let (value, after) = word.split_at(end.filter(|end| *end > 0)?);
                 blanks.push((name, value));
-                (pattern, word) = (rest, after);
+                pattern = rest;
+                word = after;
             }
             if pattern != word {
                 return None;
@@ -242,7 +243,9 @@ impl Description {
         }
         let mut this: Self = wire::parse(json)?;
         this.welcome = script(&this.welcome);
-        this.starts.iter_mut().for_each(|start| start.script = script(&start.script));
+        for start in &mut this.starts {
+            start.script = script(&start.script);
+        }
         this.notes.splice(..0, NOTE_KINDS.map(str::to_owned));
         this.properties.extend(this.linearizable.as_ref().map(Linearizable::property));
         if this.wasi {
@@ -275,7 +278,9 @@ impl Description {
         check_ids("note kind", LIST_LEN_MAX, self.notes.iter())?;
         check_ids("start state", LIST_LEN_MAX, self.starts.iter().map(|it| &it.id))?;
         check_ids("invariant", PROPERTIES_MAX, self.properties.iter().map(|it| &it.id))?;
-        self.requests.iter().try_for_each(|request| check_id("request", request.verb()))?;
+        for request in &self.requests {
+            check_id("request", request.verb())?;
+        }
         for start in &self.starts {
             check_ids("bound", LIST_LEN_MAX, start.steps.keys())?;
         }

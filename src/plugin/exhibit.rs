@@ -20,8 +20,12 @@ use crate::wire::{Shown, Warned, quoted};
 
 /// All cells of a node; `None` if it has never had a state.
 fn show(node: &NodeView<'_, Plugged>) -> Option<Outcome<Shown>> {
-    let plugin = node.state.code.0.as_ref().filter(|_| !node.state.json.is_empty())?;
-    let (me, state) = (node.roster.name(node.me), &node.state.json);
+    if node.state.json.is_empty() {
+        return None;
+    }
+    let plugin = node.state.code.0.as_ref()?;
+    let me = node.roster.name(node.me);
+    let state = &node.state.json;
     let key = fingerprint_of(&("show", me, state, node.disk, node.roster, node.rules, node.params));
     let shown = plugin.ask::<Shown>(key, || {
         let roster = node.params.complete(node.roster);
@@ -59,7 +63,8 @@ impl Exhibit for Plugged {
         };
         let ms = |size| Some(trips.durable_quorum(size).answer_ms).filter(|ms| *ms < u64::MAX);
         let ms = |size| ms(size).map_or_else(|| "null".to_owned(), |ms| ms.to_string());
-        let (majority, all) = (ms(trips.nodes() / 2 + 1), ms(trips.nodes()));
+        let majority = ms(trips.nodes() / 2 + 1);
+        let all = ms(trips.nodes());
         let settings = format!(r#""rules":{},"params":{}"#, rules.json(), params.json());
         let request = format!(r#"{{"op":"warn",{settings},"majorityMs":{majority},"allMs":{all}}}"#);
         match plugin.ask::<Warned>(fingerprint_of(&request), || request) {
@@ -104,7 +109,7 @@ impl Exhibit for Plugged {
     }
 
     fn narrate(note: &Note, _: Option<&State>, _: &Roster) -> Option<Phrase> {
-        phrase(&note.text).filter(|_| note.has_subject)
+        if note.has_subject { phrase(&note.text) } else { None }
     }
 
     fn note_kind(note: &Note) -> &'static str {

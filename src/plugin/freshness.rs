@@ -49,10 +49,14 @@ impl Freshness {
     pub fn begin(&mut self, node: u16, written: Value) {
         let mut values = self.fresh.clone();
         if written.is_some() {
-            self.open.iter_mut().filter(|it| it.written.is_none()).for_each(|read| insert(&mut read.values, &written));
+            for read in self.open.iter_mut().filter(|it| it.written.is_none()) {
+                insert(&mut read.values, &written);
+            }
         } else {
             let unended = self.open.iter().map(|it| &it.written).filter(|it| it.is_some()).chain(&self.abandoned);
-            unended.for_each(|value| insert(&mut values, value));
+            for value in unended {
+                insert(&mut values, value);
+            }
         }
         self.open.push(Open { node, written, values });
     }
@@ -69,7 +73,9 @@ impl Freshness {
         self.fresh.retain(|value| !oldest.values.contains(value));
         insert(&mut self.fresh, written);
         self.cancel(node, written, false);
-        self.open.iter_mut().filter(|it| it.written.is_some()).for_each(|it| it.values.retain(|old| old != written));
+        for write in self.open.iter_mut().filter(|it| it.written.is_some()) {
+            write.values.retain(|old| old != written);
+        }
     }
 
     /// Ends a request without a result.

@@ -74,7 +74,10 @@ impl Loader {
         if code.len() > bytes_max {
             return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
         }
-        let wasi = self.load_wasi.filter(|_| is_wasm).map_or(Ok(None), |load| load(self, code))?;
+        let wasi = match self.load_wasi {
+            Some(load) if is_wasm => load(self, code)?,
+            _ => None,
+        };
         let program = if let Some(program) = wasi {
             program
         } else if is_wasm {
@@ -86,7 +89,7 @@ impl Loader {
             let module = self.read_engine.as_ref().map(compiled).transpose()?;
             Program { module, source: Some(source.into()), linkage: Arc::default(), wasi: None }
         };
-        let source = str::from_utf8(code).ok().filter(|_| !is_wasm).unwrap_or_default();
+        let source = if is_wasm { "" } else { str::from_utf8(code).unwrap_or_default() };
         Plugin::new(fingerprint_of(code), program).map_err(|failure| with_advice(failure, source))
     }
 

@@ -123,13 +123,19 @@ pub fn meter(module: &[u8], additions: &dyn Additions) -> Result<(Vec<u8>, Linka
     // Validation also keeps the module from naming the globals and locals that are added here.
     Validator::new_with_features(WasmFeatures::WASM2.difference(WasmFeatures::SIMD)).validate_all(module)?;
     let mut out = Out(module[..8].to_vec());
-    let (mut types, mut imports, mut functions) = (Vec::new(), Vec::new(), Vec::new());
+    let mut types = Vec::new();
+    let mut imports = Vec::new();
+    let mut functions = Vec::new();
     let mut own_globals: (usize, &[u8]) = (0, &[]);
     // The index and the declaration of each of them that is mutable.
     let mut mutable: Vec<(u32, &[u8])> = Vec::new();
     let mut linkage = Linkage::default();
-    let (mut globals, mut code, mut bodies) = (None, Out::default(), 0);
-    let (procedures, pages_max, mut pages) = (additions.procedure_names(), additions.memory_bytes_max() >> 16, 0);
+    let mut globals = None;
+    let mut code = Out::default();
+    let mut bodies = 0;
+    let procedures = additions.procedure_names();
+    let pages_max = additions.memory_bytes_max() >> 16;
+    let mut pages = 0;
     let incomplete = || Failure::invalid("the wasm module exports no function");
     for payload in Parser::new(0).parse_all(module) {
         let payload = payload?;
@@ -157,9 +163,13 @@ pub fn meter(module: &[u8], additions: &dyn Additions) -> Result<(Vec<u8>, Linka
             Payload::FunctionSection(reader) => {
                 functions = reader.into_iter().collect::<Result<_, _>>()?;
                 let mut stubs = Out::default();
-                imports.iter().for_each(|(_, ty)| _ = stubs.number((*ty).into()));
+                for (_, ty) in &imports {
+                    stubs.number((*ty).into());
+                }
                 stubs.bytes(entries(content)?.1);
-                procedures.iter().for_each(|_| _ = stubs.number(types.len() as u64));
+                for _ in procedures {
+                    stubs.number(types.len() as u64);
+                }
                 out.list(section::FUNCTION, imports.len() + functions.len() + procedures.len(), &[&stubs.0]);
                 continue;
             }
@@ -191,13 +201,16 @@ pub fn meter(module: &[u8], additions: &dyn Additions) -> Result<(Vec<u8>, Linka
             }
             Payload::ExportSection(_) => {
                 let fuel = own_globals.0 as u32;
-                let (mut added, mut exports) = (Out::default(), Out::default());
+                let mut added = Out::default();
+                let mut exports = Out::default();
                 let named = [vec![(FUEL, FUEL_MAX), (DEPTH, 0), (REASON, 0)], additions.globals(pages as i32)].concat();
                 for (index, &(name, value)) in (fuel..).zip(&named) {
                     added.bytes(&[op::TYPE_I32, 1]).constant(value).bytes(&[op::END]);
                     exports.sized(name.as_bytes()).indexed(3, index);
                 }
-                mutable.iter().for_each(|(_, declaration)| _ = added.bytes(declaration));
+                for (_, declaration) in &mutable {
+                    added.bytes(declaration);
+                }
                 out.list(section::GLOBAL, own_globals.0 + named.len() + mutable.len(), &[own_globals.1, &added.0]);
                 let first = (imports.len() + functions.len()) as u32;
                 for (index, name) in (first..).zip(procedures) {
@@ -223,7 +236,9 @@ pub fn meter(module: &[u8], additions: &dyn Additions) -> Result<(Vec<u8>, Linka
                 code.sized(&function(module, &body, params, globals, additions, &mut linkage)?);
                 bodies += 1;
                 if bodies == functions.len() {
-                    additions.procedures(&mutable, globals).iter().for_each(|body| _ = code.sized(body));
+                    for body in &additions.procedures(&mutable, globals) {
+                        code.sized(body);
+                    }
                     out.list(section::CODE, imports.len() + bodies + procedures.len(), &[&code.0]);
                 }
             }
@@ -234,13 +249,18 @@ pub fn meter(module: &[u8], additions: &dyn Additions) -> Result<(Vec<u8>, Linka
             out.bytes(&[id]).sized(content);
         }
     }
-    globals.filter(|_| bodies > 0).map(|_| (out.0, linkage)).ok_or_else(incomplete)
+    if globals.is_none() || bodies == 0 {
+        return Err(incomplete());
+    }
+    Ok((out.0, linkage))
 }
 
 /// The body of a function that copies the first global of each pair to the second.
 fn copy_globals(pairs: impl Iterator<Item = (u32, u32)>) -> Vec<u8> {
     let mut out = Out(vec![0]);
-    pairs.for_each(|(from, to)| _ = out.indexed(op::GLOBAL_GET, from).indexed(op::GLOBAL_SET, to));
+    for (from, to) in pairs {
+        out.indexed(op::GLOBAL_GET, from).indexed(op::GLOBAL_SET, to);
+    }
     out.bytes(&[op::END]);
     out.0
 }
@@ -277,11 +297,13 @@ fn function(
     for group in body.get_locals_reader()? {
         locals += group?.0;
     }
-    let (depth, scratch) = (locals, locals + 1);
+    let depth = locals;
+    let scratch = locals + 1;
     let mut reader = body.get_operators_reader()?;
     let (groups, declared) = entries(&module[body.range().start..reader.original_position()])?;
     let cost = 1 + ((body.range().len() + locals as usize) >> 10) as i32;
-    let (mut code, mut has_calls) = (Out::default(), false);
+    let mut code = Out::default();
+    let mut has_calls = false;
     while !reader.eof() {
         let (operator, start) = reader.read_with_offset()?;
         linkage.has_other_state |= matches!(

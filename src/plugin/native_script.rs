@@ -77,7 +77,8 @@ pub struct NativeScript {
 impl NativeScript {
     pub fn start(source: &str) -> Result<Self, Failure> {
         let engine_failure = |error: rquickjs::Error| Failure::new(FailureKind::Engine, error.to_string());
-        let (runtime, meter) = (Runtime::new().map_err(engine_failure)?, Arc::new(Meter::default()));
+        let runtime = Runtime::new().map_err(engine_failure)?;
+        let meter = Arc::new(Meter::default());
         runtime.set_memory_limit(HEAP_BYTES_MAX);
         runtime.set_max_stack_size(STACK_BYTES_MAX);
         let polled = Arc::clone(&meter);

@@ -1,4 +1,10 @@
 //! A loaded plug-in: calls its guest, remembers the answers, and checks that steps are deterministic.
+//!
+//! That check is an audit: a step is taken twice more in a fresh copy of the plug-in, and a different answer is a
+//! failure. The first 200 distinct steps are audited, then every 50th, and after about 10,000 every 500th.
+//!
+//! The linked QuickJS has no snapshots, so a fresh copy means loading the code again. There, only the first 16 audits
+//! and then every 16th get a fresh copy; in a random search, only the 32nd, the 64th and so on.
 
 use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
@@ -104,7 +110,8 @@ impl Plugin {
             true => Failure::new(failure.kind, format!("{}. {NO_START}", failure.message)),
             false => failure,
         })?;
-        let (is_script, wasi) = (program.source.is_some(), program.wasi.clone());
+        let is_script = program.source.is_some();
+        let wasi = program.wasi.clone();
         if description.wasi != wasi.is_some() {
             return Err(Failure::invalid("a WASI program both exports lab_wake and has “wasi” in its description"));
         }
@@ -182,8 +189,12 @@ impl Plugin {
 
     /// The prelude puts each warning on a line of its own after the answer.
     fn take_warnings(&self, mut answer: String) -> String {
-        if let Some(end) = answer.find('\n').filter(|_| self.is_script) {
-            answer.split_off(end).lines().skip(1).for_each(|warning| self.warn(plain(warning)));
+        if self.is_script
+            && let Some(end) = answer.find('\n')
+        {
+            for warning in answer.split_off(end).lines().skip(1) {
+                self.warn(plain(warning));
+            }
         }
         answer
     }
@@ -238,7 +249,8 @@ impl Plugin {
         {
             return known;
         }
-        if let Some(failure) = calls.last_exhaustion.as_ref().filter(|_| calls.exhaustions >= RATIONED_EXHAUSTIONS_MAX)
+        if let Some(failure) = &calls.last_exhaustion
+            && calls.exhaustions >= RATIONED_EXHAUSTIONS_MAX
         {
             return Err(failure.clone());
         }
@@ -342,10 +354,12 @@ impl Calls {
 
     /// Continues the node in the slot that is closest to these inputs, or starts one in the oldest slot.
     fn replay(&mut self, inputs: &Inputs) -> Result<String, Failure> {
-        let (mut missing, mut place) = (Vec::new(), 0);
+        let mut missing = Vec::new();
+        let mut place = 0;
         for (age, input) in inputs.iter().enumerate() {
-            let held = self.slots.iter().position(|(_, held)| *held == Some(input.hash)).filter(|_| age > 0);
-            if let Some(held) = held {
+            if age > 0
+                && let Some(held) = self.slots.iter().position(|(_, held)| *held == Some(input.hash))
+            {
                 place = held;
                 break;
             }

@@ -45,7 +45,8 @@ pub fn node_context(ctx: &Context<Plugged>) -> String {
 }
 
 fn failure_note(failure: &str) -> Note {
-    let (text, importance) = (format!("The plug-in failed: {failure}"), Some(wire::Importance::Major));
+    let text = format!("The plug-in failed: {failure}");
+    let importance = Some(wire::Importance::Major);
     Note { kind: Name(NOTE_KINDS[1]), text, has_subject: false, importance }
 }
 
@@ -75,7 +76,9 @@ fn step(
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
-    effects(plugin, ctx, &stepped.effects)?.into_iter().for_each(|effect| out.push(effect));
+    for effect in effects(plugin, ctx, &stepped.effects)? {
+        out.push(effect);
+    }
     state.json = Arc::clone(&stepped.state.0);
     state.watched = Arc::clone(&stepped.watched.as_ref().unwrap_or(&stepped.state).0);
     state.inputs = inputs;
@@ -113,7 +116,8 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
         wire::Effect::Send { to, kind, body, label, text, term } => {
             let known =
                 description.messages.iter().find(|it| it.id == *kind).ok_or_else(|| unknown("message", kind))?;
-            let (body, label) = (Arc::clone(&body.0), label.as_ref().map(|label| label.0.clone()));
+            let body = Arc::clone(&body.0);
+            let label = label.as_ref().map(|label| label.0.clone());
             let text = Extra(text.as_ref().map(|text| text.0.as_str().into()));
             let message = Message { kind: Name(&known.id), body, shape: known.shape, term: *term, label, text };
             Effect::Send { to: roster.find(to).ok_or_else(|| unknown("node", to))?, over: None, message }
@@ -197,7 +201,8 @@ fn failure_in(cluster: &ClusterView<'_, Plugged>) -> Option<Note> {
 
 fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
     let Some(misfit) = &cluster.seen.clients.misfit else { return Finding::Holds };
-    let (node, columns) = (NodeId(misfit.node), &cluster.rules.code.description().columns);
+    let node = NodeId(misfit.node);
+    let columns = &cluster.rules.code.description().columns;
     let text = format!("{} {}", cluster.roster.name(node), misfit.text);
     let why = Note { kind: Name(NOTE_KINDS[0]), text, has_subject: false, importance: None };
     let column = columns.iter().find(|it| ["value", "store"].contains(&&*it.id)).or(columns.first());
@@ -207,14 +212,17 @@ fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
 
 fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     let Some(plugin) = &cluster.rules.code.0 else { return Finding::Holds };
-    let (description, roster) = (plugin.description, &*cluster.params.complete(cluster.roster));
+    let description = plugin.description;
+    let roster = &*cluster.params.complete(cluster.roster);
     let property = match (description.properties.get(index), failure_in(cluster)) {
         (Some(property), None) => property,
         (Some(_), Some(why)) => return Finding::Unchecked { why },
         (None, Some(why)) => return Finding::Broken { why, cells: Vec::new() },
         (None, None) => return Finding::Holds,
     };
-    if let Some(host) = plugin.wasi.as_ref().filter(|_| property.claimed) {
+    if property.claimed
+        && let Some(host) = &plugin.wasi
+    {
         return host.judge(cluster, &property.id);
     }
     if description.linearizable.is_some() && index + 1 == description.properties.len() {
@@ -230,7 +238,8 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     let states = || cluster.running.iter().filter(|(node, _)| is_member(node));
     let running = || states().map(|(node, _)| *node);
     let linked_to = |node| (node, running().filter(|other| is_linked(node, *other)).collect());
-    let links: Vec<(NodeId, Vec<NodeId>)> = running().filter(|_| property.within_ms.is_some()).map(linked_to).collect();
+    let links: Vec<(NodeId, Vec<NodeId>)> =
+        if property.within_ms.is_some() { running().map(linked_to).collect() } else { Vec::new() };
     let watched: Vec<_> = states().map(|(node, state)| (*node, &state.watched)).collect();
     let history = cluster.seen.history.as_deref().unwrap_or("null");
     let key = fingerprint_of(&("judge", index, &watched, history, &links, roster, cluster.rules, cluster.params));
@@ -289,7 +298,8 @@ impl Protocol for Plugged {
         let mut state = State { code: ctx.rules.code.clone(), name: ctx.name(ctx.me).into(), ..State::default() };
         let Some(plugin) = &ctx.rules.code.0 else { return state };
         if ctx.params.is_outsider(&state.name) {
-            let (text, importance) = ("takes no part: it is not a member".to_owned(), Some(wire::Importance::Key));
+            let text = "takes no part: it is not a member".to_owned();
+            let importance = Some(wire::Importance::Key);
             out.note(Note { kind: Name(NOTE_KINDS[0]), text, has_subject: true, importance });
             return state;
         }
@@ -374,7 +384,9 @@ impl Protocol for Plugged {
             Observation::State { node, state } => {
                 if seen.code.0.is_none() {
                     seen.code = state.code.clone();
-                    seen.asked.iter().for_each(|(at, request)| seen.clients.invoke(&state.code, *at, request));
+                    for (at, request) in &seen.asked {
+                        seen.clients.invoke(&state.code, *at, request);
+                    }
                 }
                 if let Some(host) = state.code.0.as_ref().and_then(|plugin| plugin.wasi.as_ref()) {
                     host.observe(seen, node, state);
@@ -397,7 +409,8 @@ impl Protocol for Plugged {
                     AnswerKind::Failed => "failed",
                     AnswerKind::Unknown => "unknown",
                 };
-                let (request, text) = (quoted(request), quoted(answer.text()));
+                let request = quoted(request);
+                let text = quoted(answer.text());
                 seen.record("reply", node, &format!(r#","request":{request},"status":"{status}","text":{text}"#));
             }
             Observation::Ended { node } => {

@@ -65,7 +65,9 @@ pub fn tables(description: &'static Description) -> &'static Tables {
 /// The description of a plug-in, followed by what `base` has beyond the placeholders.
 fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     let mut info = base.clone();
-    (info.key, info.title, info.summary) = (&it.name, it.title.or(&it.name), &it.summary.0);
+    info.key = &it.name;
+    info.title = it.title.or(&it.name);
+    info.summary = &it.summary.0;
     if it.state == StateKind::Memory && !it.wasi {
         info.summary = format!("{} States are identified by their inputs.", it.summary.0).leak().trim_start();
     }
@@ -86,7 +88,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
         breaks_without: &rule.breaks_without.0,
         default: rule.default != Some(false),
     });
-    (info.rules, info.own_len) = (keep(rules.chain(base.rules[LIST_LEN_MAX..].iter().copied())), it.rules.len());
+    info.rules = keep(rules.chain(base.rules[LIST_LEN_MAX..].iter().copied()));
+    info.own_len = it.rules.len();
 
     let columns = it.columns.iter().map(|column| ColumnInfo {
         id: &column.id,
@@ -103,7 +106,10 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
 
     let property = |id, title, help, kind| {
         let mut property = base.properties[0];
-        (property.id, property.title, property.help, property.kind) = (id, title, help, kind);
+        property.id = id;
+        property.title = title;
+        property.help = help;
+        property.kind = kind;
         property
     };
     let properties = it.properties.iter().map(|one| {
@@ -188,7 +194,8 @@ struct Registered {
 
 impl Loaded for Registered {
     fn defaults(&self) -> Box<dyn Any> {
-        let (rules, params) = (Rules::new(self.code.clone()), Params::new(self.code.clone()));
+        let rules = Rules::new(self.code.clone());
+        let params = Params::new(self.code.clone());
         match self.transport {
             Transport::Direct => Box::new((rules, params)),
             Transport::Sockets => Box::new((
@@ -206,7 +213,8 @@ impl Loaded for Registered {
     }
 
     fn check_request(&self, words: &[&str], roster: &Roster) -> Result<String, String> {
-        let (forms, verb) = (&self.code.description().requests, words.first().copied().unwrap_or_default());
+        let forms = &self.code.description().requests;
+        let verb = words.first().copied().unwrap_or_default();
         if self.transport == Transport::Sockets && OVER_SOCKETS.requests.iter().any(|form| form.verb == verb) {
             return OVER_SOCKETS.check_request(words, roster);
         }
@@ -287,7 +295,8 @@ impl Plugin {
     /// # Errors
     /// The registry has a module with this name, even an absent one.
     pub fn register(self: &Arc<Self>, registry: Registry) -> Result<Registry, Failure> {
-        let (name, modules) = (self.name(), modules(self.name()));
+        let name = self.name();
+        let modules = modules(self.name());
         if registry.modules().any(|taken| modules.iter().any(|own| own.key.eq_ignore_ascii_case(taken.key))) {
             return Err(Failure::invalid(format!("there is already a protocol “{name}”: choose another name")));
         }
@@ -297,7 +306,8 @@ impl Plugin {
 
     /// `None` over sockets for a WASI program, or if a script could not tell one of the plug-in's words from one of theirs.
     fn registration(self: &Arc<Self>, transport: Transport) -> Option<Registration> {
-        let (it, code) = (self.description, Code(Some(Arc::clone(self))));
+        let it = self.description;
+        let code = Code(Some(Arc::clone(self)));
         let module = &modules(self.name())[transport as usize];
         let mut info = tables(it).infos[transport as usize].clone();
         info.params.splice(..0, Params::new(code.clone()).cards());

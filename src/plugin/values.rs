@@ -151,7 +151,9 @@ pub struct Extra<T>(pub Option<T>);
 
 impl<T: Hash> Hash for Extra<T> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        self.0.iter().for_each(|part| part.hash(hasher));
+        if let Some(part) = &self.0 {
+            part.hash(hasher);
+        }
     }
 }
 

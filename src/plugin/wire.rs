@@ -225,7 +225,8 @@ impl Cell {
 
     pub fn drawing(&self) -> Option<Drawing> {
         if let Some(Tally { granted, refused, voters, quorum }) = &self.tally {
-            let (granted, refused) = (strings(granted), strings(refused));
+            let granted = strings(granted);
+            let refused = strings(refused);
             return Some(Drawing::Tally { granted, refused, voters: (*voters).into(), quorum: (*quorum).into() });
         }
         let Sequence { first, entries } = self.sequence.as_ref()?;

@@ -43,7 +43,8 @@ fn parse_blocks(text: &str) -> BTreeMap<usize, Block> {
         while let Some((Event::Text(text), _)) = events.next() {
             content.push_str(&text);
         }
-        let (first, last) = (line_of(range.start), line_of(range.end - 1));
+        let first = line_of(range.start);
+        let last = line_of(range.end - 1);
         blocks.insert(first, Block { lines: last - first + 1, info: info.to_string(), content });
     }
     blocks
@@ -139,7 +140,9 @@ pub fn render_blocks(
     let mut blocks = parse_blocks(text);
     // The document without the blocks that CommonMark does not see.
     let mut masked = lines.clone();
-    let (mut out, mut prose, mut errors) = (String::new(), String::new(), Vec::new());
+    let mut out = String::new();
+    let mut prose = String::new();
+    let mut errors = Vec::new();
     let mut next = 0;
     while let Some(line) = lines.get(next) {
         let first = next;

@@ -13,9 +13,11 @@ const HOW: &str = "How it happened:";
 /// The element with a static figure inside, which shows in print, without JavaScript, and until the element has loaded.
 /// It contains no blank line, so it can be embedded in Markdown.
 pub fn html(figure: &Figure, options: &FigureOptions) -> String {
-    let (mut out, view) = (String::new(), options.view());
+    let mut out = String::new();
+    let view = options.view();
     let first = figure.moments.first().map_or(0, |capture| capture.frame.frame);
-    let (seed, title) = (escape_html(&figure.setup.seed), escape_html(&figure.setup.title));
+    let seed = escape_html(&figure.setup.seed);
+    let title = escape_html(&figure.setup.title);
     let mut attributes = format!("frame=\"{first}\" seed=\"{seed}\" label=\"{title}\"");
     let frames: Vec<String> = figure.moments.iter().map(|capture| capture.frame.frame.to_string()).collect();
     let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };

@@ -208,7 +208,8 @@ fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, Fi
         }
         Moment::Frame(frame) => Ok(frame),
         Moment::Time(at_ms) if at_ms > end_ms => {
-            let (at, end) = (write_duration_ms(at_ms), write_duration_ms(end_ms));
+            let at = write_duration_ms(at_ms);
+            let end = write_duration_ms(end_ms);
             mismatch(format!("There is no moment {at}: the run ends at {end}."))
         }
         Moment::Time(at_ms) => Ok(lab.frame_at(at_ms, Unit::All)),
@@ -223,7 +224,8 @@ fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, Fi
 /// Formats a virtual time: "4.12 s", "2 min 03.5 s", "1 h 15 min".
 fn clock(time_ms: f64) -> String {
     let seconds = time_ms / 1_000.0;
-    let (minutes, hours) = ((seconds / 60.0).floor(), (seconds / 3_600.0).floor());
+    let minutes = (seconds / 60.0).floor();
+    let hours = (seconds / 3_600.0).floor();
     if minutes < 1.0 {
         format!("{seconds:.2} s")
     } else if hours < 1.0 {

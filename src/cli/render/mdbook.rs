@@ -74,7 +74,9 @@ fn draw_chapters(
                     Err(errors) => refused.push((path, errors)),
                 }
             }
-            fields.values_mut().for_each(|value| draw_chapters(cx, value, folder, refused));
+            for value in fields.values_mut() {
+                draw_chapters(cx, value, folder, refused);
+            }
         }
         _ => {}
     }

@@ -86,9 +86,11 @@ impl Alternatives {
             searcher.walk(MOVES_SLICE);
         }
         if has_ended || searcher.finds().found.is_some() || searcher.progress().states > self.states_max {
-            let (known, alternative) = (SearchStatus::of(&**searcher, config.scope), &mut self.roads[index]);
-            (alternative.ending, alternative.proved_lines, alternative.found) =
-                (Some(known.ending), known.proved_lines, known.found);
+            let known = SearchStatus::of(&**searcher, config.scope);
+            let alternative = &mut self.roads[index];
+            alternative.ending = Some(known.ending);
+            alternative.proved_lines = known.proved_lines;
+            alternative.found = known.found;
             self.searcher = None;
         }
         false

@@ -20,7 +20,8 @@ impl Reach {
         let conditions =
             reach.iter().map(|words| Condition::read(timeline.world(), words)).collect::<Result<_, _>>()?;
         let goal = Self { conditions, counters: Vec::new() };
-        let (mut run, mut counters) = (timeline.here().clone(), vec![0; reach.len()]);
+        let mut run = timeline.here().clone();
+        let mut counters = vec![0; reach.len()];
         for frame in 1..=timeline.position().frame {
             timeline.move_cursor(&mut run, frame);
             if let Some(step) = run.step() {

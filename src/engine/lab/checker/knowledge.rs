@@ -122,7 +122,8 @@ struct KnowledgeTableSearch<P: Presentation> {
 
 impl<P: Presentation> KnowledgeSearch for KnowledgeTableSearch<P> {
     fn advance(&mut self) -> bool {
-        let (progress, table) = (self.knowledge.advance(STATES_SLICE), &mut self.table);
+        let progress = self.knowledge.advance(STATES_SLICE);
+        let table = &mut self.table;
         table.states = progress.states;
         table.lines = (progress.ending != Some(SearchEnd::Exhausted)).then(|| progress.lines.saturating_sub(1));
         table.is_over = progress.ending.is_some() || progress.states > self.states_max || table.facts.is_empty();
@@ -153,7 +154,9 @@ fn fill<P: Presentation>(form: &FactForm, world: &World<P>) -> Vec<(String, Stri
     let nodes = world.roster().ids().filter_map(|node| showing(world, node));
     let mut values: Vec<String> = nodes.flat_map(|node| P::cell(&node, column).values).collect();
     let highest = values.iter().filter_map(|value| value.parse::<u64>().ok()).max();
-    if let Some(highest) = highest.filter(|_| form.condition.contains("{below}")) {
+    if let Some(highest) = highest
+        && form.condition.contains("{below}")
+    {
         values.retain(|value| highest > 0 && *value == highest.to_string());
     }
     values.sort();
@@ -166,8 +169,10 @@ fn fill<P: Presentation>(form: &FactForm, world: &World<P>) -> Vec<(String, Stri
 /// Gives the search the run so far, so that a node which has long received nothing does not appear to know what has
 /// happened since. Alternative runs branch off at the last frames; returns the first of those.
 fn add_history<P: Presentation>(timeline: &Timeline<P>, knowledge: &mut Knowledge<P>) -> usize {
-    let (now, last) = (timeline.world(), timeline.position().frame);
-    let (mut run, mut recent) = (timeline.here().clone(), Vec::new());
+    let now = timeline.world();
+    let last = timeline.position().frame;
+    let mut run = timeline.here().clone();
+    let mut recent = Vec::new();
     for frame in 0..last {
         timeline.move_cursor(&mut run, frame);
         knowledge.see(&run);
@@ -179,6 +184,8 @@ fn add_history<P: Presentation>(timeline: &Timeline<P>, knowledge: &mut Knowledg
             recent.push(run.clone());
         }
     }
-    recent.iter().rev().for_each(|frame| knowledge.branch_off(frame));
+    for frame in recent.iter().rev() {
+        knowledge.branch_off(frame);
+    }
     last - recent.len()
 }

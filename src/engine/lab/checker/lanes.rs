@@ -38,10 +38,13 @@ impl Lanes {
         self.0.values().find_map(|report| {
             let (head, script) = report.split_once("\n\n")?;
             let mut lines = head.lines().skip(1);
-            let (id, property, end) = (lines.next()?.strip_prefix('#')?, lines.next()?, lines.next()?);
+            let id = lines.next()?.strip_prefix('#')?;
+            let property = lines.next()?;
+            let end = lines.next()?;
             let step =
                 |line: &str| line.split_once(' ').and_then(|(at, words)| Some((at.parse().ok()?, words.to_owned())));
-            let (lines, info): (Vec<_>, _) = (lines.map(step).collect::<Option<_>>()?, first.scenario.info().ok()?);
+            let lines: Vec<_> = lines.map(step).collect::<Option<_>>()?;
+            let info = first.scenario.info().ok()?;
             let property = info.properties.iter().find(|it| it.id == property)?.id;
             let violation = Violation { property, end_ms: end.parse().ok() };
             let confirm = |point: &StartPoint<Erased>, start| {
@@ -53,7 +56,8 @@ impl Lanes {
             let point = first.at_end_of(script, None)?;
             let mut start = point.generated();
             if let Some(declared) = info.openings.iter().find(|it| it.id == id) {
-                (start.id, start.title) = (declared.id, declared.title);
+                start.id = declared.id;
+                start.title = declared.title;
             }
             confirm(&point, start)
         })

@@ -111,7 +111,8 @@ impl Query {
         // Some protocols reject a `transport` line.
         let is_default = module.transport == Transport::default();
         let transport = if is_default { String::new() } else { format!("transport {}\n", module.transport.word()) };
-        let (mut fitting, mut others) = (Vec::new(), Vec::new());
+        let mut fitting = Vec::new();
+        let mut others = Vec::new();
         let all = registry.info(module.key).map_or(&[][..], |info| info.openings);
         for opening in all.iter().filter(|opening| ["", "first", "any", opening.id].contains(&self.opening.as_str())) {
             let scenario =
@@ -155,8 +156,9 @@ impl Query {
         scenario.switch_rules(&switches.collect::<Vec<_>>().join(" "))?;
         let default_steps = if opening.steps.is_empty() { DEFAULT_STEPS } else { opening.steps };
         // A user's script borrows the requests of the protocol's first start state, which may name other nodes.
-        let (info, roster) = (scenario.info()?, scenario.cast(&Roster::default()));
-        let source = info.openings.first().filter(|_| *opening == USER_SCRIPT);
+        let info = scenario.info()?;
+        let roster = scenario.cast(&Roster::default());
+        let source = if *opening == USER_SCRIPT { info.openings.first() } else { None };
         let is_valid = |words: &&&str| info.check_request(&words.split(' ').collect::<Vec<_>>(), &roster).is_ok();
         let asks = source.unwrap_or(opening).asks.iter().filter(|words| source.is_none() || is_valid(words));
         let asks = asks.map(|words| (*words).to_owned());

@@ -156,7 +156,8 @@ impl Report {
         }
         details.extend(skipped.map(|reason| format!("Exhaustive search: not run. {reason}")));
         details.extend(self.wide_walks.map(|WideWalks { moves, nodes_max }| {
-            let (moves, nodes) = (count(moves, "move", "moves"), count(nodes_max as u64, "node", "nodes"));
+            let moves = count(moves, "move", "moves");
+            let nodes = count(nodes_max as u64, "node", "nodes");
             let shrunk = if known.found.is_some() { "; the counterexample was then shrunk" } else { "" };
             format!("Wide walks: {moves} with up to {nodes} and up to {STEPS_MAX} steps of each kind{shrunk}.")
         }));
@@ -176,12 +177,14 @@ impl Report {
             ));
         }
         if let Some(other) = &known.other {
-            let (property, length) = (other.property.unwrap_or_default(), steps(other.lines.len() as u64));
+            let property = other.property.unwrap_or_default();
+            let length = steps(other.lines.len() as u64);
             let runs = count(known.others, "such run", "such runs");
             details
                 .push(format!("Unrelated violation: {property} fails after {length} even with {restored} ({runs})."));
         }
-        (self.summary, self.details) = (summary(known, is_reach), details);
+        self.summary = summary(known, is_reach);
+        self.details = details;
         self
     }
 }

@@ -4,6 +4,10 @@
 //! faults are injected systematically into the timed run. Beside them the [`Explorer`] plays random timed runs from
 //! start states of its own, and a plug-in gets [`Wide`] walks. The first three can prove that a counterexample is minimal,
 //! so theirs is preferred.
+//!
+//! A start state whose script names a rule, as in `rules +own_term_commit`, is meant for that rule, even if the rule is
+//! on by default. When the rule is under test, that start state gets longer turns and a share of the random runs.
+//! Otherwise it waits until the others have had their turns.
 
 use std::rc::Rc;
 
@@ -122,7 +126,8 @@ impl Search {
 
         let relevant = || searches.iter().filter(|search| search.relevance != Relevance::Remote);
         let starts = || relevant().map(|search| (search.start.clone(), Rc::clone(&search.point))).collect();
-        let (loaded, mut explorer) = (first.scenario.info()?.loaded.as_ref(), None);
+        let loaded = first.scenario.info()?.loaded.as_ref();
+        let mut explorer = None;
         if query.reach.is_empty() && effort.events > 0 {
             // With a scope of the user's, it adds only the properties that no other strategy checks.
             let is_checked = |kind| query.steps.is_empty() || kind == PropertyKind::Availability;
@@ -137,9 +142,12 @@ impl Search {
         if explorer.is_none() && searches[0].searcher.is_none() && searches[0].injector.is_none() {
             return Err(Diagnostic::plain("Only timed runs can check these properties, and they are switched off."));
         }
-        let wide = narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
-            .filter(|_| loaded.is_some() && is_unbounded(query) && effort.moves > 0)
-            .and_then(|config| Wide::new(query, starts(), &config, query.moves.unwrap_or(WIDE_MOVES_MAX)));
+        let wide = if loaded.is_some() && is_unbounded(query) && effort.moves > 0 {
+            narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
+                .and_then(|config| Wide::new(query, starts(), &config, query.moves.unwrap_or(WIDE_MOVES_MAX)))
+        } else {
+            None
+        };
         let has_liveness = first.scenario.info()?.properties.iter().any(|it| it.kind != PropertyKind::Safety);
         let shares = loaded.map(|loaded| match loaded.drift_percent() {
             _ if !merges_states(&first.scenario) => Shares::new(UNMERGED_WEIGHTS),
@@ -147,7 +155,9 @@ impl Search {
             None if has_liveness => Shares::new(LIVENESS_WEIGHTS),
             None => Shares::new(WEIGHTS),
         });
-        let (protocol, turn, query) = (first.scenario.module.protocol, (0, FIRST_TURN), query.clone());
+        let protocol = first.scenario.module.protocol;
+        let turn = (0, FIRST_TURN);
+        let query = query.clone();
         Ok(Self {
             protocol,
             searches,
@@ -168,29 +178,43 @@ impl Search {
     /// Sets the threads and reductions of the exhaustive searches; the default is [`Tuning::default`]. Call it before
     /// the first `advance`.
     pub fn tune(&mut self, tuning: Tuning) {
-        self.searches.iter_mut().filter_map(|it| it.searcher.as_mut()).for_each(|searcher| searcher.tune(tuning));
+        for searcher in self.searches.iter_mut().filter_map(|it| it.searcher.as_mut()) {
+            searcher.tune(tuning);
+        }
     }
 
     /// Sets the seed of the random timed runs and the wide walks; the default is 1. Call it before the first `advance`.
     pub fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
-        self.explorer.iter_mut().for_each(|explorer| explorer.set_seed(seed));
-        self.wide.iter_mut().for_each(|wide| wide.set_seed(seed));
+        if let Some(explorer) = &mut self.explorer {
+            explorer.set_seed(seed);
+        }
+        if let Some(wide) = &mut self.wide {
+            wide.set_seed(seed);
+        }
     }
 
     /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
     #[doc(hidden)]
     pub fn use_all_time(&mut self) {
         if self.has_lanes() {
-            self.wide.iter_mut().for_each(|wide| wide.moves_max = self.query.moves.unwrap_or(u64::MAX));
-            self.explorer.iter_mut().filter(|_| self.query.events.is_none()).for_each(Explorer::lift_limit);
+            if let Some(wide) = &mut self.wide {
+                wide.moves_max = self.query.moves.unwrap_or(u64::MAX);
+            }
+            if self.query.events.is_none()
+                && let Some(explorer) = &mut self.explorer
+            {
+                explorer.lift_limit();
+            }
         }
     }
 
     /// Leaves out the systematic strategies.
     #[doc(hidden)]
     pub fn sample_only(&mut self) {
-        self.searches.iter_mut().for_each(|search| search.is_over = true);
+        for search in &mut self.searches {
+            search.is_over = true;
+        }
     }
 
     /// Whether further searches for the same query can help it as lanes, each on a core of its own.
@@ -221,12 +245,17 @@ impl Search {
 
     /// Works for a fraction of a second. Returns `true` once there is nothing more to find or to prove.
     pub fn advance(&mut self) -> bool {
-        match self.shares.as_ref().map(|shares| shares.next(|strategy| self.has_work(strategy))) {
-            None => self.advance_in_turn(),
-            Some(next) => next.into_iter().for_each(|strategy| self.advance_by_share(strategy)),
+        if let Some(shares) = &self.shares {
+            if let Some(strategy) = shares.next(|strategy| self.has_work(strategy)) {
+                self.advance_by_share(strategy);
+            }
+        } else {
+            self.advance_in_turn();
         }
         if self.sampled().is_some() {
-            self.searches.iter_mut().for_each(|search| search.is_over |= search.slices >= SLICES_MIN);
+            for search in &mut self.searches {
+                search.is_over |= search.slices >= SLICES_MIN;
+            }
         }
         self.is_over()
     }
@@ -243,7 +272,8 @@ impl Search {
     fn advance_by_share(&mut self, strategy: Strategy) {
         let plugin = self.info().loaded.clone().expect("only a plug-in has shares");
         let was_sampling = plugin.set_sampling(strategy != Strategy::Systematic);
-        let (before_us, is_refining) = (plugin.work_us(), self.sampled().is_some() || self.searches[0].has_result());
+        let before_us = plugin.work_us();
+        let is_refining = self.sampled().is_some() || self.searches[0].has_result();
         let progress = match (strategy, &mut self.wide, &mut self.explorer) {
             (Strategy::Wide, Some(wide), _) => {
                 wide.advance();
@@ -261,7 +291,9 @@ impl Search {
         };
         plugin.set_sampling(was_sampling);
         let spent_us = plugin.work_us() - before_us + SLICE_US_MIN;
-        self.shares.iter_mut().for_each(|shares| shares.charge(strategy, spent_us, progress));
+        if let Some(shares) = &mut self.shares {
+            shares.charge(strategy, spent_us, progress);
+        }
         self.spent_us += spent_us;
         if self.counts_lanes() && self.sampled().is_none() {
             self.adopted = self.lanes.found(&self.searches[0].point, &self.searches[0].start);
@@ -284,8 +316,11 @@ impl Search {
         // A plug-in's slices are already small.
         search.advance(self.effort, index > 0, is_exploring && self.shares.is_none());
         if search.has_result() {
-            (self.searches, self.turn) = (vec![self.searches.swap_remove(index)], (0, TURN));
-            (self.explorer, self.wide, self.adopted) = (None, None, None);
+            self.searches = vec![self.searches.swap_remove(index)];
+            self.turn = (0, TURN);
+            self.explorer = None;
+            self.wide = None;
+            self.adopted = None;
         } else if left > 1 && !search.is_over {
             self.turn = (index, left - 1);
         } else {
@@ -333,8 +368,11 @@ impl Search {
         if let Some(found) = self.sampled() {
             known.ending = if found.counterexample.lines.is_empty() { Ending::Fewest } else { Ending::Short };
             // What was proved from another start state, or about other properties, says nothing about this one.
-            (known.proved_lines, known.proved_steps, known.interventions) = (0, None, 0);
-            (known.opening, known.found) = (found.start.title, Some(found.counterexample.clone()));
+            known.proved_lines = 0;
+            known.proved_steps = None;
+            known.interventions = 0;
+            known.opening = found.start.title;
+            known.found = Some(found.counterexample.clone());
         }
         let later_openings = later.iter().filter(|search| search.slices > 0).count();
         SearchStatus { protocol: self.protocol, is_over: self.is_over(), later_openings, ..known }
@@ -342,9 +380,11 @@ impl Search {
 
     /// The result so far, with everything that it depends on.
     pub fn report(&self) -> Report {
-        let (known, search) = (self.known(), &self.searches[0]);
+        let known = self.known();
+        let search = &self.searches[0];
         let mut report = Report { start: search.start.clone(), ..Report::default() };
-        let (is_found, is_timed) = (known.found.is_some(), !search.has_schedule() && search.has_run());
+        let is_found = known.found.is_some();
+        let is_timed = !search.has_schedule() && search.has_run();
         // A counterexample depends only on the strategy that found it.
         if !is_found || search.has_schedule() {
             report.bounds = search.searcher.as_ref().and_then(|searcher| searcher.bounds());
@@ -352,17 +392,25 @@ impl Search {
         if !is_found || is_timed {
             report.injection = search.injector.as_ref().map(|(_, injection)| injection.clone());
         }
-        let ([moves, runs], is_walk) = (self.lane_totals(), self.sampled().map(|it| it.violation.end_ms.is_none()));
-        report.sampling = self.explorer.as_ref().filter(|_| is_walk != Some(true)).map(Explorer::sampling);
-        report.sampling.iter_mut().for_each(|sampling| sampling.runs += runs);
-        report.wide_walks = self.wide.as_ref().filter(|_| is_walk != Some(false)).map(Wide::report);
-        report.wide_walks.iter_mut().for_each(|walks| walks.moves += moves);
+        let [moves, runs] = self.lane_totals();
+        let is_walk = self.sampled().map(|it| it.violation.end_ms.is_none());
+        report.sampling = if is_walk == Some(true) { None } else { self.explorer.as_ref().map(Explorer::sampling) };
+        if let Some(sampling) = &mut report.sampling {
+            sampling.runs += runs;
+        }
+        report.wide_walks = if is_walk == Some(false) { None } else { self.wide.as_ref().map(Wide::report) };
+        if let Some(walks) = &mut report.wide_walks {
+            walks.moves += moves;
+        }
         if let Some(found) = self.sampled() {
             report.start = found.start.clone();
             report.other_rules = found.altered.iter().flat_map(|cluster| cluster.switches(self.info())).collect();
         }
-        let mut report = report.describe(&known, &search.point.fix, search.skipped.as_deref().filter(|_| !is_found));
-        if let Some(why) = search.vacuity().filter(|_| known.ending == Ending::NothingToSee) {
+        let skipped = if is_found { None } else { search.skipped.as_deref() };
+        let mut report = report.describe(&known, &search.point.fix, skipped);
+        if let Some(why) = search.vacuity()
+            && known.ending == Ending::NothingToSee
+        {
             report.summary = format!("No counterexample found, but nothing is proved: within the bounds {why}.");
         }
         report.details.extend(match &known.found {

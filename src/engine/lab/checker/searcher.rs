@@ -172,7 +172,8 @@ impl<P: Presentation> Searcher for Untimed<P> {
 
     fn bounds(&self) -> Option<Bounds> {
         let scope = if let Conclusion::ShortestWithin(part) = self.judge() { part } else { self.config.scope };
-        let (mut requests, mut requests_max) = (self.requests.clone(), scope.of(Budget::Requests));
+        let mut requests = self.requests.clone();
+        let mut requests_max = scope.of(Budget::Requests);
         if self.is_ordered || requests_max == 0 || requests.is_empty() {
             requests.truncate(requests_max.into());
             requests_max = requests.len() as u8;
@@ -197,10 +198,16 @@ impl<P: Presentation> Untimed<P> {
     /// Whether the protocol shows a leader or a commit when it runs by itself.
     fn has_leaders_or_commits(&self) -> bool {
         let mut run = self.point.timeline.here().clone();
-        (0..PROBE_EVENTS).any(|_| {
-            let fields = run.advance(u64::MAX).then(|| run.step()?.key_fields.1).flatten();
-            fields.is_some_and(|fields| fields.leader.is_some() || fields.committed > 0)
-        })
+        for _ in 0..PROBE_EVENTS {
+            if run.advance(u64::MAX)
+                && let Some(step) = run.step()
+                && let Some(fields) = step.key_fields.1
+                && (fields.leader.is_some() || fields.committed > 0)
+            {
+                return true;
+            }
+        }
+        false
     }
 
     /// Whether the lines keep the order of the requests, if there is one.

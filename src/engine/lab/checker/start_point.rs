@@ -242,14 +242,16 @@ impl<P: Presentation> StartPoint<P> {
 
     /// Whether the lines meet [`must_replay_with_fix`](Self::must_replay_with_fix).
     fn is_replayable(&self, lines: &[TimedStep], violation: Violation) -> bool {
-        self.fixed.as_ref().filter(|_| self.must_replay_with_fix).is_none_or(|fixed| {
-            let lines = self.possible(self.timeline.here(), lines);
-            let end = self.end_of(fixed, &lines, violation.end_ms);
-            self.possible(fixed, &lines).len() == lines.len()
-                && end
-                    .properties()
-                    .any(|(it, standing)| it.id == violation.property && matches!(standing.reported(), Finding::Holds))
-        })
+        if !self.must_replay_with_fix {
+            return true;
+        }
+        let Some(fixed) = &self.fixed else { return true };
+        let lines = self.possible(self.timeline.here(), lines);
+        let end = self.end_of(fixed, &lines, violation.end_ms);
+        self.possible(fixed, &lines).len() == lines.len()
+            && end
+                .properties()
+                .any(|(it, standing)| it.id == violation.property && matches!(standing.reported(), Finding::Holds))
     }
 
     /// Whether the lines are a counterexample to the rules. If they fail with the fix too, `finds` counts them.
@@ -303,7 +305,9 @@ impl<P: Presentation> StartPoint<P> {
     /// The start state's script with another title and end, and without expectations.
     fn head(&self, title: String, run_ms: Option<u64>) -> String {
         let mut scenario = self.scenario.clone();
-        (scenario.title, scenario.run_ms, scenario.verdict) = (title, run_ms, None);
+        scenario.title = title;
+        scenario.run_ms = run_ms;
+        scenario.verdict = None;
         scenario.expectations.clear();
         let script = write_script(&scenario, self.seed, &self.timeline, &ScriptCursor::default());
         let Some(rules) = self.ladder_words() else { return script };
@@ -383,7 +387,8 @@ impl<P: Presentation> StartPoint<P> {
     /// Describes what each step does and what changes without it: the first later step that then has another outcome,
     /// or `rest` if there is none.
     fn describe(&self, lines: &[TimedStep], rest: &str, is_at_once: bool) -> Vec<ScheduleLine> {
-        let (described, actions) = (self.sentences(lines, None), self.actions(lines));
+        let described = self.sentences(lines, None);
+        let actions = self.actions(lines);
         let line = |(index, (at_ms, words)): (usize, &TimedStep)| {
             let without = self.sentences(lines, Some(index));
             let other = described.iter().zip(&without).skip(index + 1).find_map(|pair| match pair {
@@ -395,7 +400,10 @@ impl<P: Presentation> StartPoint<P> {
                 words: words.clone(),
                 sentence: described[index].clone().unwrap_or_default(),
                 without: other.unwrap_or_else(|| rest.to_owned()),
-                before: actions.get(index..).filter(|_| is_at_once).map(|left| self.branch_point(index, *at_ms, left)),
+                before: match actions.get(index..) {
+                    Some(left) if is_at_once => Some(self.branch_point(index, *at_ms, left)),
+                    _ => None,
+                },
             }
         };
         lines.iter().enumerate().map(line).collect()
@@ -422,9 +430,11 @@ impl<P: Presentation> StartPoint<P> {
             let step = run.step()?;
             let (sentence, reasons) = explain(step, run.world());
             // A node first adopts the higher term, but what matters is its second note, such as the vote.
-            Some(match reasons.first().filter(|_| step.notes.len() > 1 && step.envelope.is_some()) {
-                Some(second) => format!("{sentence} {}", second.text),
-                None => sentence,
+            Some(match reasons.first() {
+                Some(second) if step.notes.len() > 1 && step.envelope.is_some() => {
+                    format!("{sentence} {}", second.text)
+                }
+                _ => sentence,
             })
         };
         lines.iter().enumerate().map(describe).collect()

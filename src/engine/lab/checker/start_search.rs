@@ -90,8 +90,8 @@ impl StartSearch {
         let Start { id, title, config, window_ms, relevance, .. } = start;
         // Only the untimed searches look for a condition to reach.
         let is_reach = !config.reach.is_empty();
-        let timed = narrow(&point, config, |kind| kind != PropertyKind::Availability)
-            .filter(|_| !is_reach && effort.events > 0 && *window_ms > 0);
+        let is_timed = !is_reach && effort.events > 0 && *window_ms > 0;
+        let timed = if is_timed { narrow(&point, config, |kind| kind != PropertyKind::Availability) } else { None };
         let injector = timed.map(|config| inject_faults_from(Rc::clone(&point), &config, *window_ms)).transpose()?;
         let untimed = narrow(&point, config, |kind| is_reach || kind == PropertyKind::Safety);
         let (searcher, skipped) = match untimed.map(|config| search_from(Rc::clone(&point), &config, is_ordered)) {
@@ -120,7 +120,8 @@ impl StartSearch {
         if self.is_over {
             return;
         }
-        let (has_schedule, has_run) = (self.has_schedule(), self.has_run());
+        let has_schedule = self.has_schedule();
+        let has_run = self.has_run();
         if !has_schedule && (is_later || has_run) {
             effort.states = effort.states.min(UNPROVED_STATES_MAX);
             effort.moves = if has_run { 0 } else { effort.moves };
@@ -139,7 +140,8 @@ impl StartSearch {
         // The exhaustive search gets large slices when only the proof is missing, or the other strategies are done.
         let is_proving = has_schedule || (!has_injected && self.moves >= effort.moves);
         let has_worked = self.search(slice, effort, is_proving) || has_injected;
-        (self.slices, self.is_over) = (self.slices.saturating_add(1), !has_worked);
+        self.slices = self.slices.saturating_add(1);
+        self.is_over = !has_worked;
     }
 
     /// One slice of the untimed searches. Returns `false` if they have nothing left to do.
@@ -183,8 +185,10 @@ impl StartSearch {
 
     /// Why a complete search within the bounds says little about a plug-in.
     pub fn vacuity(&self) -> Option<&'static str> {
-        let (info, searcher) = (self.point.scenario.info().ok()?, self.searcher.as_ref()?);
-        let (loaded, bounds) = (info.loaded.as_ref()?, searcher.bounds().filter(|it| it.reach.is_empty())?);
+        let info = self.point.scenario.info().ok()?;
+        let searcher = self.searcher.as_ref()?;
+        let loaded = info.loaded.as_ref()?;
+        let bounds = searcher.bounds().filter(|it| it.reach.is_empty())?;
         let takes_values = info.requests.iter().any(|form| form.line.replace("{node}", "").contains('{'));
         let is_asked = |line: &str| info.requests.iter().any(|form| line.split_whitespace().nth(2) == Some(form.verb));
         let allowed = bounds.requests.len().min(self.scope.of(Budget::Requests).into());
@@ -220,13 +224,16 @@ impl StartSearch {
             Some(searcher) => SearchStatus::of(&**searcher, self.scope),
             None => SearchStatus { scope: self.scope.to_string(), ..SearchStatus::default() },
         };
-        (known.opening, known.moves) = (self.start.title, self.moves);
+        known.opening = self.start.title;
+        known.moves = self.moves;
         if known.ending == Ending::None && self.vacuity().is_some() {
             known.ending = Ending::NothingToSee;
         }
         let Some((injector, _)) = &self.injector else { return known };
-        let (tried, finds) = (injector.tried(), injector.finds());
-        (known.runs, known.interventions) = (tried.runs, tried.complete.unwrap_or_default());
+        let tried = injector.tried();
+        let finds = injector.finds();
+        known.runs = tried.runs;
+        known.interventions = tried.complete.unwrap_or_default();
         known.others += finds.others;
         known.other = known.other.or_else(|| finds.other.clone());
         if let (None, Some(found)) = (&known.found, &finds.found)
@@ -235,7 +242,8 @@ impl StartSearch {
             let is_fewest = found.lines.len() <= tried.complete.map_or(0, |complete| complete + 1);
             known.ending = if is_fewest { Ending::Fewest } else { Ending::Short };
             // Its steps are injected faults, so what was proved about untimed schedules does not apply.
-            (known.proved_lines, known.proved_steps) = (known.interventions as u32, None);
+            known.proved_lines = known.interventions as u32;
+            known.proved_steps = None;
             known.found = Some(found.clone());
         }
         known

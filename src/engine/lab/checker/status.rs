@@ -89,7 +89,8 @@ pub struct SearchStatus {
 impl SearchStatus {
     /// The status of the untimed searches alone.
     pub fn of(searcher: &dyn Searcher, scope: Scope) -> Self {
-        let (progress, conclusion) = (searcher.progress(), searcher.judge());
+        let progress = searcher.progress();
+        let conclusion = searcher.judge();
         let Findings { found, others, other } = searcher.finds().clone();
         let (scope, requests) = match searcher.bounds() {
             Some(bounds) => (super::scope(&bounds.budgets).unwrap_or(scope), bounds.requests),

@@ -1,5 +1,13 @@
 //! Random walks beyond the bounds of the exhaustive search: as many faults as the protocol tolerates, more values, and
 //! larger clusters as the search goes on. They need no prepared start state, so a plug-in's search relies on them.
+//!
+//! Three quarters of the walks begin in a fresh cluster. The others begin at the declared start states and, after
+//! `LARGER_DELAY_MOVES`, in larger clusters. Some walks also
+//!
+//! - deliver an old message to a node, or reboot it, just after it has changed and sent something;
+//! - end an episode by rebooting a node that it reached, or with requests that nodes answer at once, such as local
+//!   reads;
+//! - send a node no request while it owes an answer.
 
 use std::rc::Rc;
 
@@ -71,7 +79,8 @@ impl Wide {
             config.scope = config.scope.with(budget, STEPS_MAX).ok()?;
         }
         let start = |(state, point): (StartState, Point)| {
-            let (roster, mut rng) = (point.timeline.world().roster(), SimRng::new(1));
+            let roster = point.timeline.world().roster();
+            let mut rng = SimRng::new(1);
             let names: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
             let count = if query.requests.is_empty() && !names.is_empty() { DRAWN_REQUESTS } else { 0 };
             let lines = (0..count).filter_map(|index| draw_request(info, &names, 1 + index % VALUES, &mut rng));
@@ -92,7 +101,9 @@ impl Wide {
     }
 
     pub fn set_seed(&mut self, seed: u64) {
-        self.starts.iter_mut().for_each(|start| start.search.set_seed(seed));
+        for start in &mut self.starts {
+            start.search.set_seed(seed);
+        }
     }
 
     pub fn moves(&self) -> u64 {
@@ -111,8 +122,12 @@ impl Wide {
     pub fn advance(&mut self) {
         self.slices += 1;
         let is_due = |at: &usize| self.starts[*at].nodes <= self.starts[0].nodes || self.moves() >= LARGER_DELAY_MOVES;
-        let others = (1..self.starts.len()).filter(is_due).filter(|_| self.slices.is_multiple_of(OTHER_STARTS_PERIOD));
-        let index = others.min_by_key(|index| self.starts[*index].search.moves()).unwrap_or(0);
+        let index = if self.slices.is_multiple_of(OTHER_STARTS_PERIOD) {
+            let others = (1..self.starts.len()).filter(is_due);
+            others.min_by_key(|index| self.starts[*index].search.moves()).unwrap_or(0)
+        } else {
+            0
+        };
         let Start { state, point, search, .. } = &mut self.starts[index];
         let Ok(Some(witness)) = search.advance(SLICE_MOVES).inspect_err(|_| self.differs = true) else { return };
         let Some((property, lines)) = witness.property.zip(point.words_at_once(&witness.lines)) else { return };

@@ -48,7 +48,8 @@ impl Cluster {
 
     /// A cluster that the protocol's workload declares as supported.
     pub fn supported(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
-        let (least, most) = (*Self::sizes(info).start() as u64, *Self::sizes(info).end() as u64);
+        let least = *Self::sizes(info).start() as u64;
+        let most = *Self::sizes(info).end() as u64;
         let nodes = rng.between(least, most).min(rng.between(least, most)) as usize;
         let sizes = [("size", nodes.to_string()), ("minority", ((nodes - 1) / 2).to_string())];
         Self {
@@ -70,7 +71,9 @@ impl Cluster {
         if chance(rng, 10) {
             cluster.network = if chance(rng, 50) { "latency=150ms" } else { "latency=400ms" };
         }
-        if let Some(param) = pick(rng, &info.params).filter(|_| chance(rng, 25)) {
+        if let Some(param) = pick(rng, &info.params)
+            && chance(rng, 25)
+        {
             let value = match read_duration_ms(&param.value) {
                 Some(ms) => pick(rng, &[0, ms / 4, ms * 4]).map(|ms| write_duration_ms(*ms)),
                 None => pick(rng, param.choices).map(|choice| (*choice).to_owned()),

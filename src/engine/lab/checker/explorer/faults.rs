@@ -51,12 +51,14 @@ impl Faults {
 
     /// The lines of one fault.
     pub fn lines(&mut self, fault: &str, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
-        let (world, roster) = (player.world(), player.world().roster());
+        let world = player.world();
+        let roster = player.world().roster();
         let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
         self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
         let leader_of = |node| Erased::key_fields(world.machine(node)?.state()?).leader;
         let leaders: Vec<NodeId> = roster.ids().filter(|node| leader_of(*node) == Some(*node)).collect();
-        let (all, is_request) = (Vec::from_iter(roster.ids()), [REQUEST, COMMAND].contains(&fault));
+        let all = Vec::from_iter(roster.ids());
+        let is_request = [REQUEST, COMMAND].contains(&fault);
         let preferred = match rng.between(0, 9) {
             0..=3 => pick(rng, &leaders).or(self.busiest.as_ref()),
             4..=6 if !is_request => all.get(self.focus),
@@ -95,7 +97,8 @@ impl Faults {
 
     /// The values of a target in [`Kind::lines`].
     fn targets(&mut self, target: &str, node: NodeId, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
-        let (world, roster) = (player.world(), player.world().roster());
+        let world = player.world();
+        let roster = player.world().roster();
         let name = |node| roster.name(node).to_owned();
         let having = |status| world.machines().filter(|(_, it)| it.status() == status).map(|it| name(it.0)).collect();
         let others = roster.ids().filter(|other| *other != node).map(name);
@@ -136,8 +139,10 @@ fn messages(target: &str, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<S
     let kinds: SortedSet<_> = world.network().envelopes().map(envelope_kind::<Erased>).collect();
     let kind = **pick(rng, &Vec::from_iter(kinds.iter()))?;
     let all: Vec<_> = world.network().envelopes().filter(|it| envelope_kind::<Erased>(it) == kind).collect();
-    let (one, words) = (pick(rng, &all)?, |envelope| write_envelope(world, envelope));
-    let (from, to) = (world.roster().name(one.from), world.roster().name(one.to));
+    let one = pick(rng, &all)?;
+    let words = |envelope| write_envelope(world, envelope);
+    let from = world.roster().name(one.from);
+    let to = world.roster().name(one.to);
     let most_ms = if chance(rng, 50) { 200 } else { player.timeout_ms / 4 };
     let delay = write_duration_ms(rng.between(1, most_ms / 50 + 1) * 50);
     Some(match target {

@@ -1,8 +1,18 @@
 //! Random search over timed runs. It proves nothing, but needs no prepared start state, and it is the only strategy
 //! that checks availability properties.
 //!
-//! Each run picks a cluster, and the [`Scheduler`] injects its faults. When a rule is under test, runs also switch other
-//! rules, because a second mechanism often masks the loss of the first, and continue runs in which the rule had an effect.
+//! Each run picks a cluster, and the [`Scheduler`] injects its faults. When a rule is under test, runs also switch
+//! other rules, because a second mechanism often masks the loss of the first, and continue runs in which the rule had
+//! an effect.
+//!
+//! Both begin after `PLAIN_RUNS` runs without a counterexample. From then on, runs are replayed with the rule on, and
+//! up to `CORPUS_MAX` in which that makes a difference are kept. Half of the later runs continue one of those, with
+//! more faults and other rules switched. Keeping runs with new combinations of roles and terms instead does no better
+//! than fresh runs. For a built-in protocol, the search goes on looking for a shorter counterexample while the other
+//! strategies finish.
+//!
+//! For a plug-in, three runs in four consist of epochs (`scheduler.rs`), and check only invariants. They begin at once
+//! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs.
 
 mod cluster;
 mod faults;
@@ -77,7 +87,8 @@ impl Explorer {
         mut properties: Vec<&'static str>,
         events_max: u64,
     ) -> Result<Self, Diagnostic> {
-        let (info, has_fix) = (starts[0].1.scenario.info()?.clone(), !starts[0].1.fix.is_empty());
+        let info = starts[0].1.scenario.info()?.clone();
+        let has_fix = !starts[0].1.fix.is_empty();
         if !has_fix && query.properties.is_empty() {
             // An availability property stays: it is judged only after healing, and after a long wait.
             let is_availability =
@@ -108,7 +119,8 @@ impl Explorer {
 
     /// Goes on until it finds a counterexample.
     pub fn lift_limit(&mut self) {
-        (self.runs_max, self.events_max) = (u64::MAX, u64::MAX);
+        self.runs_max = u64::MAX;
+        self.events_max = u64::MAX;
     }
 
     /// Plays runs for about this many events.
@@ -131,7 +143,8 @@ impl Explorer {
     }
 
     pub fn sampling(&self) -> Sampling {
-        let (runs, properties) = (self.runs, self.properties.clone());
+        let runs = self.runs;
+        let properties = self.properties.clone();
         Sampling { runs, start_states: self.corpus.len(), varies_cluster: self.may_generate, properties }
     }
 
@@ -140,18 +153,21 @@ impl Explorer {
         let info = &self.info;
         let invariants = info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
         let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
-        let plugin = info.loaded.as_ref().filter(|_| self.runs % 4 != 1 && !invariants.is_empty());
-        let has_epochs = plugin.is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS);
+        let may_have_epochs = self.runs % 4 != 1 && !invariants.is_empty();
+        let has_epochs = may_have_epochs
+            && info.loaded.as_ref().is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS);
         let properties = if has_epochs { invariants } else { self.properties.clone() };
         let may_switch = self.has_fix && !has_epochs && self.runs > PLAIN_RUNS && self.found.is_none();
         let (Run { start, cluster, mut lines }, is_fresh) = self.draw_start(has_epochs, may_switch);
         let (given, point) = &self.starts[start];
         let point = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point))?;
         let mut player = Player::new(&point, false, properties, &self.events);
-        let roster = point.timeline.world().roster();
-        let names = roster.ids().filter(|_| is_fresh).map(|node| roster.name(node));
-        let clocks = drifting_clocks(&self.info, names, &mut self.scheduler.rng);
-        lines.extend(clocks.into_iter().map(|words| (player.next_line_ms(), words)));
+        if is_fresh {
+            let roster = point.timeline.world().roster();
+            let names = roster.ids().map(|node| roster.name(node));
+            let clocks = drifting_clocks(&self.info, names, &mut self.scheduler.rng);
+            lines.extend(clocks.into_iter().map(|words| (player.next_line_ms(), words)));
+        }
         player.take_all(&lines);
         if has_epochs {
             self.scheduler.play_epochs(&mut player);
@@ -165,7 +181,10 @@ impl Explorer {
         if has_room && !player.is_stopped() && player.differs_with_fix() {
             self.corpus.push(Run { start, cluster: cluster.clone(), lines: player.lines.clone() });
         }
-        let (end_ms, lines, info, events) = (violation?.end_ms, player.lines, &self.info, &self.events);
+        let end_ms = violation?.end_ms;
+        let lines = player.lines;
+        let info = &self.info;
+        let events = &self.events;
         let property = info.properties.iter().find(|it| violation.is_some_and(|found| found.property == it.id))?;
         let run = Suspect { point, cluster, lines, property, info, events };
         run.holds_with_fix(&run.lines, end_ms).then(|| run.confirm(given, &mut self.scheduler))?
@@ -173,7 +192,9 @@ impl Explorer {
 
     /// Also returns whether the run is a new one.
     fn draw_start(&mut self, has_epochs: bool, may_switch: bool) -> (Run, bool) {
-        let (rng, info, mut run) = (&mut self.scheduler.rng, &self.info, Run::default());
+        let rng = &mut self.scheduler.rng;
+        let info = &self.info;
+        let mut run = Run::default();
         let is_fresh = !may_switch || self.corpus.is_empty() || chance(rng, 50);
         if !is_fresh {
             let index = rng.between(0, self.corpus.len() as u64 - 1) as usize;
@@ -183,7 +204,9 @@ impl Explorer {
             run.cluster = self.may_generate.then(|| Cluster::plain(info));
         } else if !self.has_fix || has_epochs || self.runs < SUPPORTED_RUNS {
             run.cluster = Some(Cluster::supported(info, rng));
-        } else if let Some(index) = pick(rng, &self.specific).filter(|_| chance(rng, 25)) {
+        } else if let Some(index) = pick(rng, &self.specific)
+            && chance(rng, 25)
+        {
             run.start = *index;
         } else if may_switch && chance(rng, 10) {
             run.start = rng.between(0, self.starts.len() as u64 - 1) as usize;

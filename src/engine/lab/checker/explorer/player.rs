@@ -36,7 +36,10 @@ pub struct Player<'a> {
 
 impl<'a> Player<'a> {
     pub fn new(point: &'a StartPoint<Erased>, has_fix: bool, ids: Vec<&'static str>, events: &'a Cell<u64>) -> Self {
-        let start = point.fixed.as_ref().filter(|_| has_fix).unwrap_or(point.timeline.here());
+        let start = match &point.fixed {
+            Some(fixed) if has_fix => fixed,
+            _ => point.timeline.here(),
+        };
         let indices = 0..start.standings().len();
         let longest = |params| indices.clone().map(|index| Erased::timeout_ms(&params, index)).max();
         let timeout_ms = start.world().all_params().filter_map(longest).max().filter(|ms| *ms > 0);
@@ -94,7 +97,9 @@ impl<'a> Player<'a> {
     }
 
     pub fn take_all(&mut self, lines: &[TimedStep]) {
-        lines.iter().for_each(|line| self.take(line.clone()));
+        for line in lines {
+            self.take(line.clone());
+        }
     }
 
     /// Whether the fix has an effect on this run: its last frame then comes at another time.
@@ -120,8 +125,10 @@ impl<'a> Player<'a> {
     pub fn play(&mut self, lines: &[TimedStep]) -> Option<Violation> {
         self.take_all(lines);
         let last_ms = self.lines.last().map_or(self.point.scenario.end_ms(), |(at_ms, _)| *at_ms);
-        let (middle_ms, end_ms) = (last_ms + self.timeout_ms, last_ms + 2 * self.timeout_ms);
-        let (mut lasting, mut calm_since_ms) = (self.properties.clone(), last_ms);
+        let middle_ms = last_ms + self.timeout_ms;
+        let end_ms = last_ms + 2 * self.timeout_ms;
+        let mut lasting = self.properties.clone();
+        let mut calm_since_ms = last_ms;
         loop {
             // The present state lasts until then.
             let next_ms = self.run.next_ms().unwrap_or(u64::MAX);
@@ -160,7 +167,8 @@ impl<'a> Player<'a> {
 
     /// Whether a lasting failure counts, rather than being explained by the faults.
     fn must_converge(&self) -> bool {
-        let (world, network) = (self.world(), self.world().network());
+        let world = self.world();
+        let network = self.world().network();
         let nodes_min = self.point.scenario.info().map_or(0, |info| info.proof.nodes_min);
         // Properties see the stale state of a paused node, so a comparison would only show how far it had got.
         (self.point.fixed.is_some() && world.machines().all(|(_, machine)| machine.status() != Status::Paused))

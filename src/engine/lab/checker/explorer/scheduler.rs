@@ -4,6 +4,19 @@
 //! Single faults hardly ever keep several related messages in flight while the cluster moves on, as a congested link or
 //! a retransmitting proxy does. So each epoch has its own partition and a few requests, and some of its messages, or
 //! copies of them, arrive only when a later partition heals.
+//!
+//! Single faults come right after messages and state changes as well as at random times, and requests come singly and
+//! in bursts. A run in epochs has two to five of them, and each draws:
+//!
+//! - its length: 2 to 20 message delays, or one to two of the longest timeout, which earlier runs may have revealed;
+//! - a fault that lasts until its end: none, an isolated node, a partition, a link cut in one or both directions, or a
+//!   crash, unless the workload excludes it;
+//! - one early timeout, or none;
+//! - 2 to 16 requests of the workload, at random times;
+//! - its late messages: none, a quarter or all of those sent in it, either the messages themselves or copies;
+//! - when they arrive: when its own fault is healed or, more often, that of the next epoch; in order or shuffled.
+//!
+//! Faults and requests prefer the node with the most messages in the previous epoch, which is usually the leader.
 
 use super::faults::Faults;
 use super::player::Player;
@@ -65,14 +78,18 @@ impl Scheduler {
         for fault in faults {
             let at_ms = self.wait(player, fault.contains("{message"));
             let count = if fault == REQUEST && chance(&mut self.rng, 15) { REQUESTS_MAX } else { 1 };
-            (0..count).for_each(|_| self.inject(player, at_ms, fault));
+            for _ in 0..count {
+                self.inject(player, at_ms, fault);
+            }
         }
-        (self.epoch, self.newest) = (Epoch::default(), None);
+        self.epoch = Epoch::default();
+        self.newest = None;
     }
 
     /// Lets the run go on for a random time, or number of events or of state changes. Returns the time for the fault.
     fn wait(&mut self, player: &mut Player<'_>, needs_message: bool) -> u64 {
-        let (rng, longest_ms) = (&mut self.rng, player.timeout_ms / 2);
+        let rng = &mut self.rng;
+        let longest_ms = player.timeout_ms / 2;
         let (mut events, mut changes, wait_ms) = match rng.between(0, 9) {
             0 | 1 => (0, 0, 0),
             2 | 3 => (rng.between(1, 8), 0, 0),
@@ -88,7 +105,8 @@ impl Scheduler {
             && player.step(earliest_ms + longest_ms)
         {
             let has_changed = player.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1);
-            (events, changes) = (events.saturating_sub(1), changes.saturating_sub(has_changed.into()));
+            events = events.saturating_sub(1);
+            changes = changes.saturating_sub(has_changed.into());
         }
         player.next_line_ms().max(earliest_ms)
     }
@@ -102,8 +120,11 @@ impl Scheduler {
 
     /// At the end all faults are healed and all late messages have arrived.
     pub fn play_epochs(&mut self, player: &mut Player<'_>) {
-        let (world, start_ms, rng) = (player.world(), player.next_line_ms(), &mut self.rng);
-        let (hop_ms, seen_ms) = (world.network().options.latency_ms.max(1), self.faults.timer_ms_max);
+        let world = player.world();
+        let start_ms = player.next_line_ms();
+        let rng = &mut self.rng;
+        let hop_ms = world.network().options.latency_ms.max(1);
+        let seen_ms = self.faults.timer_ms_max;
         let timer_ms = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(start_ms)).max().unwrap_or(0);
         let timer_ms = if seen_ms > 2 * timer_ms { rng.between(timer_ms, seen_ms) } else { timer_ms };
         let long_ms = timer_ms.min(player.timeout_ms / 2).max(SHORT_HOPS_MAX * hop_ms);
@@ -119,28 +140,42 @@ impl Scheduler {
             self.epoch.late_percent = 0;
             self.run_before(player, start_ms + hop_ms);
             if let [end_ms, later @ ..] = &bounds[index + 1..] {
-                let arrival_ms = *later.first().filter(|_| chance(&mut self.rng, 75)).unwrap_or(end_ms);
+                let arrival_ms = match later.first() {
+                    Some(later_ms) if chance(&mut self.rng, 75) => *later_ms,
+                    _ => *end_ms,
+                };
                 let spread_ms = if chance(&mut self.rng, 50) { 0 } else { hop_ms - 1 };
                 self.play_epoch(player, start_ms + hop_ms, *end_ms, (arrival_ms, arrival_ms + spread_ms));
             }
         }
-        (self.epoch, self.newest, self.faults.busiest) = (Epoch::default(), None, None);
+        self.epoch = Epoch::default();
+        self.newest = None;
+        self.faults.busiest = None;
     }
 
     fn play_epoch(&mut self, player: &mut Player<'_>, start_ms: u64, end_ms: u64, arrival_ms: (u64, u64)) {
-        let (rng, kinds, traffic) = (&mut self.rng, &self.faults.allowed, &self.epoch.traffic);
+        let rng = &mut self.rng;
+        let kinds = &self.faults.allowed;
+        let traffic = &self.epoch.traffic;
         let allows = |word| kinds.iter().any(|kind| kind.word == word);
         self.faults.busiest =
             player.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
-        let late_percent = *pick(rng, &[0, 25, 100, 100]).filter(|_| allows("delay")).unwrap_or(&0);
+        let late_percent = match pick(rng, &[0, 25, 100, 100]) {
+            Some(percent) if allows("delay") => *percent,
+            _ => 0,
+        };
         let is_copy = allows("duplicate") && chance(rng, 50);
         self.epoch = Epoch { late_percent, is_copy, arrival_ms, traffic: Vec::new() };
         let lasting: Vec<&str> = kinds.iter().flat_map(|kind| vec![kind.lines; kind.lasting]).collect();
         let mut plan = Vec::from_iter(pick(rng, &lasting).map(|fault| (start_ms, *fault)));
-        plan.extend((allows("force") && chance(rng, 50)).then_some((start_ms, TIMEOUT)));
+        if allows("force") && chance(rng, 50) {
+            plan.push((start_ms, TIMEOUT));
+        }
         plan.extend((0..rng.between(2, REQUESTS_MAX)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
         plan.sort_by_key(|(at_ms, _)| *at_ms);
-        plan.into_iter().for_each(|(at_ms, fault)| self.inject(player, at_ms, fault));
+        for (at_ms, fault) in plan {
+            self.inject(player, at_ms, fault);
+        }
     }
 
     fn inject(&mut self, player: &mut Player<'_>, at_ms: u64, fault: &str) {
@@ -160,8 +195,11 @@ impl Scheduler {
                 epoch.traffic.extend(ends);
                 let by_ms = rng.between(epoch.arrival_ms.0, epoch.arrival_ms.1).saturating_sub(due_ms);
                 let is_late = by_ms > 0 && chance(rng, epoch.late_percent);
+                if !is_late {
+                    continue;
+                }
                 let copy = epoch.is_copy.then_some(Action::Duplicate { envelope });
-                for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]).filter(|_| is_late) {
+                for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]) {
                     player.take((at_ms, write_action(player.world(), &action)));
                 }
             }

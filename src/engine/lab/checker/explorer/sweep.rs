@@ -14,8 +14,9 @@ use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Measured, measure, read_with};
 
 const NODES_MAX: u64 = 5;
-/// When links are cut. The cluster has formed by then.
-const BEGINS_MS: (u64, u64) = (20_000, 25_000);
+/// The earliest time at which links are cut. The cluster has formed by then.
+const BEGINS_MS_MIN: u64 = 20_000;
+const BEGINS_MS_MAX: u64 = 25_000;
 /// The delay between the convergence check and the next request.
 const PAUSE_MS: u64 = 1_000;
 
@@ -44,6 +45,51 @@ impl NetworkFault {
     /// Looks up a profile by name.
     pub fn find(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|weather| weather.word() == word)
+    }
+}
+
+/// How a script brings a [`NetworkFault`] about, and how it ends it.
+struct Profile {
+    /// Follows “… agrees” in the script's title.
+    title: &'static str,
+    /// A template for the network's options at the start.
+    network: &'static str,
+    /// A template for the fault that interrupts a request.
+    fault: Option<&'static str>,
+    /// The action that heals the network.
+    repair: &'static str,
+    /// How long the network is degraded; 0 if it is never healed.
+    for_ms: u64,
+}
+
+impl Profile {
+    fn of(fault: NetworkFault) -> Self {
+        match fault {
+            NetworkFault::Loss => Self {
+                title: "after 5 % loss for 100 s",
+                network: "loss=5%",
+                fault: None,
+                repair: "network loss=0%",
+                for_ms: 100_000,
+            },
+            NetworkFault::LinkCut => Self {
+                title: "after one link was cut for 30 s",
+                network: "",
+                fault: Some(CUT),
+                repair: "merge",
+                for_ms: 30_000,
+            },
+            NetworkFault::AllCut => Self {
+                title: "after all links were cut for 120 s",
+                network: "",
+                fault: Some(BLACKOUT),
+                repair: "merge",
+                for_ms: 120_000,
+            },
+            NetworkFault::Latency => {
+                Self { title: "on a slow network", network: "latency={5..900}ms", fault: None, repair: "", for_ms: 0 }
+            }
+        }
     }
 }
 
@@ -77,17 +123,14 @@ impl Trial {
 /// A script that cannot be read or started has only its requests, so that playing it gives the error.
 fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Option<String> {
     let info = registry.info(module.key)?;
-    let (title, network, fault, repair, for_ms) = match weather {
-        NetworkFault::Loss => ("after 5 % loss for 100 s", "loss=5%", None, "network loss=0%", 100_000),
-        NetworkFault::LinkCut => ("after one link was cut for 30 s", "", Some(CUT), "merge", 30_000),
-        NetworkFault::AllCut => ("after all links were cut for 120 s", "", Some(BLACKOUT), "merge", 120_000),
-        NetworkFault::Latency => ("on a slow network", "latency={5..900}ms", None, "", 0),
-    };
-    let (rng, proof) = (&mut SimRng::new(seed), info.proof);
+    let Profile { title, network, fault, repair, for_ms } = Profile::of(weather);
+    let rng = &mut SimRng::new(seed);
+    let proof = info.proof;
     let names = &NAMES[..rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize];
     let start = [("nodes", &*names.join(" ")), ("network", &expand(network, &[], rng)), ("seed", &seed.to_string())];
     let header = head(&format!("{} agrees {title}", module.words()), module, &start);
-    let (begins_ms, first) = (rng.between(BEGINS_MS.0, BEGINS_MS.1), rng.between(1, names.len() as u64) as usize);
+    let begins_ms = rng.between(BEGINS_MS_MIN, BEGINS_MS_MAX);
+    let first = rng.between(1, names.len() as u64) as usize;
     let fill =
         |text: &str, n: usize| text.replace("{n}", &n.to_string()).replace("{node}", names[(first + n) % names.len()]);
     let [before, interrupted, during, after] = [0, 1, 2, 3].map(|number| match proof.ask {
@@ -106,9 +149,12 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     // If the first request may decide everything, half of the trials leave it to the faults.
     let is_one_shot = proof.ask.is_empty() || info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
     let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && for_ms > 0);
-    // A late request might still be in flight at the convergence check.
-    let early = [(begins_ms / 2, before), (begins_ms, interrupted)].into_iter().skip(skipped);
-    early.filter(|(at_ms, _)| for_ms > 0 || *at_ms <= info.patience_ms / 2).for_each(|line| player.take(line));
+    for (at_ms, request) in [(begins_ms / 2, before), (begins_ms, interrupted)].into_iter().skip(skipped) {
+        // A late request might still be in flight at the convergence check.
+        if for_ms > 0 || at_ms <= info.patience_ms / 2 {
+            player.take((at_ms, request));
+        }
+    }
     let mut scheduler = Scheduler::new(Faults::default(), !seed);
     let healed_ms = for_ms + fault.map_or(0, |fault| scheduler.interrupt(&mut player, begins_ms, fault));
     if for_ms > 0 {
@@ -119,7 +165,10 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let after = if proof.ask.is_empty() && !after.is_empty() { format!("every 1ms {after} for 1ms") } else { after };
     let at = |ms| format!("at {}", write_duration_ms(ms));
     player.lines.extend([(healed_ms, repair.to_owned()), (agreed_ms + PAUSE_MS, after)]);
-    let mut script = player.lines.iter().fold(header, |script, (at_ms, words)| script + &line(&at(*at_ms), words));
+    let mut script = header;
+    for (at_ms, words) in &player.lines {
+        script += &line(&at(*at_ms), words);
+    }
     script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.patience_ms));
     for property in &info.properties {
         let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&at(agreed_ms), ""] };

@@ -2,6 +2,9 @@
 //!
 //! Switching a rule shifts the timing of everything after it, so one run that holds with the fix can be luck. The fix
 //! therefore also has to hold in variations of the run, with other seeds and times.
+//!
+//! If other rules are switched too, a control experiment on fresh runs rejects the counterexample when those rules fail
+//! about as often with the fix.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -79,7 +82,10 @@ impl Suspect<'_> {
         self.failing_variations(VARIATIONS_AFTER).filter(|it| altered.is_none() || *it >= FAILING_VARIATIONS_MIN)?;
         self.shorten_waits();
         self.failing_variations(VARIATIONS_BEFORE)?;
-        let (violation, lines) = self.blame(&self.lines).filter(|_| self.is_lasting() && !self.is_race())?;
+        let (violation, lines) = self.blame(&self.lines)?;
+        if !self.is_lasting() || self.is_race() {
+            return None;
+        }
         let start = if self.cluster.is_some() { self.point.generated() } else { given.clone() };
         let found = Found { altered, ..Found::new(&self.point, start, lines, violation) };
         let scenario = read_with(self.point.scenario.registry(), &found.counterexample.script, None).ok()?;
@@ -105,7 +111,9 @@ impl Suspect<'_> {
         }
         let mut player = self.player(true, |kind| kind == PropertyKind::Safety);
         player.take_all(lines);
-        end_ms.into_iter().for_each(|end_ms| player.run_until(end_ms));
+        if let Some(end_ms) = end_ms {
+            player.run_until(end_ms);
+        }
         let fails_at_end = end_ms.is_some() && player.fails(self.property.id);
         !fails_at_end && player.play(&[]).is_none() && !player.is_stopped()
     }
@@ -113,7 +121,8 @@ impl Suspect<'_> {
     /// The violation and the lines that lead to it, but only if the fix prevents it.
     fn blame(&self, lines: &[TimedStep]) -> Option<(Violation, Vec<TimedStep>)> {
         let mut player = self.player(false, |_| false);
-        let (violation, lines) = (player.play(lines)?, player.lines);
+        let violation = player.play(lines)?;
+        let lines = player.lines;
         self.holds_with_fix(&lines, violation.end_ms).then_some((violation, lines))
     }
 
@@ -158,19 +167,27 @@ impl Suspect<'_> {
 
     /// How many variations fail without the fix; `None` if one fails with it.
     fn failing_variations(&self, count: u64) -> Option<usize> {
+        if self.point.fix.is_empty() {
+            return Some(0);
+        }
         let vary = |seed: u64| {
             let cluster = self.cluster.clone().map(|it| Cluster { seed: it.seed + seed, ..it });
             let mut run = cluster.map_or(Some(self.clone()), |it| self.in_cluster(it))?;
             // Shorter waits expose a fix that merely wins a race against a fault.
-            let (mut rng, [mut old_ms, mut new_ms]) = (SimRng::new(seed), [run.point.scenario.end_ms() + 1; 2]);
-            for (at_ms, _) in run.lines.iter_mut().filter(|_| seed % 2 == 1) {
-                let wait_ms = at_ms.saturating_sub(old_ms);
-                new_ms += if seed % 4 == 1 { wait_ms + rng.between(0, SHIFT_MS_MAX) } else { rng.between(0, wait_ms) };
-                old_ms = std::mem::replace(at_ms, new_ms);
+            if seed % 2 == 1 {
+                let mut rng = SimRng::new(seed);
+                let mut old_ms = run.point.scenario.end_ms() + 1;
+                let mut new_ms = old_ms;
+                for (at_ms, _) in &mut run.lines {
+                    let wait_ms = at_ms.saturating_sub(old_ms);
+                    new_ms +=
+                        if seed % 4 == 1 { wait_ms + rng.between(0, SHIFT_MS_MAX) } else { rng.between(0, wait_ms) };
+                    old_ms = std::mem::replace(at_ms, new_ms);
+                }
             }
             run.holds_with_fix(&run.lines, None).then(|| usize::from(run.fails(false, &run.lines)))
         };
-        (1..=count).filter(|_| !self.point.fix.is_empty()).map(vary).sum()
+        (1..=count).map(vary).sum()
     }
 
     /// Whether the fix merely wins a race: the property fails with it too if one line comes a few messages earlier or
@@ -192,7 +209,8 @@ impl Suspect<'_> {
     /// A control experiment on fresh runs. If the other rules violate the property about as often with the fix as
     /// without it, they are the cause, and the fix only happens to avoid one of their failures.
     fn is_fix_decisive(&self, scheduler: &mut Scheduler) -> bool {
-        let (mut without, mut with) = (0, 0);
+        let mut without = 0;
+        let mut with = 0;
         for _ in 0..CONTROL_RUNS {
             let mut player = Player::new(&self.point, false, Vec::new(), self.events);
             scheduler.play_single_faults(&mut player, true, false, true);
