@@ -1,5 +1,8 @@
 // The checker in the page's own worker, for `npm run bench`. `node xtask/main.mjs bench checker` prints the time to the
 // first counterexample for each rule.
+//
+// The slowest rules are the sockets' `rain_tree`, `resend_unacked` and `reuse_inbound`, whose time goes into the
+// signatures of the handshakes. A single run of the first can take 9 s.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,20 @@
 // Benchmarks the page's responsiveness on a desktop screen, for the table of `npm run bench`. Work is measured as CPU
 // time of the page's main thread, including layout and paint, because machine load affects that less. Waits are
 // measured in wall-clock time.
+//
+// The window is 1440 × 900. These are medians of five runs, which differ by half; docs/performance.md has the others.
+//
+//   opening a view: 5 nodes; 50                                    13–79 ms; 9–139 ms
+//   the longest event loop delay while 50 nodes play at top speed  47 ms
+//   explaining a failure at frame 11,045                           0.46 s (median of three)
+//   the largest paint at 1.6 Mbit/s, with a CPU four times slower  0.9 s
+//   from the first press until the clock moves                     86 ms
+//
+// During playback the page draws new events at most thirty times a second, the clock alone ten times, and moving
+// messages at every animation frame. A drag that passes more than 100 frames between two renders is drawn in outline:
+// the cells, the step's sentence and the clock follow at once, while timers, change marks and the picture wait until
+// the slider has rested for 200 ms. The drags here are of that kind. A cluster of more than 24 nodes is also drawn in
+// outline at top speed, and a table of more than 24 rows that changes quickly draws only the rows in view.
 
 import {
   dragTo,

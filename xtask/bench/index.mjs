@@ -1,5 +1,26 @@
 // `npm run bench`: measures sizes and speeds and prints them as one table, with their budgets. A missed budget is
 // marked in the table but does not fail the command. `--help` lists the groups of rows.
+//
+// docs/performance.md has the figures that users need. In the group `page`, a seek in 10,000 frames of five nodes takes
+// 4.6 ms without paint (95th percentile).
+//
+// The group `commit` compares Raft's step function with the crate `raft` 0.7, on one thread with instant delivery and
+// no simulator. These are medians of three rounds, which differ by up to 13 %.
+//
+//   nodes, commands in flight               3, 1   3, 64   5, 1   5, 64
+//   commit rate against `raft`              2.95   4.5     3.0    5.2
+//   µs per commit in Chromium (`core`)      1.9    1.2     3.0    2.1
+//
+// Part of the lead is a difference in design: `raft` announces each commit in a second round of messages, while
+// followers here learn of it with the next append. Without that round (`skip_bcast_commit`), `raft` needs 70 % of its
+// time. A commit costs the same with 1,000,000 log entries as with 10,000.
+//
+// The sockets, from `cargo bench -p benches --bench over_sockets` and `--bench socket_pair`:
+//
+//   commands a second on three Raft nodes, 1 in flight    61,000 over sockets, 218,000 without
+//   the same, 64 in flight                                142,000 over sockets, 633,000 without
+//   a broadcast to 27, 243 and 2,187 nodes                0.17 ms, 2.6 ms, 72 ms
+//   one pair, payloads of 64 B, 4 KiB and 1 MiB           127 MiB/s, 3.1 GiB/s, 0.6 GiB/s
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';

@@ -1,5 +1,14 @@
 // The native checker's part of `npm run bench`: its longest proof, and the comparisons in benches/checker.
 // `node xtask/main.mjs bench proof` runs only this part. The ratios between thread counts need an idle machine.
+//
+// `bench proof PROGRAM BASELINE` compares two builds of the command line. Times are medians of three rounds. A second
+// thread gains little, because the protocol's steps, its observer, its invariants, the walks and the timed runs stay on
+// the calling thread, and the proof has to wait for the walks' counterexample.
+//
+// Both sides of a comparison visit the same states, without reductions, and run the same steps and invariants. With
+// `--quick`, the search is 60 times as fast as the reference search, which clones whole worlds (125,911 states). The
+// model for Stateright is then MC-RAFT 3 2 0 3; the full benchmark uses one of 8,905,222 states. The search counts 62
+// bytes per state for Raft, and 43 for MC-RAFT.
 
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

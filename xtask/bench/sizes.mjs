@@ -1,4 +1,17 @@
-// The sizes of the package as last built, against their ceilings.
+// The sizes of the package as last built, against their budgets. Each budget was set 5 % above the size in
+// docs/performance.md, so that growth is noticed.
+//
+// Every module contains the engine, and npm's gzip shares nothing between files. The modules under `wasm/`, the single
+// file and the command line alone take 5.7 MB, and each is at a path that programs rely on.
+//
+// No single part accounts for much of a module. These are the largest in Raft's, in kB, with functions grouped by name
+// and each group compressed alone. The build's last step, xtask/build/shrink.mjs, then takes 6 % off the whole.
+//
+//   63  the lab: frames, captions, history, search    34  generic iterators, collections and sorts
+//   53  the scenario language                         30  derived `Clone`, `Hash` and `Eq`, and destructors
+//   42  Raft: protocol, table, narration, properties  25  the JavaScript bindings
+//   37  the simulator                                 18  the encoding for workers
+//   35  all text and other static data
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,31 +19,28 @@ import { PKG, sizeOf } from '../build/files.mjs';
 import { moduleOf } from '../build/modules.mjs';
 import { must } from '../shell.mjs';
 
-/** A size may exceed the one recorded here and in docs/performance.md by this factor. */
-const CEILING = 1.05;
 /** With gzip. */
-const MODULE_KB = {
-  watercraft: 327,
-  raft: 376,
-  itchain: 391,
-  pocket: 410,
-  'watercraft-sockets': 446,
-  'raft-sockets': 497,
-  'itchain-sockets': 507,
-  trace: 210,
-  editor: 227,
-  checker: 551,
-  'checker-2': 625,
-  explainer: 620,
-  plugin: 632,
-  'plugin-tools': 818,
-  'plugin-wasi': 836,
+const MODULE_MAX_KB = {
+  watercraft: 343,
+  raft: 394,
+  itchain: 410,
+  pocket: 430,
+  'watercraft-sockets': 468,
+  'raft-sockets': 521,
+  'itchain-sockets': 532,
+  trace: 220,
+  editor: 238,
+  checker: 578,
+  plugin: 663,
+  'plugin-tools': 877,
 };
-const SHELL_KB = 5.4;
-const TARBALL_KB = 11_760;
+const SHELL_MAX_KB = 5.67;
+const TARBALL_MAX_KB = 12_348;
+/** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
+export const ONLY_RAFT_MAX_KB = 7970;
 const COPIED = [
-  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', kB: 7590 },
-  { name: 'consensus-lab', entry: 'element.js', kB: 20_250 },
+  { name: 'consensus-lab/only/raft', entry: 'only-raft.js', max_kB: ONLY_RAFT_MAX_KB },
+  { name: 'consensus-lab', entry: 'element.js', max_kB: 21_262 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
@@ -38,19 +48,19 @@ const ANY_REFERENCE = /(?<=(?:from|import\(?|new URL\()")\.\/[^"]+/g;
 
 /** @returns {Promise<import('./index.mjs').Row[]>} */
 export async function sizeRows() {
-  const modules = Object.entries(MODULE_KB).map(([key, kB]) =>
-    row(`the module ${key}, gzip`, sizeOf(moduleOf(key)).gzip, kB),
+  const modules = Object.entries(MODULE_MAX_KB).map(([key, max_kB]) =>
+    row(`the module ${key}, gzip`, sizeOf(moduleOf(key)).gzip, max_kB),
   );
   const shell = totalOf(reachedFrom('element.js', STATIC_IMPORT), 'gzip');
-  const copied = COPIED.map(({ name, entry, kB }) => {
+  const copied = COPIED.map(({ name, entry, max_kB }) => {
     const files = reachedFrom(entry, ANY_REFERENCE);
-    return row(`what a bundler such as Vite copies for ${name}`, totalOf(files, 'raw'), kB, files.length);
+    return row(`what a bundler such as Vite copies for ${name}`, totalOf(files, 'raw'), max_kB, files.length);
   });
   const { size, entryCount } = await tarball();
   return [
     ...modules,
-    row('an element out of sight, gzip', shell, SHELL_KB),
-    row('the npm tarball', size, TARBALL_KB, entryCount),
+    row('an element out of sight, gzip', shell, SHELL_MAX_KB),
+    row('the npm tarball', size, TARBALL_MAX_KB, entryCount),
     ...copied,
   ];
 }
@@ -80,9 +90,8 @@ async function tarball() {
   return JSON.parse(output)[0];
 }
 
-/** @param {string} what @param {number} bytes @param {number} recorded_kB @param {number} [files] */
-function row(what, bytes, recorded_kB, files) {
-  const max_kB = recorded_kB * CEILING;
+/** @param {string} what @param {number} bytes @param {number} max_kB @param {number} [files] */
+function row(what, bytes, max_kB, files) {
   const measured = `${(bytes / 1000).toFixed(1)} kB${files ? ` in ${files} files` : ''}`;
   return { what, measured, budget: `${max_kB.toFixed(1)} kB`, holds: bytes <= max_kB * 1000 };
 }

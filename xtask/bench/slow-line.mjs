@@ -3,6 +3,9 @@
 //
 // By default the page jumps to the lab, so nothing is prefetched; `--scroll` scrolls there gradually. `--files` lists
 // when each file arrived. `--page` selects another host page, such as a bundled one.
+//
+// The table's header appears after 0.6 s for a scenario, and after 0.8 to 1.4 s for any other kind of embed.
+// docs/performance.md has the later times.
 
 import { readFileSync } from 'node:fs';
 import { launch } from '../test/browsers.mjs';

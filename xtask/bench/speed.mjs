@@ -1,5 +1,19 @@
 // The simulation's speed and memory, for `npm run bench`: the element at top speed against the native command line and
 // against bare workers, and a large cluster's memory. Each ratio is the median of pairs that ran in turn.
+//
+// docs/performance.md has the rates, as medians of five pairs by the wall clock. Five bare workers echo 43,000 messages
+// a second. Where the time and the memory go:
+//
+// - The core has no single large cost. The protocol's step is about a tenth of a frame; the rest is the network,
+//   timers, hashing, allocation and checkpoints. The modules are optimised for size, and the native program for speed.
+// - At top speed the element draws four times a second, without messages in the picture. It simulates in slices of 8
+//   ms, whose number of events adapts to the cost of a step, and handles input between them.
+// - With workers, the page posts one batch per node and slice. It waits only when 16,384 steps, or eight batches of one
+//   node, are unconfirmed, and at the end of an operation. So the limit is not the round trip: each step is encoded,
+//   and is run and hashed twice.
+// - A frame stores only its action, so most of the memory is checkpoints. A branch keeps checkpoints with up to 12,000
+//   copies of machines or 600,000 messages in flight. Beyond that it drops every other one, but keeps at least eight,
+//   and a seek replays more frames.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
