@@ -31,8 +31,6 @@ test('the package has no duplicate files', () => {
     /^page\/(worker|plugin-host)\.js$/,
     // The page and the element are separate bundles, which have these two chunks in common.
     /^page\/(custom-core|rule-set)-\w+\.js$/,
-    // These modules have the exports of `checker` and `plugin-tools`, and so the same generated glue.
-    /^(checker-2\/core|plugin-wasi\/glue)\.js$/,
   ];
   const files = filesUnder(PACKAGE).filter((file) => !known.some((it) => it.test(path.relative(PACKAGE, file))));
   const contents = files.map((file) => readFileSync(file, 'latin1'));

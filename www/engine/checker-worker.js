@@ -22,7 +22,7 @@ function post(message) {
   self.postMessage(message);
 }
 
-/** @typedef {{module: string, core?: string}} Source - the URLs of the first checker, and of another module's glue */
+/** @typedef {{module: string, core?: string}} Source - the URLs of the checker, and of a custom core's glue */
 
 /**
  * @param {{plugin: import('./plugins.js').Plugin, files: ReturnType<typeof import('./plugin-files.js').pluginFiles>}} source

@@ -3,9 +3,8 @@
  * is cancelled. The worker and its module are loaded on first use.
  */
 
-import { IN_SECOND, checkerFiles } from './checker-files.js';
+import { checkerFiles } from './checker-files.js';
 import { pluginFiles } from './plugin-files.js';
-import { whatRuns } from './script-head.js';
 
 /** @typedef {import('./messages.js').Setup['core']} Custom */
 /** @typedef {import('./messages.js').HuntAsked} HuntAsked */
@@ -27,17 +26,15 @@ import { whatRuns } from './script-head.js';
 
 const LOST = 'The checker could not be loaded. Check the connection and try again.';
 const LANES_MAX = 7;
-const MODULE = checkerFiles('').module;
+const MODULE = checkerFiles().module;
 
 /**
  * Tells the worker which module to load.
- * @param {{core?: Custom, protocol?: string, script?: string}} question
+ * @param {{core?: Custom}} question
  */
-export function sourceOf({ core, protocol, script = '' }) {
+export function sourceOf({ core }) {
   if (typeof core === 'object') return { module: MODULE, plugin: core, files: pluginFiles() };
-  const key = whatRuns(script).protocol ?? protocol ?? '';
-  const glue = core || (IN_SECOND.includes(key) && checkerFiles(key).glue);
-  return { module: MODULE, ...(glue && { core: glue }) };
+  return { module: MODULE, ...(core && { core }) };
 }
 
 /** How many further workers a search gets. Each has its own memory, so a limit on that allows one. @param {HuntAsked} asked */
@@ -61,7 +58,7 @@ function browserWorker() {
  */
 export function startSearch(kind, { core, ...asked }, { hear, fail }, makeWorker = browserWorker) {
   const worker = makeWorker();
-  const source = sourceOf({ ...asked, core });
+  const source = sourceOf({ core });
   const workers = [worker];
   let isOver = false;
   const end = () => {
@@ -113,7 +110,7 @@ export async function writeItf({ core, ...run }, makeWorker = browserWorker) {
     return await new Promise((resolve, reject) => {
       worker.onmessage = ({ data }) => {
         const message = /** @type {import('./checker-worker.js').FromChecker} */ (data);
-        if (message.type === 'hello') worker.postMessage({ ...run, ...sourceOf({ ...run, core }) });
+        if (message.type === 'hello') worker.postMessage({ ...run, ...sourceOf({ core }) });
         else if (message.type === 'itf') resolve(message.text);
         else if (message.type === 'failed') reject(new Error(message.message));
       };

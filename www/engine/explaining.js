@@ -18,7 +18,7 @@ const SLICE_MS = 8;
  * @param {() => Promise<Tools>} [loadTools] - loads the module that computes chains if the core does not
  * @returns {Pick<import('./messages.js').Lab, 'mainFailure' | 'failure' | 'explain' | 'requirements'>}
  */
-export function explaining(core, loadTools = () => loadBuiltIn(core.setup().module)) {
+export function explaining(core, loadTools = loadBuiltIn) {
   /** The core computes one chain at a time. @type {Promise<unknown>} */
   let queue = Promise.resolve();
   return {
@@ -49,20 +49,18 @@ async function inSlices(explainer) {
   }
 }
 
-/** By the URL of the glue. @type {Map<string, Promise<Tools>>} */
-const loaded = new Map();
+/** @type {Promise<Tools> | undefined} */
+let loading;
 
-/** @param {string} key - of the run's module */
-async function loadBuiltIn(key) {
-  const { glue, module } = checkerFiles(key);
+function loadBuiltIn() {
   const load = async () => {
+    const { glue, module } = checkerFiles();
     const tools = await importAgain(glue);
     await tools.default({ module_or_path: module });
     return tools;
   };
-  const loading = loaded.get(glue) ?? load();
-  loaded.set(glue, loading);
-  loading.catch(() => loaded.delete(glue));
+  loading ??= load();
+  loading.catch(() => (loading = undefined));
   return loading;
 }
 

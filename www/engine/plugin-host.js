@@ -1,6 +1,6 @@
 /**
  * Loads a plug-in into its own instance of the module in pkg/plugin, which is then its core. An instance of the larger
- * module in pkg/plugin-tools searches, edits and explains its runs. For a WASI program, pkg/plugin-wasi is both.
+ * module in pkg/plugin-tools searches, edits and explains its runs. Only that one can host a WASI program.
  *
  * The page, the nodes' workers and the checker's worker each import this file by its URL, and only for a plug-in. So it
  * is bundled by itself, and is told where the other files are.
@@ -71,20 +71,19 @@ export async function openEmpty(files, read = download) {
 const EXPORTS_BYTES_MAX = 1 << 20;
 
 /**
- * The files of the module that can run this code. Those for a WASI program are no literals, so no bundler copies them.
- * @param {Files} files
+ * The files of the module that can run this code.
+ * @param {Files & Partial<AllFiles>} files
  * @param {Uint8Array} [wasm]
  * @returns {Files}
  */
 function filesFor(files, wasm) {
   if (!new TextDecoder().decode(wasm?.subarray(0, EXPORTS_BYTES_MAX)).includes('\x08lab_wake\0')) return files;
-  const beside = (/** @type {string} */ name) => new URL(`../plugin-wasi/${name}`, files.module).href;
-  return { ...files, glue: beside('glue.js'), module: beside('core_bg.wasm') };
+  return { ...files, glue: files.toolsGlue ?? files.glue, module: files.toolsModule ?? files.module };
 }
 
 /**
  * Rejects with an `Error` if the lab's files cannot be loaded, and with `{message, line}` if the plug-in is at fault.
- * @param {Files} usual
+ * @param {Files & Partial<AllFiles>} usual
  * @param {Plugin} plugin
  * @param {Read} [read]
  * @returns {Promise<PluginCore>}

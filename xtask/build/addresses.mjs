@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PKG, WWW } from './files.mjs';
 import { TRACE } from './module-list.mjs';
-import { CHECKERS, EXPLAINER } from './modules.mjs';
+import { CHECKER } from './modules.mjs';
 import { PREVIEWS } from './previews.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, Stop } from '../shell.mjs';
@@ -31,15 +31,10 @@ export function withAddresses(modules) {
   const all = JSON.parse(readFileSync(LIST, 'utf8'));
   const scenarios = all.filter(({ id }) => existsSync(path.join(PREVIEWS, `${id}.json`)));
   const pluginFiles = [...readFileSync(PLUGIN_FILES, 'utf8').matchAll(/(\w+): new URL\('(?:\.\/|.*\/pkg\/)(.+?)'/g)];
-  const explainers = { ...CHECKERS, [EXPLAINER]: modules.filter((key) => key.endsWith('-sockets')) };
   const cores = objectOf([
     ...modules.map((key) => [key, addressOf(`wasm/${key}/core_bg.wasm`)]),
-    ...Object.entries(explainers).flatMap(([folder, protocols]) =>
-      protocols.flatMap((protocol) => [
-        [`${protocol}-checker`, addressOf(`${folder}/core_bg.wasm`)],
-        [`${protocol}-glue`, addressOf(`${folder}/core.js`)],
-      ]),
-    ),
+    [`${CHECKER}-module`, addressOf(`${CHECKER}/core_bg.wasm`)],
+    [`${CHECKER}-glue`, addressOf(`${CHECKER}/core.js`)],
     ...pluginFiles.map(([, name, file = '']) => [`${PLUGINS}-${name}`, addressOf(file)]),
   ]);
   const transports = JSON.stringify(Object.fromEntries(all.map(({ id, text }) => [id, whatRuns(text).transport])));
@@ -59,7 +54,7 @@ export const pluginFiles = () => (${objectOf(pluginFiles.map(([, name = '']) => 
       }));
       plugin.onLoad({ filter: /[\\/]engine[\\/]checker-files\.js$/ }, () => ({
         contents: `import { addressOf } from './bundled-address.js';
-export const checkerFiles = (key) => ({ glue: addressOf(key + '-glue').href, module: addressOf(key + '-checker').href });`,
+export const checkerFiles = () => ({ glue: addressOf('${CHECKER}-glue').href, module: addressOf('${CHECKER}-module').href });`,
       }));
       plugin.onResolve({ filter: /^folder:/ }, ({ path: name }) => ({ path: name.split(':')[1], namespace: 'folder' }));
       plugin.onLoad({ filter: /./, namespace: 'folder' }, ({ path: folder }) => {
@@ -83,6 +78,8 @@ export function writeSingleProtocolEntries(modules) {
   for (const kept of [...protocols, PLUGINS]) {
     const only = code.replace(entry, (whole, key) => {
       const owner = protocols.find((one) => one === key.split('-')[0]) ?? PLUGINS;
+      // Plug-ins have tools of their own.
+      if (key.startsWith(`${CHECKER}-`)) return kept === PLUGINS ? '' : whole;
       return owner === kept || key === TRACE ? whole : '';
     });
     if (protocols.some((other) => other !== kept && new RegExp(`"\\./(wasm/)?${other}`).test(only))) {

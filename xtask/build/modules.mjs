@@ -13,7 +13,7 @@ import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listRuleResults } from './rule-results.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
-import { PLUGIN, PLUGIN_TOOLS, PLUGIN_WASI, completePluginModule } from './plugins.mjs';
+import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
 import { workQueue } from './queue.mjs';
 import { listScenarios } from './scenarios.mjs';
 import { shrink } from './shrink.mjs';
@@ -35,16 +35,10 @@ export const OPENING = 'raft';
 const EDITOR = 'editor';
 /** One core for all protocols and for traces. Without it, the single file would have the engine once for each. */
 export const ALL = 'all-protocols';
-/**
- * The checker's modules, with the protocols of each; www/engine/checker-files.js chooses among them. One module for all would
- * be a large download, and one for each protocol would repeat the engine four times in the package.
- * @type {Record<string, string[]>}
- */
-export const CHECKERS = { checker: ['watercraft', 'raft'], 'checker-2': ['itchain', 'pocket'] };
-/** Computes the chain of a failure over sockets. The checker's modules do so for their protocols. */
-export const EXPLAINER = 'explainer';
+/** Searches the runs of every built-in protocol, and computes the chain of a failure. */
+export const CHECKER = 'checker';
 /** The modules whose folders are directly in pkg/. */
-const OTHERS = [PLUGIN, EDITOR, ...Object.keys(CHECKERS), PLUGIN_TOOLS, EXPLAINER, PLUGIN_WASI, ALL];
+const OTHERS = [PLUGIN, EDITOR, CHECKER, PLUGIN_TOOLS, ALL];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 /** Further inputs of a `dist` module. */
@@ -58,12 +52,11 @@ function buildOrder({ modules }) {
 /** @param {string} key @param {Workspace} workspace */
 function featuresOf(key, { modules }) {
   if (key === PLUGIN) return ['plugin-core'];
-  if (key === PLUGIN_TOOLS) return ['plugin-host'];
-  if (key === EXPLAINER) return [key, ...modules.filter((one) => one.endsWith('-sockets'))];
+  if (key === PLUGIN_TOOLS) return ['plugin-wasi'];
+  if (key === CHECKER) return ['check', ...modules];
   if (key === EDITOR) return [key, ...modules];
   if (key === ALL) return ['protocols', TRACE];
-  const checked = CHECKERS[key];
-  return checked ? ['check', ...checked] : [key];
+  return [key];
 }
 
 /** @param {string} key */
@@ -210,7 +203,7 @@ async function bind(key, workspace, stamp, tool) {
     // This module imports no source of randomness, so its glue may differ from the protocols'.
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     writeFileSync(script, stubOf(glue, './glue.js'));
-  } else if ([PLUGIN, PLUGIN_TOOLS, PLUGIN_WASI].includes(key)) {
+  } else if ([PLUGIN, PLUGIN_TOOLS].includes(key)) {
     // Each plug-in gets its own instance.
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     rmSync(script);

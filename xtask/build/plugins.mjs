@@ -10,10 +10,8 @@ import { PKG } from './files.mjs';
 
 /** The module's key. */
 export const PLUGIN = 'plugin';
-/** The key of the module that searches, edits and explains the runs of a plug-in. */
+/** The key of the module that searches, edits and explains the runs of a plug-in, and that hosts WASI programs. */
 export const PLUGIN_TOOLS = 'plugin-tools';
-/** The key of the module that is both of those for a WASI program. */
-export const PLUGIN_WASI = 'plugin-wasi';
 const PLUGIN_FOLDER = path.join(PKG, PLUGIN);
 const CARDS = path.join(PLUGIN_FOLDER, 'cards.json');
 const QUICKJS = path.join(ROOT, 'node_modules', 'quickjs-wasi');

@@ -12,13 +12,10 @@ const STATUS = '/compiling.json';
 /** @type {Record<string, string>} */
 const TITLES = {
   checker: 'The checker',
-  'checker-2': 'The checker',
   editor: 'The script editor’s help',
   trace: 'The trace reader',
   plugin: 'The engine for plug-ins',
-  'plugin-tools': 'The checker for plug-ins',
-  'plugin-wasi': 'The host of WASI programs',
-  explainer: 'The code that explains failures',
+  'plugin-tools': 'The module with the tools for plug-ins',
 };
 
 /** @param {string} file */
