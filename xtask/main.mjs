@@ -24,8 +24,16 @@ const COMMANDS = {
   },
   build: {
     about: 'Build the npm package in pkg/',
-    options: { 'profile NAME': 'dist (default) is what is published; page is quicker and omits the CLI' },
+    options: {
+      'profile NAME': 'dist (default) is what is published; page is quicker and omits the CLI and the handbook',
+    },
     load: () => import('./build/index.mjs'),
+  },
+  site: {
+    about: 'Write the lab page and the handbook as a static site',
+    operands: 'FOLDER',
+    options: { 'profile NAME': 'dist (default) is what is published; page is quicker, for tests' },
+    load: () => import('./site.mjs'),
   },
   libraries: {
     about: 'Build the plug-ins that wrap real libraries, for `npm start` to serve',
@@ -36,6 +44,7 @@ const COMMANDS = {
     operands: '[PART…]',
     options: {
       quick: 'the edit loop: unit tests and scenarios; the operands are crates, like raft',
+      long: 'the second tier, which CI runs after npm test',
       all: 'also the slow parts, and every case of the other parts',
     },
     load: () => import('./test/index.mjs'),

@@ -21,6 +21,7 @@ import { UsageError } from './usage-error.js';
  */
 
 const DEFAULT_PORT = 8080;
+const PRIVILEGED_PORT_MAX = 1023;
 
 /** How many ports after the wanted one are tried. */
 const PORTS_MAX = 20;
@@ -186,9 +187,10 @@ async function listen(server, port) {
     });
     const address = server.address();
     if (!error && address && typeof address === 'object') return address.port;
-    if (error?.code === 'EACCES')
+    if (error?.code === 'EACCES' && candidate <= PRIVILEGED_PORT_MAX)
       throw new UsageError(`Port ${candidate} needs administrator rights. Choose one above 1023 with --port.`);
-    if (error?.code !== 'EADDRINUSE') throw error;
+    // Windows reserves ranges of higher ports, and reports EACCES for those.
+    if (error?.code !== 'EADDRINUSE' && error?.code !== 'EACCES') throw error;
   }
   throw new UsageError(`Ports ${port} to ${last} are all in use. Choose another with --port.`);
 }

@@ -3,6 +3,7 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { laneImports, send } from './lanes.js';
@@ -27,6 +28,10 @@ const environment = {
   COLUMNS: columns,
 };
 const host = new WasiHost([file, ...args], { ...environment, ...process.env });
+// A Windows console reads bytes in its own code page. Only the main thread's streams convert UTF-8 for it.
+if (process.platform === 'win32' && !lane) {
+  for (const fd of [1, 2].filter(isatty)) host.writers.set(fd, (bytes) => parentPort?.postMessage({ fd, bytes }));
+}
 const memory = () => /** @type {WebAssembly.Memory} */ (instance.exports['memory']);
 /** @type {WebAssembly.Instance} */
 const instance = new WebAssembly.Instance(module, {

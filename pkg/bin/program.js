@@ -43,6 +43,12 @@ export async function runProgram(args) {
   // Ctrl-C kills the process until the program asks to catch it, as it does natively.
   const interrupt = () => Atomics.store(isInterrupted, 0, 1);
   worker.on('message', (message) => {
+    if (typeof message === 'object') {
+      // Output for a Windows console.
+      const stream = message.fd === 1 ? process.stdout : process.stderr;
+      stream.write(message.bytes);
+      return;
+    }
     for (const signal of ['SIGINT', 'SIGTERM']) {
       process.off(signal, interrupt);
       if (message === 'catch-interrupt') process.on(signal, interrupt);

@@ -68,6 +68,8 @@ export class WasiHost {
   #nextFd = ROOT_FD + 1;
   /** Whether the program has read something that cannot be read again, such as a pipe. */
   hasReadStream = false;
+  /** By descriptor: what takes its output in place of the file. @type {Map<number, (bytes: Uint8Array) => void>} */
+  writers = new Map();
 
   /** @param {string[]} args @param {NodeJS.ProcessEnv} environment */
   constructor(args, environment) {
@@ -198,7 +200,10 @@ export class WasiHost {
   /** @param {number} fd @param {number} vectors @param {number} count @param {number} sizeOut */
   fd_write(fd, vectors, count, sizeOut) {
     const buffer = this.#firstBuffer(vectors, count);
-    const size = blocking(() => fs.writeSync(this.#file(fd), buffer));
+    const writer = this.writers.get(fd);
+    // A copy, because the buffer is a view of the program's whole memory.
+    writer?.(new Uint8Array(buffer));
+    const size = writer ? buffer.length : blocking(() => fs.writeSync(this.#file(fd), buffer));
     this.#writeU32(sizeOut, size);
   }
 

@@ -1,6 +1,6 @@
 // Bundles the element into the npm package, with its types and the scenarios' previews. It needs every module.
 
-import { copyFileSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
@@ -8,7 +8,7 @@ import { importAtOnce, withAddresses, writeSingleProtocolEntries } from './addre
 import { bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } from './bundler.mjs';
 import { moduleKeys } from './cargo.mjs';
 import { writeCores, writeTypes } from './extras.mjs';
-import { LIST, MODULES, PKG, WWW, isUpToDate } from './files.mjs';
+import { LIST, MODULES, PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { gathered } from './gathered.mjs';
 import { TRACE } from './module-list.mjs';
 import { ALL, moduleOf } from './modules.mjs';
@@ -92,8 +92,10 @@ async function bundleElement(keys) {
   writeFileSync(SINGLE, ascii.replaceAll('Promise.resolve().then(', 'Promise.resolve(0).then('));
   await writeTypes(PKG);
   writeCores(PKG, [...keys, TRACE]);
-  for (const name of ['LICENSE-MIT', 'LICENSE-APACHE']) copyFileSync(path.join(ROOT, name), path.join(PKG, name));
-  writeFileSync(CHANGELOG, readFileSync(path.join(ROOT, 'CHANGELOG.md')));
+  for (const name of ['LICENSE-MIT', 'LICENSE-APACHE']) {
+    writeFileSync(path.join(PKG, name), readText(path.join(ROOT, name)));
+  }
+  writeFileSync(CHANGELOG, readText(path.join(ROOT, 'CHANGELOG.md')));
 }
 
 /**

@@ -1,5 +1,6 @@
-// The folders that the build writes to, and helpers that compare files.
+// The folders that the build writes to, and helpers that read and compare files.
 
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -11,6 +12,16 @@ export const PKG = path.join(ROOT, 'pkg');
 export const MODULES = path.join(PKG, 'wasm');
 export const LIST = path.join(MODULES, 'protocols.js');
 export const GLUE = path.join(MODULES, 'glue.js');
+
+/** The text with LF line ends. A checkout may have CRLF, and must build the same. @param {string} text */
+export function withLf(text) {
+  return text.replaceAll('\r\n', '\n');
+}
+
+/** A text file of the checkout, with LF line ends. @param {string} file */
+export function readText(file) {
+  return withLf(readFileSync(file, 'utf8'));
+}
 
 /**
  * @param {string} file
@@ -49,12 +60,25 @@ export function isUpToDate(outputs, inputs) {
 }
 
 /**
+ * A hash of the files' names and contents, for inputs that are rewritten without changing. Missing files are left out.
+ * @param {string[]} files
+ */
+export function fingerprintOf(files) {
+  const hash = createHash('sha256');
+  for (const file of files.filter(existsSync).sort()) {
+    const bytes = readFileSync(file);
+    hash.update(`${path.relative(ROOT, file)}\0${bytes.length}\0`).update(bytes);
+  }
+  return hash.digest('hex');
+}
+
+/**
  * Leaves an identical file alone, so that what is built from it stays up to date.
  * @param {string} file
  * @param {string} text
  */
 export function writeIfChanged(file, text) {
-  if (existsSync(file) && readFileSync(file, 'utf8') === text) return;
+  if (existsSync(file) && readText(file) === text) return;
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, text);
 }

@@ -1,7 +1,8 @@
 // The build's entry point: compiles the wasm modules and bundles www/ into pkg/, skipping whatever is up to date.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureRust, ensureTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, heading, must, say } from '../shell.mjs';
 import { targetFolder } from './cargo.mjs';
@@ -21,6 +22,9 @@ export { buildWasm, moduleOf } from './modules.mjs';
 /** The command line of the npm package. Its scripts are source files; the build adds the program. */
 const BIN = path.join(PKG, 'bin');
 const PROGRAM = path.join(BIN, 'consensus-lab.wasm');
+const LAUNCHER = path.join(BIN, 'consensus-lab.js');
+/** No module shares code with the program, and the tests of a quick build run it for less time than optimising takes. */
+const UNOPTIMISED = ['--config', 'profile.page.opt-level=0'];
 /** The same as a native main thread has. The linker's default is 1 MiB. */
 const PROGRAM_STACK_BYTES = 8 << 20;
 const NOTICES = path.join(PKG, 'THIRD-PARTY-NOTICES.txt');
@@ -38,36 +42,36 @@ export async function buildPackage({ isQuick = false } = {}) {
   await announced('Compressing what is served', () => compress(served, { isQuick, marker: path.join(PKG, '.quick') }));
 }
 
-/** Builds everything that is packed. `npm start` and `npm test` need neither the program nor the notices. */
-export async function buildRelease() {
+/**
+ * Builds everything that is packed.
+ * @param {{profile?: import('./modules.mjs').Profile}} [options]
+ */
+export async function buildRelease({ profile = 'dist' } = {}) {
   await ensureRust();
   // Before anything is compiled, so that a missing target fails early.
   await ensureTarget(WASI_TARGET);
-  await buildWasm({ profile: 'dist' });
+  await buildWasm({ profile });
   // The program is one long link step, which leaves a processor free for the bundling.
-  await Promise.all([buildProgram(), buildPackage()]);
+  await Promise.all([buildProgram(profile), buildPackage({ isQuick: profile === 'page' })]);
+  // The published program is there anyway, and the quick one would be too slow.
+  await buildHandbook(profile === 'dist' ? LAUNCHER : undefined);
   writeFileSync(NOTICES, await thirdPartyNotices());
 }
 
-/** Compiles the command-line program for WASI. Cargo decides whether it is up to date. */
-export async function buildProgram() {
+/**
+ * Compiles the command-line program for WASI. Cargo decides whether it is up to date.
+ * @param {import('./modules.mjs').Profile} [profile]
+ */
+export async function buildProgram(profile = 'dist') {
   const flags = ['-C', `link-arg=-zstack-size=${PROGRAM_STACK_BYTES}`, '-C', 'strip=symbols'];
-  const args = [
-    'rustc',
-    '--quiet',
-    '--profile',
-    'dist',
-    '--target',
-    WASI_TARGET,
-    '--bin',
-    'consensus-lab',
-    '--',
-    ...flags,
-  ];
+  const target = ['--profile', profile, '--target', WASI_TARGET, '--bin', 'consensus-lab'];
+  const args = ['rustc', '--quiet', ...target, ...(profile === 'page' ? UNOPTIMISED : []), '--', ...flags];
   const what = 'Compiling the command line to WebAssembly';
   await announced(what, () => must(what, 'cargo', args));
-  const compiled = path.join(await targetFolder(), WASI_TARGET, 'dist', 'consensus-lab.wasm');
-  writeFileSync(PROGRAM, rearrange(readFileSync(compiled)));
+  const compiled = readFileSync(path.join(await targetFolder(), WASI_TARGET, profile, 'consensus-lab.wasm'));
+  const program = profile === 'dist' ? rearrange(compiled) : compiled;
+  // An unchanged program keeps its time, which tells the handbook that its figures are up to date.
+  if (!existsSync(PROGRAM) || !readFileSync(PROGRAM).equals(program)) writeFileSync(PROGRAM, program);
 }
 
 /** @param {import('../main.mjs').Arguments} args */

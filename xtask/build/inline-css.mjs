@@ -1,8 +1,8 @@
 // Inlines the style sheets that modules of www/ load with `fetchCss`, so that a bundle needs no request for them.
 
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { readText } from './files.mjs';
 
 const CALL = /\bfetchCss\(\s*import\.meta\.url,([^()]*)\)/g;
 
@@ -16,7 +16,7 @@ export function inlineCss(source, file) {
     // Loaded here, because the build scripts are imported before node_modules is installed.
     const { transformSync } = /** @type {typeof import('esbuild')} */ (createRequire(import.meta.url)('esbuild'));
     const names = [...args.matchAll(/'([^']+)'/g)].map(([, name = '']) => name);
-    const css = names.map((name) => readFileSync(path.join(path.dirname(file), name), 'utf8')).join('');
+    const css = names.map((name) => readText(path.join(path.dirname(file), name))).join('');
     const { code } = transformSync(css, { loader: 'css', minifyWhitespace: true });
     return `Promise.resolve(${JSON.stringify(code)})`;
   });

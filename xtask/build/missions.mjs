@@ -18,7 +18,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { SCENARIOS, protocolFolders } from './scenario-folders.mjs';
 import { ROOT, Stop } from '../shell.mjs';
-import { writeList } from './files.mjs';
+import { withLf, writeList } from './files.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').Mission} Mission */
 
@@ -37,7 +37,10 @@ export function readMission(id, text) {
   /** @type {string[]} */
   const script = [];
   // An indented line continues the previous one.
-  for (const line of text.replace(/\n[ \t]+/g, ' ').split('\n')) {
+  const lines = withLf(text)
+    .replace(/\n[ \t]+/g, ' ')
+    .split('\n');
+  for (const line of lines) {
     const [, word = '', rest = ''] = /^(\S+)\s+(.*?)\s*$/.exec(line) ?? [];
     if (own[word]) own[word].push(rest.replace(/\s+/g, ' '));
     else if (line.trim() !== '') script.push(line);

@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT, Stop } from '../shell.mjs';
-import { GLUE, LIST, MODULES, writeIfChanged } from './files.mjs';
+import { GLUE, LIST, MODULES, withLf, writeIfChanged } from './files.mjs';
 import { factoryOf } from './glue.mjs';
 import { PLUGIN, builtPluginCards } from './plugins.mjs';
 import { previewsOf } from './previews.mjs';
@@ -81,7 +81,7 @@ async function cardOf(module) {
   try {
     const core = new Core('', '1', false);
     const { protocol, transport, script } = core.setup();
-    const settings = script.match(/^(?:network|params) .*\n/gm) ?? [];
+    const settings = withLf(script).match(/^(?:network|params) .*\n/gm) ?? [];
     const live = settings.join('').replace(/ +/g, ' ') + (FIRST_REQUESTS[protocol.key] ?? '');
     const card = { key: protocol.key, title: protocol.title, summary: protocol.summary, live };
     return { transport, card, heads: previewsOf(core)[''].heads };

@@ -32,7 +32,8 @@ listed below. Each licence text follows the crates that ship it.
 The modules also contain parts of the Rust standard library (MIT OR Apache-2.0, copyright The Rust Project
 Contributors), and bin/consensus-lab.wasm contains parts of wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR
 MIT). LICENSE-APACHE has the text of the Apache licence. The licences of the lab page's JavaScript libraries and fonts
-are in page/ and fonts/, and that of the JavaScript engine for plug-ins is in plugin/.
+are in page/ and fonts/, that of the handbook's search is in handbook/, and that of the JavaScript engine for plug-ins
+is in plugin/.
 `;
 
 /** The notices for all modules: those for the browser and the command-line program. */

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT, Stop } from '../shell.mjs';
+import { readText } from './files.mjs';
 import { allTours } from './tours.mjs';
 import { columnsAt } from '../../www/element/columns.js';
 import { FIRST_STEPS, STORY } from '../../www/page/catalog.js';
@@ -26,7 +27,7 @@ export function firstTour() {
 export async function openingHtml(folder) {
   const { initSync, Core } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
   initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
-  const script = readFileSync(path.join(ROOT, 'tests', 'scenarios', `${STORY}.txt`), 'utf8');
+  const script = readText(path.join(ROOT, 'tests', 'scenarios', `${STORY}.txt`));
   const core = new Core(script, undefined, false);
   core.run(0, EVENTS_MAX);
   return pageOf(core.setup(), core.frame());

@@ -1,11 +1,11 @@
 // Bundles the lab page into pkg/page. It needs only the opening module, so `npm start` can serve it early.
 
-import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
 import { TO_PKG, bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } from './bundler.mjs';
-import { PKG, WWW, isUpToDate } from './files.mjs';
+import { PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
 import { gathered } from './gathered.mjs';
 import { OPENING, folderOf, moduleOf } from './modules.mjs';
@@ -111,12 +111,12 @@ async function bundlePage() {
     outfile: path.join(PAGE, 'checker-worker.js'),
     plugins: [moduleBesideIt({ glue: 'outside', pkg: '../' })],
   });
-  const html = readFileSync(path.join(WWW, 'index.html'), 'utf8');
+  const html = readText(path.join(WWW, 'index.html'));
   const links = preloads.map((file) => `  <link rel="modulepreload" href="${file}">\n`).join('');
   writeFileSync(
     path.join(PAGE, 'page.css'),
-    readFileSync(path.join(WWW, 'page', 'page.css'), 'utf8')
-      .replace(/@import url\("(.+)"\);/g, (_, file) => readFileSync(path.join(WWW, 'page', file), 'utf8'))
+    readText(path.join(WWW, 'page', 'page.css'))
+      .replace(/@import url\("(.+)"\);/g, (_, file) => readText(path.join(WWW, 'page', file)))
       .replace(TO_PKG, '../'),
   );
   // The licences must be distributed with the code.

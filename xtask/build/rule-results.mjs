@@ -1,10 +1,10 @@
 // Converts the tables that `consensus-lab counterexamples` writes into pkg/harms.json, from which the page shows what
 // fails without each rule.
 
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shell.mjs';
-import { writeList } from './files.mjs';
+import { readText, writeList } from './files.mjs';
 
 const TABLES = path.join(ROOT, 'docs', 'counterexamples');
 const LIST = path.join(ROOT, 'pkg', 'harms.json');
@@ -31,10 +31,13 @@ export function readRuleResults(table, textOf) {
   return ruleResults;
 }
 
-/** Writes pkg/harms.json if it has changed. */
-export function listRuleResults() {
+/** The results of each protocol's rules. */
+export function allRuleResults() {
   const tables = existsSync(TABLES) ? readdirSync(TABLES).filter((file) => file.endsWith('.md')) : [];
-  const textOf = (/** @type {string} */ file) => readFileSync(path.join(TABLES, file), 'utf8');
+  const textOf = (/** @type {string} */ file) => readText(path.join(TABLES, file));
   const ruleResults = tables.map((file) => [file.slice(0, -'.md'.length), readRuleResults(textOf(file), textOf)]);
-  writeList(LIST, Object.fromEntries(ruleResults));
+  return Object.fromEntries(ruleResults);
 }
+
+/** Writes pkg/harms.json if it has changed. */
+export const listRuleResults = () => writeList(LIST, allRuleResults());

@@ -4,6 +4,7 @@
 
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { readText } from './files.mjs';
 import { listMissions } from './missions.mjs';
 import { ROOT } from '../shell.mjs';
 import { listTours } from './tours.mjs';
@@ -30,7 +31,7 @@ function lineOf(text, word) {
  */
 function withGroups(folder, scenarios) {
   const file = path.join(SCENARIOS, folder, 'GROUPS');
-  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  const lines = existsSync(file) ? readText(file).split('\n') : [];
   const titles = new Map(lines.map((line) => [line.split(/\s/)[0], line.replace(/^\S+\s+/, '').trim()]));
   return scenarios.map((scenario) => ({
     ...scenario,
@@ -38,12 +39,10 @@ function withGroups(folder, scenarios) {
   }));
 }
 
-/** Writes the list, and those of the tours and missions, if they have changed. */
-export function listScenarios() {
-  listTours();
-  listMissions();
+/** All scenarios of the library. */
+export function allScenarios() {
   const folders = existsSync(SCENARIOS) ? readdirSync(SCENARIOS, { withFileTypes: true }) : [];
-  const scenarios = folders
+  return folders
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name: folder }) =>
       withGroups(
@@ -52,7 +51,7 @@ export function listScenarios() {
           .filter((file) => file.endsWith('.txt'))
           .sort()
           .map((file) => {
-            const text = readFileSync(path.join(SCENARIOS, folder, file), 'utf8');
+            const text = readText(path.join(SCENARIOS, folder, file));
             const id = `${folder}/${file.slice(0, -'.txt'.length)}`;
             return {
               id,
@@ -65,6 +64,13 @@ export function listScenarios() {
           .filter(({ protocol }) => protocol === folder),
       ),
     );
+}
+
+/** Writes the list, and those of the tours and missions, if they have changed. */
+export function listScenarios() {
+  listTours();
+  listMissions();
+  const scenarios = allScenarios();
   const list = `${JSON.stringify(scenarios)}\n`;
   if (existsSync(LIST) && existsSync(FILES) && readFileSync(LIST, 'utf8') === list) return;
   rmSync(FILES, { recursive: true, force: true });

@@ -20,12 +20,14 @@
 // shown. `earlier` and `never` look at the frames up to that one, `later` at those after it, and `end` at the last.
 // Without `result` and `say`, the button leads straight to the next chapter. Such chapters share a run, and the card
 // moves between them as the reader moves through it.
+//
+// An indented line continues the one above it, and a line that starts with `#` is a comment. No other line is ignored.
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { SCENARIOS, protocolFolders } from './scenario-folders.mjs';
 import { ROOT, Stop } from '../shell.mjs';
-import { writeList } from './files.mjs';
+import { readText, writeList } from './files.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').Tour} Tour */
 /** @typedef {import('../../www/engine/messages.js').Chapter} Chapter */
@@ -34,6 +36,7 @@ import { writeList } from './files.mjs';
 const LIST = path.join(ROOT, 'pkg', 'tours.json');
 
 const OF_TOUR = ['tour', 'level', 'minutes', 'next'];
+const LEVELS = ['first', 'regular', 'deep'];
 const OF_CHAPTER = ['at', 'rules', 'part', 'columns', 'title', 'text', 'button', 'see', 'result', 'say'];
 const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries'>} */ (
   Object.fromEntries(OF_CHAPTER.map((word) => [word, '']))
@@ -41,6 +44,39 @@ const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries'>} */ (
 
 /** The conditions behind each chapter's texts. The page does not get them. @type {WeakMap<Chapter, Checks>} */
 export const CHECKS = new WeakMap();
+
+/** @typedef {{word: string, value: string, line: number}} Entry - a keyword, what follows it, and its line number */
+
+/** @param {string} id @param {Entry} entry @param {string} problem */
+function invalid(id, { word, value, line }, problem) {
+  return new Stop(`${problem} in line ${line} of the tour ${id}: ${word} ${value}`.trimEnd());
+}
+
+/**
+ * The lines of a tour without its comments, each joined with the indented lines below it.
+ * @param {string} id
+ * @param {string} text
+ */
+function entriesOf(id, text) {
+  /** @type {Entry[]} */
+  const entries = [];
+  /** What an indented line would continue. @type {Entry | undefined} */
+  let above;
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+    const [word = '', ...rest] = line.trim().split(/\s+/);
+    const entry = { word, value: rest.join(' '), line: index + 1 };
+    if (word === '' || line.startsWith('#')) {
+      above = undefined;
+    } else if (/^[ \t]/.test(line)) {
+      if (!above) throw invalid(id, entry, 'Indented text that continues nothing');
+      above.value = [above.value, word, ...rest].join(' ').trim();
+    } else {
+      entries.push(entry);
+      above = entry;
+    }
+  }
+  return entries;
+}
 
 /**
  * @param {string} id - "raft/4-one-vote-each"
@@ -50,25 +86,43 @@ export const CHECKS = new WeakMap();
 export function readTour(id, text) {
   /** @type {Tour} */
   const tour = { id, title: '', level: 'first', minutes: 0, next: '', chapters: [] };
-  // An indented line continues the previous one.
-  for (const [index, line] of text
-    .replace(/\n[ \t]+/g, (gap) => gap.replace(/\S|\n/g, ' '))
-    .split('\n')
-    .entries()) {
-    const [, word = '', rest = ''] = /^(\S+)\s+(.*?)\s*$/.exec(line) ?? [];
-    if (word === '' || word.startsWith('#')) continue;
-    const value = rest.replace(/\s+/g, ' ');
+  /** The keywords of the current chapter, or of the tour's head. A second one would replace the first. */
+  const seen = new Set();
+  for (const entry of entriesOf(id, text)) {
+    const { word, value } = entry;
     const chapter = tour.chapters.at(-1);
-    if (word === 'chapter') tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [] });
-    else if (!chapter && OF_TOUR.includes(word))
-      Object.assign(tour, { [word === 'tour' ? 'title' : word]: word === 'minutes' ? Number(value) : value });
-    else if (chapter && word === 'try') chapter.tries.push(value);
-    else if (chapter && word === 'check')
-      CHECKS.set(chapter, { ...CHECKS.get(chapter), [chapter.say === '' ? 'text' : 'say']: value.split('; ') });
-    else if (chapter && OF_CHAPTER.includes(word)) Object.assign(chapter, { [word]: value });
-    else throw new Stop(`Unknown keyword in line ${index + 1} of the tour ${id}: ${line}`);
+    const known = chapter ? [...OF_CHAPTER, 'try', 'check'] : OF_TOUR;
+    if (word !== 'chapter' && !known.includes(word)) throw invalid(id, entry, 'Unknown keyword');
+    if (value === '') throw invalid(id, entry, 'Missing value');
+    const checked = chapter?.say ? 'say' : 'text';
+    const key = word === 'check' ? `check of ${checked}` : word;
+    if (word !== 'try' && seen.has(key)) throw invalid(id, entry, 'Repeated keyword');
+    seen.add(key);
+
+    if (word === 'chapter') {
+      tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [] });
+      seen.clear();
+    } else if (!chapter) {
+      Object.assign(tour, headField(id, entry));
+    } else if (word === 'try') {
+      chapter.tries.push(value);
+    } else if (word === 'check') {
+      CHECKS.set(chapter, { ...CHECKS.get(chapter), [checked]: value.split('; ') });
+    } else {
+      Object.assign(chapter, { [word]: value });
+    }
   }
   return tour;
+}
+
+/** The field of a tour that a line above its first chapter sets. @param {string} id @param {Entry} entry */
+function headField(id, entry) {
+  const { word, value } = entry;
+  if (word === 'tour') return { title: value };
+  if (word === 'level' && !LEVELS.includes(value)) throw invalid(id, entry, `Expected one of ${LEVELS.join(', ')}`);
+  if (word !== 'minutes') return { [word]: value };
+  if (!/^\d+$/.test(value)) throw invalid(id, entry, 'Expected a whole number');
+  return { minutes: Number(value) };
 }
 
 /** All tours, ordered by protocol and then by number. */
@@ -77,12 +131,7 @@ export function allTours() {
     readdirSync(path.join(SCENARIOS, folder))
       .filter((file) => file.endsWith('.tour'))
       .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
-      .map((file) =>
-        readTour(
-          `${folder}/${file.slice(0, -'.tour'.length)}`,
-          readFileSync(path.join(SCENARIOS, folder, file), 'utf8'),
-        ),
-      ),
+      .map((file) => readTour(`${folder}/${path.parse(file).name}`, readText(path.join(SCENARIOS, folder, file)))),
   );
 }
 

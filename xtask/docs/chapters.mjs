@@ -1,7 +1,7 @@
 // Reads the handbook's table of contents, and turns a chapter's Markdown into HTML, its links and its searchable text.
 
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { readText, withLf } from '../build/files.mjs';
 import { ROOT } from '../shell.mjs';
 import { placeInLab } from './runs.mjs';
 
@@ -16,11 +16,11 @@ export const DOCS = path.join(ROOT, 'docs');
  */
 /** @typedef {{id: string, heading: string, text: string}} Section - a heading and the prose up to the next one */
 /** @typedef {{file: string, anchor: string}} Link - to a chapter; `anchor` may be empty */
-/** @typedef {Chapter & {html: string, sections: Section[], links: Link[]}} Page */
+/** @typedef {Chapter & {html: string, sections: Section[], links: Link[], images: string[]}} Page */
 
 /** The chapters of docs/SUMMARY.md, in order. @returns {Chapter[]} */
 export function chapters() {
-  const summary = readFileSync(path.join(DOCS, 'SUMMARY.md'), 'utf8');
+  const summary = readText(path.join(DOCS, 'SUMMARY.md'));
   return summary.split(/^# /m).flatMap((text) =>
     [...text.matchAll(/^( *)- \[(.+)\]\((.+)\)$/gm)].map(([, indent, title = '', file = '']) => ({
       title,
@@ -53,6 +53,9 @@ function slugOf(heading) {
     .replaceAll(' ', '-');
 }
 
+/** An address with a scheme. */
+const EXTERNAL = /^\w+:/;
+
 /** A rendered figure. Markdown must not touch it, and the search does not index it. */
 const FIGURE = /^<div class="lab-embed">.*?<\/consensus-lab>\n<\/div>/gms;
 
@@ -66,6 +69,8 @@ export async function renderChapter(chapter, markdown, all) {
   const { Marked, Renderer } = await import('marked');
   /** @type {Link[]} */
   const links = [];
+  /** The files within docs/ that it shows. @type {string[]} */
+  const images = [];
   /** @type {Map<string, number>} */
   const slugs = new Map();
   /** The file within docs/ that a link names. @param {string} target */
@@ -76,6 +81,7 @@ export async function renderChapter(chapter, markdown, all) {
     async: true,
     async walkTokens(token) {
       if (token.type === 'link') runs.set(token.href, await placeInLab(fileOf(token.href)));
+      if (token.type === 'image' && !EXTERNAL.test(token.href)) images.push(fileOf(token.href));
       // Typographic apostrophes, as in the figures' captions.
       if (token.type === 'text') token.text = token.text.replace(/(?<=\p{L})'/gu, '’');
     },
@@ -89,7 +95,7 @@ export async function renderChapter(chapter, markdown, all) {
       },
       link({ href, tokens }) {
         const words = this.parser.parseInline(tokens);
-        if (/^\w+:/.test(href)) return `<a href="${href}">${words}</a>`;
+        if (EXTERNAL.test(href)) return `<a href="${href}">${words}</a>`;
         if (runs.get(href))
           return `<a href="${addressOf('.', chapter.file) || '.'}/../page/${runs.get(href)}">${words}</a>`;
         const [target = '', anchor = ''] = href.split('#');
@@ -108,14 +114,14 @@ export async function renderChapter(chapter, markdown, all) {
       },
     },
   });
-  const html = await marked.parse(markdown);
+  const html = await marked.parse(withLf(markdown));
   const parts = html.replace(FIGURE, '').matchAll(/<h\d id="(.*?)">(.*?)<\/h\d>(.*?)(?=<h\d id=|$)/gs);
   const sections = [...parts].map(([, id = '', heading = '', text = '']) => ({
     id,
     heading: textOf(heading),
     text: textOf(text),
   }));
-  return { ...chapter, html, sections, links };
+  return { ...chapter, html, sections, links, images };
 }
 
 /**

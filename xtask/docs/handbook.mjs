@@ -1,40 +1,81 @@
 // Builds the handbook: one page in pkg/handbook for each chapter in docs/SUMMARY.md, and a search index. The command
 // line plays and renders every figure. A figure that contradicts its run, or a link to a missing heading, fails the build.
+// The book is part of the package and of the site, so it links to nothing else in the checkout.
 //
 // mdBook would do the same, but a fresh clone would have to compile it for minutes.
 
+import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { INDEX_FILE, INDEX_OPTIONS } from '../../www/handbook/index-format.js';
-import { TO_PKG, bundle } from '../build/bundler.mjs';
-import { commandLine } from '../build/index.mjs';
+import { TO_PKG, bundle, bundleInputs } from '../build/bundler.mjs';
+import { commandLine } from '../build/cargo.mjs';
+import { PKG, filesUnder, fingerprintOf, readText } from '../build/files.mjs';
+import { SCENARIOS } from '../build/scenario-folders.mjs';
 import { ensureNodeModules } from '../setup.mjs';
-import { ROOT, Stop, announced, run, say } from '../shell.mjs';
+import { ROOT, Stop, announced, inParallel, say } from '../shell.mjs';
 import { DOCS, addressOf, brokenAnchors, chapters, renderChapter } from './chapters.mjs';
 import { figureErrors } from './figures.mjs';
 import { documentOf } from './layout.mjs';
 import { PLUGIN } from './runs.mjs';
 
-const BOOK = path.join(ROOT, 'pkg', 'handbook');
+/** @typedef {import('./chapters.mjs').Page} Page */
+
+const BOOK = path.join(PKG, 'handbook');
+/** The fingerprints of the last build's inputs and of what it wrote. It is outside the book, so it is not packed. */
+const STAMP = path.join(PKG, '.handbook');
 /** How much of a section's text a search result shows. */
 const EXCERPT_CHARS = 140;
+/** Each process of the WASI program has its own copy of the compiled module. */
+const PROCESSES_MAX = 4;
+const CHAPTER_BYTES_MAX = 64 << 20;
+
+/** Whether a command line is the npm package's launcher, and not a native program. @param {string} program */
+const isLauncher = (program) => program.endsWith('.js');
 
 /**
  * A chapter's Markdown with its figures rendered, and what is wrong with them.
  * @param {string} file - within docs/
  * @param {string} program
+ * @returns {Promise<{text: string, errors: string[]}>}
  */
 async function withFigures(file, program) {
-  const source = readFileSync(path.join(DOCS, file), 'utf8');
+  const source = readText(path.join(DOCS, file));
   if (!/(```|~~~)\s*consensus-lab/.test(source)) return { text: source, errors: [] };
-  const { status, output } = await run(program, ['render', '--blocks', path.join('docs', file)], { mode: 'capture' });
-  if (status !== 0) return { text: source, errors: [output.trim()] };
-  return { text: output, errors: [] };
+  const [name, ...launcher] = isLauncher(program) ? [process.execPath, program] : [program];
+  const args = [...launcher, 'render', '--blocks', `docs/${file}`];
+  return new Promise((resolve) => {
+    execFile(name, args, { cwd: ROOT, maxBuffer: CHAPTER_BYTES_MAX }, (error, stdout, stderr) => {
+      if (error) return resolve({ text: source, errors: [stderr.trim() || error.message] });
+      // Warnings are for the author, and must not end up in the chapter.
+      process.stderr.write(stderr);
+      resolve({ text: stdout, errors: [] });
+    });
+  });
 }
 
 /**
- * Builds the book.
- * @param {string} [program] - the command line; by default, a debug build
+ * The fingerprint of everything that the book is built from. Modification times would not do, because every build of
+ * the package writes the program again.
+ * @param {string} program
+ * @returns {string | undefined} nothing if the program is not given by its path
+ */
+function fingerprintOfInputs(program) {
+  const file = path.resolve(ROOT, program);
+  if (!existsSync(file)) return undefined;
+  const programFiles = isLauncher(program) ? filesUnder(path.dirname(file)) : [file];
+  return fingerprintOf([...programFiles, ...filesUnder(DOCS), ...filesUnder(SCENARIOS), ...bundleInputs()]);
+}
+
+/** The stamp of the book as it is now. Compressed copies are added later. @param {string | undefined} inputs */
+function stampOf(inputs) {
+  return `${inputs} ${fingerprintOf(filesUnder(BOOK).filter((file) => !/\.(br|gz)$/.test(file)))}\n`;
+}
+
+/**
+ * Builds the book, unless it is up to date.
+ * @param {string} [program] - the command line, native or the package's consensus-lab.js; by default, a debug build
  * @returns {Promise<number>} how many chapters it has
  */
 export async function buildHandbook(program) {
@@ -42,26 +83,49 @@ export async function buildHandbook(program) {
   const renderer =
     program ?? (await announced('Compiling the command line, which draws the handbook’s figures', commandLine));
   const all = chapters();
-  let done = 0;
-  const render = async (/** @type {(typeof all)[number]} */ chapter) => {
-    const { text, errors } = await withFigures(chapter.file, renderer);
-    const page = await renderChapter(chapter, text, all);
-    done += 1;
-    return { page, errors: [...errors, ...figureErrors(page.html).map((words) => `docs/${chapter.file}: ${words}`)] };
-  };
-  const progress = () => `${done} of ${all.length} chapters`;
-  const results = await announced('Building the handbook', () => Promise.all(all.map(render)), progress);
-  const pages = results.map(({ page }) => page);
-  const errors = [...results.flatMap(({ errors }) => errors), ...brokenAnchors(pages)];
-  if (errors.length > 0) throw new Stop(`The handbook has invalid figures or links.\n${errors.join('\n')}`);
+  const inputs = fingerprintOfInputs(renderer);
+  if (inputs && existsSync(STAMP) && readText(STAMP) === stampOf(inputs)) return all.length;
+  const pages = await renderPages(all, renderer);
 
   rmSync(BOOK, { recursive: true, force: true });
   for (const page of pages) write(addressOf(page.file), documentOf(page, all));
-  write(PLUGIN, readFileSync(path.join(DOCS, PLUGIN), 'utf8'));
+  for (const image of pages.flatMap(({ images }) => images)) write(image, readFileSync(path.join(DOCS, image)));
+  write(PLUGIN, readText(path.join(DOCS, PLUGIN)));
   write('index.html', redirectTo(addressOf(all[0]?.file ?? '')));
   write(INDEX_FILE, await searchIndex(pages));
   await bundleAssets();
+  writeFileSync(STAMP, stampOf(inputs));
   return all.length;
+}
+
+/**
+ * Renders and checks all chapters.
+ * @param {import('./chapters.mjs').Chapter[]} all
+ * @param {string} program
+ */
+async function renderPages(all, program) {
+  /** @type {{page: Page, errors: string[]}[]} */
+  const results = [];
+  let done = 0;
+  const render = () =>
+    inParallel([...all.entries()], Math.min(availableParallelism(), PROCESSES_MAX), async ([index, chapter]) => {
+      const { text, errors } = await withFigures(chapter.file, program);
+      const page = await renderChapter(chapter, text, all);
+      const inPage = [...figureErrors(page.html), ...imageErrors(page)];
+      results[index] = { page, errors: [...errors, ...inPage.map((words) => `docs/${chapter.file}: ${words}`)] };
+      done += 1;
+    });
+  await announced('Building the handbook', render, () => `${done} of ${all.length} chapters`);
+  const pages = results.map(({ page }) => page);
+  const errors = [...results.flatMap(({ errors }) => errors), ...brokenAnchors(pages)];
+  if (errors.length > 0) throw new Stop(`The handbook has invalid figures or links.\n${errors.join('\n')}`);
+  return pages;
+}
+
+/** @param {Page} page */
+function imageErrors({ images }) {
+  const missing = images.filter((image) => image.startsWith('../') || !existsSync(path.join(DOCS, image)));
+  return missing.map((image) => `the image ${image} is not a file in docs/`);
 }
 
 /** A page that leads to another on any static host. @param {string} address */
@@ -70,14 +134,14 @@ function redirectTo(address) {
   return `<!doctype html>\n<html lang="en">${head}<a href="${address}">Handbook</a></html>\n`;
 }
 
-/** @param {string} file - within the book @param {string} text */
-function write(file, text) {
+/** @param {string} file - within the book @param {string | Buffer} content */
+function write(file, content) {
   const place = path.join(BOOK, file);
   mkdirSync(path.dirname(place), { recursive: true });
-  writeFileSync(place, text);
+  writeFileSync(place, content);
 }
 
-/** The serialized index, with one document per section. @param {import('./chapters.mjs').Page[]} pages */
+/** The serialized index, with one document per section. @param {Page[]} pages */
 async function searchIndex(pages) {
   const { default: MiniSearch } = await import('minisearch');
   const index = new MiniSearch(INDEX_OPTIONS);

@@ -1,8 +1,8 @@
 // Describes a shipped plug-in for the protocol reference. Its source is a plain module, so no wasm is needed. A message
 // is described by the comment above its handler.
 
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { readText } from '../build/files.mjs';
 import { pathToFileURL } from 'node:url';
 import { runInNewContext } from 'node:vm';
 import { ROOT, Stop } from '../shell.mjs';
@@ -14,7 +14,7 @@ export const pluginFile = (name) => path.join(FOLDER, 'protocols', `${name}.js`)
 
 /** The description that the lab gets, with the prelude's defaults. @param {string} file */
 async function descriptionOf(file) {
-  const prelude = readFileSync(path.join(FOLDER, 'prelude.js'), 'utf8');
+  const prelude = readText(path.join(FOLDER, 'prelude.js'));
   // The global object of Node's contexts cannot be frozen.
   const ask = runInNewContext(prelude.replace('freeze(globalThis);', ''));
   const { error } = JSON.parse(ask('{"op":"load"}', await import(pathToFileURL(file).href)));
@@ -25,7 +25,7 @@ async function descriptionOf(file) {
 /** @param {string} name @returns {Promise<import('./reference.mjs').Described>} */
 export async function describePlugin(name) {
   const description = await descriptionOf(pluginFile(name));
-  const source = readFileSync(pluginFile(name), 'utf8');
+  const source = readText(pluginFile(name));
   /** @param {string} list @returns {any[]} */
   const all = (list) => description[list].map((/** @type {object} */ entry) => ({ help: '', ...entry }));
   const messages = all('messages').map(({ id }) => {

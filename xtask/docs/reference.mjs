@@ -2,8 +2,9 @@
 // from the protocol's wasm module. A module does not describe its timers and message kinds, so those descriptions are
 // the comments in its Rust source. A shipped plug-in is read from its JavaScript source.
 
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { readText } from '../build/files.mjs';
 import { buildWasm, filesUnder } from '../build/index.mjs';
 import { SCENARIOS, protocolFolders } from '../build/scenario-folders.mjs';
 import { ROOT, Stop, say } from '../shell.mjs';
@@ -81,7 +82,7 @@ const section = (title, usage, heads, rows) =>
 function scenariosOf(key) {
   const files = readdirSync(path.join(SCENARIOS, key)).filter((name) => name.endsWith('.txt'));
   return files.sort().map((file) => {
-    const script = readFileSync(path.join(SCENARIOS, key, file), 'utf8');
+    const script = readText(path.join(SCENARIOS, key, file));
     const link = `[${path.basename(file, '.txt')}](../../tests/scenarios/${key}/${file})`;
     return { link, fix: /^verdict +broken, fixed (.*)$/m.exec(script)?.[1]?.split(/[\s,]+/) ?? [] };
   });
@@ -159,7 +160,7 @@ async function describeBuiltIn(key) {
   const files = filesUnder(path.join(ROOT, 'src', 'protocol', key)).filter((file) => file.endsWith('.rs'));
   const source = files
     .sort()
-    .map((file) => readFileSync(file, 'utf8'))
+    .map((file) => readText(file))
     .join('\n');
   const messages = setup.kinds.map((kind) => [code(kind), messageIn(kind, source)]);
   return { ...setup, params, timers: timersIn(source), messages };

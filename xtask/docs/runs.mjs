@@ -1,8 +1,8 @@
 // Turns the handbook's links to scenario files into addresses in the lab page.
 
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeLink } from '../../www/run/link.js';
+import { readText } from '../build/files.mjs';
 import { ROOT } from '../shell.mjs';
 
 /** The handbook's own plug-in, within docs/ and within the built book. Its scenarios are next to it. */
@@ -18,7 +18,7 @@ export async function placeInLab(file) {
   const scenario = /^\.\.\/tests\/scenarios\/(?!script\/)(\w+\/[^/]+)\.txt$/.exec(file)?.[1];
   if (scenario) return `#${scenario}`;
   if (path.posix.dirname(file) !== path.posix.dirname(PLUGIN)) return '';
-  const script = readFileSync(path.join(ROOT, 'docs', file === PLUGIN ? NORMAL_RUN : file), 'utf8');
+  const script = readText(path.join(ROOT, 'docs', file === PLUGIN ? NORMAL_RUN : file));
   // Each node starts in a frame of its own.
   const frame = /^nodes +(.+)/m.exec(script)?.[1]?.split(' ').length ?? 0;
   // The library does not list these scenarios, so the link carries the script.
