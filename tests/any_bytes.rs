@@ -35,6 +35,7 @@ struct Counting;
 #[global_allocator]
 static COUNTING: Counting = Counting;
 
+#[allow(unsafe_code, reason = "an allocator cannot be written without it")]
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let held = HELD.get() + layout.size();

@@ -1,5 +1,6 @@
 // Helpers for running subprocesses and reporting progress, shared by all tasks.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { constants, setPriority } from 'node:os';
@@ -17,6 +18,32 @@ export class Stop extends Error {}
  * @property {number} status  exit status; 127 if the program does not exist
  * @property {string} output  the captured output; empty in the mode `inherit`
  */
+
+/** The output of the task that is running, while it is held back. @type {AsyncLocalStorage<string[]>} */
+const heldBack = new AsyncLocalStorage();
+
+/** @param {string} text */
+export function print(text) {
+  const held = heldBack.getStore();
+  if (held) held.push(text);
+  else process.stdout.write(text);
+}
+
+/**
+ * Runs a task, and prints its output and that of its subprocesses in one piece when it ends.
+ * @template T
+ * @param {() => Promise<T>} task
+ * @returns {Promise<T>}
+ */
+export async function collected(task) {
+  /** @type {string[]} */
+  const held = [];
+  try {
+    return await heldBack.run(held, task);
+  } finally {
+    print(held.join(''));
+  }
+}
 
 /**
  * Adds `--locked` to cargo's arguments, so that only the versions in the lock file are used.
@@ -40,11 +67,14 @@ export function locked([subcommand = '', ...args]) {
  * @returns {Promise<Outcome>}
  */
 export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false } = {}) {
+  const held = heldBack.getStore();
+  const show = (/** @type {string} */ text) => (held ? held.push(text) : process.stdout.write(text));
+  const shown = held ? 'pipe' : 'inherit';
   return new Promise((resolve) => {
     const child = spawn(program, program === 'cargo' ? locked(args) : args, {
       cwd,
       env: { ...process.env, ...env },
-      stdio: ['ignore', mode === 'inherit' ? 'inherit' : 'pipe', mode === 'capture' ? 'pipe' : 'inherit'],
+      stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : shown],
     });
     try {
       if (isBackground && child.pid) setPriority(child.pid, constants.priority.PRIORITY_LOW);
@@ -53,11 +83,12 @@ export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isB
     }
     let output = '';
     child.stdout?.setEncoding('utf8').on('data', (text) => {
-      output += text;
-      if (mode === 'tee') process.stdout.write(text);
+      if (mode !== 'inherit') output += text;
+      if (mode === 'inherit' || mode === 'tee') show(text);
     });
     child.stderr?.setEncoding('utf8').on('data', (text) => {
-      output += text;
+      if (mode === 'capture') output += text;
+      else show(text);
     });
     child.on('error', (error) => resolve({ status: 127, output: `${output}${error.message}\n` }));
     child.on('close', (status) => resolve({ status: status ?? 1, output }));
@@ -120,12 +151,12 @@ export async function inParallel(items, lanes, work) {
 
 /** @param {string} text */
 export function say(text) {
-  process.stdout.write(`· ${text}\n`);
+  print(`· ${text}\n`);
 }
 
 /** @param {string} title */
 export function heading(title) {
-  process.stdout.write(`\n── ${title} ${'─'.repeat(Math.max(3, 76 - title.length))}\n`);
+  print(`\n── ${title} ${'─'.repeat(Math.max(3, 76 - title.length))}\n`);
 }
 
 /**

@@ -10,6 +10,8 @@ const ABD: &str = include_str!("../planted/abd.js");
 const LEASE: &str = include_str!("../planted/lease.js");
 const TIMING: &str = "timing: { driftPercent: 10 },";
 const SHORT: &str = "--states 500 --moves 5000 --events 3000";
+/// The search that has to find each planted bug, and nothing in the correct versions.
+const THOROUGH: &str = "--threads 1 --moves 200000 --states 20000 --events 10000";
 
 /// The code without `starts` and `workload`, which are its last fields.
 fn bare(code: &str) -> String {
@@ -36,7 +38,7 @@ fn each_planted_bug_is_found_with_and_without_its_name() {
     for bug in &bugs {
         let [protocol, rule] = ["protocol", "rule"].map(|key| bug[key].as_str().unwrap());
         let code = [RAFT, ABD, LEASE].into_iter().find(|code| code.contains(&format!("{rule}:"))).unwrap();
-        let find = format!("find --protocol {protocol} --threads 1 --moves 200000");
+        let find = format!("find --protocol {protocol} {THOROUGH}");
         for (code, words) in [(planted(code, rule), find.clone()), (bare(code), format!("{find} --off {rule}"))] {
             let found = command("planted", &code, &words);
             assert_eq!(found.status.code(), Some(0), "{rule}: {}", out(&found));
@@ -93,7 +95,16 @@ fn swarm_searches_a_built_in_protocol_too() {
 }
 
 #[test]
-fn the_correct_versions_raise_no_alarm_and_the_result_names_its_limits() {
+fn the_correct_versions_raise_no_alarm() {
+    for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
+        let found = command("control", &bare(code), &format!("find --protocol {protocol} {THOROUGH}"));
+        assert_eq!(found.status.code(), Some(1), "{}", out(&found));
+        assert!(text(&found).contains("the wide walks at 200,000 moves (--moves)"), "{}", out(&found));
+    }
+}
+
+#[test]
+fn a_result_without_an_alarm_names_its_limits() {
     for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
         let found = command("correct", code, &format!("find --protocol {protocol} {SHORT}"));
         assert_eq!(found.status.code(), Some(1), "{}", out(&found));

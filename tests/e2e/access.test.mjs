@@ -83,7 +83,7 @@ for (const scheme of ['light', 'dark']) {
   ); // only Chromium can emulate dark mode
 }
 
-eachBrowser('playback, stepping and actions work with the keyboard alone', async ({ open }) => {
+eachBrowser.short('playback, stepping and actions work with the keyboard alone', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await ask(page, (element) => /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.lab'))?.focus());

@@ -2,10 +2,10 @@
 
 import { readdirSync } from 'node:fs';
 import { describe } from 'node:test';
-import { IS_FULL } from '../../xtask/test/tier.mjs';
+import { isFull } from '../../xtask/test/tier.mjs';
 
 /** A page waits about as long as it works, so four pages keep two cores busy. In a full run each test has two. */
-const AT_ONCE = IS_FULL ? 2 : 4;
+const AT_ONCE = isFull() ? 2 : 4;
 
 const here = new URL('./', import.meta.url);
 

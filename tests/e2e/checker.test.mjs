@@ -24,52 +24,61 @@ async function search(page) {
   return page.$eval('.checker-result', (result) => result.textContent ?? '');
 }
 
-eachBrowser('the shortest counterexample without a rule is found, played, and fixed by the rule', async ({ open }) => {
-  const page = await openPanel(open, 'vote_once');
-  await page.click('#checker .main-button');
-  await page.waitForSelector('.checker-result li');
-  await page.waitForSelector('.checker-form .main-button:not([disabled])');
-  const lines = await page.$$eval('.checker-lines li', (items) => items.map((item) => item.textContent ?? ''));
-  assert.equal(lines.length, 6, lines.join('\n'));
-  assert.match(
-    await page.$eval('.checker-result', (result) => result.textContent ?? ''),
-    /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /s,
-  );
-  assert.match(lines[1] ?? '', /b votes for a/);
-  assert.doesNotMatch(lines.join('\n'), /no_leader|->/);
-  await page.waitForSelector('.checker-chain .is-turn');
-  assert.match(await page.$eval('.checker-chain', (chain) => chain.textContent), /both led in term.*With the rule on/);
-  await page.click('.checker-lines li:nth-child(2) button');
-  await page.waitForSelector('.checker-roads li:nth-child(5)');
-  assert.match(await page.$eval('.checker-roads p', (line) => line.textContent ?? ''), /^Of 5 things .*, 4 still fail/);
-  await assertAccessible(page);
-
-  await page.click('.checker-result .main-button');
-  await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
-  await settle(page);
-  const broken = await ask(page, async (element) => {
-    const status = await /** @type {import('../../www/engine/messages.js').Lab} */ (element.lab).finish();
-    return status.outcome.standing;
-  });
-  assert.equal(broken, 'broken');
-
-  // The knowledge query follows the shown frame: first a has just won, then c.
-  await settle(page);
-  await view(page, 'relations');
-  await page.locator('#lab .knowledge summary').click();
-  for (const [frame, words] of /** @type {const} */ ([
-    [6, 'a and b know that term 1 has begun; c does not.'],
-    [9, 'c knows that c leads; a and b do not.'],
-  ])) {
-    await ask(page, (element, to) => element.seek(to), frame);
-    await page.waitForFunction(
-      (wanted) => document.querySelector('#lab .knowledge')?.textContent?.includes(wanted),
-      {},
-      words,
+eachBrowser.short(
+  'the shortest counterexample without a rule is found, played, and fixed by the rule',
+  async ({ open }) => {
+    const page = await openPanel(open, 'vote_once');
+    await page.click('#checker .main-button');
+    await page.waitForSelector('.checker-result li');
+    await page.waitForSelector('.checker-form .main-button:not([disabled])');
+    const lines = await page.$$eval('.checker-lines li', (items) => items.map((item) => item.textContent ?? ''));
+    assert.equal(lines.length, 6, lines.join('\n'));
+    assert.match(
+      await page.$eval('.checker-result', (result) => result.textContent ?? ''),
+      /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /s,
     );
-  }
-  await assertAccessible(page);
-});
+    assert.match(lines[1] ?? '', /b votes for a/);
+    assert.doesNotMatch(lines.join('\n'), /no_leader|->/);
+    await page.waitForSelector('.checker-chain .is-turn');
+    assert.match(
+      await page.$eval('.checker-chain', (chain) => chain.textContent),
+      /both led in term.*With the rule on/,
+    );
+    await page.click('.checker-lines li:nth-child(2) button');
+    await page.waitForSelector('.checker-roads li:nth-child(5)');
+    assert.match(
+      await page.$eval('.checker-roads p', (line) => line.textContent ?? ''),
+      /^Of 5 things .*, 4 still fail/,
+    );
+    await assertAccessible(page);
+
+    await page.click('.checker-result .main-button');
+    await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
+    await settle(page);
+    const broken = await ask(page, async (element) => {
+      const status = await /** @type {import('../../www/engine/messages.js').Lab} */ (element.lab).finish();
+      return status.outcome.standing;
+    });
+    assert.equal(broken, 'broken');
+
+    // The knowledge query follows the shown frame: first a has just won, then c.
+    await settle(page);
+    await view(page, 'relations');
+    await page.locator('#lab .knowledge summary').click();
+    for (const [frame, words] of /** @type {const} */ ([
+      [6, 'a and b know that term 1 has begun; c does not.'],
+      [9, 'c knows that c leads; a and b do not.'],
+    ])) {
+      await ask(page, (element, to) => element.seek(to), frame);
+      await page.waitForFunction(
+        (wanted) => document.querySelector('#lab .knowledge')?.textContent?.includes(wanted),
+        {},
+        words,
+      );
+    }
+    await assertAccessible(page);
+  },
+);
 
 eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');

@@ -32,7 +32,7 @@ async function noticeOf(page) {
   return page.$eval('#compiling', (notice) => notice.textContent);
 }
 
-eachBrowser(
+eachBrowser.short(
   'a protocol that is still compiling is announced, and opens when it is built',
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'watercraft');

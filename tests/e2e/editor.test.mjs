@@ -39,7 +39,7 @@ async function chord(page, ...keys) {
   for (const key of keys.toReversed()) await page.keyboard.up(key);
 }
 
-eachBrowser('five errors are shown at once, and each has a one-click fix', async ({ open }) => {
+eachBrowser.short('five errors are shown at once, and each has a one-click fix', async ({ open }) => {
   const page = await open();
   await openEditor(page);
   await write(page, FIVE);

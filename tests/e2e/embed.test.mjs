@@ -109,7 +109,7 @@ eachBrowser('removing the element ends its workers and timers, and moving it doe
   });
 });
 
-eachBrowser('two elements on one page run independently', async ({ open }) => {
+eachBrowser.short('two elements on one page run independently', async ({ open }) => {
   const page = await open(EMBED, { height: 400 });
   await ask(page, () => undefined);
   await page.$eval('#two', (element) => element.scrollIntoView());

@@ -37,7 +37,7 @@ async function runWithBadWorkers(page, how) {
   }, how);
 }
 
-eachBrowser('a crashed worker is shown as a fault and the run continues', async ({ open }) => {
+eachBrowser.short('a crashed worker is shown as a fault and the run continues', async ({ open }) => {
   const found = await runWithBadWorkers(await open(BLANK), 'dies');
   assert.match(found.notices[0], /^The worker of . has failed: .*out of memory/);
   assert.ok(found.statuses.includes('crashed') && found.faults > 0);

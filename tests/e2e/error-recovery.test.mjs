@@ -116,7 +116,7 @@ eachBrowser(
   { allowed: [/404/] },
 );
 
-eachBrowser('a link to a distant frame shows progress, and can be stopped', async ({ open }) => {
+eachBrowser.short('a link to a distant frame shows progress, and can be stopped', async ({ open }) => {
   const script = 'protocol raft\nnodes a b c d e\nseed 1\n';
   const seen = { frames: 1_000_000, isEnded: false, branch: '', tab: 'state' };
   const link = await writeLink({

@@ -17,7 +17,7 @@ async function atFailure(open, scenario, tab, size = { width: 1440, height: 900 
   return page;
 }
 
-eachBrowser('x goes to the red table, and each line of the chain leads to its table', async ({ open }) => {
+eachBrowser.short('x goes to the red table, and each line of the chain leads to its table', async ({ open }) => {
   const page = await atFailure(open, 'watercraft/w-09-old-host-asks', 'over-time');
   await untilChain(page);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));
@@ -77,11 +77,11 @@ eachBrowser('an embed and a phone show the chain on request, and keep the table 
 
 for (const [head, condition, folder] of [
   ['protocol raft', 'role a is follower', 'checker'],
-  ['protocol raft\ntransport sockets', 'role a is follower', 'explainer'],
+  ['protocol raft\ntransport sockets', 'role a is follower', 'checker'],
   ['protocol paxos', 'chosen a is x', 'plugin-tools'],
 ])
   eachBrowser(
-    `without the module “${folder}” an embed says what is wrong, and can try again`,
+    `without the module “${folder}” an embed of ${head.replace('\n', ', ')} says what is wrong, and can try again`,
     async ({ open, intercept }) => {
       intercept((file) => (file.startsWith(`/pkg/${folder}/`) ? { status: 503, body: '' } : undefined));
       const page = await open('/tests/fixture/blank.html');

@@ -3,13 +3,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { targetFolder } from '../../xtask/build/index.mjs';
+import { commandLine } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { eachBrowser } from './harness.mjs';
 import { drawn } from './lab.mjs';
 
-/** Built by the native tests, which run before these. */
-const PROGRAM = path.join(await targetFolder(), 'debug', 'consensus-lab');
+const PROGRAM = await commandLine();
 const PAGE = '/tests/fixture/blank.html';
 const BLOCKS = [
   'src=raft/fig-8.txt at=first-failure',
@@ -40,7 +39,7 @@ function shownIn(table, sentence) {
   };
 }
 
-eachBrowser(
+eachBrowser.short(
   'a figure becomes live with the same headers, cells and captions, and no layout shift',
   async ({ open, intercept }) => {
     const figures = execFileSync(PROGRAM, ['render', '--blocks', '-'], {

@@ -88,7 +88,7 @@ eachBrowser(
   { allowed: [/Blocked script execution/] },
 );
 
-eachBrowser('one button drives the story: an election, a write, a crash and a branch', async ({ open }) => {
+eachBrowser.short('one button drives the story: an election, a write, a crash and a branch', async ({ open }) => {
   const page = await open(PAGE);
   await until(page, (element) => element.paused && element.lab);
   assert.deepEqual((await guide(page)).buttons, ['Watch an election']);

@@ -83,17 +83,20 @@ eachBrowser.slow(
   WITHOUT_SCRIPTS,
 );
 
-eachBrowser('a figure of the handbook becomes live on a phone, and steps through its moments', async ({ open }) => {
-  const page = await open(`${BOOK}handbook/first-minute.html`, PHONE);
-  const lab = await page.$('consensus-lab');
-  await lab.scrollIntoView();
-  const [first, second] = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
-  await page.waitForFunction((element, frame) => element.lab && element.frame === frame, {}, lab, first);
-  await page.click('consensus-lab >>> .clock');
-  await page.keyboard.press('ArrowRight');
-  await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
-  assert.equal(await overflow(page), 0);
-});
+eachBrowser.short(
+  'a figure of the handbook becomes live on a phone, and steps through its moments',
+  async ({ open }) => {
+    const page = await open(`${BOOK}handbook/first-minute.html`, PHONE);
+    const lab = await page.$('consensus-lab');
+    await lab.scrollIntoView();
+    const [first, second] = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
+    await page.waitForFunction((element, frame) => element.lab && element.frame === frame, {}, lab, first);
+    await page.click('consensus-lab >>> .clock');
+    await page.keyboard.press('ArrowRight');
+    await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
+    assert.equal(await overflow(page), 0);
+  },
+);
 
 eachBrowser('the sentences above a figure follow its frames, and lead to them', async ({ open }) => {
   const page = await open(`${BOOK}handbook/raft-commit.html`);

@@ -8,7 +8,7 @@
 
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { IS_FULL } from '../../xtask/test/tier.mjs';
+import { isFull, runsLong, runsShort } from '../../xtask/test/tier.mjs';
 import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
@@ -70,22 +70,35 @@ after(async () => {
 });
 
 /**
- * A test that `npm test` runs in Chromium, and `npm run test:all` in both browsers at the same time.
+ * A test that `npm run test:long` runs in Chromium, and `npm run test:all` in both browsers at the same time.
  * @param {string} name  a statement
  * @param {(scene: Scene) => Promise<void>} body
  * @param {Options} [options]
  */
-export function eachBrowser(name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) {
-  const chosen = IS_FULL || names.length === 1 ? names : names.filter((one) => one === 'chromium');
+export function eachBrowser(name, body, options) {
+  if (runsLong()) registerUsual(name, body, options);
+}
+
+/** The same, but `npm test` runs it. Each part of the page has one. @type {typeof register} */
+eachBrowser.short = (name, body, options) => {
+  if (runsShort()) registerUsual(name, body, options);
+};
+
+/** A main path: `npm test` runs it in Chromium, and `npm run test:long` in Firefox. @type {typeof register} */
+eachBrowser.main = (name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) => {
+  const chosen = names.filter((one) => (one === 'chromium' ? runsShort() : runsLong()));
+  if (chosen.length > 0) register(name, body, { ...options, browsers: chosen });
+};
+
+/** @type {typeof register} */
+function registerUsual(name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) {
+  const chosen = isFull() || names.length === 1 ? names : names.filter((one) => one === 'chromium');
   register(name, body, { ...options, browsers: chosen });
 }
 
-/** A main path of the page, which `npm test` runs in both browsers. */
-eachBrowser.main = register;
-
 /** A test that only `npm run test:all` runs. @type {typeof register} */
 eachBrowser.slow = (name, body, options) => {
-  if (IS_FULL) register(name, body, options);
+  if (isFull()) register(name, body, options);
 };
 
 /**

@@ -4,21 +4,24 @@ import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from './harness.mjs';
 import { ask, drop, textOf, textsOf, until } from './lab.mjs';
 
-eachBrowser('a dropped history opens in the Clients view at the answer that no order explains', async ({ open }) => {
-  const page = await open(PAGE);
-  const call = (/** @type {number} */ process, /** @type {string} */ what) =>
-    `INFO jepsen.util: ${process}\t:invoke\t${what}\rINFO jepsen.util: ${process}\t:ok\t${what}\r`;
-  const writes = Array.from({ length: 100 }, (_, value) => call(value % 2, `:write\t${value}`));
-  await drop(page, [...writes, call(2, ':read\t7'), ...writes].join(''));
-  await until(page, (element) => element.shadowRoot?.querySelector('.call.misfit')?.checkVisibility());
-  assert.equal(await ask(page, (element) => element.frame), 202);
-  assert.match(await textOf(page, '.call.misfit'), /read → 7, which no order explains/);
-  assert.ok((await textsOf(page, '.client-node')).includes('process 2'));
-  assert.ok((await textsOf(page, '.call')).length <= 21, 'only a part is drawn');
-  await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');
-  await page.waitForSelector('#diagnostic:not([hidden])');
-  assert.match(await page.$eval('#diagnostic', (said) => said.textContent), /Line 1.*:txn is not supported/);
-});
+eachBrowser.short(
+  'a dropped history opens in the Clients view at the answer that no order explains',
+  async ({ open }) => {
+    const page = await open(PAGE);
+    const call = (/** @type {number} */ process, /** @type {string} */ what) =>
+      `INFO jepsen.util: ${process}\t:invoke\t${what}\rINFO jepsen.util: ${process}\t:ok\t${what}\r`;
+    const writes = Array.from({ length: 100 }, (_, value) => call(value % 2, `:write\t${value}`));
+    await drop(page, [...writes, call(2, ':read\t7'), ...writes].join(''));
+    await until(page, (element) => element.shadowRoot?.querySelector('.call.misfit')?.checkVisibility());
+    assert.equal(await ask(page, (element) => element.frame), 202);
+    assert.match(await textOf(page, '.call.misfit'), /read → 7, which no order explains/);
+    assert.ok((await textsOf(page, '.client-node')).includes('process 2'));
+    assert.ok((await textsOf(page, '.call')).length <= 21, 'only a part is drawn');
+    await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');
+    await page.waitForSelector('#diagnostic:not([hidden])');
+    assert.match(await page.$eval('#diagnostic', (said) => said.textContent), /Line 1.*:txn is not supported/);
+  },
+);
 
 eachBrowser('src is decoded by its byte order mark', async ({ open }) => {
   const page = await open(PAGE);

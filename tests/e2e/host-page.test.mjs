@@ -212,7 +212,7 @@ eachBrowser(
   { allowed: [/404/] },
 );
 
-eachBrowser('the single-file build runs from a file URL', async ({ open }) => {
+eachBrowser.short('the single-file build runs from a file URL', async ({ open }) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'consensus-lab-'));
   try {
     const html = path.join(folder, 'page.html');

@@ -59,7 +59,7 @@ async function goTo(page, words, by = 0) {
 /** The text of each table row. @param {Page} page */
 const rows = (page) => textsOf(page, '.sheet tbody tr');
 
-eachBrowser('a stored block is marked as a new row of its node for one step', async ({ open }) => {
+eachBrowser.short('a stored block is marked as a new row of its node for one step', async ({ open }) => {
   const page = await open();
   await setStage(page);
   await goTo(page, 'B stores block 2', -1);

@@ -29,7 +29,7 @@ async function heardOf(page, keys) {
   return page.evaluate(() => [.../** @type {any} */ (window).heard]);
 }
 
-eachBrowser('keys that the lab handles do not reach the host page, and others do', async ({ open }) => {
+eachBrowser.short('keys that the lab handles do not reach the host page, and others do', async ({ open }) => {
   const page = await open('/tests/fixture/embed.html', { height: 700 });
   await ask(page, () => undefined);
   await listen(page);

@@ -91,7 +91,7 @@ for (const budget of BUDGETS) {
   });
 }
 
-eachBrowser('a small element meets its layout budget', async ({ open }) => {
+eachBrowser.short('a small element meets its layout budget', async ({ open }) => {
   const page = await open('/tests/fixture/embed.html', SMALL);
   await ask(page, (element) => element.step(1));
   const hasLink = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.checkVisibility());

@@ -117,7 +117,7 @@ eachBrowser('the search for illegible text finds each kind, and accepts a cue', 
   ]);
 });
 
-eachBrowser('the first tour is legible at each of its tables', async ({ open }) => {
+eachBrowser.short('the first tour is legible at each of its tables', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
   await untilHead(page);
   const tables = await ask(page, async (element) => {

@@ -21,7 +21,7 @@ async function changed(fragment, lines) {
 
 const paste = (page, fragment) => page.evaluate((address) => void location.assign(address), fragment);
 
-eachBrowser('an invalid link shows an error instead of a run, and keeps the URL', async ({ open }) => {
+eachBrowser.short('an invalid link shows an error instead of a run, and keeps the URL', async ({ open }) => {
   const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
   const cases = [
     [link.slice(0, 300), /incomplete/],

@@ -17,45 +17,48 @@ async function showFailure(page) {
   await settle(page);
 }
 
-eachBrowser('the first failing table is marked and explained, and its rule can be turned on', async ({ open }) => {
-  const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
-  await showFailure(page);
-  assert.equal(await textOf(page, '.moment.is-failing .sentence'), 'c and d do not use the same connection');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
-  assert.equal(await textOf(page, '.explanation h3'), 'Messages between c and d may never arrive');
-  assert.match(
-    await textOf(page, '.explanation'),
-    /“No deaf pair” is violated.*do not use the same connection.*How it happened.*The rule that prevents it/,
-  );
-  await assertAccessible(page, 'consensus-lab');
-  const pin = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.timeline-pin.now')?.dataset.number);
-  assert.equal(pin, await textOf(page, '.moment.is-failing .moment-number'));
+eachBrowser.short(
+  'the first failing table is marked and explained, and its rule can be turned on',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
+    await showFailure(page);
+    assert.equal(await textOf(page, '.moment.is-failing .sentence'), 'c and d do not use the same connection');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
+    assert.equal(await textOf(page, '.explanation h3'), 'Messages between c and d may never arrive');
+    assert.match(
+      await textOf(page, '.explanation'),
+      /“No deaf pair” is violated.*do not use the same connection.*How it happened.*The rule that prevents it/,
+    );
+    await assertAccessible(page, 'consensus-lab');
+    const pin = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.timeline-pin.now')?.dataset.number);
+    assert.equal(pin, await textOf(page, '.moment.is-failing .moment-number'));
 
-  await resize(page, { width: 1366, height: 700 });
-  const [captionEnd, top, bottom, bar] = await ask(page, ({ shadowRoot }) => {
-    const box = (selector) => shadowRoot.querySelector(selector).getBoundingClientRect();
-    return [
-      box('.moment.is-failing .caption').bottom,
-      box('.explanation').top,
-      box('.explanation').bottom,
-      box('.bar').top,
-    ];
-  });
-  assert.ok(captionEnd <= top && bottom <= bar, 'the captions and their explanation fit a laptop’s window');
+    await resize(page, { width: 1366, height: 700 });
+    const [captionEnd, top, bottom, bar] = await ask(page, ({ shadowRoot }) => {
+      const box = (selector) => shadowRoot.querySelector(selector).getBoundingClientRect();
+      return [
+        box('.moment.is-failing .caption').bottom,
+        box('.explanation').top,
+        box('.explanation').bottom,
+        box('.bar').top,
+      ];
+    });
+    assert.ok(captionEnd <= top && bottom <= bar, 'the captions and their explanation fit a laptop’s window');
 
-  await press(page, '.table-back');
-  await settle(page);
-  assert.equal(await textOf(page, '.moment[aria-current] .sentence'), 'b becomes host');
-  await press(page, '.table-forward');
-  await until(page, (element) => element.lab?.frame().mark === 'failure');
+    await press(page, '.table-back');
+    await settle(page);
+    assert.equal(await textOf(page, '.moment[aria-current] .sentence'), 'b becomes host');
+    await press(page, '.table-forward');
+    await until(page, (element) => element.lab?.frame().mark === 'failure');
 
-  await view(page, 'state');
-  await press(page, '.explanation-close');
-  assert.match(await textOf(page, '.story .violation'), /^“No deaf pair” is violated\. c and d/);
-  await view(page, 'over-time');
-  await press(page, '.explanation .button');
-  await until(page, ({ lab, shadowRoot }) => lab?.status().branch === 1 && !shadowRoot?.querySelector('.is-failing'));
-});
+    await view(page, 'state');
+    await press(page, '.explanation-close');
+    assert.match(await textOf(page, '.story .violation'), /^“No deaf pair” is violated\. c and d/);
+    await view(page, 'over-time');
+    await press(page, '.explanation .button');
+    await until(page, ({ lab, shadowRoot }) => lab?.status().branch === 1 && !shadowRoot?.querySelector('.is-failing'));
+  },
+);
 
 eachBrowser('a long run builds only the tables in view, and fits a phone', async ({ open }) => {
   const page = await open(`${PAGE}#raft/fig-8`, { width: 360, height: 740 });

@@ -7,7 +7,7 @@ import { ask, choose, textOf, until, untilHead } from './lab.mjs';
 const diagnostic = (page) =>
   page.waitForSelector('#diagnostic:not([hidden])').then((one) => one.evaluate((line) => line.textContent));
 
-eachBrowser('an address opens a scenario of any protocol, and an unknown name is reported', async ({ open }) => {
+eachBrowser.short('an address opens a scenario of any protocol, and an unknown name is reported', async ({ open }) => {
   const page = await open(`${PAGE}#2pc/r-never-alone`);
   assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
   await untilHead(page);

@@ -286,7 +286,7 @@ eachBrowser('animating a message matches a full redraw, and its label covers no 
   assert.ok(named > 200, `names were shown in ${named} places`);
 });
 
-eachBrowser('a message that a partition stops is drawn between its two regions', async ({ open }) => {
+eachBrowser.short('a message that a partition stops is drawn between its two regions', async ({ open }) => {
   const page = await open();
   await play(page, 'raft/x-partition-two-three', 'raft');
   const lostFrame = await ask(page, ({ lab }) => lab.messages(200).findLast(({ fate }) => fate === 'lost').fateFrame);

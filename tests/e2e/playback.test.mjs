@@ -77,7 +77,7 @@ eachBrowser('heading, table, caption, cursor and clock show the same moment at e
   }
 });
 
-eachBrowser('each key frame’s caption names the interval that it covers', async ({ open }) => {
+eachBrowser.short('each key frame’s caption names the interval that it covers', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await runOn(page, 5000);

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readLink, writeLink } from '../../www/run/link.js';
-import { targetFolder } from '../../xtask/build/index.mjs';
+import { commandLine, targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
 import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
@@ -337,7 +337,8 @@ eachBrowser.main('the terminal replays the page’s run of a plug-in with the sa
   );
   assert.match(saved.shown, /\d\.\d{6}/);
 
-  // The native tests, which run before these, build the program. It compares the fingerprint of every frame.
+  // The program compares the fingerprint of every frame.
+  const program = await commandLine();
   const target = await targetFolder();
   const folder = path.join(target, 'tmp', `plugin-${scene.browserName}`);
   mkdirSync(folder, { recursive: true });
@@ -346,7 +347,7 @@ eachBrowser.main('the terminal replays the page’s run of a plug-in with the sa
     writeFileSync(run, saved.text);
     writeFileSync(plugin, source);
     const args = ['run', ...(source ? ['--plugin', plugin] : []), run];
-    const { status, stdout, stderr } = spawnSync(path.join(target, 'debug', 'consensus-lab'), args, {
+    const { status, stdout, stderr } = spawnSync(program, args, {
       cwd: ROOT,
       timeout: HANG_MS,
     });

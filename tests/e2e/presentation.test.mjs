@@ -25,7 +25,7 @@ async function openWith(open, properties, width) {
 
 const GO = '.guide-go[aria-disabled="false"]';
 
-eachBrowser('an element runs a tour and continues to the next, also on a phone', async ({ open }) => {
+eachBrowser.short('an element runs a tour and continues to the next, also on a phone', async ({ open }) => {
   const page = await openWith(open, { tour: '4-one-vote-each' }, 360);
   const untilAt = (/** @type {string} */ words) =>
     page.waitForFunction(

@@ -15,7 +15,7 @@ const PAIRS = Object.entries(ATTRIBUTES).map(([attribute, row]) => {
   return { attribute, property, isFlag };
 });
 
-eachBrowser('a property set before or after the element is defined matches its attribute', async ({ open }) => {
+eachBrowser.short('a property set before or after the element is defined matches its attribute', async ({ open }) => {
   const page = await open(BLANK);
   const found = await page.evaluate(async (/** @type {Pair[]} */ pairs) => {
     const make = () => /** @type {any} */ (document.createElement('consensus-lab'));

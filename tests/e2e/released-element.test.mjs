@@ -167,7 +167,7 @@ function typesOf(type) {
   return type.split(' | ').map(one);
 }
 
-eachBrowser('the element has every released name', async ({ open }) => {
+eachBrowser.short('the element has every released name', async ({ open }) => {
   const all = (/** @type {(names: any) => string[]} */ of) => [...new Set(RELEASES.flatMap(({ names }) => of(names)))];
   const page = await hostPage(open);
   const seen = await exercise(

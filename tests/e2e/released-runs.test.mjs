@@ -75,7 +75,7 @@ for (const { release, links, records } of releases) {
 }
 
 for (const release of fixtures().filter((one) => one.has('store.json'))) {
-  eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
+  eachBrowser.short(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
     const page = await open('/tests/fixture/blank.html');

@@ -12,46 +12,49 @@ async function actionsOf(page) {
   return script.match(/(cancel )?every .*|crash follower/g);
 }
 
-eachBrowser('a form repeats a request to the leader until it is stopped, and a link keeps that', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/r-client-sessions`);
-  await untilHead(page);
-  await ask(page, async (element) => {
-    await element.pause();
-    await element.lab?.finish();
-    await element.seek(element.lab?.status().frames ?? 0);
-  });
-  await press(page, '[data-tool="clients"]');
-  await until(page, (element) => element.shadowRoot?.querySelector('[aria-label="Read: key"]'));
-  await ask(page, ({ shadowRoot }) => {
-    const field = (/** @type {string} */ name) =>
-      /** @type {HTMLInputElement} */ (shadowRoot?.querySelector(`[aria-label="Read: ${name}"]`));
-    [field('key').value, field('at').value, field('how often').value] = ['x', 'leader', 'every 500ms '];
-    field('key').form?.requestSubmit();
-  });
-  await until(page, (element) => element.shadowRoot?.querySelector('.repeating button'));
-  const sent = await ask(page, async (element) => {
-    const { lab } = element;
-    await element.act('crash follower');
-    await lab?.advance({ untilMs: lab.status().timeMs + 1_200, eventsMax: 10_000 });
-    await element.seek(lab?.status().frames ?? 0);
-    return (await lab?.clients())
-      ?.filter((call) => call.words === 'read x')
-      .slice(-2)
-      .map((call) => call.askedMs);
-  });
-  assert.equal((sent?.[1] ?? 0) - (sent?.[0] ?? 0), 500);
-  await settle(page);
-  await press(page, '.repeating button');
-  await until(page, (element) => !element.shadowRoot?.querySelector('.repeating button'));
-  const expected = ['every 500ms read x at leader', 'crash follower', 'cancel every 500ms read x at leader'];
-  assert.deepEqual(await actionsOf(page), expected);
+eachBrowser.short(
+  'a form repeats a request to the leader until it is stopped, and a link keeps that',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#raft/r-client-sessions`);
+    await untilHead(page);
+    await ask(page, async (element) => {
+      await element.pause();
+      await element.lab?.finish();
+      await element.seek(element.lab?.status().frames ?? 0);
+    });
+    await press(page, '[data-tool="clients"]');
+    await until(page, (element) => element.shadowRoot?.querySelector('[aria-label="Read: key"]'));
+    await ask(page, ({ shadowRoot }) => {
+      const field = (/** @type {string} */ name) =>
+        /** @type {HTMLInputElement} */ (shadowRoot?.querySelector(`[aria-label="Read: ${name}"]`));
+      [field('key').value, field('at').value, field('how often').value] = ['x', 'leader', 'every 500ms '];
+      field('key').form?.requestSubmit();
+    });
+    await until(page, (element) => element.shadowRoot?.querySelector('.repeating button'));
+    const sent = await ask(page, async (element) => {
+      const { lab } = element;
+      await element.act('crash follower');
+      await lab?.advance({ untilMs: lab.status().timeMs + 1_200, eventsMax: 10_000 });
+      await element.seek(lab?.status().frames ?? 0);
+      return (await lab?.clients())
+        ?.filter((call) => call.words === 'read x')
+        .slice(-2)
+        .map((call) => call.askedMs);
+    });
+    assert.equal((sent?.[1] ?? 0) - (sent?.[0] ?? 0), 500);
+    await settle(page);
+    await press(page, '.repeating button');
+    await until(page, (element) => !element.shadowRoot?.querySelector('.repeating button'));
+    const expected = ['every 500ms read x at leader', 'crash follower', 'cancel every 500ms read x at leader'];
+    assert.deepEqual(await actionsOf(page), expected);
 
-  const fingerprintOf = (/** @type {Page} */ one) => ask(one, (element) => element.lab?.frame().fingerprint);
-  const again = await open();
-  await again.goto('about:blank');
-  await again.goto(await ask(page, (element) => element.toURL()));
-  await untilHead(again);
-  await settle(again);
-  assert.deepEqual(await actionsOf(again), expected);
-  assert.equal(await fingerprintOf(again), await fingerprintOf(page));
-});
+    const fingerprintOf = (/** @type {Page} */ one) => ask(one, (element) => element.lab?.frame().fingerprint);
+    const again = await open();
+    await again.goto('about:blank');
+    await again.goto(await ask(page, (element) => element.toURL()));
+    await untilHead(again);
+    await settle(again);
+    assert.deepEqual(await actionsOf(again), expected);
+    assert.equal(await fingerprintOf(again), await fingerprintOf(page));
+  },
+);

@@ -38,7 +38,10 @@ const runs = (existsSync(found) ? readFileSync(found, 'utf8') : '')
  */
 async function assertSame({ open }, wanted, engine) {
   // A file that throws while loading aborts the others, whose browsers would then never be closed.
-  assert.ok(wanted.length > 1, `${found} is missing or empty. Run first: cargo test --test native same_everywhere::`);
+  assert.ok(
+    wanted.length > 1,
+    `${found} is missing or empty. Run first: cargo native-test --test native same_everywhere::`,
+  );
   const page = await open('/tests/fixture/blank.html');
   const traced = await page.evaluate(traces, wanted, engine);
   assert.deepEqual(

@@ -35,7 +35,7 @@ eachBrowser('an invalid script is reported with line and column, and the run is 
   await until(page, (element) => element.lab?.setup.title === 'Three');
 });
 
-eachBrowser('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
+eachBrowser.short('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
   const page = await open();
   await choose(page, 'watercraft/w-03-crossed-dials');
   // Each scenario starts at the default speed.

@@ -35,7 +35,7 @@ async function standAt(page, frame) {
   );
 }
 
-eachBrowser('a tour is found in the library, and its button does what it says', async ({ open }) => {
+eachBrowser.short('a tour is found in the library, and its button does what it says', async ({ open }) => {
   const page = await open(PAGE);
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();

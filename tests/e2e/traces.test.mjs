@@ -12,7 +12,7 @@ function sample(page, name) {
   return page.evaluate(async (file) => (await fetch(`/tests/traces/${file}`)).text(), name);
 }
 
-eachBrowser('a trace that is dropped on the page is a run that nobody can change', async ({ open }) => {
+eachBrowser.short('a trace that is dropped on the page is a run that nobody can change', async ({ open }) => {
   const page = await open(PAGE);
   await drop(page, await sample(page, 'token-lock.itf.json'));
   await until(page, (element) => element.lab?.setup.module === 'trace');

@@ -190,7 +190,7 @@ eachBrowser(
   },
 );
 
-eachBrowser('the logs list every step of each node in order, and link to its frame', async ({ open }) => {
+eachBrowser.short('the logs list every step of each node in order, and link to its frame', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await runOn(page, 5000);

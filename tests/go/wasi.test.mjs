@@ -1,15 +1,11 @@
 // The kind of plug-in of docs/wasi.md, with a program in Rust.
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import path from 'node:path';
 import test from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { poller } from '../fixture/wasm-plugins.mjs';
 import { lab, scratch } from './student.mjs';
 
-const module = path.join(scratch, 'poller.wasm');
-const flags = '--edition 2024 --crate-type cdylib --target wasm32-unknown-unknown -O -C strip=symbols -D warnings';
-execFileSync('rustc', [...flags.split(' '), '-o', module, fileURLToPath(new URL('poller.rs', import.meta.url))]);
+const module = await poller(scratch);
 
 const play = (lines) => lab(['run', '--notes', '--plugin', module, '-'], { input: `protocol poller\n${lines}` });
 const times = ({ stdout }) => [...stdout.matchAll(/logs “(\d+) ms, drew/g)].map(([, ms]) => Number(ms));

@@ -1,6 +1,6 @@
-// All install tests in one process, so that they share one tarball and the browsers. Each file also runs alone:
+// The installs from source in one process, so that they share a repository. Each file also runs alone:
 //
-//   node --test tests/install/command-line.test.mjs
+//   node --test tests/install/cargo.test.mjs
 
 import { readdirSync } from 'node:fs';
 import { describe } from 'node:test';

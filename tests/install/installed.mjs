@@ -42,7 +42,7 @@ console.log(JSON.stringify({ version, modules, keys: protocols.map(({ key }) => 
 
 /**
  * @param {() => Promise<string>} installed  installs the package on first use; gives the project's folder
- * @param {string} files  the folder of element.js within the project, as the README names it
+ * @param {string} files  the folder of element.js within the project, as docs/install.md names it
  */
 export function testInstalledPackage(installed, files) {
   // First, and without a time limit: it waits for the install.

@@ -119,17 +119,18 @@ export async function succeed(command, options) {
 /**
  * Runs `npm pack` in a folder of the checkout and installs the tarball into a new project, without Rust.
  * @param {string} folder
+ * @param {{isRebuilt?: boolean}} [options]  `isRebuilt`: let npm's hook build the package as it is published
  * @returns {Promise<string>} the project
  */
-export async function installTarball(folder) {
+export async function installTarball(folder, { isRebuilt = false } = {}) {
   const project = createProject();
-  const pack = ['npm', 'pack', '--json', '--pack-destination', project];
+  const pack = ['npm', 'pack', '--json', '--pack-destination', project, ...(isRebuilt ? [] : ['--ignore-scripts'])];
   const [{ filename }] = JSON.parse(await succeed(pack, { cwd: path.join(ROOT, folder) }));
   await succeed(['npm', 'install', '--offline', `./${filename}`], { cwd: project, env: withoutRust() });
   return project;
 }
 
-/** A project with the package as it is published. */
+/** A project with the package as it was last built. */
 export const publishedProject = lazy(() => installTarball('pkg'));
 
 /** The URL of a new git repository that holds the working tree, uncommitted changes included. */
@@ -149,5 +150,6 @@ export const repositoryUrl = lazy(async () => {
 /** `npx consensus-lab`, which fails instead of asking a registry if the package is not installed. */
 export const NPX = ['npx', '--offline', '--no-install', 'consensus-lab'];
 
-/** The scenario that the README shows first. */
-export const SCRIPT = /```lab\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'README.md'), 'utf8'))?.[1] ?? '';
+/** The scenario that the language's reference shows first. */
+export const SCRIPT =
+  /```lab\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'docs', 'scenarios.md'), 'utf8'))?.[1] ?? '';

@@ -3,11 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Whether the tests run under `npm run test:all`, as in xtask/test/tier.mjs.
-pub fn is_full_tier() -> bool {
-    std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
-}
-
 /// All scenario files as (path from tests/scenarios, text), in the order of their paths.
 pub fn scripts() -> Vec<(String, String)> {
     let top = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios");

@@ -2,16 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { test } from 'node:test';
-import { commandLine, targetFolder } from '../../xtask/build/cargo.mjs';
-import { WASM_TARGET } from '../../xtask/setup.mjs';
-import { must } from '../../xtask/shell.mjs';
+import { commandLine } from '../../xtask/build/cargo.mjs';
+import { starter } from '../fixture/wasm-plugins.mjs';
 
 const program = await commandLine();
-const build = ['build', '--quiet', '--package', 'consensus-lab-sdk', '--example', 'starter', '--profile', 'page'];
-await must('Compiling the starter', 'cargo', [...build, '--target', WASM_TARGET]);
-const plugin = path.join(await targetFolder(), WASM_TARGET, 'page', 'examples', 'starter.wasm');
+const plugin = await starter();
 
 function run(lines) {
   const input = `protocol mine\nnodes a b c\nspacing 0s\nrun 400ms\n${lines.join('\n')}\n`;

@@ -8,7 +8,7 @@ import { announced, must } from '../shell.mjs';
  * @property {string} version
  * @property {string} target  cargo's target directory
  * @property {string[]} modules  one feature per protocol and transport, like `raft` and `raft-sockets`, in list order
- * @property {{name: string, manifest_path: string}[]} packages
+ * @property {{name: string, manifest_path: string, targets: {name: string, kind: string[]}[]}[]} packages
  */
 
 /** @type {Promise<Workspace> | undefined} */
@@ -33,30 +33,29 @@ export async function moduleKeys() {
   return (await workspace()).modules;
 }
 
+/** @param {string} name */
+const executable = (name) => (process.platform === 'win32' ? `${name}.exe` : name);
+
 /** Everything but Wasmtime, which takes minutes to build. */
 export const TEST_FEATURES = ['--no-default-features', '--features', 'cli,protocols'];
 
+/** Names the native command line once the test runner has built it. */
+export const PROGRAM_VARIABLE = 'CONSENSUS_LAB_TESTED_PROGRAM';
+
 /** Builds the native command line if it is stale, and returns its path. */
 export async function commandLine() {
+  const built = process.env[PROGRAM_VARIABLE];
+  if (built) return built;
   // Building an example gives dependencies the same features as in tests, so the library is compiled only once.
   const build = ['build', '--quiet', ...TEST_FEATURES, '--bin', 'consensus-lab', '--example', 'raft_step'];
   await must('Compiling the command line', 'cargo', build, { mode: 'quiet' });
-  return path.join(await targetFolder(), 'debug', 'consensus-lab');
+  return path.join(await targetFolder(), 'debug', executable('consensus-lab'));
 }
 
 /** @typedef {'xtask' | 'test-runner'} Tool  wasm-bindgen's glue writer, and its test runner */
 
 /** The tools that this process has built. @type {Map<Tool, Promise<unknown>>} */
 const builtTools = new Map();
-
-/** One cargo call for all tools unifies features, so their dependencies compile once. @param {Tool[]} tools */
-export function buildTools(tools) {
-  const what = `Building ${tools.join(' and ')}`;
-  const args = ['build', '--quiet', ...tools.flatMap((tool) => ['--package', tool])];
-  const built = announced(what, () => must(what, 'cargo', args));
-  for (const tool of tools) builtTools.set(tool, built);
-  return built;
-}
 
 /**
  * Builds one of the project's tools and returns its path. Running it directly avoids cargo's startup time and lets it
@@ -65,6 +64,10 @@ export function buildTools(tools) {
  * @returns {Promise<string>}
  */
 export async function toolProgram(tool) {
-  await (builtTools.get(tool) ?? buildTools([tool]));
-  return path.join(await targetFolder(), 'debug', process.platform === 'win32' ? `${tool}.exe` : tool);
+  const what = `Building ${tool}`;
+  const built =
+    builtTools.get(tool) ?? announced(what, () => must(what, 'cargo', ['build', '--quiet', '--package', tool]));
+  builtTools.set(tool, built);
+  await built;
+  return path.join(await targetFolder(), 'debug', executable(tool));
 }

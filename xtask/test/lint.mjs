@@ -4,6 +4,7 @@ import path from 'node:path';
 import { TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
+import { DOC_ARGUMENTS } from '../release/rustdoc.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
 import { ROOT, run, say } from '../shell.mjs';
 import { countExit, sum } from './results.mjs';
@@ -16,17 +17,7 @@ const DENIED = ['-Dwarnings', '--cfg', 'without_aliases'];
 
 /** @returns {Promise<Count>} */
 export async function lint() {
-  return sum([await biome(), await rustfmt(), await clippy()]);
-}
-
-/**
- * The checks that compile a lot for little code: rustdoc, and the program with Wasmtime.
- * @returns {Promise<Count>}
- */
-export async function slowLint() {
-  if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
-  const program = await run('cargo', ['clippy', '--bin', 'consensus-lab', '--', ...DENIED]);
-  return sum([countExit(program), await rustdoc()]);
+  return sum([await biome(), await rustfmt()]);
 }
 
 /** @returns {Promise<Count>} */
@@ -38,7 +29,7 @@ export async function biome() {
 }
 
 /** @param {string} component @returns {Count} */
-function missing(component) {
+export function missing(component) {
   return { passed: 0, failed: 0, notRun: `${component} is missing (rustup component add ${component})` };
 }
 
@@ -55,7 +46,7 @@ async function rustfmt() {
 }
 
 /** @returns {Promise<Count>} */
-async function clippy() {
+export async function clippy() {
   if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
   // The test runner is only a few lines, but has more dependencies than everything else.
   const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', ...TEST_FEATURES];
@@ -69,9 +60,8 @@ async function clippy() {
 }
 
 /** @returns {Promise<Count>} */
-async function rustdoc() {
-  const args = ['doc', '--no-deps', ...TEST_FEATURES, '--lib', '--package', 'consensus-lab*'];
-  return countExit(await run('cargo', args, { env: { RUSTDOCFLAGS: '-D warnings' } }));
+export async function rustdoc() {
+  return countExit(await run('cargo', DOC_ARGUMENTS, { env: { RUSTDOCFLAGS: '-D warnings' } }));
 }
 
 /**

@@ -3,8 +3,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
-import { ROOT, Stop, must, run } from '../shell.mjs';
+import { ROOT, Stop, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
+import { runsLong, runsShort } from './tier.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
 
@@ -14,43 +15,58 @@ const BINDINGS = 'consensus-lab-wasm';
 /** The scenario folders whose name differs from their protocol's crate. @type {Record<string, string>} */
 const SCENARIO_FOLDERS = { sockets: 'pocket' };
 
-/** Each crate is recompiled for its unit tests, which take less time to run than to optimise. */
-const UNOPTIMISED = ['--config', 'profile.dev.opt-level=0', '--config', 'profile.dev.debug-assertions=true'];
+/** The module of tests/cli that searches for the planted bugs, which takes minutes. */
+const PLANTED = 'planted::';
+/** The module of tests/native that the browser tests depend on. */
+const FRAMES = 'same_everywhere::';
 
-let hasRun = false;
+/** Most test programs take less time to run than to optimise. Windows cannot run the wrapper, and a user's own stays. */
+const UNOPTIMISED =
+  process.platform === 'win32' || process.env['RUSTC_WRAPPER']
+    ? { RUSTC_WRAPPER: process.env['RUSTC_WRAPPER'] ?? '' }
+    : { RUSTC_WRAPPER: path.join(ROOT, 'xtask', 'test', 'quick-rustc.sh') };
 
-/** @param {string[]} args @returns {Promise<Count>} */
-async function cargoTest(args) {
-  const { status, output } = await run('cargo', ['test', '--no-fail-fast', ...args], { mode: 'tee' });
+/** @param {string[]} args @param {Record<string, string>} [env] @returns {Promise<Count>} */
+async function cargoTest(args, env = UNOPTIMISED) {
+  const { status, output } = await run('cargo', ['test', '--no-fail-fast', ...args], { mode: 'tee', env });
   return countLibtest(output, status);
 }
 
+/** @param {string} option @param {string[]} values */
+const each = (option, values) => values.flatMap((value) => [option, value]);
+
 /** @returns {Promise<Count>} */
 export async function nativeTests() {
-  hasRun = true;
-  const packages = ['consensus-lab', ...(await packagesOf([]))].filter((name) => name !== BINDINGS);
-  const all = [...TEST_FEATURES, ...packages.flatMap((name) => ['--package', name])];
-  return sum([
-    await cargoTest([...all, '--lib', ...UNOPTIMISED]),
-    await cargoTest([...all, '--doc', ...UNOPTIMISED]),
-    // Last, because cargo keeps only one build of a cdylib, and later parts use this one.
-    await cargoTest([
-      ...TEST_FEATURES,
-      '--package',
-      'consensus-lab',
-      '--package',
-      'own-protocol',
-      '--examples',
-      '--test',
-      '*',
-    ]),
-  ]);
+  const members = (await packagesOf([])).filter((name) => name !== BINDINGS);
+  const crates = [...TEST_FEATURES, ...each('--package', ['consensus-lab', ...members])];
+  const roots = ['consensus-lab', 'own-protocol'];
+  // Listed from the workspace, so that a new test program runs without being named here.
+  const programs = (await workspace()).packages
+    .filter(({ name }) => roots.includes(name))
+    .flatMap(({ targets }) => targets.filter(({ kind }) => kind.includes('test')).map(({ name }) => name));
+  const quick = programs.filter((name) => name !== 'long');
+
+  const counts = [];
+  if (runsShort()) {
+    const integration = [...TEST_FEATURES, ...each('--package', roots), '--examples', ...each('--test', quick)];
+    counts.push(await cargoTest([...crates, '--lib']));
+    counts.push(await cargoTest([...integration, '--', ...each('--skip', [PLANTED, FRAMES])]));
+    counts.push(await writeNativeFrames());
+  }
+  if (runsLong()) {
+    counts.push(await cargoTest([...TEST_FEATURES, '--test', 'long'], {}));
+    counts.push(await cargoTest([...TEST_FEATURES, '--test', 'cli', PLANTED]));
+    counts.push(await cargoTest([...crates, '--doc']));
+  }
+  return sum(counts);
 }
 
-/** Runs the native test that writes the reference frames for the browser tests. */
-export async function writeNativeFrames() {
-  const args = ['test', '--quiet', ...TEST_FEATURES, '--test', 'native', 'same_everywhere::'];
-  if (!hasRun) await must('The native run', 'cargo', args, { mode: 'quiet' });
+/** @type {Promise<Count> | undefined} */
+let framesWritten;
+
+/** Runs the native test that writes the reference frames for the browser tests, once. */
+export function writeNativeFrames() {
+  return (framesWritten ??= cargoTest([...TEST_FEATURES, '--test', 'native', FRAMES]));
 }
 
 /**
@@ -68,7 +84,7 @@ async function packagesOf(names) {
 /** @param {string[]} names @returns {Promise<Count>} */
 export async function crateTests(names) {
   const packages = (await packagesOf(names)).flatMap((name) => ['--package', name]);
-  return cargoTest(['--quiet', '--lib', ...UNOPTIMISED, ...packages]);
+  return cargoTest(['--quiet', '--lib', ...packages]);
 }
 
 /**

@@ -11,11 +11,14 @@ import { countTap } from './results.mjs';
 /**
  * Runs the `*.test.mjs` of a folder with Node's own test runner.
  * @param {string} folder
- * @param {{entry?: string, isFull?: boolean}} [options]  `entry`: one module that imports them all, if they share
- *   something costly; `isFull`: every case in both browsers, whatever the tier
+ * @param {object} [options]
+ * @param {string} [options.entry]  one module that imports them all, if they share something costly
+ * @param {(name: string) => boolean} [options.isChosen]  which files to run
+ * @param {boolean} [options.isFull]  every case in both browsers, whatever the tier
+ * @param {Record<string, string>} [options.env]
  * @returns {Promise<Count>}
  */
-export async function nodeTests(folder, { entry, isFull = false } = {}) {
+export async function nodeTests(folder, { entry, isChosen = () => true, isFull = false, env = {} } = {}) {
   const absolute = path.join(ROOT, folder);
   const files = existsSync(absolute) ? readdirSync(absolute).filter((name) => name.endsWith('.test.mjs')) : [];
   if (files.length === 0) throw new Stop(`${folder} holds no *.test.mjs.`);
@@ -30,8 +33,8 @@ export async function nodeTests(folder, { entry, isFull = false } = {}) {
     ];
     // Node's default leaves one processor idle, even on a machine with two.
     const atOnce = `--test-concurrency=${os.availableParallelism()}`;
-    const started = (entry ? [entry] : files).map((name) => path.join(absolute, name));
-    const options = isFull ? { env: { CONSENSUS_LAB_TESTS: 'all' } } : {};
+    const started = (entry ? [entry] : files.filter(isChosen)).map((name) => path.join(absolute, name));
+    const options = { env: isFull ? { ...env, CONSENSUS_LAB_TESTS: 'all' } : env };
     const { status } = await run(process.execPath, ['--test', atOnce, ...reporters, ...started], options);
     return countTap(existsSync(report) ? readFileSync(report, 'utf8') : '', status);
   } finally {

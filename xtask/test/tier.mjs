@@ -1,6 +1,14 @@
-// Tells a test whether it runs under `npm run test:all`. To get that with `node --test`, set CONSENSUS_LAB_TESTS=all.
+// Tells a test which tier is running. The variable CONSENSUS_LAB_TESTS says so:
+//
+//   short    `npm test`
+//   long     `npm run test:long`, which has what CI runs beyond `npm test`
+//   (unset)  both of those, as when a part is named or a file is given to `node --test`
+//   all      `npm run test:all`: both, and every case in both browsers
 
-export const IS_FULL = process.env['CONSENSUS_LAB_TESTS'] === 'all';
+// Functions, because the runner sets the variable after its modules have loaded.
+export const isFull = () => process.env['CONSENSUS_LAB_TESTS'] === 'all';
+export const runsShort = () => process.env['CONSENSUS_LAB_TESTS'] !== 'long';
+export const runsLong = () => process.env['CONSENSUS_LAB_TESTS'] !== 'short';
 
 /**
  * The cases of an exhaustive test: all of them under `npm run test:all`, otherwise a sample.
@@ -9,5 +17,5 @@ export const IS_FULL = process.env['CONSENSUS_LAB_TESTS'] === 'all';
  * @param {(one: T, index: number) => boolean} isInSample
  */
 export function sampled(cases, isInSample) {
-  return cases.filter((one, index) => IS_FULL || isInSample(one, index));
+  return cases.filter((one, index) => isFull() || isInSample(one, index));
 }

@@ -5,7 +5,7 @@
 
 import { spawn } from 'node:child_process';
 import path from 'node:path';
-import { ROOT, Stop, must, say, seconds } from '../shell.mjs';
+import { ROOT, Stop, must, print, say, seconds } from '../shell.mjs';
 import { WASM_TARGET } from '../setup.mjs';
 import { toolProgram } from '../build/index.mjs';
 import { BROWSER_NAMES, launch } from './browsers.mjs';
@@ -46,7 +46,7 @@ export async function wasmTests() {
           page.stop();
         }
       } else {
-        process.stdout.write(page.output);
+        print(page.output);
         results.push(countLibtest(page.output, page.status));
       }
     }
@@ -142,7 +142,7 @@ async function readPage(browser, browserName, name, url) {
   }
   const count = countLibtest(report, errors.length > 0 ? 1 : 0);
   say(`${name} in ${browserName}: ${count.passed} passed, ${count.failed} failed (${seconds(began)})`);
-  if (count.failed > 0) process.stdout.write(`${report}\n${errors.join('\n')}\n`);
+  if (count.failed > 0) print(`${report}\n${errors.join('\n')}\n`);
   await page.close();
   return count;
 }

@@ -9,6 +9,7 @@ const ERROR_BYTES_MAX: usize = 500;
 
 // The host keeps modules and instances in a table. It returns a negative index after an error, and touches only the
 // bytes that a call names.
+#[allow(unsafe_code, reason = "declares the imports, which are safe to call")]
 #[link(wasm_import_module = "consensus_lab_plugins")]
 unsafe extern "C" {
     safe fn compile(bytes: *const u8, len: usize) -> i32;

@@ -8,7 +8,7 @@ use consensus_lab::lab::checker::{Ending, Query, Search, SearchStatus};
 use consensus_lab::protocol::{self, Module, Transport};
 use consensus_lab::scenario::measure;
 
-use crate::runs::is_full_tier;
+use crate::is_full_tier;
 use crate::shipped::{read, registry};
 
 /// Proofs that need more states than this are not repeated.

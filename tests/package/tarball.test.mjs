@@ -5,8 +5,9 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import { ROOT } from '../../xtask/shell.mjs';
-import { testInstalledPackage } from './installed.mjs';
-import { NPX, call, installTarball, lazy, publishedProject, succeed } from './projects.mjs';
+import { isFull } from '../../xtask/test/tier.mjs';
+import { testInstalledPackage } from '../install/installed.mjs';
+import { NPX, call, installTarball, lazy, publishedProject, succeed } from '../install/projects.mjs';
 
 const PROGRAM = path.join('bin', 'consensus-lab.wasm');
 const rootProject = lazy(() => installTarball('.'));
@@ -16,7 +17,7 @@ describe('a tarball packed in pkg/', () => {
 });
 
 describe('a tarball packed in the root', () => {
-  testInstalledPackage(rootProject, 'node_modules/consensus-lab/pkg');
+  if (isFull()) testInstalledPackage(rootProject, 'node_modules/consensus-lab/pkg');
 
   test('has the same files', async () => {
     const list = (/** @type {string} */ folder) =>
@@ -30,10 +31,12 @@ describe('a tarball packed in the root', () => {
   });
 });
 
-for (const folder of ['pkg', '.']) {
+// npm's hook builds with the profile `dist`, which only `npm run test:all` has compiled.
+for (const folder of isFull() ? ['pkg', '.'] : []) {
   test(`npm pack in ${folder} replaces a stale program`, async () => {
     writeFileSync(path.join(ROOT, 'pkg', PROGRAM), 'stale');
-    assert.match(await succeed([...NPX, '--version'], { cwd: await installTarball(folder) }), /^consensus-lab \d/);
+    const cwd = await installTarball(folder, { isRebuilt: true });
+    assert.match(await succeed([...NPX, '--version'], { cwd }), /^consensus-lab \d/);
   });
 }
 

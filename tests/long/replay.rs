@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 use consensus_lab::lab::{Job, Lab, Limits, Progress};
 use consensus_lab::protocol::{self, Transport};
 
-use crate::runs::{in_parallel, is_full_tier, scripts};
+use crate::is_full_tier;
+use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read, read_over, registry};
 
 /// The number of initial frames that get more actions than later ones.

@@ -8,8 +8,19 @@ import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { commandLine, filesUnder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { FAILURES, toy } from '../fixture/plugins.mjs';
-import { NPX, SCRIPT, call, lazy, publishedProject, start, succeed, withoutRust, writeFiles } from './projects.mjs';
+import {
+  NPX,
+  SCRIPT,
+  call,
+  lazy,
+  publishedProject,
+  start,
+  succeed,
+  withoutRust,
+  writeFiles,
+} from '../install/projects.mjs';
 
 const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
 const filesIn = (/** @type {string} */ folder, /** @type {RegExp} */ pattern) =>
@@ -101,8 +112,11 @@ const CALLS = {
   'sweep of the shard that the environment names': [0, ['sweep', '--protocol', 'raft', '--seeds', '4', '--shard', '2']],
 };
 
+/** These take minutes in the unoptimised program of a quick build. */
+const LONG_CALLS = ['run of every scenario', 'run with megabytes of output', 'find up to a memory limit'];
+
 describe('npx consensus-lab equals the native program', () => {
-  for (const [name, [status, args, input]] of Object.entries(CALLS)) {
+  for (const [name, [status, args, input]] of sampled(Object.entries(CALLS), ([one]) => !LONG_CALLS.includes(one))) {
     test(name, async () => {
       const expected = await observe([await native(), ...args], input);
       assert.equal(expected.status, status, `${expected.stdout.slice(-500)}${expected.stderr}`);

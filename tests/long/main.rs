@@ -1,0 +1,24 @@
+//! The library's searches and random runs, which `npm run test:long` runs. They have typed copies of the simulator and
+//! the checker, which are slow to compile. Select a module by name: `cargo native-test --test long swarm::`.
+#![cfg(not(target_arch = "wasm32"))]
+
+#[path = "../native/runs.rs"]
+mod runs;
+#[allow(dead_code, reason = "tests/native uses the rest")]
+#[path = "../native/shipped.rs"]
+mod shipped;
+
+#[cfg(feature = "check")]
+mod check;
+mod itchain_latency;
+mod over_sockets;
+mod raft_cold_start;
+mod random;
+mod replay;
+mod swarm;
+mod sweep;
+
+/// Whether the tests run under `npm run test:all`, as in xtask/test/tier.mjs.
+fn is_full_tier() -> bool {
+    std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
+}

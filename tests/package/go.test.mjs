@@ -1,0 +1,45 @@
+// `npx consensus-lab go` from the tarball reports what the native program does.
+
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { test } from 'node:test';
+import { NO_GO, ensureGo } from '../../xtask/test/go.mjs';
+import { ENV, PROGRAM, UNORDERED, student } from '../go/student.mjs';
+import { MANIFEST, NPX, call, createFolder, publishedProject, succeed, withoutRust } from '../install/projects.mjs';
+
+/** Installs as docs/install.md tells a student to. Returns the program. */
+async function installGlobally() {
+  const prefix = createFolder('global');
+  const install = ['npm', 'install', '--offline', '--global', '--prefix', prefix];
+  await succeed([...install, `./consensus-lab-${MANIFEST.version}.tgz`], {
+    cwd: await publishedProject(),
+    env: withoutRust(),
+  });
+  return path.join(prefix, 'bin', 'consensus-lab');
+}
+
+test('npx consensus-lab go reports a failure, and how to open it', async (t) => {
+  if (!(await ensureGo())) return t.skip(NO_GO);
+  const options = { cwd: await publishedProject(), env: { ...ENV, PATH: process.env['PATH'] } };
+  const { status, stdout, stderr } = await call([...NPX, 'go', student(UNORDERED), '--runs', '16'], options);
+  assert.equal(status, 1, stderr);
+  assert.match(stdout, /^FAILED: Applied in order[\s\S]*How it happened[\s\S]*serve --open --plugin/m);
+});
+
+test('go finds the same after a global install as natively, on two threads', async (t) => {
+  if (!(await ensureGo())) return t.skip(NO_GO);
+  const installed = await installGlobally();
+  const env = { ...ENV, PATH: process.env['PATH'] };
+  for (const [status, cwd] of [student(), student(UNORDERED)].entries()) {
+    const before = readdirSync(cwd, { recursive: true });
+    const reports = [];
+    for (const program of [PROGRAM, installed]) {
+      const result = await call([program, 'go', '--json', '--fresh', '--runs', '16', '--threads', '2'], { cwd, env });
+      assert.equal(result.status, status, result.stderr);
+      reports.push({ ...JSON.parse(result.stdout.replaceAll(/failure-\d+/g, '')), realMs: null });
+    }
+    assert.deepEqual(reports[1], reports[0]);
+    assert.deepEqual(readdirSync(cwd, { recursive: true }), before, 'the repository is untouched');
+  }
+});

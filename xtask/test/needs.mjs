@@ -1,0 +1,79 @@
+// Installs and builds what the parts of the tests need. Everything starts at once, and each thing is built once.
+
+import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
+import path from 'node:path';
+import { PROGRAM_VARIABLE, commandLine, targetFolder } from '../build/cargo.mjs';
+import { buildExample } from '../build/example.mjs';
+import { buildPackage, buildProgram, buildRelease, buildWasm } from '../build/index.mjs';
+import { buildHandbook } from '../docs/handbook.mjs';
+import { WASI_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from '../setup.mjs';
+import { announced, say } from '../shell.mjs';
+import { ensureBrowsers } from './browsers.mjs';
+import { writeNativeFrames } from './native.mjs';
+import { isFull } from './tier.mjs';
+
+/**
+ * `program` is the native command line, and `frames` are its frames for the browsers to compare theirs with. `bundle` is
+ * the element and the page, and `wasi` the command line of the npm package. With `release`, all that is packed is built
+ * as it is published.
+ * @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'program' | 'frames' | 'modules' | 'bundle' | 'example'
+ *   | 'wasi' | 'release'} Need
+ */
+
+/** @type {Promise<number> | undefined} */
+let chapterCount;
+/** Builds the handbook once, for its own part and for its browser tests. */
+export const handbook = () => (chapterCount ??= buildHandbook());
+
+/**
+ * @param {Set<Need>} wanted
+ * @returns {(need: Need) => Promise<unknown>} waits for a need
+ */
+export function prepare(wanted) {
+  const isRelease = wanted.has('release') || (wanted.has('wasi') && isFull());
+  /** @type {Record<Need, () => Promise<unknown>>} */
+  const steps = {
+    rust: ensureRust,
+    target: () => ready('rust').then(ensureWasmTarget),
+    packages: ensureNodeModules,
+    async browsers() {
+      const { chromium, firefox } = await ensureBrowsers();
+      Object.assign(process.env, { CHROME_BIN: chromium, FIREFOX_BIN: firefox });
+      say(`Browsers: ${chromium}, ${firefox}`);
+    },
+    program: () => ready('rust').then(setProgramAside),
+    frames: () => ready('program').then(writeNativeFrames),
+    modules: () => ready('target').then(() => buildWasm({ profile: isRelease ? 'dist' : 'page' })),
+    async bundle() {
+      await Promise.all([ready('modules'), ready('packages')]);
+      await (isRelease ? buildRelease() : buildPackage({ isQuick: true }));
+    },
+    example: () => ready('bundle').then(buildExample),
+    async wasi() {
+      await ready('target');
+      if (isRelease) return ready('release');
+      await ensureTarget(WASI_TARGET);
+      await ready('modules');
+      await buildProgram('page');
+    },
+    release: () => ready('bundle'),
+  };
+  /** @type {Partial<Record<Need, Promise<unknown>>>} */
+  const started = {};
+  /** @type {(need: Need) => Promise<unknown>} */
+  const ready = (need) => (started[need] ??= steps[need]());
+  // A failure is reported by the part that waits for it.
+  for (const need of wanted) ready(need).catch(() => {});
+  return ready;
+}
+
+/** Gives the tests a copy of the program, so that they neither wait for cargo's lock nor see a later build replace it. */
+async function setProgramAside() {
+  const built = await announced('Compiling the command line', commandLine);
+  const copy = path.join(await targetFolder(), 'tested', path.basename(built));
+  mkdirSync(path.dirname(copy), { recursive: true });
+  // A program that is still running cannot be written to, but it can be replaced.
+  copyFileSync(built, `${copy}.new`);
+  renameSync(`${copy}.new`, copy);
+  process.env[PROGRAM_VARIABLE] = copy;
+}

@@ -1,0 +1,7 @@
+#!/bin/sh
+# A RUSTC_WRAPPER that compiles test programs without optimisation, and with debug assertions. They still link the
+# optimised libraries, where the time is spent. Cargo's profiles cannot say this: they apply to a whole package.
+case " $* " in
+  *" --test "*) exec "$@" -C opt-level=0 -C debug-assertions=on ;;
+  *) exec "$@" ;;
+esac
