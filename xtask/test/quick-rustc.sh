@@ -1,6 +1,7 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # A RUSTC_WRAPPER that compiles test programs without optimisation, and with debug assertions. They still link the
 # optimised libraries, where the time is spent. Cargo's profiles cannot say this: they apply to a whole package.
+# It needs bash: dash drops variables such as CARGO_BIN_EXE_consensus-lab, whose names have a hyphen.
 case " $* " in
   *" --test "*) exec "$@" -C opt-level=0 -C debug-assertions=on ;;
   *) exec "$@" ;;
