@@ -58,9 +58,9 @@ const runs = () => ({
   'own-plugin': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
 });
 
-/** The runs that also get a link to a comparison of two branches. @type {Record<string, object>} */
+/** The runs that also get a link that compares the shown branch with another. @type {Record<string, object>} */
 const COMPARISONS = {
-  'raft-branches': { a: 0, b: 1, at: 1 },
+  'raft-branches': { a: 0, b: 2, at: 1 },
   'itchain-branches': { a: 1, b: 0, at: 0, search: { title: 'Counterexample', facts: [['Searched', '9 states']] } },
 };
 
