@@ -5,6 +5,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { NO_GO, ensureGo } from '../../xtask/test/go.mjs';
+import { fullTest } from '../../xtask/test/tier.mjs';
 import { ENV, PROGRAM, UNORDERED, student } from '../go/student.mjs';
 import { MANIFEST, NPX, call, createFolder, publishedProject, succeed, withoutRust } from '../install/projects.mjs';
 
@@ -27,12 +28,19 @@ test('npx consensus-lab go reports a failure, and how to open it', async (t) => 
   assert.match(stdout, /^FAILED: Applied in order[\s\S]*How it happened[\s\S]*serve --open --plugin/m);
 });
 
-test('go finds the same after a global install as natively, on two threads', async (t) => {
+test('after a global install, go leaves the repository untouched', async (t) => {
+  if (!(await ensureGo())) return t.skip(NO_GO);
+  const cwd = student();
+  const before = readdirSync(cwd, { recursive: true });
+  await succeed([await installGlobally(), 'go', '--runs', '1'], { cwd, env: { ...ENV, PATH: process.env['PATH'] } });
+  assert.deepEqual(readdirSync(cwd, { recursive: true }), before);
+});
+
+fullTest('go finds the same after a global install as natively, on two threads', async (t) => {
   if (!(await ensureGo())) return t.skip(NO_GO);
   const installed = await installGlobally();
   const env = { ...ENV, PATH: process.env['PATH'] };
   for (const [status, cwd] of [student(), student(UNORDERED)].entries()) {
-    const before = readdirSync(cwd, { recursive: true });
     const reports = [];
     for (const program of [PROGRAM, installed]) {
       const result = await call([program, 'go', '--json', '--fresh', '--runs', '16', '--threads', '2'], { cwd, env });
@@ -40,6 +48,5 @@ test('go finds the same after a global install as natively, on two threads', asy
       reports.push({ ...JSON.parse(result.stdout.replaceAll(/failure-\d+/g, '')), realMs: null });
     }
     assert.deepEqual(reports[1], reports[0]);
-    assert.deepEqual(readdirSync(cwd, { recursive: true }), before, 'the repository is untouched');
   }
 });

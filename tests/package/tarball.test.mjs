@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, test } from 'node:test';
+import { describe } from 'node:test';
 import { ROOT } from '../../xtask/shell.mjs';
-import { isFull } from '../../xtask/test/tier.mjs';
+import { fullTest, isFull } from '../../xtask/test/tier.mjs';
 import { testInstalledPackage } from '../install/installed.mjs';
 import { NPX, call, installTarball, lazy, publishedProject, succeed } from '../install/projects.mjs';
 
@@ -19,7 +19,7 @@ describe('a tarball packed in pkg/', () => {
 describe('a tarball packed in the root', () => {
   if (isFull()) testInstalledPackage(rootProject, 'node_modules/consensus-lab/pkg');
 
-  test('has the same files', async () => {
+  fullTest('has the same files', async () => {
     const list = (/** @type {string} */ folder) =>
       readdirSync(folder, { recursive: true })
         .filter((file) => file !== 'package.json')
@@ -32,15 +32,15 @@ describe('a tarball packed in the root', () => {
 });
 
 // npm's hook builds with the profile `dist`, which only `npm run test:all` has compiled.
-for (const folder of isFull() ? ['pkg', '.'] : []) {
-  test(`npm pack in ${folder} replaces a stale program`, async () => {
+for (const folder of ['pkg', '.']) {
+  fullTest(`npm pack in ${folder} replaces a stale program`, async () => {
     writeFileSync(path.join(ROOT, 'pkg', PROGRAM), 'stale');
     const cwd = await installTarball(folder, { isRebuilt: true });
     assert.match(await succeed([...NPX, '--version'], { cwd }), /^consensus-lab \d/);
   });
 }
 
-test('a package without its program says that it was not built', async () => {
+fullTest('a package without its program says that it was not built', async () => {
   const cwd = await installTarball('pkg');
   rmSync(path.join(cwd, 'node_modules', 'consensus-lab', PROGRAM));
   const { status, stderr } = await call([...NPX, '--version'], { cwd });
