@@ -28,7 +28,7 @@ for (const [name, protocol, words, status, pattern] of [
   ['a search without one', 'mine', `find ${LIMITS}`, 1, /states/],
   ['a WASI program’s clock and random numbers', 'poller', 'find --property same_draw', 0, /drew \d+, but/],
   ['a WASI program under random faults', 'poller', 'swarm --transport direct --seeds 2', 1, /0 passed, 2 failed/],
-  ['a WASI program’s exit', 'poller', 'find --property plugin_runs --request quit', 0, /has exited/],
+  ['a WASI program’s exit', 'poller', 'find --property plugin_runs --request quit', 2, /has exited/],
 ]) {
   test(`${name}: the same on both engines`, () => {
     const args = [...words.split(' '), '--plugin', MODULES[protocol], '--protocol', protocol, '--threads', '1'];
