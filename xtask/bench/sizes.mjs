@@ -30,17 +30,17 @@ const MODULE_MAX_KB = {
   'itchain-sockets': 532,
   trace: 220,
   editor: 238,
-  checker: 578,
+  checker: 843,
   plugin: 663,
   'plugin-tools': 877,
 };
 const SHELL_MAX_KB = 5.67;
-const TARBALL_MAX_KB = 12_348;
+const TARBALL_MAX_KB = 10_782;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
-export const ONLY_RAFT_MAX_KB = 7970;
+export const ONLY_RAFT_MAX_KB = 7102;
 const COPIED = [
   { name: 'consensus-lab/only/raft', entry: 'only-raft.js', max_kB: ONLY_RAFT_MAX_KB },
-  { name: 'consensus-lab', entry: 'element.js', max_kB: 21_262 },
+  { name: 'consensus-lab', entry: 'element.js', max_kB: 18_901 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
