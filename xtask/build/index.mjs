@@ -1,6 +1,6 @@
 // The build's entry point: compiles the wasm modules and bundles www/ into pkg/, skipping whatever is up to date.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureRust, ensureTarget } from '../setup.mjs';
@@ -69,9 +69,7 @@ export async function buildProgram(profile = 'dist') {
   const what = 'Compiling the command line to WebAssembly';
   await announced(what, () => must(what, 'cargo', args));
   const compiled = readFileSync(path.join(await targetFolder(), WASI_TARGET, profile, 'consensus-lab.wasm'));
-  const program = profile === 'dist' ? rearrange(compiled) : compiled;
-  // An unchanged program keeps its time, which tells the handbook that its figures are up to date.
-  if (!existsSync(PROGRAM) || !readFileSync(PROGRAM).equals(program)) writeFileSync(PROGRAM, program);
+  writeFileSync(PROGRAM, profile === 'dist' ? rearrange(compiled) : compiled);
 }
 
 /** @param {import('../main.mjs').Arguments} args */

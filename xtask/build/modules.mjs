@@ -104,7 +104,7 @@ export async function moduleWarnings() {
   });
 }
 
-/** @typedef {{profile?: Profile, isBackground?: boolean}} Options  `isBackground`: at a low priority */
+/** @typedef {{profile?: Profile}} Options */
 
 /**
  * Brings all modules, their list and the list of scenarios up to date.
@@ -120,7 +120,7 @@ export async function buildWasm(options) {
  * Starts to build the stale modules.
  * @param {Options} [options]
  */
-export async function startModules({ profile = 'page', isBackground = false } = {}) {
+export async function startModules({ profile = 'page' } = {}) {
   listScenarios();
   listRuleResults();
   await ensureRust();
@@ -134,8 +134,7 @@ export async function startModules({ profile = 'page', isBackground = false } = 
   /** @type {import('./queue.mjs').Queue} */
   const queue = workQueue(
     stale,
-    (key) =>
-      compile(key, all, { profile, isBackground: isBackground || (key !== OPENING && queue.pending.has(OPENING)) }),
+    (key) => compile(key, all, { profile, isBackground: key !== OPENING && queue.pending.has(OPENING) }),
     async (key, stamp) => bind(key, all, stamp, await tool),
   );
   const writeList = () => {
@@ -156,7 +155,7 @@ function removeStrays({ modules }) {
 /**
  * @param {string} key
  * @param {Workspace} workspace
- * @param {Required<Options>} options
+ * @param {{profile: Profile, isBackground: boolean}} options  `isBackground`: at a low priority
  * @returns {Promise<Stamp>}
  */
 async function compile(key, workspace, { profile, isBackground }) {
