@@ -38,7 +38,7 @@ fn a_caption_leads_with_the_main_event_gives_its_cause_and_merges_the_rest() {
     assert_eq!(
         caption.text,
         "It has the votes of a and b. At 0.10 s, a timed out waiting for a leader and started an election for term 1. \
-         b and c voted for a."
+         b and c voted for a in term 1."
     );
     assert_eq!((caption.since_ms, caption.steps), (0.0, elected - 3));
     assert_eq!(lab.status().frame, lab.status().frames, "the shown frame stays");
@@ -95,7 +95,7 @@ fn an_assertion_that_fails_by_time_alone_is_an_explained_key_frame() {
     let caption = lab.caption(16, 23);
     assert_eq!(caption.headline, "c and d do not use the same connection");
     assert!(caption.text.contains("This violates “No deaf pair”."), "{}", caption.text);
-    assert!(caption.text.contains("c and d ignored an incoming connection from each other"), "{}", caption.text);
+    assert!(caption.text.contains("c and d ignored a new connection with each other"), "{}", caption.text);
     assert!(lab.tables().contains(&23));
     lab.seek(22, None).expect("the branch exists");
     assert_eq!(lab.neighbour(1, Unit::Key), 23);
@@ -129,8 +129,8 @@ fn a_long_caption_drops_its_remark_and_minor_causes_before_any_event() {
     assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
     assert_eq!(
         lab.caption(appended, crashed).paragraph(),
-        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 because a majority had stored it. \
-         a confirmed “write x=1”."
+        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 because a majority had \
+         acknowledged it. a confirmed “write x=1”."
     );
     assert_eq!(lab.caption(0, 4).headline, "All nodes come online");
 

@@ -35,7 +35,7 @@ function coordinate(ctx, s, phase, kind) {
 function waitLonger(ctx, s) {
   ctx.setTimer('timeout', s.stretch * ctx.params.timeout);
   s.stretch *= 2;
-  ctx.note('asks again: it lacks a vote');
+  ctx.note('asks again: it lacks a yes vote');
   ctx.broadcast('Prepare', stretchOf(s));
 }
 
@@ -135,7 +135,7 @@ const on = {
 
 function timeout(ctx, s) {
   if (s.phase === 'votes' && ctx.rules.grow_waits && s.stretch < STRETCH_MAX) return waitLonger(ctx, s);
-  if (s.phase === 'votes') return decide(ctx, s, 'aborted', 'a vote is missing');
+  if (s.phase === 'votes') return decide(ctx, s, 'aborted', 'it lacks a yes vote');
   // Three-phase commit takes a node that does not answer to have crashed.
   if (s.phase === 'acks') return decide(ctx, s, 'committed', 'it takes the silent nodes to be down');
   if (s.phase === 'statuses') return decide(ctx, s, 'aborted', 'it has found no precommitted node');
@@ -269,7 +269,7 @@ export default {
         const isRepaired = all.every((node) => reaches[node]?.length === all.length);
         const nodes = running.filter((_, index) => isRepaired && isUncertain(states[index]));
         return (
-          nodes.length === 0 || { why: `All are back, but ${nodes.join(', ')} cannot decide`, nodes, column: 'status' }
+          nodes.length === 0 || { why: `All are up, but ${nodes.join(', ')} cannot decide`, nodes, column: 'status' }
         );
       },
     },

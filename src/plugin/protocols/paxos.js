@@ -47,7 +47,7 @@ const on = {
   Prepare(ctx, s, { ballot }, from) {
     if (ballot <= s.promised) {
       reject(ctx, s, ballot, from);
-      return ctx.note(`ignores ballot ${ballot}: it has promised ${s.promised}`);
+      return ctx.note(`does not promise ballot ${ballot}: it has promised ${s.promised}`);
     }
     promise(ctx, s, ballot);
     ctx.tell(from, 'Promise', { ballot, accepted: s.accepted });
@@ -97,7 +97,8 @@ const on = {
     Object.assign(s, { chosen: value, round: null });
     ctx.save({ chosen: value });
     ctx.cancelTimer('retry');
-    ctx.note(`learns that ${value} is chosen`, 'major');
+    // Replies to other ballots prove nothing about this one.
+    ctx.note(ctx.rules.own_ballot ? `learns that ${value} is chosen` : `takes ${value} to be chosen`, 'major');
   },
 };
 

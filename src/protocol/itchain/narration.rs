@@ -101,7 +101,7 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::Closes(peer) => say("@ ~close the connection to $0", &[peer]),
         Note::EmptyConnection(peer) => say("@ ~ignore a connection to $0: its id ^be empty or wrong", &[peer]),
         Note::PeerExists(peer) => say("@ already ~have $0 as a peer", &[peer]).source("ErrPeerExists"),
-        Note::KeepsSecond(peer) => say("@ ~keep both connections to $0: their dials *have crossed", &[peer]),
+        Note::KeepsSecond(peer) => say("@ ~keep a second connection to $0", &[peer]),
         Note::ClosesSecond(peer) => say("@ ~close a second connection to $0", &[peer]).source("ErrPeerExists"),
         Note::LosesSpare(peer) => say("@ ~lose one of two connections to $0", &[peer]),
         Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
@@ -117,13 +117,11 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::BadTable { from, why } => {
             say("@ ~reject the peer table from $0: $1", &[from, &table_error(*why, roster)]).label("table rejected")
         }
-        Note::AdoptsLeader { from, leader } => say("@ ~learn from $0 that $1 ^be the leader", &[from, leader]),
-        Note::KeepsLeader { from, leader: None } => {
-            say("@ ~remain without a leader: the peer table from $0 ^be no larger", &[from])
-        }
+        Note::AdoptsLeader { from, leader } => say("@ ~hear from $0 that $1 ^be the leader", &[from, leader]),
+        Note::KeepsLeader { from, leader: None } => say("@ ~remain without a leader after a message from $0", &[from]),
         Note::KeepsLeader { from, leader } => say("@ ~keep $1 as leader after a message from $0", &[from, leader]),
         Note::HasLost { from, leader } => {
-            say("@ ~hear from $0 that the unreachable $1 ^be the leader", &[from, leader])
+            say("@ ~ignore the leader that $0 ^name: $1 ^be not in ~its peer table~s", &[from, leader])
         }
         Note::UnknownLeader { from, leader } => say("@ ~reject the unknown leader $1, named by $0", &[from, leader]),
         Note::KnowsNoLeader(from) => say("@ ~have no leader to report to $0", &[from]),
@@ -134,9 +132,11 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
 
         Note::StaysWithoutLeader => say("@ ~lose the leader and ~hold no election", &[]).label("leader lost"),
         Note::PicksSmallest(node) => {
-            say("@ ~pick $0, the smallest id, as leader: fewer than four nodes *remain", &[node])
+            say("@ ~pick $0, the smallest id, as leader: ~it ~know fewer than four nodes", &[node])
         }
-        Note::BeginsElection => say("@ ~start a random election timeout: there ^be no leader", &[]).label("no leader"),
+        Note::BeginsElection => {
+            say("@ ~start a random election timeout: ~it ~know of no leader", &[]).label("no leader")
+        }
         Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[]).label("election starts"),
         Note::Stands(term) => say("@ ~start an election for term $0. ~it ~ask every peer for a vote", &[term])
             .label("election, term $0")
@@ -149,16 +149,20 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
             say("@ ~ignore the candidate $0: ~its leader ^be $1", &[from, leader]).label("vote refused")
         }
         Note::TermIsOver { from, term, own } => {
-            say("@ ~ignore $0: term $1 ^be stale. ~it ~be in term $2", &[from, term, own]).label("stale term")
+            say("@ ~ignore a message from $0 for term $1: ~it already ~know of term $2", &[from, term, own])
+                .label("stale term")
         }
         Note::HasVoted { from, voted_for } => {
             say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[from, voted_for]).label("vote refused")
         }
-        Note::VotesFor { candidate, .. } => say("@ ~vote for $0", &[candidate]).cumulative(),
-        Note::NotStanding(from) => say("@ ~ignore a late vote from $0: the election ^be over", &[from]),
+        Note::VotesFor { candidate, term: 0 } => say("@ ~vote for $0", &[candidate]).cumulative(),
+        Note::VotesFor { candidate, term } => say("@ ~vote for $0 in term $1", &[candidate, term]).cumulative(),
+        Note::NotStanding(from) => say("@ ~ignore a vote from $0: ~it ~be not running in that election", &[from]),
         Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
         Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),
-        Note::WinsElection { votes: count } => say("@ ~win the election with $0 from peers", &[&votes(count)]),
+        Note::WinsElection { votes: count } => {
+            say("@ ~win the election after counting $0 from peers", &[&votes(count)])
+        }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
         Note::Leads(0) => say("@ ~become leader", &[]).label("@ ~lead"),
         Note::Leads(term) => say("@ ~become leader of term $0", &[term]).label("@ ~lead"),
@@ -166,17 +170,14 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::HandsOn(next) => say("@ ~pass leadership to $0", &[next]).label("$0 takes over"),
         Note::StaysInOffice => say("@ ~remain leader: rotation ^be off", &[]),
 
-        Note::Creates(id) => {
-            say("@ ~create transaction $0. it ^wait in the pool until a block ^include it", &[&tx(id)])
-                .label("new transaction")
-        }
+        Note::Creates(id) => say("@ ~create transaction $0. it ^go into the pool", &[&tx(id)]).label("new transaction"),
         Note::Pools(id) => say("@ ~add $0 to ~its pool~s", &[&tx(id)]),
         Note::HasTransaction(id) => say("@ already ~have $0", &[&tx(id)]),
         Note::PoolIsFull(id) => say("@ ~reject $0: the pool ^be full", &[&tx(id)]),
         Note::TransactionError { from, why } => {
             say("@ ~reject an invalid transaction from $0. $1", &[from, &transaction_error(*why).trim_end_matches('.')])
         }
-        Note::WaitsForLeader(count) => say("@ ~hold back $0: there ^be no leader", &[&transactions(count)]),
+        Note::WaitsForLeader(count) => say("@ ~hold back $0: ~it ~know of no leader", &[&transactions(count)]),
         Note::WaitsForBlock(count) => say("@ ~keep $0 pending a block", &[&transactions(count)]),
         Note::SendsTransactions { to, count } => say("@ ~send $1 to leader $0", &[to, &transactions(count)]),
         Note::ProposesBlock(count) => say("@ ~batch $0 for a block", &[&transactions(count)]),
@@ -192,10 +193,10 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::RefusesToStore { height, block_error } => {
             say("@ ~refuse to store block $0: $1", &[height, &defect(*block_error)]).label("block $0 rejected")
         }
-        Note::Stages(height) => say("@ ~stage block $0 until the earlier blocks *arrive", &[height]),
+        Note::Stages(height) => say("@ ~stage block $0 until ~it ~have caught up", &[height]),
         Note::TakesStaged(height) => say("@ ~take up the staged block $0", &[height]),
         Note::LosesBlock(height) => {
-            say("@ ~discard block $0: it ^do not follow the chain", &[height]).label("block $0 discarded")
+            say("@ ~discard block $0 instead of storing it", &[height]).label("block $0 discarded")
         }
         Note::AsksHeight(peer) => say("@ ~ask $0 for its chain height", &[peer]),
         Note::Fetches { from, first, last } if first == last => {
@@ -205,10 +206,12 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
             say("@ ~fetch the missing blocks $1 to $2 from $0", &[from, first, last]).label("@ ~catch up").cumulative()
         }
         Note::FetchFails(from) => say("@ ~receive no usable block from $0", &[from]),
-        Note::IsUpToDate { with, height } => say("@ ~be level with $0 at height $1", &[with, height]),
-        Note::NobodyToFetchFrom => say("@ ~have no peer left to fetch blocks from", &[]),
+        Note::IsUpToDate { with, height } => {
+            say("@ ~be at height $1, which ^be not below what $0 reported", &[with, height])
+        }
+        Note::NobodyToFetchFrom => say("@ ~give up on fetching blocks", &[]),
         Note::HearsHeight { from, height } => say("@ ~learn that $0 ^be ahead, at height $1", &[from, height]),
-        Note::NotAsked(from) => say("@ ~ignore an unrequested reply from $0", &[from]),
+        Note::NotAsked(from) => say("@ ~ignore a height or block from $0: ~it ~be not waiting for it", &[from]),
         Note::Verifies { block_errors: 0 } => {
             say("@ ~verify ~its chain~s. all seals and links *be correct", &[]).label("chain verified")
         }
@@ -219,25 +222,24 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::Executes { count, failed: 0 } => say("@ ~execute $0", &[&transactions(count)]),
         Note::Executes { count, failed } => say("@ ~execute $0 ($1 failed)", &[&transactions(count), failed]),
 
-        Note::TooFew(size) => say("@ ~fail to start consensus: it ^need four nodes, not $0", &[size]),
+        Note::TooFew(size) => say("@ ~fail to start consensus with only $0", &[&count_of((*size).into(), "node")]),
         Note::OneAtATime => say("@ ~hold back a block: another one ^be still being agreed on", &[]),
         Note::Proposes { id, seal } => {
             say("@ ~propose block $0 ($1)", &[&id.height, &seal.short()]).label("block $0 proposed")
         }
-        Note::Equivocates { one, other } => say(
-            "@ ~propose two different blocks. half of the peers *get $0, the others $1",
-            &[&one.short(), &other.short()],
-        )
-        .label("@ ~equivocate"),
+        Note::Equivocates { one, other } => {
+            say("@ ~propose two different blocks. some peers *get $0, the others $1", &[&one.short(), &other.short()])
+                .label("@ ~equivocate")
+        }
         Note::WillEquivocate => say("@ ~turn Byzantine. ~it ~will propose different blocks to different peers", &[]),
         Note::BadProposal(from) => say("@ ~reject an invalid proposal from $0", &[from]),
         Note::InvalidLeader { from, leader } => {
             say("@ ~reject a proposal from $0: ~its leader ^be $1", &[from, leader]).label("proposal rejected")
         }
         Note::EarlyProposal(from) => say("@ ~buffer a proposal from $0: $0 ^be not yet known as leader", &[from]),
-        Note::OldProposal(id) => say("@ ~ignore an old proposal for block $0", &[&id.height]),
-        Note::SyncsMeanwhile(id) => say("@ ~skip the vote on block $0: ~it ~be still catching up", &[&id.height]),
-        Note::Listens(id) => say("@ only ~count the votes on block $0: ~it ~be still catching up", &[&id.height]),
+        Note::OldProposal(id) => say("@ ~receive an old or repeated proposal for block $0", &[&id.height]),
+        Note::SyncsMeanwhile(id) => say("@ ~skip the vote on block $0: ~it ~be behind or syncing", &[&id.height]),
+        Note::Listens(id) => say("@ only ~count the votes on block $0: ~it ~be behind or syncing", &[&id.height]),
         Note::IsBehind { height, own } => {
             say("@ ~fail to validate block $0: ~it ~be only at height $1", &[height, own])
         }
@@ -250,7 +252,8 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
                 .label("vote refused")
         }
         Note::VotedOtherwise(id) => {
-            say("@ ~refuse to vote: ~it ~be locked on another block at height $0", &[&id.height]).label("vote refused")
+            say("@ ~refuse to vote at height $0: an earlier vote or lock ^rule the proposal out", &[&id.height])
+                .label("vote refused")
         }
         Note::Votes { stage: Stage::Prevote, id, seal } => {
             say("@ ~send a Prevote for $0. it ^be proposed as block $1", &[&seal.short(), &id.height])
@@ -265,32 +268,31 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
             say("@ ~ignore a late $1 from $0: block $2 ^be already stored", &[from, &stage_name(*stage), &id.height])
         }
         Note::EarlyVote { from, stage } => {
-            say("@ ~buffer a $1 from $0: the proposal ^have not arrived", &[from, &stage_name(*stage)])
+            say("@ ~buffer a $1 from $0: it ^belong to no open round", &[from, &stage_name(*stage)])
         }
         Note::EarlyVoteBlocked { from, stage } => {
-            say("@ ~drop a $1 from $0: an older one ^occupy the buffer", &[from, &stage_name(*stage)])
+            say("@ ~drop a $1 from $0: the buffer ^have no room for it", &[from, &stage_name(*stage)])
         }
         Note::IsPrepared { seal, votes } => {
-            say("@ ~reach a quorum of Prevotes. $1 nodes *have voted for $0", &[&seal.short(), votes])
-                .label("Prevote quorum")
+            say("@ ~reach a quorum of Prevotes. ~it ~count $1 for $0", &[&seal.short(), votes]).label("Prevote quorum")
         }
         Note::Agrees { seal, votes } => {
-            say("@ ~reach a quorum of PreCommits. $1 nodes *be ready to store $0", &[&seal.short(), votes])
+            say("@ ~reach a quorum of PreCommits. ~it ~count $1 for $0", &[&seal.short(), votes])
         }
 
         Note::GivesUpOn(None) => say("@ ~time out waiting for a block", &[]).label("view change"),
         Note::GivesUpOn(leader) => say("@ ~time out waiting for a block from $0", &[leader]).label("view change"),
         Note::VotesForNext { next, term } => say("@ ~vote for $0, the next in line, to lead term $1", &[next, term]),
         Note::VotesForNextAgain { next, term } => {
-            say("@ ~repeat the vote for $0 in term $1: too few *have joined in", &[next, term])
+            say("@ ~repeat the vote for $0 in term $1: ~it ~have seen no quorum", &[next, term])
         }
         Note::SharesTransactions(count) => {
-            say("@ ~share $0 with all peers. then all of them *expect a block", &[&transactions(count)])
+            say("@ ~share $0 with all peers, so that they expect a block", &[&transactions(count)])
         }
         Note::HearsGiveUp { from, term } => say("@ ~learn that $0 ^want a new leader for term $1", &[from, term]),
         Note::TakesOverLock(seal) => say("@ ~take over block $0: a peer may already have stored it", &[&seal.short()]),
         Note::WinsViewChange { votes: count } => say("@ ~win the view change with $0", &[&votes(count)]),
-        Note::DropsRound => say("@ ~drop the former leader’s proposal", &[]),
+        Note::DropsRound => say("@ ~drop a proposal of another leader or term", &[]),
         Note::AsksStanding(count) => say("@ ~ask $0 for a status", &[&count_of((*count).into(), "silent peer")]),
         Note::HearsStanding { from, leader, height } => {
             say("@ ~learn that $0 ^follow $1 and ^be at height $2", &[from, leader, height])
@@ -324,7 +326,7 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
             say("transaction $0 ^be lost. it was accepted, but no node ^have it", &[&tx(id)]).label("transaction lost")
         }
         Note::LosesConfirmed { node, height } => {
-            say("$0 ^have replaced the block that was stored at height $1", &[node, height]).label("block replaced")
+            say("$0’s block $1 ^differ from one that was stored before", &[node, height]).label("chain forks")
         }
     }
 }

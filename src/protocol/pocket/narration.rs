@@ -96,7 +96,9 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         }
         NetNote::Dials { peer } => say("@ ~dial $0", &[peer]).label("@ ~dial $0"),
         NetNote::Accepts { peer } => say("@ ~accept a connection from $0", &[peer]),
-        NetNote::Floods { to, count } => say("@ ~write $1 to $0", &[to, &counted(count, "packet")]).label(WRITES),
+        NetNote::Floods { to, count } => {
+            say("@ ~try to write $1 to $0", &[to, &counted(count, "packet")]).label("$1 for $0")
+        }
         NetNote::PeerConnected { peer, .. } => {
             say("@ ~open a socket to $0. the handshake ^be complete", &[peer]).label("socket open")
         }
@@ -115,7 +117,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
             say("@ ~evict the $1 socket to $0 for a newer one", &[peer, &kind_word(*kind)]).label("socket evicted")
         }
         NetNote::PoolIsFull { peer, kind, limit } => {
-            say("@ ~refuse $0: the limit of $1 $2 sockets ^be reached", &[peer, limit, &kind_word(*kind)])
+            say("@ ~refuse a socket to $0: the limit of $1 $2 sockets ^be reached", &[peer, limit, &kind_word(*kind)])
                 .label("pool is full")
         }
         NetNote::Probes { peer, .. } => say("@ ~probe whether $0 ^be still there", &[peer]),
@@ -125,7 +127,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         NetNote::IsNotListening(peer) => say("@ ~turn $0 away: ~it ~be not listening", &[peer]),
         NetNote::NoSocket(peer) => say("@ ~ignore bytes from $0: there ^be no such socket", &[peer]),
         NetNote::NotWritten { to, why: None } => {
-            say("@ ~drop a message for $0: there ^be no socket", &[to]).label("message dropped")
+            say("@ ~send nothing to $0: there ^be no usable socket", &[to]).label("nothing sent")
         }
         NetNote::NotWritten { to, why: Some(error) } => {
             say("@ ~fail to write to $0: $1", &[to, &clause(error)]).label("write fails")
@@ -182,7 +184,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
             say("@ ~receive a duplicate of $0. it ^come from $1, at level $2 of the tree", &[&name(id), from, level])
         }
         BroadcastNote::FailedToAck { id, to } => {
-            say("@ ~time out waiting for $0 to acknowledge $1", &[to, &name(id)]).label("ACK missing")
+            say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)]).label("ACK missing")
         }
         BroadcastNote::UnrecognisedAck { from, acker } => {
             say("@ ~do not recognise an ACK from $0. it ^name $1 as its sender", &[from, acker])

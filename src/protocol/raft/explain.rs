@@ -121,8 +121,8 @@ mod tests {
     }
 
     #[test]
-    fn the_start_note_counts_the_entries() {
-        for (entries, words) in [(0, "an empty log"), (1, "1 entry"), (2, "2 entries")] {
+    fn the_start_note_says_where_the_log_ends() {
+        for (entries, words) in [(0, "an empty log"), (2, "a log up to index 2")] {
             assert_sentence(Note::Starts { term: 3, entries }, &format!("n0 starts in term 3 with {words}."));
         }
     }

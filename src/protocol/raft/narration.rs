@@ -5,7 +5,7 @@ use crate::node::{Importance, NodeId, Roster};
 use crate::note::Note;
 use crate::numbers::Index;
 use crate::script::{format_command, format_entry, write};
-use crate::state::State;
+use crate::state::{Role, State};
 use crate::storage::entry::Command;
 use crate::view::{Phrase, count_of, say};
 
@@ -59,16 +59,23 @@ pub fn importance(note: &Note) -> Importance {
     }
 }
 
-/// The phrase for a note. With the node's state after the step, it names the entries that the note is about.
+/// The phrase for a note. With the node's state after the step, it names the entries that the note is about,
+/// and tells apart the cases that share a note.
 pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     let name_at = |index: Index| {
         let entry = state?.log.get(index)?;
         Some(if entry.expected().is_some() { format_entry(entry) } else { command(&entry.command) })
     };
     let entry = |index: Index| name_at(index).unwrap_or_else(|| "the entry".to_owned());
+    let role = state.map(|state| state.role);
+    // The granted PreVote that starts an election is not among that election's votes.
+    let is_pre_vote = |voter| {
+        role == Some(Role::PreCandidate)
+            || state.is_some_and(|state| state.role == Role::Candidate && !state.votes.contains_key(voter))
+    };
     match note {
         Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
-        Note::Starts { term, entries } => say("@ ~start in term $0 with $1", &[term, &count_of(*entries, "entry")]),
+        Note::Starts { term, entries } => say("@ ~start in term $0 with a log up to index $1", &[term, entries]),
         Note::WaitsToBeAdded => say("@ ~wait to be added to the cluster", &[]),
 
         Note::AdoptsTerm { was, now } => say("@ ~move from term $0 to term $1", &[was, now]).source("§5.1"),
@@ -107,23 +114,32 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::HeedsNoCandidate { candidate, leader: Some(leader) } => {
             refusal(say("@ ~ignore the vote request from $0: ~it ~have recently heard from $1", &[candidate, leader]))
         }
-        Note::HeedsNoCandidate { candidate, leader: None } => {
-            refusal(say("@ ~ignore the vote request from $0: ~it ~have recently heard from a leader", &[candidate]))
-        }
+        Note::HeedsNoCandidate { candidate, leader: None } => refusal(match role {
+            Some(Role::Leader) => say("@ ~ignore the vote request from $0: ~it still ~lead", &[candidate]),
+            _ => say("@ ~ignore the vote request from $0: a leader may still be active", &[candidate]),
+        }),
         Note::Would { vote_for, is_granted: true } => say("@ ~grant a PreVote to $0", &[vote_for]),
         Note::Would { vote_for, is_granted: false } => {
             say("@ ~refuse a PreVote to $0: the candidate’s term or log ^be behind", &[vote_for])
                 .label("PreVote refused")
         }
-        Note::VotesFor(candidate) => say("@ ~vote for $0", &[candidate]).cumulative(),
+        Note::VotesFor(candidate) => match state.map(|state| state.current_term) {
+            Some(term @ 1..) => say("@ ~vote for $0 in term $1", &[candidate, &term]),
+            _ => say("@ ~vote for $0", &[candidate]),
+        }
+        .cumulative(),
         Note::AlreadyVoted { candidate, voted_for: Some(other) } => {
             refusal(say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[candidate, other])).source("§5.2")
         }
-        Note::AlreadyVoted { candidate, voted_for: None } => refusal(say("@ ~refuse to vote for $0", &[candidate])),
+        // A leader that was not elected has cast no vote.
         Note::VotedForItself { candidate } => {
-            refusal(say("@ ~refuse to vote for $0: ~it ~have already voted for ~itself", &[candidate]))
+            refusal(say("@ ~refuse to vote for $0: ~it ~keep ~its vote~s for ~itself", &[candidate]))
         }
-        Note::RefusesLog { candidate, own, theirs } => refusal(if own.0 == theirs.0 {
+        Note::AlreadyVoted { candidate, voted_for: None } | Note::StaleCandidate { candidate, own: 0, .. } => {
+            refusal(say("@ ~refuse to vote for $0", &[candidate]))
+        }
+        // Without `log_term_vote`, a shorter log is refused even if it ends in a later term.
+        Note::RefusesLog { candidate, own, theirs } => refusal(if own.0 <= theirs.0 {
             say(
                 "@ ~refuse to vote for $0: the candidate’s log ^be shorter. it ^end at index $1, not $2",
                 &[candidate, &theirs.1, &own.1],
@@ -143,24 +159,30 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~vote for $0 without comparing logs", &[candidate]).label("unchecked vote")
         }
         Note::YieldsSilently(candidate) => say("@ ~yield to $0 without replying", &[candidate]),
+        Note::CountsVote { voter, granted: true } if is_pre_vote(voter) => {
+            say("@ ~be granted a PreVote by $0", &[voter])
+        }
         Note::CountsVote { voter, granted: true } => say("@ ~receive a vote from $0", &[voter]),
         Note::CountsVote { voter, granted: false } => say("@ ~receive a refusal from $0", &[voter]),
-        Note::VoteIsLate { voter, .. } => say("@ ~ignore a late vote from $0: the election ^be over", &[voter]),
-        Note::VoteOfStranger(voter) => say("@ ~ignore a vote from $0: only voting members *count", &[voter]),
-        Note::VoteOfOtherTerm { voter, term } => say("@ ~ignore a vote from $0: it ^be for term $1", &[voter, term]),
+        Note::VoteIsLate { voter, .. } => say("@ ~ignore a late vote response from $0", &[voter]),
+        Note::VoteOfStranger(voter) => say("@ ~ignore a vote response from $0: only voting members *count", &[voter]),
+        Note::VoteOfOtherTerm { voter, term } => {
+            say("@ ~ignore a vote response from $0: it ^be for term $1", &[voter, term])
+        }
         Note::LosesQuorum => say("@ ~give up leadership: ~it ~have lost contact with a majority", &[])
             .source("CheckQuorum")
             .label("@ ~step down"),
         Note::HandsOver(to) => say("@ ~start to transfer leadership to $0", &[to]).label("transfer to $0"),
         Note::TellsToStand(to) => say("@ ~tell $0 to start an election: $0 ^have the whole log", &[to]),
         Note::TransferFails(to) => {
-            say("@ ~abort the transfer: $0 ^have not taken over in time", &[to]).label("transfer aborted")
+            say("@ ~abort the transfer to $0: it ^have timed out", &[to]).label("transfer aborted")
         }
         Note::StandsFor(from) => say("@ ~receive TimeoutNow from $0", &[from]),
         Note::DoesNotStandFor(from) => say("@ ~ignore TimeoutNow from $0", &[from]),
-        Note::DoesNotHandOver(to) => say("@ ~do not transfer leadership to $0: the rule ^be off", &[to]),
+        Note::DoesNotHandOver(to) => say("@ ~do not transfer leadership to $0: a required rule ^be off", &[to]),
         Note::WaitsForTransfer(to) => say("@ ~accept no writes: ~it ~be transferring leadership to $0", &[to]),
 
+        Note::Replicates(0) => say("@ ~have nobody to send heartbeats to", &[]),
         Note::Replicates(_) => say("@ ~send heartbeats", &[]),
         Note::HasEntries(leader) => say("@ already ~have the entries from $0", &[leader]),
         Note::HearsLeader { leader, entries: 0, .. } => say("@ ~receive a heartbeat from $0", &[leader]),
@@ -208,15 +230,17 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~restart replication to $0: $0 ^have lost entries. it had the log up to index $1", &[follower, had])
                 .label("$0 lost entries")
         }
-        Note::IsRefused { by, next } => say("@ ~resend $0 the log from index $1", &[by, next]),
+        Note::IsRefused { by, next } => say("@ ~set the next index for $0 to $1 after a rejection", &[by, next]),
         Note::AnswerIsLate(from) => say("@ ~ignore a late reply from $0", &[from]),
         Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
-        Note::Commits(index) => say("@ ~commit $0 at index $1: a majority ^have stored it", &[&entry(*index), index])
-            .label("index $1 committed")
-            .cumulative(),
+        Note::Commits(index) => {
+            say("@ ~commit $0 at index $1: a majority ^have acknowledged it", &[&entry(*index), index])
+                .label("index $1 committed")
+                .cumulative()
+        }
         Note::LearnsCommit(index) => say("@ ~learn that index $0 ^be committed", &[index]).cumulative(),
 
-        Note::TakesNoSnapshot => say("@ ~take no snapshot: the rule ^be off", &[]),
+        Note::TakesNoSnapshot => say("@ ~take no snapshot: a required rule ^be off", &[]),
         Note::TakesSnapshot { last, first } => {
             say("@ ~take a snapshot up to index $0. the log now ^start at index $1", &[last, first])
                 .source("§7")
@@ -228,10 +252,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~send $0 a snapshot up to index $1: the missing entries *be compacted", &[to, last]).source("§7")
         }
         Note::SendsSnapshot { to, last, offset } => {
-            say("@ ~send $0 more of the snapshot. it ^end at index $1; chunk $2 ^be next", &[to, last, &(offset + 1)])
+            say("@ ~send $0 more of the snapshot. it ^end at index $1; part $2 ^be next", &[to, last, &(offset + 1)])
         }
         Note::SnapshotIsOld { leader, last } => {
-            say("@ ~ignore a snapshot from $0: ~it already ~have everything up to index $1", &[leader, last])
+            say("@ ~need no snapshot from $0: ~it already ~have everything up to index $1", &[leader, last])
         }
         Note::BadSnapshot(from) => say("@ ~ignore an invalid snapshot from $0", &[from]),
         Note::PieceIsLate(from) => say("@ ~ignore a snapshot chunk from $0: a newer snapshot ^be arriving", &[from]),
@@ -239,8 +263,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~ignore a snapshot chunk from $0: its offset ^be $1 instead of $2", &[leader, offset, received])
         }
         Note::TakesPiece { leader, received, last } => {
-            let chunks = count_of((*received).into(), "chunk");
-            say("@ ~receive $0 of $1’s snapshot. it ^end at index $2", &[&chunks, leader, last]).cumulative()
+            let parts = count_of((*received).into(), "part");
+            say("@ ~have received $0 of $1’s snapshot. it ^end at index $2", &[&parts, leader, last]).cumulative()
         }
         Note::InstallsSnapshot { leader, last } => {
             say("@ ~install $0’s snapshot up to index $1", &[leader, last]).source("§7").label("snapshot installed")
@@ -249,7 +273,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~learn that $0 ^have the snapshot up to index $1", &[follower, last])
         }
         Note::HasPieces { follower, received } => {
-            say("@ ~learn that $0 ^have $1 of the snapshot", &[follower, &count_of((*received).into(), "chunk")])
+            say("@ ~learn that $0 ^have $1 of a snapshot", &[follower, &count_of((*received).into(), "part")])
         }
 
         Note::DoesNotChange(error) => say("@ ~reject the membership change: $0", &[&error.reason()]),
@@ -265,17 +289,20 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::WriteVanishes => say("@ ~lose the write: ~it ~keep no log", &[]).label("write lost"),
         Note::HandsOn(leader) => say("@ ~forward the request to leader $0", &[leader]),
-        Note::DropsRequest { leader: Some(leader) } => say("@ ~drop the request: $0 ^be the leader", &[leader]),
+        Note::DropsRequest { leader: Some(leader) } => say("@ ~drop the request: ~it ~follow $0", &[leader]),
         Note::DropsRequest { leader: None } => say("@ ~drop the request: ~it ~know of no leader", &[]),
         Note::BringsAnswer { leader } => say("@ ~pass $0’s reply on to the client", &[leader]),
         Note::GetsNoAnswer => say("@ ~time out waiting for the leader’s reply to a request", &[]),
         Note::GivesUpPending => say("@ ~tell ~its waiting clients that the outcome ^be unknown", &[]),
-        Note::CountsOldAck(from) => {
-            say("@ ~count an old acknowledgement from $0. it ^confirm a duplicated read and all earlier ones", &[from])
+        Note::CountsOldAck(from) => say(
+            "@ ~count an old acknowledgement from $0. it ^count for a duplicated read and all earlier ones",
+            &[from],
+        ),
+        Note::HasLease { key } => say("@ ~rely on ~its lease~s to read $0", &[key]).source("thesis §6.4.1"),
+        Note::LeaseEnds { round } => say("any lease that @ earned in round $0 ^expire", &[round]),
+        Note::ConfirmsRead { key } => {
+            say("@ ~hold the read of $0 and ~ask the others to confirm ~its leadership", &[key])
         }
-        Note::HasLease { key } => say("@ ~read $0 locally: ~its lease ^be valid", &[key]).source("thesis §6.4.1"),
-        Note::LeaseEnds { round } => say("the lease that @ earned in round $0 ^expire", &[round]),
-        Note::ConfirmsRead { key } => say("@ ~confirm ~its leadership with a majority before reading $0", &[key]),
         Note::Reads { key } => say("@ ~read $0", &[key]),
 
         Note::BadRequest => say("@ ~reject an invalid request", &[]),
@@ -287,8 +314,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::NobodyDecides { leader: Some(leader) } => {
             say("$0 ^lead without a majority of the voters, so nothing ^can be committed", &[leader])
         }
-        Note::NothingCommitted { index } => say("index $0 ^be not committed yet", &[index]),
-        Note::StillHandsOver { leader, to } => say("$0 ^refuse writes until $1 ^have taken over", &[leader, to]),
+        Note::NothingCommitted { index } => say("no running node ^know index $0 to be committed", &[index]),
+        Note::StillHandsOver { leader, to } => {
+            say("$0 ^refuse writes while it ^transfer leadership to $1", &[leader, to])
+        }
         Note::BothLed { one, other, term } => {
             say("$0 and $1 both led in term $2", &[one, other, term]).label("two leaders")
         }
@@ -301,19 +330,19 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         )
         .label("logs diverge"),
         Note::LacksCommitted { leader, term, index, committed_in } => say(
-            "$0 was elected without a committed entry. it led term $1 without entry $2, which was committed in term $3",
+            "$0 lacked a committed entry as leader. it led term $1 without entry $2, which was committed in term $3",
             &[leader, term, index, committed_in],
         )
         .label("committed entry missing"),
         Note::AppliedOther { node, index } => {
-            say("$0 applied a different command at index $1. another one had been applied there before", &[node, index])
+            say("$0 applied a different entry at index $1. another one had been applied there before", &[node, index])
                 .label("states diverge")
         }
         Note::Unexplained { node, request, result } => say(
-            "$0 gave a stale answer. no order of the requests explains “$2” as the result of “$1”",
+            "$0 answered “$1” with “$2”, which fits no order of the requests",
             &[node, &write(request, roster), result],
         )
-        .label("stale answer"),
+        .label("not linearizable"),
         Note::RefusalTookEffect { node, request } => {
             say("$0 refused “$1”, but an earlier answer shows that it took effect", &[node, &write(request, roster)])
                 .label("false refusal")
@@ -338,7 +367,7 @@ fn membership(members: &Membership) -> Phrase {
     let [voters, outgoing, learners]: [Vec<NodeId>; 3] =
         [&members.voters, &members.outgoing, &members.learners].map(|nodes| nodes.iter().copied().collect());
     if members.is_joint() {
-        say("@ ~propose a joint configuration. it ^need a majority of $0, and one of $1", &[&outgoing, &voters])
+        say("@ ~propose a joint configuration. it ^need a majority of $0, and a majority of $1", &[&outgoing, &voters])
             .source("§6")
     } else if learners.is_empty() {
         say("@ ~propose $0 as the voting members", &[&voters]).source("§6")

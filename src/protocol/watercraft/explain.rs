@@ -35,7 +35,7 @@ pub enum Success {
 
 /// Renders a note as a sentence with the node as its subject.
 pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-    narrate(note).sentence(me, roster)
+    narrate(note, None).sentence(me, roster)
 }
 
 /// The text of a refusal.

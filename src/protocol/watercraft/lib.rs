@@ -230,8 +230,8 @@ impl Exhibit for WaterCraft {
         explain::explain(note, me, roster)
     }
 
-    fn narrate(note: &Note, _: Option<&State>, _: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note))
+    fn narrate(note: &Note, state: Option<&State>, _: &Roster) -> Option<Phrase> {
+        Some(narration::narrate(note, state))
     }
 
     fn note_kind(note: &Note) -> &'static str {

@@ -2,6 +2,8 @@
 
 use crate::node::Importance;
 use crate::note::Note;
+use crate::params::HostPolicy;
+use crate::state::State;
 use crate::view::{Phrase, count_of, say};
 
 /// How much a note matters to a reader.
@@ -39,14 +41,14 @@ pub fn importance(note: &Note) -> Importance {
     }
 }
 
-/// The phrase for a note.
-pub fn narrate(note: &Note) -> Phrase {
+/// The phrase for a note. With the node's state after the step, it says why the node has become host.
+pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
     let peers = |count: &u32| count_of((*count).into(), "peer");
     match note {
         Note::Founds => say("@ ~start a network", &[]),
         Note::JoinsThrough(contact) => say("@ ~dial $0 to join", &[contact]),
         Note::ComesBack(nodes) => say("@ ~redial $0 from ~its address book~s", &[nodes]),
-        Note::StaysAlone => say("@ ~find no peer within one tick", &[]).label("@ alone"),
+        Note::StaysAlone => say("@ ~find no peer to join", &[]).label("@ alone"),
         Note::StillNew => say("@ ~wait to be introduced", &[]),
         Note::AsksForIntroduction(peer) => say("@ ~ask $0 for an introduction", &[peer]),
         Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer]),
@@ -55,17 +57,18 @@ pub fn narrate(note: &Note) -> Phrase {
 
         Note::Opens(peer) => say("@ ~connect to $0", &[peer]),
         Note::IsDeafToSecond(peer) => {
-            say("@ ~ignore an incoming connection from $0: ~it ~have already dialled out", &[peer]).label("dials cross")
+            say("@ ~ignore a new connection with $0: ~it ~have another, open or being dialled", &[peer])
+                .label("connection ignored")
         }
         Note::Settles { peer, dialler } => {
             say("@ ~resolve a crossed dial with $0. the connection that $1 dialled ^be kept", &[peer, dialler])
         }
         Note::Renews(peer) => say("@ ~switch to a newer connection to $0", &[peer]),
         Note::Follows(peer) => say("@ ~switch to the connection that $0 ^be using", &[peer]),
-        Note::IsClosed(peer) => say("@ ~lose the connection to $0. the peer list ^stay as it is", &[peer]),
+        Note::IsClosed(peer) => say("@ ~lose the connection to $0. that alone ^remove no peer", &[peer]),
         Note::NoticesClosed(peer) => say("@ ~mark $0 as silent: the connection ^be closed", &[peer]),
         Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
-        Note::Unheard(peer) => say("@ ~miss a message from $0: ~it ~be listening on the other connection", &[peer]),
+        Note::Unheard(peer) => say("@ ~miss a message from $0: ~it ~be not listening on that connection", &[peer]),
         Note::UnheardStranger(peer) => say("@ ~ignore a peer list from $0: the sender ^be unknown", &[peer]),
         Note::MakesNoSense(peer) => say("@ ~ignore invalid input from $0", &[peer]),
         Note::KnowsConnection(peer) => say("@ already ~use this connection to $0", &[peer]),
@@ -74,20 +77,26 @@ pub fn narrate(note: &Note) -> Phrase {
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
 
         Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host]).label("@ ~accept $0"),
-        Note::BecomesHost { .. } => say("@ ~become host: no known peer ^rank higher", &[]).label("@ ~become host"),
+        Note::BecomesHost { .. } => match state {
+            Some(state) if state.policy != HostPolicy::KeepFirst => {
+                say("@ ~become host: no known peer ^rank higher", &[])
+            }
+            _ => say("@ ~become host", &[]),
+        }
+        .label("@ ~become host"),
         Note::DoesNotTakeOver => say("@ ~be next in line but ~do not take over", &[]),
-        Note::PassesOver(peer) => say("@ ~stay host until the higher-ranking $0 ^make contact", &[peer]),
+        Note::PassesOver(peer) => say("@ ~pass over the higher-ranking $0 as host", &[peer]),
         Note::YieldsTo(peer) => say("@ ~yield to the higher-ranking $0", &[peer]).label("@ ~yield"),
-        Note::HearsAccusation { from, host } => say("@ ~learn that $0 ^fail to reach host $1", &[from, host]),
+        Note::HearsAccusation { from, host } => say("@ ~learn that $0 ^do not list host $1", &[from, host]),
         Note::ReplacesHost { host, missed_by } => {
-            say("@ ~replace host $0: it ^be unreachable for $1", &[host, missed_by]).label("$0 replaced")
+            say("@ ~replace host $0: it ^be not listed by $1", &[host, missed_by]).label("$0 replaced")
         }
         Note::HearsOfReplaced(from) => say("@ ~learn from $0 which hosts were replaced", &[from]),
         Note::KnowsReplaced(from) => say("@ ~learn nothing new from $0 about replaced hosts", &[from]),
 
         Note::Pings(0) => say("@ ~have nobody to ping", &[]),
         Note::Pings(count) => say("@ ~send pings. they *go to $0", &[&peers(count)]),
-        Note::HearsPing(peer) => say("@ ~see that $0 ^be alive", &[peer]),
+        Note::HearsPing(peer) => say("@ ~receive a ping from $0", &[peer]),
         Note::AnswersHost(host) => say("@ ~answer a ping from host $0", &[host]),
         Note::AnswersWithList { to, host } => {
             say("@ ~answer a ping from $0 with a peer list: ~its host ^be $1", &[to, host])
@@ -95,10 +104,8 @@ pub fn narrate(note: &Note) -> Phrase {
         Note::IgnoresPing(peer) => say("@ ~ignore a ping from $0", &[peer]),
         Note::DialsUnknownPinger(peer) => say("@ ~dial $0 after a ping from that unknown node", &[peer]),
         Note::FallsSilent(peer) => say("@ ~time out waiting to hear from $0", &[peer]),
-        Note::RemovesSilent(silent) => {
-            say("@ ~remove $0 from the group: the pings *have gone unanswered", &[silent]).label("@ ~remove $0")
-        }
-        Note::LeavesSilentHost(host) => say("@ ~give up on the silent host $0", &[host]).label("@ ~drop $0"),
+        Note::RemovesSilent(silent) => say("@ ~remove $0 from the group as silent", &[silent]).label("@ ~remove $0"),
+        Note::LeavesSilentHost(host) => say("@ ~give up on host $0 as silent", &[host]).label("@ ~drop $0"),
 
         Note::SpreadsList(0) => say("@ ~have nobody to send ~its peer list to", &[]),
         Note::SpreadsList(count) => say("@ ~send ~its peer list to $0", &[&peers(count)]),
@@ -124,7 +131,9 @@ pub fn narrate(note: &Note) -> Phrase {
         Note::Relays { author, to } => say("@ ~relay the message from $0 to $1", &[author, &peers(to)]),
         Note::AsksToSet(host) => say("@ ~ask host $0 to set a key", &[host]),
         Note::GivesUpSet(key) => say("@ ~stop waiting for a host to set $0. the outcome ^be unknown", &[key]),
-        Note::SetsKey { key, by } => say("@ ~set $0 for $1. the change ^go to every peer", &[key, by]).label("$0 set"),
+        Note::SetsKey { key, by } => {
+            say("@ ~set $0 for $1. the change ^go to every connected peer", &[key, by]).label("$0 set")
+        }
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
         Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
         Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]),
@@ -149,7 +158,7 @@ pub fn narrate(note: &Note) -> Phrase {
             &[host, node],
         ),
         Note::GoneHost { node, host } => {
-            say("$0 ^accept $1 as host, but that node ^be gone", &[node, host]).label("host is gone")
+            say("$0 ^accept $1 as host, but that node ^be gone or out of reach", &[node, host]).label("host is gone")
         }
         Note::WrongTable { node, missing, extra } => match (missing.is_empty(), extra.is_empty()) {
             (true, _) => say("$0 still ^list $1", &[node, extra]),

@@ -37,8 +37,10 @@ fn probe_duplicate_connections(ctx: &Context<WaterCraft>, state: &State, out: &m
         Some(shown.map(|over| (id, over)))
     };
     let mut sent = 0;
-    for over in state.open().filter_map(both).flatten() {
-        send_over(state, over, Message::Peers(state.list()), out);
+    for connections in state.open().filter_map(both) {
+        for over in connections {
+            send_over(state, over, Message::Peers(state.list()), out);
+        }
         sent += 1;
     }
     if sent > 0 {

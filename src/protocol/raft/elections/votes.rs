@@ -15,7 +15,7 @@ type Out = Effects<Raft>;
 /// Handles a RequestVote or PreVote request (§5.2, §5.4.1).
 pub fn handle_request_vote(ctx: &Ctx, state: &mut State, from: NodeId, request: &RequestVote, out: &mut Out) {
     if ctx.rules.is_disruptive(state.is_sticky, request.is_transfer) && request.term > state.current_term {
-        out.note(Note::HeedsNoCandidate { candidate: from, leader: state.leader });
+        out.note(Note::HeedsNoCandidate { candidate: from, leader: state.leader.filter(|leader| *leader != ctx.me) });
         return;
     }
     if request.is_pre_vote {

@@ -15,6 +15,7 @@ use crate::collections::SortedMap;
 use crate::node::{ClusterView, Finding, NodeId, Observation, Property, Requirement, fingerprint_of};
 
 use super::Raft;
+use super::message::Request;
 use super::note::Note;
 use super::numbers::{Index, Term};
 use super::params::Params;
@@ -399,16 +400,31 @@ fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
                 Some(result) => Note::Unexplained { node: *node, request: request.clone(), result: result.clone() },
                 None => Note::RefusalTookEffect { node: *node, request: request.clone() },
             },
-            cells: cluster.state(*node).map(|_| (*node, "store")).into_iter().collect(),
+            // A node that only passed the answer on may hold another value, and its store shows nothing wrong.
+            cells: cluster
+                .running
+                .iter()
+                .filter(|(other, state)| other == node || state.role == Role::Leader)
+                .filter(|(_, state)| shows_outcome(state, request, result.as_deref()))
+                .map(|(other, _)| (*other, "store"))
+                .collect(),
         },
     }
+}
+
+/// Whether a node's store holds the value that `result` reports or, without a result, that `request` has written.
+fn shows_outcome(state: &State, request: &Request, result: Option<&str>) -> bool {
+    let Some(key) = key_of(request) else { return false };
+    let held = state.store.value(&key).map(|value| &**value);
+    let reported = result.and_then(|result| result.strip_prefix(&*key)?.strip_prefix('='));
+    (reported.is_some() && reported == held)
+        || held_after(request, held, result).is_some_and(|after| after.as_deref() == held)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    use crate::message::Request;
     use crate::node::{Context, Protocol, Roster};
     use crate::rules::Rules;
     use crate::storage::disk::Persistent;

@@ -61,7 +61,7 @@ func reply(request, status, text string) {
 // importance has the kinds of notes.
 var importance = map[string]string{
 	"Campaigns": "key", "Votes": "detail", "Leads": "major", "StepsDown": "key", "Term": "detail",
-	"Appends": "detail", "Truncates": "key", "Commits": "key", "Applies": "detail", "Snapshots": "key",
+	"Appends": "detail", "Rejects": "detail", "Truncates": "key", "Commits": "key", "Applies": "detail", "Snapshots": "key",
 	"Installs": "key", "Misapplies": "key", "Recovers": "key", "Hint": "major", "Stalls": "routine", "CallFails": "routine",
 }
 

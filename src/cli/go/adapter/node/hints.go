@@ -16,8 +16,8 @@ import (
 
 // exchange is a call that was handled within the current step.
 type exchange struct {
-	name                string
-	term                int
+	name, from          string
+	term, previous      int
 	sent                []entry
 	args, reply, method reflect.Value
 }

@@ -119,11 +119,12 @@ func (h handler) handle(e event, id uint64, data []byte) {
 	decode(data, args)
 	// The handler may change its arguments.
 	call, term, sent := calls, numberIn(args, "term"), entriesIn(args)
+	previous := numberIn(args, "prevlogindex")
 	h.method.Call([]reflect.Value{server, args.Elem(), reply})
 	isDone = true
 	pending.Stop()
 	if call == calls {
-		handled = exchange{e.Kind, term, sent, args, reply, h.method}
+		handled = exchange{e.Kind, e.From, term, previous, sent, args, reply, h.method}
 	}
 	post(e.From, e.Kind+replySuffix, id, reply, data[0] == plainFormat)
 }

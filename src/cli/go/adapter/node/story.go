@@ -22,8 +22,8 @@ type variables struct {
 var (
 	// seen is as of the last frame.
 	seen = variables{role: "starting", vote: -1, log: raftLog{first: 1}}
-	// untold are the commands that were applied since then, and hasSnapshotted is the index of a new snapshot.
-	untold         []string
+	// untold are the indices that were applied since then, and hasSnapshotted is the index of a new snapshot.
+	untold         []int
 	hasSnapshotted int
 )
 
@@ -94,6 +94,7 @@ func recall() {
 func narrate() {
 	was, now := seen, variablesNow()
 	narrateElection(was, now)
+	narrateRejection(now.term)
 	if was.logVersion != now.logVersion {
 		narrateLog(was, now)
 	}
@@ -102,7 +103,7 @@ func narrate() {
 	}
 	narrateApplied()
 	if hasSnapshotted > 0 {
-		note("Snapshots", "takes a snapshot up to index %d", hasSnapshotted)
+		note("Snapshots", "gets a snapshot up to index %d from its service", hasSnapshotted)
 	}
 	// While GetState waits, a goroutine is in the middle of an update.
 	if !waiting.has("GetState") {
@@ -132,18 +133,44 @@ func narrateElection(was, now variables) {
 		note("Leads", "becomes leader of term %d%s", current.Term, roleField.at())
 	case was.role == "leader" && now.role != "leader":
 		note("StepsDown", "steps down in term %d%s", now.term, roleField.at())
+	case now.term > was.term && now.role == "follower" && now.vote == me && was.vote == me:
+		// The vote may be left over from an earlier term.
+		note("Campaigns", "moves to term %d with %s = %s%s", now.term, voteField.name, nodeName(me), termField.at())
 	case now.term > was.term && (now.role == "candidate" || now.vote == me):
 		note("Campaigns", "starts an election for term %d%s", now.term, termField.at())
 	case now.term != was.term && now.vote < 0:
 		note("Term", "moves to term %d%s", now.term, termField.at())
 	}
 	if now.vote >= 0 && now.vote != me && (now.vote != was.vote || now.term != was.term) {
-		if numberIn(handled.reply, "success") >= 0 && !strings.Contains(handled.name, "Vote") {
-			note("Term", "has %s = %s in term %d%s", voteField.name, nodeName(now.vote), now.term, voteField.at())
+		kind := "Votes"
+		if handled.isReplication() {
+			kind = "Term"
+		}
+		// A vote that is only left over from an earlier term is not cast again.
+		if kind == "Votes" && (now.vote != was.vote || numberIn(handled.reply, "votegranted", "granted", "success") == 1) {
+			note(kind, "votes for %s in term %d%s", nodeName(now.vote), now.term, voteField.at())
 		} else {
-			note("Votes", "votes for %s in term %d%s", nodeName(now.vote), now.term, voteField.at())
+			note(kind, "has %s = %s in term %d%s", voteField.name, nodeName(now.vote), now.term, voteField.at())
 		}
 	}
+}
+
+func (x exchange) isReplication() bool {
+	return numberIn(x.reply, "success") >= 0 && !strings.Contains(x.name, "Vote")
+}
+
+// narrateRejection states what was asked. Why it was rejected is up to the student's code.
+func narrateRejection(term int) {
+	if !handled.isReplication() || numberIn(handled.reply, "success") != 0 {
+		return
+	}
+	what := ""
+	if handled.term >= 0 && handled.term < term {
+		what = fmt.Sprintf(" of term %d in term %d", handled.term, term)
+	} else if handled.previous >= 0 {
+		what = fmt.Sprintf(" after index %d", handled.previous)
+	}
+	note("Rejects", "replies false to %s’s %s%s%s", handled.from, handled.name, what, handled.at())
 }
 
 // firstDifference is the first index after the snapshot at which the logs differ, or that one of them ends before.
@@ -182,7 +209,8 @@ func span(firstCommand, lastCommand string, first, last int) string {
 
 func narrateApplied() {
 	if count := len(untold); count > 0 {
-		note("Applies", "applies %s%s", span(untold[0], untold[count-1], len(applied)-count+1, len(applied)), bracketed(applyPlace))
+		first, last := untold[0], untold[count-1]
+		note("Applies", "applies %s%s", span(applied[first-1], applied[last-1], first, last), bracketed(applyPlace))
 	}
 	untold = untold[:0]
 }
