@@ -15,6 +15,7 @@ mod explanations;
 mod golden;
 mod histories;
 mod itchain_timers;
+mod notes;
 mod recovery;
 mod registry;
 mod same_everywhere;

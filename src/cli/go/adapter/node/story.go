@@ -94,10 +94,10 @@ func recall() {
 func narrate() {
 	was, now := seen, variablesNow()
 	narrateElection(was, now)
-	narrateRejection(now.term)
 	if was.logVersion != now.logVersion {
 		narrateLog(was, now)
 	}
+	narrateRejection(now.term)
 	if now.commit > was.commit {
 		note("Commits", "commits up to index %d%s", now.commit, commitField.at())
 	}
