@@ -62,6 +62,43 @@ fn routine_traffic_is_one_clause_and_a_long_gap_keeps_its_key_events() {
 }
 
 #[test]
+fn equal_steps_are_not_merged_across_a_fault_and_a_merged_clause_gives_its_span() {
+    let mut lab = played(
+        "protocol vr\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\n\
+         at 1s write x at a\nat 1.1s write y at a\nat 1.2s crash a\nat 5s write z at b\nrun 8s",
+    );
+    let text = lab.caption(3, usize::MAX).text;
+    let parts =
+        ["From 1.02 s to 1.12 s, a committed x and y.", "At 1.20 s, a crashed.", "started view 1", "committed y"];
+    let places = parts.map(|part| text.find(part));
+    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+}
+
+#[test]
+fn a_fault_is_not_told_without_its_repair() {
+    let mut lab = played(&format!(
+        "{ELECTION}at 1s partition a b | c\nat 1.5s heal a - c\nat 2s write x=1 to a\nat 3s network loss=0%\n\
+         at 4s network jitter=1ms\nat 5s network latency=5ms\nat 6s network duplication=1%\nat 7s write x=2 to a\nrun 8s"
+    ));
+    let since = lab.frame_at(900, Unit::All);
+    let text = lab.caption(since, usize::MAX).text;
+    assert!(text.contains("was partitioned") && text.contains("a was reconnected to c"), "{text}");
+}
+
+#[test]
+fn settings_partitions_and_message_faults_are_told_in_words() {
+    let headline = |action: &str| {
+        let mut lab = played(&format!("protocol raft\nnodes a b c d\nspacing 0ms\nat 100ms {action}\nrun 200ms"));
+        let frame = lab.frame_at(100, Unit::Key);
+        lab.caption(frame - 1, frame).headline
+    };
+    assert_eq!(headline("network latency=5ms jitter=0ms"), "“Latency” is set to 5ms and “Jitter” to 0ms");
+    assert_eq!(headline("partition a b | c | d"), "The network is partitioned into {a, b}, {c} and {d}");
+    assert_eq!(headline("partition a | b | c | d"), "Every node is cut off from all others");
+    assert_eq!(headline("drop every AppendEntries any -> c"), "The network starts to drop every AppendEntries to c");
+}
+
+#[test]
 fn figure_8_has_a_headline_for_each_overwrite_and_refused_vote_and_none_for_trivia() {
     let mut lab = played(FIGURE_8);
     let headlines = headlines(&mut *lab);
@@ -129,8 +166,7 @@ fn a_long_caption_drops_its_remark_and_minor_causes_before_any_event() {
     assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
     assert_eq!(
         lab.caption(appended, crashed).paragraph(),
-        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 because a majority had \
-         acknowledged it. a confirmed “write x=1”."
+        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 and confirmed “write x=1”."
     );
     assert_eq!(lab.caption(0, 4).headline, "All nodes come online");
 

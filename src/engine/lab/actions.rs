@@ -5,11 +5,14 @@ use crate::model::Presentation;
 use crate::network::{Cause, Envelope, NodeFilter, Payload, Trap, Treatment, write_percent};
 use crate::node::{Event, NodeId, ParamInfo, ParamSet, Roster, write_duration_ms};
 use crate::scenario::envelope_kind;
-use crate::view::{Phrase, count_of, list_of, say};
+use crate::view::{Phrase, Tense, Voice, count_of, list_of, say};
 use crate::world::{Action, CLOCK_NOMINAL, CrashCause, Step, World};
 
 /// The maximum number of characters of a message's content or a request that a sentence quotes.
 pub(super) const CONTENT_CHARS_MAX: usize = 120;
+
+/// The groups of a partition are named in a cluster of up to this many nodes.
+const NAMED_NODES_MAX: usize = 9;
 
 /// A phrase and the node that its `@` stands for, if it has one.
 pub(super) type Description = (Option<NodeId>, Phrase);
@@ -76,7 +79,9 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
         Action::CrashAfter { node, envelopes } => {
             let phrase = match envelopes {
                 0 => say("@ ~be set to crash before sending the next message", &[]),
-                _ => say("@ ~be set to crash after message $0 of the next step that sends that many", &[envelopes]),
+                _ => {
+                    say("@ ~be set to crash after sending $0 in one step", &[&count_of((*envelopes).into(), "message")])
+                }
             };
             by(node, phrase.label("crash planned"))
         }
@@ -129,16 +134,22 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             );
             (node, phrase.label(if node.is_some() { "@ reconnected" } else { "link healed" }))
         }
-        Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned").cumulative()),
+        Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned")),
         Action::Merge => (None, say("the network ^heal. all links *work again", &[]).label("network heals")),
         Action::Link { links, settings } => {
             let settings: Vec<String> = settings.iter().map(|(id, value)| format!("{id} {value}")).collect();
-            let template = if settings.is_empty() { "the link $0 ^return to normal" } else { "the link $0 ^get $1" };
-            (None, say(template, &[&link_names(links, roster), &settings]).label("link changed"))
+            let names = link_names(links, roster);
+            let template = match (names.len(), settings.is_empty()) {
+                (1, true) => "the link $0 ^return to normal",
+                (1, false) => "the link $0 ^get $1",
+                (_, true) => "the links $0 *return to normal",
+                (_, false) => "the links $0 *get $1",
+            };
+            (None, say(template, &[&names, &settings]).label("link changed"))
         }
         Action::Trap { trap } => (None, trap_phrase(trap, roster).label("message fault")),
         Action::Untrap { kind, link } => {
-            let template = "$0 messages $1 *travel normally again";
+            let template = "$0 messages$1 *travel normally again";
             (None, say(template, &[&kind.word, &on_link(*link, roster)]).label("fault removed"))
         }
         Action::Chaos { for_ms, seed, .. } => {
@@ -177,13 +188,38 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             let title = title(world.network().options.cards(), id);
             (None, say("“$0” ^be set to $1", &[&title, value]).label("network changed"))
         }
-        Action::Settings { .. } => {
-            let line = crate::scenario::write_action(world, action);
-            (None, say("the settings *change: $0", &[&line]).label("settings changed"))
+        Action::Settings { settings } => {
+            let (node, phrase) = describe_settings(settings, world, roster);
+            (node, phrase.label("settings changed"))
         }
         // A `Befall` action does not say which fault was drawn. Only its step has the concrete action.
         _ => (None, say("a random fault or a repeated request ^be due", &[]).label("scheduled action")),
     }
+}
+
+/// Describes the settings of one script line, which are all rules or all values: "“A” is set to 1 and “B” to 2".
+fn describe_settings<P: Presentation>(settings: &[Action<P>], world: &World<P>, roster: &Roster) -> Description {
+    let is_rules = matches!(settings.first(), Some(Action::Switch { .. }));
+    let voice = Voice { subjects: &[], tense: Tense::Present, roster };
+    let (mut node, mut title, mut rest) = (None, String::new(), String::new());
+    for (index, setting) in settings.iter().enumerate() {
+        // The arguments of each phrase are the title and the value.
+        let (subject, phrase) = describe_action(setting, world, roster);
+        node = subject;
+        if index == 0 {
+            title = phrase.fill("$0", voice);
+        } else {
+            rest += if index + 1 == settings.len() { " and " } else { ", " };
+            rest += &phrase.fill(if is_rules { "“$0” " } else { "“$0” to " }, voice);
+        }
+        rest += &phrase.fill("$1", voice);
+    }
+    let template = match node {
+        _ if is_rules => "the rule “$0” ^be turned $1",
+        Some(_) => "“$0” ^be set to $1 at @",
+        None => "“$0” ^be set to $1",
+    };
+    (node, say(template, &[&title, &rest]))
 }
 
 /// Describes the loss of a message.
@@ -259,39 +295,47 @@ fn link_names(links: &[(NodeId, NodeId)], roster: &Roster) -> Vec<String> {
 }
 
 fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
-    let (mut sizes, mut sides) = (Vec::new(), Vec::new());
     // A node in no group is a group of its own.
     let alone = roster.ids().filter(|node| !groups.iter().any(|group| group.contains(node))).map(|node| vec![node]);
-    for group in groups.iter().cloned().chain(alone) {
-        sizes.push(group.len().to_string());
-        sides.push(list_of(&group.iter().map(|node| roster.name(*node).to_owned()).collect::<Vec<_>>()));
-    }
-    match &sides[..] {
-        [one, other] => {
-            say("the network ^be partitioned $0. one side ^have $1, the other $2", &[&sizes.join(" / "), one, other])
-        }
-        _ => say(
-            "the network ^be partitioned into $0. they *be $1",
-            &[&count_of(sides.len() as u64, "group"), &beginning(&sides.join(" / "), CONTENT_CHARS_MAX)],
+    let groups: Vec<Vec<NodeId>> = groups.iter().cloned().chain(alone).collect();
+    let names = |group: &[NodeId]| group.iter().map(|node| roster.name(*node).to_owned()).collect::<Vec<_>>();
+    match &groups[..] {
+        [one, other] => say(
+            "the network ^be partitioned $0. one side ^have $1, the other $2",
+            &[&format!("{} / {}", one.len(), other.len()), &list_of(&names(one)), &list_of(&names(other))],
         ),
+        _ if groups.len() == roster.len() => say("every node ^be cut off from all others", &[]),
+        _ => {
+            let mut sets = Vec::new();
+            for group in &groups {
+                sets.push(format!("{{{}}}", names(group).join(", ")));
+            }
+            if roster.len() <= NAMED_NODES_MAX {
+                return say("the network ^be partitioned into $0", &[&sets]);
+            }
+            let sets = beginning(&sets.join(", "), CONTENT_CHARS_MAX);
+            say("the network ^be partitioned into $0. they *be $1", &[&count_of(groups.len() as u64, "group"), &sets])
+        }
     }
 }
 
 fn trap_phrase<M>(trap: &Trap<M>, roster: &Roster) -> Phrase {
-    let treatment = match trap.what {
-        Treatment::Drop => "lost".to_owned(),
-        Treatment::Duplicate => "duplicated".to_owned(),
-        Treatment::Delay { by_ms } => format!("delayed by {}", write_duration_ms(by_ms)),
+    let (verb, delay) = match trap.what {
+        Treatment::Drop => ("drop", String::new()),
+        Treatment::Duplicate => ("duplicate", String::new()),
+        Treatment::Delay { by_ms } => ("delay", format!(" by {}", write_duration_ms(by_ms))),
     };
     let template = match trap.nth {
-        None => "every $0 $1 ^be set to be $2",
-        Some(1) => "the next $0 $1 ^be set to be $2",
-        Some(_) => "number $3 of the coming $0 messages $1 ^be set to be $2",
+        None => "the network ^start to $2 every $0$1$3",
+        Some(1) => "the network ^be set to $2 the next $0$1$3",
+        Some(_) => "the network ^be set to $2 one $0$1$3, after letting $4 pass",
     };
-    say(template, &[&trap.kind.word, &on_link((trap.from, trap.to), roster), &treatment, &trap.nth.unwrap_or(0)])
+    let passing = trap.nth.unwrap_or(0).saturating_sub(1);
+    say(template, &[&trap.kind.word, &on_link((trap.from, trap.to), roster), &verb, &delay, &passing])
 }
 
+/// The ends of a link that are given, each after a space: " from a to b", " to b".
 fn on_link((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
-    let end = |who: NodeFilter| who.map_or("any node", |node| roster.name(node));
-    format!("from {} to {}", end(from), end(to))
+    let end = |word, who: NodeFilter| who.map(|node| format!(" {word} {}", roster.name(node))).unwrap_or_default();
+    end("from", from) + &end("to", to)
 }

@@ -1,9 +1,10 @@
-//! Turns the steps between two frames into events.
+//! Turns the steps between two frames into items: all that a caption could tell.
 
 use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, describe_step, request_text};
 use super::super::key_frames::FailedAssertion;
 use super::super::words::beginning;
-use super::{Event, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, phrase_of};
+use super::statement::{Fact, Source};
+use super::{Item, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, Topic, phrase_of};
 use crate::erased::{Erased, Value};
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Payload};
@@ -19,18 +20,22 @@ const EARLY_KEYS_MAX: usize = 200;
 #[derive(Default)]
 pub(super) struct Found {
     /// In the order in which they happened.
-    pub events: Vec<Event>,
+    pub items: Vec<Item>,
     /// Why each lost message was lost.
     pub lost: Vec<Cause>,
+    /// The frame of the last of these losses.
+    pub last_loss_frame: usize,
     /// Whether every step was replayed, so that counts are exact.
     pub is_complete: bool,
     /// Whether the protocol had a phrase for any note.
     pub has_phrases: bool,
-    /// The frame and the time of the step that is being added.
-    at: (usize, u64),
+    /// The frame of the step that is being added.
+    frame: usize,
+    /// Its time.
+    at_ms: u64,
 }
 
-/// The events of the steps after `since` up to `frame`. The timeline is left at `frame`.
+/// The items of the steps after `since` up to `frame`. The timeline is left at `frame`.
 pub(super) fn collect(
     timeline: &mut Timeline<Erased>,
     failed: &[FailedAssertion],
@@ -43,17 +48,29 @@ pub(super) fn collect(
     let keys = timeline.branch().keys();
     let after = |frame: usize| keys.partition_point(|key| key.frame <= frame);
     for key in &keys[after(since).max(after(start).saturating_sub(EARLY_KEYS_MAX))..after(start)] {
+        // Of several cuts at one moment, only the last is a key frame.
+        let is_merged = |frame: &usize| {
+            after(*frame) == after(*frame - 1) && timeline.entry(*frame).is_some_and(|entry| entry.line.is_some())
+        };
+        let first = (since + 1..key.frame).rev().take(EARLY_KEYS_MAX).take_while(is_merged).last();
+        for frame in first.unwrap_or(key.frame)..key.frame {
+            found.add_key(timeline, &Key { frame, kind: KeyKind::Action, node: None, ..*key });
+        }
         found.add_key(timeline, key);
     }
     for at in start + 1..=frame {
         let was_broken: Vec<bool> = timeline.standings().iter().map(|standing| standing.is_broken).collect();
         timeline.seek(at);
         let Some(step) = timeline.step() else { continue };
-        found.at = (at, step.at_ms);
+        found.frame = at;
+        found.at_ms = step.at_ms;
         found.add_step(timeline, step, at == frame);
         found.add_verdicts(timeline, &was_broken, failed.iter().find(|assertion| assertion.frame == at));
         if step.node.is_some() || frame - since > 1 {
-            found.lost.extend(step.lost.iter().map(|(_, cause)| *cause).filter(|cause| *cause != Cause::ByHand));
+            for (_, cause) in step.lost.iter().filter(|(_, cause)| *cause != Cause::ByHand) {
+                found.lost.push(*cause);
+                found.last_loss_frame = at;
+            }
         }
     }
     found
@@ -70,6 +87,41 @@ fn importance_of(action: &Action<Erased>) -> Option<Importance> {
         | Action::Partition { .. }
         | Action::Merge => Some(Importance::Major),
         _ => Some(Importance::Key),
+    }
+}
+
+/// What an external action changes; `None` for requests and new nodes, which are part of the ordinary run.
+fn topic_of(action: &Action<Erased>) -> Option<Topic> {
+    match action {
+        Action::Cut { .. } | Action::Heal { .. } | Action::Partition { .. } | Action::Merge => Some(Topic::Links),
+        Action::Crash { node, .. }
+        | Action::CrashAfter { node, .. }
+        | Action::Spare { node }
+        | Action::Restart { node }
+        | Action::Start { node, .. }
+        | Action::Pause { node }
+        | Action::Resume { node }
+        | Action::Wipe { node }
+        | Action::Corrupt { node, .. }
+        | Action::Leave { node } => Some(Topic::Machine(*node)),
+        Action::Drop { .. }
+        | Action::Duplicate { .. }
+        | Action::Delay { .. }
+        | Action::Trap { .. }
+        | Action::Untrap { .. }
+        | Action::Link { .. }
+        | Action::Hold { .. }
+        | Action::Release { .. }
+        | Action::Clock { .. }
+        | Action::Disk { .. }
+        | Action::Chaos { .. }
+        | Action::Calm => Some(Topic::Conditions),
+        Action::Switch { .. }
+        | Action::Param { .. }
+        | Action::ParamAt { .. }
+        | Action::Network { .. }
+        | Action::Settings { .. } => Some(Topic::Settings),
+        _ => None,
     }
 }
 
@@ -109,85 +161,122 @@ pub(in crate::lab) fn reply_phrase(
 }
 
 impl Found {
-    pub fn add(&mut self, (node, phrase): Description, importance: Importance, origin: Origin) -> &mut Event {
-        let (frame, at_ms) = self.at;
-        let place = (frame, self.events.len());
-        self.events.push(Event {
+    pub fn add(&mut self, (node, phrase): Description, source: Source, importance: Importance) -> &mut Item {
+        let origin = match source {
+            Source::Reply(_) => Origin::Reply,
+            Source::Input => Origin::Input,
+            Source::Action | Source::Recovery(_) => Origin::Outside,
+            Source::Note(_) | Source::KeyNote | Source::CutShort => Origin::Note,
+            Source::Violation(_) | Source::Assertion => Origin::Failure,
+        };
+        let topic = match source {
+            Source::CutShort => node.map(Topic::Machine),
+            Source::Violation(index) | Source::Recovery(index) => Some(Topic::Property(index)),
+            _ => None,
+        };
+        let index = self.items.len();
+        self.items.push(Item {
+            fact: Fact { frame: self.frame, at_ms: self.at_ms, node, source },
+            can_list_texts: topic.is_none() && ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template),
             phrase,
-            subjects: node.into_iter().collect(),
             importance,
             origin,
+            note_kind: "",
+            topic,
             violates: "",
-            first: place,
-            last: place,
-            at_ms,
-            is_spread: false,
-            count: 1,
-            has_remark: true,
+            kind: index,
+            value: index,
         });
-        &mut self.events[place.1]
+        &mut self.items[index]
+    }
+
+    fn add_action(&mut self, action: &Action<Erased>, description: Description, importance: Importance) {
+        let item = self.add(description, Source::Action, importance);
+        item.topic = topic_of(action);
+        item.can_list_texts = matches!(action, Action::Request { .. });
+    }
+
+    fn add_cut_short(&mut self, node: Option<NodeId>) {
+        let template = "@ ~crash in the middle of a step. ~its writes *be on disk; the rest ^be not done";
+        self.add((node, say(template, &[]).label("@ ~crash")), Source::CutShort, Importance::Major);
     }
 
     /// Adds what the timeline remembers of a key frame.
     fn add_key(&mut self, timeline: &Timeline<Erased>, key: &Key) {
         let (world, roster) = (timeline.world(), timeline.branch().roster());
-        self.at = (key.frame, key.at_ms);
-        if let Some(action) = timeline.entry(key.frame).map(|entry| &entry.action) {
-            let drawn = (*action == Action::Befall).then_some(Importance::Key);
-            if let Some(importance) = importance_of(action).or(drawn) {
-                self.add(describe_action(action, world, roster), importance, Origin::Outside);
+        let Some(action) = timeline.entry(key.frame).map(|entry| &entry.action) else { return };
+        self.frame = key.frame;
+        self.at_ms = key.at_ms;
+        if let Some(importance) = importance_of(action) {
+            self.add_action(action, describe_action(action, world, roster), importance);
+        } else if *action == Action::Befall {
+            let phrase = match key.kind {
+                KeyKind::Fault => say("a random fault ^happen", &[]).label("random fault"),
+                KeyKind::Repair => say("a random fault ^end", &[]).label("random repair"),
+                _ => describe_action(action, world, roster).1,
+            };
+            let is_request = key.kind == KeyKind::Action && key.node.is_some();
+            if !is_request {
+                self.add((None, phrase), Source::Action, Importance::Key).topic = Some(Topic::Unknown);
             }
         }
         if let Some((note, node)) = timeline.branch().key_note(key.frame).zip(key.node) {
             let importance = Erased::importance(note).unwrap_or(Importance::Key);
-            self.add((Some(node), phrase_of(note, node, None, roster)), importance, Origin::Note);
+            let description = (Some(node), phrase_of(note, node, None, roster));
+            self.add(description, Source::KeyNote, importance).note_kind = Erased::note_kind(note);
         }
-        if let KeyKind::Failure(index) = key.kind {
-            let title = Erased::properties(world.rules()).nth(index).map_or("?", |property| property.title);
-            self.add(
-                (None, say("“$0” ^be violated", &[&title]).label("invariant violated")),
-                Importance::Major,
-                Origin::Failure,
-            );
+        let title = |index| Erased::properties(world.rules()).nth(index).map_or("?", |property| property.title);
+        match key.kind {
+            KeyKind::Fault if *action != Action::Befall && topic_of(action).is_none() => self.add_cut_short(key.node),
+            KeyKind::Failure(index) => {
+                let phrase = say("“$0” ^be violated", &[&title(index)]).label("invariant violated");
+                self.add((None, phrase), Source::Violation(index), Importance::Major);
+            }
+            KeyKind::Recovered(index) => {
+                let phrase = say("“$0” ^be no longer violated", &[&title(index)]).label("invariant restored");
+                self.add((None, phrase), Source::Recovery(index), Importance::Key);
+            }
+            _ => {}
         }
     }
 
     fn add_step(&mut self, timeline: &Timeline<Erased>, step: &Step<Erased>, is_last: bool) {
         let (world, roster) = (timeline.world(), &**timeline.world().roster());
-        let before = self.events.len();
-        let (told, deed) = in_place_of_request(step, roster).unzip();
-        match (importance_of(&step.action), silent_payload(step)) {
-            (Some(importance), _) => {
-                let importance = if deed.is_some() && !is_last { Importance::Detail } else { importance };
-                let description = deed.map_or_else(|| describe_step(step, world), |deed| (step.node, deed));
-                self.add(description, importance, Origin::Outside);
-                // The cells that a fault changes need no description.
-                self.has_phrases |= step.node.is_none();
-            }
-            (None, Some(arrival)) => _ = self.add((step.node, arrival), Importance::Detail, Origin::Input),
-            _ if is_last => _ = self.add(describe_step(step, world), Importance::Trivial, Origin::Input),
-            _ => {}
+        let before = self.items.len();
+        let mut told = None;
+        if let Some((index, phrase)) = in_place_of_request(step, roster) {
+            let importance = if is_last { Importance::Key } else { Importance::Detail };
+            let item = self.add((step.node, phrase), Source::Note(index), importance);
+            item.origin = Origin::Outside;
+            item.note_kind = Erased::note_kind(&step.notes[index]);
+            told = Some(index);
+        } else if let Some(importance) = importance_of(&step.action) {
+            self.add_action(&step.action, describe_step(step, world), importance);
+            // The cells that a fault changes need no description.
+            self.has_phrases |= step.node.is_none();
+        } else if let Some(arrival) = silent_payload(step) {
+            self.add((step.node, arrival), Source::Input, Importance::Detail);
+        } else if is_last {
+            self.add(describe_step(step, world), Source::Input, Importance::Trivial);
         }
         let keys = timeline.branch().keys();
-        let key = keys.binary_search_by_key(&self.at.0, |key| key.frame).ok().map(|index| keys[index].kind);
+        let key = keys.binary_search_by_key(&self.frame, |key| key.frame).ok().map(|index| keys[index].kind);
         if let Some(node) = step.node {
             self.add_notes(timeline, (step, node), told, key.is_some(), is_last);
-            for (request, answer) in &step.replies {
+            for (index, (request, answer)) in step.replies.iter().enumerate() {
                 let is_acknowledged = matches!(step.action, Action::Request { .. }) && !step.notes.is_empty();
                 if let Some(phrase) = reply_phrase(request, answer, is_acknowledged, roster) {
-                    self.add((Some(node), phrase), Importance::Detail, Origin::Reply);
+                    self.add((Some(node), phrase), Source::Reply(index), Importance::Detail);
                 }
             }
             if step.is_cut_short {
-                let template = "@ ~crash in the middle of a step. ~its writes *be on disk; the rest ^be not done";
-                self.add((Some(node), say(template, &[]).label("@ ~crash")), Importance::Major, Origin::Note);
+                self.add_cut_short(step.node);
             }
         }
         // A key frame gets its own headline, even if it is a key frame only because a script or the user forced it.
         if key.is_some_and(|kind| !matches!(kind, KeyKind::Failure(_)))
             && is_last
-            && let Some(main) =
-                self.events[before..].iter_mut().rev().max_by_key(|event| (event.importance, event.origin))
+            && let Some(main) = self.items[before..].iter_mut().rev().max_by_key(|item| (item.importance, item.origin))
         {
             main.importance = main.importance.max(Importance::Key);
         }
@@ -204,7 +293,7 @@ impl Found {
     ) {
         let world = timeline.world();
         let state = world.machine(node).and_then(Machine::state);
-        let mut narrated = Vec::new();
+        let start = self.items.len();
         for (index, note) in step.notes.iter().enumerate() {
             let fallback = if is_key && index == 0 { Importance::Key } else { Importance::Detail };
             let declared = Erased::importance(note);
@@ -213,19 +302,20 @@ impl Found {
             if (importance > Importance::Trivial || is_last) && told != Some(index) {
                 let phrase = phrase_of(note, node, state, world.roster());
                 self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
-                narrated.insert(if phrase.is_trigger { 0 } else { narrated.len() }, (phrase, importance));
+                let is_trigger = phrase.is_trigger;
+                self.add((Some(node), phrase), Source::Note(index), importance).note_kind = Erased::note_kind(note);
+                if is_trigger && let Some(trigger) = self.items.pop() {
+                    self.items.insert(start, trigger);
+                }
             }
         }
         // A caption that ends with a request says what the node did about it, even if that is only bookkeeping.
         if matches!(step.action, Action::Request { .. })
             && told.is_none()
-            && narrated.iter().all(|(_, importance)| *importance == Importance::Trivial)
-            && let Some((_, first)) = narrated.first_mut()
+            && self.items[start..].iter().all(|item| item.importance == Importance::Trivial)
+            && let Some(first) = self.items.get_mut(start)
         {
-            *first = Importance::Detail;
-        }
-        for (phrase, importance) in narrated {
-            self.add((Some(node), phrase), importance, Origin::Note);
+            first.importance = Importance::Detail;
         }
     }
 
@@ -242,7 +332,8 @@ impl Found {
                     if phrase.label.is_empty() {
                         phrase.label = "invariant violated";
                     }
-                    self.add((Some(node), phrase), Importance::Major, Origin::Failure).violates = property.title;
+                    self.add((Some(node), phrase), Source::Violation(index), Importance::Major).violates =
+                        property.title;
                     omitted = None;
                 }
                 _ if *was_broken && !standing.is_broken => {
@@ -251,7 +342,7 @@ impl Found {
                         _ => "“$0” ^get more time to recover",
                     };
                     let phrase = say(template, &[&property.title]).label("invariant restored");
-                    self.add((None, phrase), Importance::Key, Origin::Outside);
+                    self.add((None, phrase), Source::Recovery(index), Importance::Key);
                 }
                 _ => {}
             }
@@ -259,7 +350,7 @@ impl Found {
         if let Some(assertion) = omitted {
             let label = if assertion.is_turning_point { "turning point" } else { "assertion fails" };
             let phrase = say(QUOTED, &[&assertion.headline(timeline.world()), &""]).label(label);
-            self.add((None, phrase), Importance::Major, Origin::Failure);
+            self.add((None, phrase), Source::Assertion, Importance::Major);
         }
     }
 }

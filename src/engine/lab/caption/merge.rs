@@ -1,145 +1,234 @@
-//! Merges equal events: first across subjects ("b and c voted for a"), then across objects ("a dialled b and c"), then
-//! mutual ones ("b and c dialled each other").
+//! Merges the items that a caption lists into clauses: across subjects ("b and c voted for a"), across values ("a dialled
+//! b and c") and mutually ("b and c dialled each other").
+//!
+//! A merge must not change the story. So only neighbours are merged: no fault, repair or other listed step lies between
+//! them. And a clause must be true for each of its subjects with each of its values.
 
-use super::{Event, Origin, QUOTED, QUOTED_OF_NODE};
+use super::statement::{Event, Frequency, Time};
+use super::{Item, Origin};
 use crate::node::{Importance, NodeId};
 use crate::view::{Arg, Phrase};
 
-/// Merges the events and keeps their order.
-pub(super) fn merge(events: &mut Vec<Event>) {
-    drop_obsolete(events);
-    fold(events, join_subjects);
-    fold(events, join_objects);
-    let mut index = 0;
-    while index < events.len() {
-        join_mutual(events, index);
-        index += 1;
+/// Items that are told as one event.
+pub(super) struct Clause {
+    /// The indices of the items, in order.
+    pub members: Vec<usize>,
+    /// Its frequency counts the members only, and it has no time yet.
+    pub event: Event,
+    /// Whether each subject did it equally often, with each value.
+    pub is_even: bool,
+}
+
+/// Sets the `kind` and the `value` of each item.
+pub(super) fn classify(items: &mut [Item]) {
+    let (mut kinds, mut values): (Vec<usize>, Vec<usize>) = (Vec::new(), Vec::new());
+    for index in 0..items.len() {
+        let item = &items[index];
+        // One kind of note may have several templates, such as one for each reason to refuse a vote.
+        let is_same_kind = |other: &Item| {
+            (other.origin, other.note_kind, other.phrase.template)
+                == (item.origin, item.note_kind, item.phrase.template)
+        };
+        let kind = kinds.iter().copied().find(|first| is_same_kind(&items[*first])).unwrap_or(index);
+        let template = without_remark(&item.phrase);
+        let is_same_value = |other: &Item| other.kind == kind && has_same_args(item, other, template);
+        let value = values.iter().copied().find(|first| is_same_value(&items[*first])).unwrap_or(index);
+        if kind == index {
+            kinds.push(index);
+        }
+        if value == index {
+            values.push(index);
+        }
+        items[index].kind = kind;
+        items[index].value = value;
     }
 }
 
-fn is_same_kind(one: &Event, other: &Event) -> bool {
-    one.phrase.template == other.phrase.template && one.violates == other.violates
+/// The template's event and cause.
+pub(super) fn without_remark(phrase: &Phrase) -> &'static str {
+    match phrase.parts()[2].len() {
+        0 => phrase.template,
+        length => &phrase.template[..phrase.template.len() - length - ". ".len()],
+    }
 }
 
-/// How often the event and the cause of a phrase mention an argument.
-fn mentions(phrase: &Phrase, index: usize) -> usize {
-    let count = |part: &str| part.as_bytes().windows(2).filter(|pair| **pair == [b'$', b'0' + index as u8]).count();
-    count(phrase.parts()[0]) + count(phrase.parts()[1])
+/// How often a template uses an argument.
+fn uses(template: &str, arg: usize) -> usize {
+    template.as_bytes().windows(2).filter(|pair| **pair == [b'$', b'0' + arg as u8]).count()
 }
 
-/// The arguments in which two events of one kind differ, ignoring those used only in the remark.
-fn differences(one: &Event, other: &Event) -> Vec<usize> {
-    let pairs = one.phrase.args.iter().zip(&other.phrase.args).enumerate();
-    pairs
-        .filter(|(index, (own, its))| own != its && mentions(&one.phrase, *index) > 0)
-        .map(|(index, _)| index)
-        .collect()
+/// Whether two items agree in the arguments that `template` uses.
+pub(super) fn has_same_args(one: &Item, other: &Item, template: &str) -> bool {
+    let args = &one.phrase.args;
+    (0..args.len()).all(|arg| args.get(arg) == other.phrase.args.get(arg) || uses(template, arg) == 0)
+}
+
+/// The clauses for the `listed` items, in the order of the run. It stops when it has more than `clauses_max`.
+pub(super) fn arrange(items: &[Item], listed: &[usize], clauses_max: usize) -> Vec<Clause> {
+    let mut clauses = Vec::new();
+    let mut rest = listed;
+    while let Some(&first) = rest.first()
+        && clauses.len() <= clauses_max
+    {
+        let is_interrupted = |pair: &[usize]| items[pair[0] + 1..pair[1]].iter().any(|item| item.topic.is_some());
+        let stretch = &rest[..rest.windows(2).position(is_interrupted).map_or(rest.len(), |last| last + 1)];
+        let next = merge_steps(items, stretch).unwrap_or_else(|| {
+            let length = stretch.iter().take_while(|index| items[**index].kind == items[first].kind).count();
+            vec![merge_first(items, &stretch[..length])]
+        });
+        for clause in next {
+            rest = &rest[clause.members.len()..];
+            clauses.push(clause);
+        }
+    }
+    clauses
+}
+
+/// Whether `other` only tells a minor clause from the other side: "b and c connected to a. a connected to b and c."
+pub(super) fn is_mirror(items: &[Item], one: &Clause, other: &Clause) -> bool {
+    let acts_on = |one: &Event, other: &Event| matches!(&one.phrase.args[..], [Arg::Nodes(objects)] if is_same_set(objects, &other.subjects));
+    other.members.iter().all(|index| items[*index].importance <= Importance::Detail)
+        && items[one.members[0]].kind == items[other.members[0]].kind
+        && acts_on(&one.event, &other.event)
+        && acts_on(&other.event, &one.event)
 }
 
 pub(super) fn is_same_set(one: &[NodeId], other: &[NodeId]) -> bool {
     one.len() == other.len() && one.iter().all(|node| other.contains(node))
 }
 
-fn drop_obsolete(events: &mut Vec<Event>) {
-    for index in (0..events.len()).rev() {
-        let event = &events[index];
-        let replaces = |later: &Event| later.subjects == event.subjects && is_same_kind(event, later);
-        if event.phrase.is_cumulative && events[index + 1..].iter().any(replaces) {
-            events.remove(index);
+/// If the first steps all do the same several things, a clause for each: "b and c timed out and started an election".
+fn merge_steps(items: &[Item], listed: &[usize]) -> Option<Vec<Clause>> {
+    let mut steps = listed.chunk_by(|one, next| items[*one].fact.frame == items[*next].fact.frame);
+    let first = steps.next().filter(|step| step.iter().any(|index| items[*index].kind != items[step[0]].kind))?;
+    let mut columns: Vec<Vec<usize>> = first.iter().map(|index| vec![*index]).collect();
+    for step in steps {
+        let starts_alike = step.len() >= first.len()
+            && step.iter().zip(first).all(|(one, other)| items[*one].kind == items[*other].kind);
+        if starts_alike {
+            for (column, index) in columns.iter_mut().zip(step) {
+                column.push(*index);
+            }
+        }
+        // What else a step does lies between it and the next one.
+        if !starts_alike || step.len() > first.len() {
+            break;
         }
     }
+    if columns[0].len() == 1 {
+        return None;
+    }
+    let mut clauses = Vec::new();
+    for column in &columns {
+        clauses.push(merge(items, column)?);
+    }
+    Some(clauses)
 }
 
-/// Merges each event into the first earlier one of its kind that `join` accepts, or else keeps it.
-fn fold(events: &mut Vec<Event>, join: fn(&mut Event, &Event) -> bool) {
-    for event in std::mem::take(events) {
-        if !events.iter_mut().any(|earlier| is_same_kind(earlier, &event) && join(earlier, &event)) {
-            events.push(event);
+/// A clause for the first of some items of one kind, and for as many of the following as can join it.
+pub(super) fn merge_first(items: &[Item], run: &[usize]) -> Clause {
+    let first = &items[run[0]];
+    let same_value = run.iter().take_while(|index| items[**index].value == first.value).count();
+    let same_node = run.iter().take_while(|index| items[**index].fact.node == first.fact.node).count();
+    let lengths = [run.len(), same_value.max(same_node), same_value.min(same_node), 1];
+    lengths.iter().find_map(|length| merge(items, &run[..*length])).expect("a single item is a clause")
+}
+
+/// The clause for items of one kind, unless it would claim more than they say.
+fn merge(items: &[Item], members: &[usize]) -> Option<Clause> {
+    let first = &items[members[0]];
+    if first.origin == Origin::Failure && members.len() > 1 {
+        return None;
+    }
+    let (mut facts, mut subjects, mut values) = (Vec::new(), Vec::new(), Vec::new());
+    // How often each member occurs, and the number of different members.
+    let (mut times_min, mut times_max, mut different) = (usize::MAX, 0, 0);
+    for (position, index) in members.iter().enumerate() {
+        let item = &items[*index];
+        if item.fact.node.is_some() != first.fact.node.is_some() {
+            return None;
+        }
+        facts.push(item.fact);
+        subjects.extend(item.fact.node.filter(|node| !subjects.contains(node)));
+        if !values.contains(&item.value) {
+            values.push(item.value);
+        }
+        let is_equal =
+            |other: &&usize| items[**other].value == item.value && items[**other].fact.node == item.fact.node;
+        if !members[..position].iter().any(|other| is_equal(&other)) {
+            let times = members.iter().filter(is_equal).count();
+            times_min = times_min.min(times);
+            times_max = times_max.max(times);
+            different += 1;
         }
     }
-}
-
-/// The part of a merge that all joins share.
-fn absorb(event: &mut Event, other: &Event) {
-    event.has_remark &= other.has_remark && event.phrase.args == other.phrase.args;
-    event.importance = event.importance.max(other.importance);
-    event.is_spread |= other.is_spread || other.at_ms != event.at_ms;
-    event.last = event.last.max(other.last);
-    for node in &other.subjects {
-        if !event.subjects.contains(node) {
-            event.subjects.push(*node);
-        }
+    let mut phrase = list_values(items, first, &values)?;
+    if members.iter().any(|index| items[*index].phrase.args != first.phrase.args) {
+        phrase.template = without_remark(&phrase);
     }
-}
-
-fn join_subjects(event: &mut Event, other: &Event) -> bool {
-    let is_equal = differences(event, other).is_empty();
-    if is_equal {
-        absorb(event, other);
-        event.count += other.count;
-    }
-    is_equal
-}
-
-/// Texts other than the first argument are not listed: they are counts and clauses.
-fn join_objects(event: &mut Event, other: &Event) -> bool {
-    let differences = differences(event, other);
-    let can_be_listed = |index: &usize| match &event.phrase.args[*index] {
-        Arg::Texts(_) => *index == 0 && !event.phrase.template.starts_with('“'),
-        _ => true,
-    };
-    let is_listed = is_same_set(&event.subjects, &other.subjects)
-        && event.origin != Origin::Failure
-        && ![QUOTED, QUOTED_OF_NODE].contains(&event.phrase.template)
-        && differences.iter().all(can_be_listed)
-        && (differences.len() <= 1
-            || !differences.iter().any(|index| matches!(event.phrase.args[*index], Arg::Nodes(_))));
-    if is_listed {
-        absorb(event, other);
-        event.count = event.count.min(other.count);
-        differences.into_iter().for_each(|index| event.phrase.args[index].merge(&other.phrase.args[index]));
-    }
-    is_listed
-}
-
-/// The nodes that an event acts on, if they are its first argument.
-fn objects_of(event: &Event) -> &[NodeId] {
-    match event.phrase.args.first() {
-        Some(Arg::Nodes(objects)) if mentions(&event.phrase, 0) == 1 => objects,
-        _ => &[],
-    }
-}
-
-/// Merges events in which every node of a group acts on all the others into one "each other" event. Otherwise, drops
-/// details that only mirror this event.
-fn join_mutual(events: &mut Vec<Event>, index: usize) {
-    let first = events[index].clone();
-    let group = [&first.subjects[..], objects_of(&first)].concat();
-    if first.subjects.is_empty() || group.len() == first.subjects.len() {
-        return;
-    }
-    let is_member = |other: &Event| {
-        other.first > first.first
-            && is_same_kind(&first, other)
-            && differences(&first, other).iter().all(|arg| *arg == 0)
-            && other.subjects.iter().chain(objects_of(other)).all(|node| group.contains(node))
-    };
-    let pairs_of = |event: &Event| event.subjects.len() * objects_of(event).len();
-    let (mut joined, mut pairs) = (first.clone(), pairs_of(&first));
-    for other in events.iter().filter(|other| is_member(other)) {
-        absorb(&mut joined, other);
-        pairs += pairs_of(other);
-    }
-    if pairs == group.len() * (group.len() - 1) {
-        joined.phrase.args[0] = Arg::Texts(vec!["each other".to_owned()]);
-        joined.count = first.count / first.subjects.len() * group.len();
-        joined.has_remark = first.has_remark && first.phrase.args.len() == 1 && !first.phrase.parts()[2].contains('$');
-        events[index] = joined;
-        events.retain(|other| !is_member(other));
-    } else {
-        let is_mirror = |other: &Event| {
-            is_same_set(&other.subjects, objects_of(&first)) && is_same_set(objects_of(other), &first.subjects)
+    let is_mutual = different != subjects.len().max(1) * values.len();
+    if is_mutual {
+        let is_pair = |index: &usize| match (&items[*index].phrase.args[..], &first.phrase.args[..]) {
+            ([Arg::Nodes(objects), rest @ ..], [_, first_rest @ ..]) if rest == first_rest => {
+                matches!(objects[..], [object] if subjects.contains(&object) && Some(object) != items[*index].fact.node)
+            }
+            _ => false,
         };
-        events.retain(|other| !(other.importance <= Importance::Detail && is_member(other) && is_mirror(other)));
+        let has_all_pairs = different + subjects.len() == subjects.len() * subjects.len();
+        if !has_all_pairs || uses(phrase.template, 0) != 1 || !members.iter().all(is_pair) {
+            return None;
+        }
     }
+    let is_even = times_min == times_max;
+    let frequency = match times_min {
+        1 => Frequency::Unstated,
+        times if is_even => Frequency::Times(times),
+        _ => Frequency::Repeatedly,
+    };
+    let event = Event {
+        facts,
+        subjects,
+        phrase,
+        is_headline: false,
+        is_all_nodes: false,
+        is_mutual,
+        frequency,
+        time: Time::Unstated,
+        violates: first.violates,
+    };
+    Some(Clause { members: members.to_vec(), event, is_even })
+}
+
+/// The phrase of `first` with the arguments of all `values`, if a reader can still tell the values apart.
+fn list_values(items: &[Item], first: &Item, values: &[usize]) -> Option<Phrase> {
+    let length = |arg: &Arg| match arg {
+        Arg::Nodes(nodes) => nodes.len(),
+        Arg::Numbers(numbers) => numbers.len(),
+        Arg::Texts(texts) => texts.len(),
+        _ => 0,
+    };
+    let mut phrase = first.phrase.clone();
+    let template = without_remark(&phrase);
+    let (mut lists, mut has_node_list) = (0, false);
+    for (arg, list) in phrase.args.iter_mut().enumerate() {
+        let of = |value: &usize| items[*value].phrase.args.get(arg);
+        if uses(template, arg) == 0 || values.iter().all(|value| of(value) == Some(list)) {
+            continue;
+        }
+        // A text other than the first argument is a count or a clause.
+        if length(list) == 0 || (matches!(list, Arg::Texts(_)) && (arg > 0 || !first.can_list_texts)) {
+            return None;
+        }
+        for value in &values[1..] {
+            let (before, more) = (length(list), of(value)?);
+            list.merge(more);
+            if length(more) == 0 || length(list) != before + length(more) {
+                return None;
+            }
+        }
+        lists += 1;
+        has_node_list |= matches!(list, Arg::Nodes(_));
+    }
+    // Nodes are named in the order of the table, so they would not line up with a second list.
+    (lists <= 1 || !has_node_list).then_some(phrase)
 }

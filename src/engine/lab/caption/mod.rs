@@ -1,17 +1,25 @@
 //! Captions: what happened between two frames, in a headline and a few sentences.
 //!
-//! `collect` turns the steps into events, `merge` joins equal ones, and `compose` picks the most important as the
-//! headline and narrates the rest in the order of time. A recording has no phrases, so `recorded` works from its sentences and
-//! cells. The work and the length are bounded regardless of the number of frames.
+//! Facts come first and words last. `collect` turns the steps into items, `choose` picks those that fit, `merge` joins
+//! neighbours into clauses, and `compose` adds times, counts and totals. The result is a list of [`statement`]s, which
+//! `english` writes down. A recording has no notes, so `recorded` works from its sentences and cells. The work and the
+//! length are bounded regardless of the number of frames.
 
 mod changes;
+mod choose;
 mod collect;
 mod compose;
+mod english;
 mod merge;
 mod recorded;
+pub mod statement;
+#[cfg(test)]
+mod tests;
 
 use serde::Serialize;
 
+use self::english::Writer;
+use self::statement::{Event, Fact, Source, Statement};
 use super::actions::Description;
 use super::key_frames::FailedAssertion;
 use super::words::beginning;
@@ -22,11 +30,12 @@ use crate::timeline::Timeline;
 use crate::view::{Arg, Phrase, Tense, Voice, say};
 
 pub(super) use collect::reply_phrase;
-pub(super) use compose::clock;
+pub(super) use english::clock;
 pub(super) use recorded::of_recording;
 
 /// The maximum number of steps to replay, counted from the end. Earlier steps contribute only their key frames.
 const STEPS_MAX: usize = 300;
+/// The last guards against a protocol's very long sentences. The number of clauses keeps other captions far below them.
 const HEADLINE_CHARS_MAX: usize = 140;
 const TEXT_CHARS_MAX: usize = 600;
 const LABEL_WORDS_MAX: usize = 4;
@@ -52,6 +61,11 @@ pub struct Caption {
     pub since_ms: f64,
     /// The number of steps between the two frames.
     pub steps: usize,
+    /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted.
+    #[doc(hidden)]
+    #[serde(skip)]
+    #[cfg_attr(feature = "typescript", ts(skip))]
+    pub statements: Vec<Statement>,
 }
 
 impl Caption {
@@ -62,34 +76,62 @@ impl Caption {
 
     fn new(headline: &str, sentences: &[String], label: String, since_ms: f64, steps: usize) -> Self {
         let headline = beginning(headline.trim_end_matches('.'), HEADLINE_CHARS_MAX);
-        Self { headline, text: beginning(&sentences.join(" "), TEXT_CHARS_MAX), label, since_ms, steps }
+        Self {
+            headline,
+            text: beginning(&sentences.join(" "), TEXT_CHARS_MAX),
+            label,
+            since_ms,
+            steps,
+            statements: Vec::new(),
+        }
     }
 }
 
-/// Something that one or several nodes did, or that was done to the cluster.
+/// A fact with what is needed to choose, merge and tell it.
 #[derive(Clone, Debug)]
-struct Event {
+struct Item {
+    fact: Fact,
     phrase: Phrase,
-    subjects: Vec<NodeId>,
     importance: Importance,
     origin: Origin,
-    /// The title of the property that it violates, if any.
+    /// The kind of its note, or empty.
+    note_kind: &'static str,
+    /// What it changes, if it is a fault, a repair, a setting or a verdict. Nothing is merged across such an item.
+    topic: Option<Topic>,
+    /// The title of the property that it violates, or empty.
     violates: &'static str,
-    /// The frame of its first occurrence, and its index in the list of events.
-    first: (usize, usize),
-    /// The frame and index of its last occurrence.
-    last: (usize, usize),
-    /// The time of its first occurrence.
-    at_ms: u64,
-    /// Whether some occurrence was later than that.
-    is_spread: bool,
-    /// The number of occurrences, summed over all subjects.
-    count: usize,
-    /// Whether the phrase's remark is true of all occurrences.
-    has_remark: bool,
+    /// Whether a text in its first argument is a value that can be listed with others, and not a title or a sentence.
+    can_list_texts: bool,
+    /// The index of the first item that differs from this one at most in its node and its arguments.
+    kind: usize,
+    /// The index of the first item that differs from this one at most in its node.
+    value: usize,
 }
 
-/// Where an event comes from. Of two equally important events of one step, the later variant leads.
+impl Item {
+    fn is_fault_or_repair(&self) -> bool {
+        matches!(self.topic, Some(Topic::Links | Topic::Machine(_) | Topic::Conditions))
+    }
+}
+
+/// What a fault, a repair, a setting or a verdict changes. A later item of the same topic may undo it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Topic {
+    /// Which links are cut.
+    Links,
+    /// Whether a node runs, and what is left of its disk.
+    Machine(NodeId),
+    /// What happens to messages, timers, clocks and disks.
+    Conditions,
+    /// Rules and parameters.
+    Settings,
+    /// Whether the property with this index holds.
+    Property(usize),
+    /// A random fault or repair that was not replayed. The timeline does not record which one was drawn.
+    Unknown,
+}
+
+/// Where an item comes from. Of two equally important items of one step, the later variant leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Origin {
     Reply,
@@ -112,21 +154,50 @@ pub(super) fn of_run(
     let since = since.min(frame.saturating_sub(1));
     let since_ms = timeline.entry(since).map_or(0, |entry| entry.at_ms) as f64;
     let mut found = collect::collect(timeline, failed, since, frame);
-    let changed = if found.has_phrases { Vec::new() } else { changes::between(timeline, since, frame) };
-    merge::merge(&mut found.events);
-    let (headline, mut sentences, label) = compose::compose(&found, frame - since, timeline.world().roster());
-    sentences.extend(changed);
-    Caption::new(&headline, &sentences, label, since_ms, frame - since)
+    let nodes = timeline.world().roster().len();
+    let mut statements = compose::compose(&mut found, frame - since, nodes);
+    if !found.has_phrases {
+        statements.append(&mut changes::between(timeline, since, frame));
+    }
+    let lead = statements.iter().find_map(|statement| match statement {
+        Statement::Event(event) if event.is_headline => Some(event),
+        _ => None,
+    });
+    let Some(lead) = lead else {
+        return Caption::new("Nothing has happened yet", &[], "Initial state".to_owned(), since_ms, frame - since);
+    };
+    let mut writer = Writer { roster: timeline.world().roster(), sentences: Vec::new() };
+    let headline = writer.caption(&statements, lead);
+    let label = label_of(&english::phrase_of(lead), &lead.subjects, writer.roster);
+    Caption { statements, ..Caption::new(&headline, &writer.sentences, label, since_ms, frame - since) }
 }
 
-/// Events of one moment as sentences in the present tense, after `opening`. Equal events are merged.
+/// Phrases of one moment as sentences in the present tense, after `opening`. All are told, in their order, and
+/// neighbours of one kind share a clause.
 pub(super) fn sentences_of(described: Vec<Description>, opening: &str, roster: &Roster) -> String {
     let mut found = collect::Found::default();
     for description in described {
-        found.add(description, Importance::Key, Origin::Note);
+        let item = found.add(description, Source::Input, Importance::Key);
+        item.can_list_texts &= item.fact.node.is_some();
     }
-    merge::merge(&mut found.events);
-    compose::plainly(&found.events, opening, roster)
+    merge::classify(&mut found.items);
+    let (items, mut clauses) = (&found.items, Vec::new());
+    let all: Vec<usize> = (0..items.len()).collect();
+    for clause in merge::arrange(items, &all, usize::MAX) {
+        if clause.is_even {
+            clauses.push(clause);
+            continue;
+        }
+        // No single count is true of this clause.
+        let identity = |index: &usize| (items[*index].value, items[*index].fact.node);
+        for equal in clause.members.chunk_by(|one, next| identity(one) == identity(next)) {
+            clauses.push(merge::merge_first(items, equal));
+        }
+    }
+    let events: Vec<&Event> = clauses.iter().map(|clause| &clause.event).collect();
+    let mut writer = Writer { roster, sentences: Vec::new() };
+    writer.narrate(&events, Tense::Present, Some(opening));
+    writer.sentences.join(" ")
 }
 
 /// The protocol's phrase for a note, or else its sentence as a quotation.

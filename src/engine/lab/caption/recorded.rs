@@ -1,7 +1,7 @@
 //! The caption of a recording, which has a sentence per frame and cells, but no notes.
 
 use super::super::{Lab, Unit};
-use super::{Caption, STEPS_MAX, changes, shorten};
+use super::{Caption, STEPS_MAX, changes, english, shorten};
 use crate::view::StoryLine;
 
 /// The maximum number of marked frames to describe besides the headline.
@@ -49,7 +49,7 @@ pub(in crate::lab) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, f
     }
     // The sentence of a single step says what it changed, unless it is only the name of an action.
     if frame - since > 1 || headline.split(' ').count() <= 2 {
-        sentences.extend(changes::describe(&table.rows, &setup.columns));
+        sentences.extend(english::changes(&changes::in_rows(&table.rows, &setup.columns), table.rows.len()));
     }
     Caption::new(headline, &sentences, label, since_ms, frame - since)
 }
