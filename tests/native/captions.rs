@@ -75,6 +75,12 @@ fn equal_steps_are_not_merged_across_a_fault_and_a_merged_clause_gives_its_span(
 }
 
 #[test]
+fn the_last_of_many_interleaved_events_does_not_split_the_headline() {
+    let mut lab = played(include_str!("../scenarios/pocket/p-34b-naive-counts.txt"));
+    assert_eq!(lab.caption(40, usize::MAX).headline, "n02, n03, n04 and 23 others receive broadcast n01#1");
+}
+
+#[test]
 fn a_fault_is_not_told_without_its_repair() {
     let mut lab = played(&format!(
         "{ELECTION}at 1s partition a b | c\nat 1.5s heal a - c\nat 2s write x=1 to a\nat 3s network loss=0%\n\

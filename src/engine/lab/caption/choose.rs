@@ -43,9 +43,15 @@ impl Choice {
         length
     }
 
+    /// The number of items in the headline.
+    fn headline_size(&self) -> usize {
+        let is_headline = |clause: &&Clause| self.lead.is_some_and(|lead| clause.members.contains(&lead));
+        self.clauses.iter().find(is_headline).map_or(0, |clause| clause.members.len())
+    }
+
     /// Lists `more` items too, if they fit. A fault brings along what later happens to the same thing, so that no node
     /// seems to talk across a cut or after its crash.
-    fn try_add(&mut self, items: &[Item], more: &[usize], length_max: usize) -> bool {
+    fn try_add(&mut self, items: &[Item], more: &[usize], length_max: usize, may_split_headline: bool) -> bool {
         let (mut listed, mut topics) = (Vec::new(), Vec::new());
         for (index, item) in items.iter().enumerate() {
             let is_sequel = item.topic.is_some_and(|topic| topics.iter().any(|earlier| topic.may_undo(*earlier)));
@@ -57,7 +63,8 @@ impl Choice {
             }
         }
         let longer = Self { clauses: arrange(items, &listed, length_max), listed, ..*self };
-        let fits = longer.length() <= length_max;
+        let fits =
+            longer.length() <= length_max && (may_split_headline || longer.headline_size() >= self.headline_size());
         if fits {
             *self = longer;
         }
@@ -100,13 +107,14 @@ fn fill(items: &[Item], steps: usize) -> Choice {
         let is_key = item.importance >= Importance::Key;
         let length_max = if is_key { WITH_KEY_EVENTS_MAX } else { CLAUSES_MAX };
         let peers = peers_of(items, best, &candidates);
-        if !choice.try_add(items, &peers, length_max) {
+        // An event between the headline's steps splits it. Only a key event that is told in full is worth that.
+        if !choice.try_add(items, &peers, length_max, is_key) {
             choice.rejected += 1;
             // The peers that come after everything listed before them take only one clause.
             let start = choice.listed.iter().copied().rfind(|index| *index < best).unwrap_or(0);
             let latest = &peers[peers.partition_point(|index| *index < start)..];
             if latest.len() < peers.len() {
-                choice.try_add(items, latest, length_max);
+                choice.try_add(items, latest, length_max, false);
             }
         }
         let is_listed = choice.listed.contains(&best);
