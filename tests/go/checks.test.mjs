@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
+import { auditKept, keepForAudit } from './audit.mjs';
 import { PRINT, UNORDERED, check, files, importing, inHandler, lab, placeOf, student, write } from './student.mjs';
 
 const HANDLER = placeOf(PRINT);
@@ -33,6 +34,7 @@ for (const [name, property, words, ...edits] of BUGS) {
     const part = property === 'nothing_lost' ? ['--part', '3C'] : [];
     const { status, stderr, failure } = check(student(...edits), ...SEARCH, ...part);
     assert.equal(status, 1, stderr);
+    keepForAudit(name, failure);
     assert.equal(failure.property, property, failure.words);
     assert.ok(failure.words.includes(words), failure.words);
     assert.ok(failure.script.split('\n').length <= 25, failure.script);
@@ -54,6 +56,7 @@ test('a race needs an interleaving, and says so', () => {
     'done := make(chan int, 2); go func() { done <- 1 }(); time.Sleep(time.Millisecond); done <- 2; _ = []int{0, 0}[<-done]',
   );
   const { failure } = check(student(race), ...SEARCH);
+  keepForAudit('a race', failure);
   assert.deepEqual([failure.faults, failure.needsHarsh], [['goroutine interleavings'], false]);
 });
 
@@ -66,6 +69,7 @@ test('only --harsh delays a request', () => {
   // The second run of this seed fails, so there is little to shrink.
   const search = ['--part', 'log', '--seed', '4', '--runs', '8'];
   const { failure } = check(folder, '--harsh', ...search);
+  keepForAudit('a slow request', failure);
   assert.deepEqual([failure.faults, failure.needsHarsh], [['slow requests'], true]);
   const fair = check(folder, ...search);
   assert.deepEqual([fair.status, fair.saved[0].status], [0, 'skipped']);
@@ -85,6 +89,7 @@ test('a hint gets a line in the chain of a later failure', () => {
     '\tgo func() { time.Sleep(time.Millisecond); rf.currentTerm-- }(); return len(rf.log), 1, true',
   ];
   const { failure } = check(student(lowers));
+  keepForAudit('a hint', failure);
   assert.match(failure.hints[0].text, /s0 goes back from term 1 to term 0/);
   assert.ok(failure.explanation.chain.some(({ text }) => text.includes('apparently against the paper')));
 });
@@ -125,3 +130,6 @@ test('a lack of progress that begins later does not pass', () => {
   writeFileSync(scriptFile, script.replace(/^run .*/m, 'run 10s'));
   assert.match(check(folder).saved[0].words, /ends before the servers have recovered/);
 });
+
+// This comes last, as the tests above find the failures.
+test('the chains and captions of these failures pass the audit', auditKept);

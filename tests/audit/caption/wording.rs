@@ -1,0 +1,121 @@
+//! Ties the English of a caption to its statements: each clause is in the text, in its order and with its nodes, count
+//! and time, and the text has no count without a statement.
+
+use consensus_lab::lab::caption_statement::{Event, Frequency, Statement, Time};
+use consensus_lab::view::{Tense, Voice};
+
+use super::Interval;
+use crate::report::{Check, Report, Verdict};
+use crate::text::{has_count, has_no_placeholder, has_time, has_word, names_all, repeat_counts};
+
+pub fn check(interval: &Interval, report: &mut Report) {
+    let paragraph = interval.caption.paragraph();
+    let all = format!("{paragraph} {}", interval.caption.label);
+    report.add(Check::Placeholders, &interval.text, has_no_placeholder(&all));
+    report.add(Check::CaptionWording, &interval.text, counts(interval, &paragraph));
+    // A text that has reached its limit is cut, and lacks its last statements.
+    if interval.caption.headline.ends_with('…') || paragraph.ends_with('…') {
+        return;
+    }
+    report.add(Check::CaptionWording, &interval.text, order(interval));
+    for one in &interval.caption.statements {
+        report.add(Check::CaptionWording, &interval.text, statement(interval, one, &paragraph));
+    }
+}
+
+/// The words of a clause, without the subjects at its start, in lower case.
+fn predicate(interval: &Interval, event: &Event, tense: Tense) -> String {
+    let roster = interval.history.world(interval.until).roster();
+    let template = event.phrase.parts()[0].trim_start_matches('@');
+    // What follows may read "each other" or "all nodes" in place of a list.
+    let end = template.find(|mark| (mark == '$' && event.is_mutual) || (mark == '@' && event.is_all_nodes));
+    let voice = Voice { subjects: &event.subjects, tense, roster };
+    event.phrase.fill(&template[..end.unwrap_or(template.len())], voice).trim().to_lowercase()
+}
+
+/// Finds a clause in a text. It may leave out the words that it begins with if the clause before it has them too:
+/// "reached a quorum of Prevotes and PreCommits".
+fn find(interval: &Interval, event: &Event, text: &str) -> Option<usize> {
+    [Tense::Past, Tense::Present].into_iter().find_map(|tense| {
+        let own = predicate(interval, event, tense);
+        text.find(&own).or_else(|| {
+            let before = interval.events().take_while(|other| *other != event).last()?;
+            let before = predicate(interval, before, tense);
+            let shared = own.split(' ').zip(before.split(' ')).take_while(|(own, theirs)| own == theirs).count();
+            text.find(own.splitn(shared + 1, ' ').last()?)
+        })
+    })
+}
+
+fn order(interval: &Interval) -> Verdict {
+    let text = interval.caption.text.to_lowercase();
+    let mut rest = text.as_str();
+    for event in interval.events().filter(|event| !event.is_headline) {
+        let found = find(interval, event, rest);
+        let lacks = || format!("“{}” is not at its place in the text", predicate(interval, event, Tense::Past));
+        rest = &rest[found.ok_or_else(lacks)?..];
+    }
+    Ok(())
+}
+
+fn statement(interval: &Interval, statement: &Statement, text: &str) -> Verdict {
+    match statement {
+        Statement::Event(event) | Statement::Routine(event) => clause(interval, event, text)?,
+        Statement::Lost { count, is_lower_bound, .. } => {
+            ensure!(has_count(text, *count), "the text does not give the count {count}");
+            ensure!(!is_lower_bound || text.to_lowercase().contains("at least"), "the text gives a bound as exact");
+        }
+        Statement::MoreChanged(count) => {
+            ensure!(has_count(text, *count), "the text does not give the count {count}");
+        }
+        Statement::Changed(change) => {
+            names_all(text, &change.rows.iter().map(String::as_str).collect::<Vec<_>>())?;
+            for quoted in change.was.iter().chain(&change.now) {
+                ensure!(text.contains(quoted), "the text does not quote “{quoted}”");
+            }
+        }
+        Statement::Omitted { .. } | Statement::OnlyRoutine => {}
+    }
+    Ok(())
+}
+
+fn clause(interval: &Interval, event: &Event, text: &str) -> Verdict {
+    let place = if event.is_headline { &interval.caption.headline } else { &interval.caption.text };
+    let is_there = find(interval, event, &place.to_lowercase()).is_some();
+    ensure!(is_there, "the text lacks “{}”", predicate(interval, event, Tense::Past));
+    if event.phrase.parts()[0].contains('@') {
+        names_all(text, &event.subjects.iter().map(|node| interval.history.name(*node)).collect::<Vec<_>>())?;
+    }
+    match event.frequency {
+        Frequency::Unstated | Frequency::Times(1) => {}
+        Frequency::Repeatedly => {
+            ensure!(has_word(text, "repeatedly"), "the text does not say that it repeats");
+        }
+        Frequency::Times(count) => {
+            ensure!(repeat_counts(text).contains(&count), "the text does not give the count {count}");
+        }
+    }
+    if let Time::Span { from_ms, to_ms } = event.time {
+        has_time(text, from_ms)?;
+        has_time(text, to_ms)?;
+    }
+    ensure!(text.contains(event.violates), "the text does not name {}", event.violates);
+    Ok(())
+}
+
+/// Each number of times in the text is that of a statement, or is part of a phrase.
+fn counts(interval: &Interval, text: &str) -> Verdict {
+    let roster = interval.history.world(interval.until).roster();
+    let mut stated = Vec::new();
+    for event in interval.clauses() {
+        if let Frequency::Times(count) = event.frequency {
+            stated.push(count);
+        }
+        let voice = Voice { subjects: &event.subjects, tense: Tense::Past, roster };
+        stated.extend(repeat_counts(&event.phrase.fill(event.phrase.template, voice)));
+    }
+    for count in repeat_counts(text) {
+        ensure!(stated.contains(&count), "no statement has the count {count}");
+    }
+    Ok(())
+}

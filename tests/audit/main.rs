@@ -1,0 +1,34 @@
+//! Checks what chains and captions claim against the runs that they describe.
+//!
+//! The generators publish their claims as plain data (`lab::chain_statement`, `lab::caption_statement`). This program
+//! plays each run again and checks every claim with its own code. It calls the simulator and the protocols, and nothing
+//! of the generators, so an error would have to be made twice to pass. `docs/reliability.md` lists its options.
+#![cfg(not(target_arch = "wasm32"))]
+
+/// Returns the reason as an error unless the condition holds.
+macro_rules! ensure {
+    ($condition:expr, $($reason:tt)+) => {
+        let holds: bool = $condition;
+        if !holds {
+            return Err(format!($($reason)+));
+        }
+    };
+}
+
+#[path = "../native/runs.rs"]
+mod runs;
+#[allow(dead_code, reason = "tests/native uses the rest")]
+#[path = "../native/shipped.rs"]
+mod shipped;
+
+mod caption;
+mod chain;
+mod faults;
+mod history;
+mod inputs;
+mod report;
+mod run;
+mod sample;
+mod tampering;
+mod text;
+mod variation;

@@ -1,0 +1,164 @@
+//! Plays a [`Variation`] of a run as its documentation defines it, and tells whether it has the run's failure.
+
+use consensus_lab::erased::Erased;
+use consensus_lab::lab::chain_statement::Variation;
+use consensus_lab::scenario::{Claim, Expectation, Judge, When};
+use consensus_lab::schedule::earliest;
+use consensus_lab::timeline::{Cursor, FRAMES_MAX};
+use consensus_lab::world::Action;
+
+use crate::history::History;
+use crate::run::{Run, SEED};
+
+/// What fails, by its index.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Failure {
+    Property(usize),
+    Assertion(usize),
+}
+
+pub struct Replay {
+    /// Its frames, if they were asked for.
+    pub history: History,
+    pub has_failure: bool,
+}
+
+/// The time by which an assertion is decided, if a time decides it and not a step.
+pub fn deadline_ms(assertion: &Expectation, end_ms: u64) -> u64 {
+    let is_count = matches!(assertion.claim, Claim::Count { .. } | Claim::Notes { .. });
+    match assertion.when {
+        When::During(_, until_ms) if is_count => until_ms.unwrap_or(end_ms),
+        _ if is_count => end_ms,
+        When::End => end_ms,
+        When::At(at_ms) | When::By(at_ms) | When::During(at_ms, _) => at_ms,
+    }
+}
+
+pub fn replay(run: &Run, variation: &Variation, failure: Failure) -> Replay {
+    Player::new(run, failure, true).play(variation)
+}
+
+/// As [`replay`], but faster: it keeps no frames, and stops at a violation.
+pub fn has_failure(run: &Run, variation: &Variation, failure: Failure) -> bool {
+    Player::new(run, failure, false).play(variation).has_failure
+}
+
+struct Player<'a> {
+    run: &'a Run,
+    failure: Failure,
+    cursor: Cursor<Erased>,
+    judge: Judge,
+    keeps_frames: bool,
+    events: EventCount,
+    replay: Replay,
+}
+
+/// Counts the scheduled events of the latest millisecond that had any.
+#[derive(Default)]
+struct EventCount {
+    at_ms: u64,
+    count: usize,
+}
+
+impl EventCount {
+    fn add(&mut self, at_ms: u64) {
+        self.count = self.at(at_ms) + 1;
+        self.at_ms = at_ms;
+    }
+
+    fn at(&self, at_ms: u64) -> usize {
+        if self.at_ms == at_ms { self.count } else { 0 }
+    }
+}
+
+impl<'a> Player<'a> {
+    fn new(run: &'a Run, failure: Failure, keeps_frames: bool) -> Self {
+        let scenario = &run.scenario;
+        let cursor = Cursor::begin(scenario.beginning(scenario.seed.unwrap_or(SEED)).expect("the script is valid"));
+        let replay = Replay { history: History::new(cursor.world()), has_failure: false };
+        Self { run, failure, cursor, judge: Judge::new(scenario), keeps_frames, events: EventCount::default(), replay }
+    }
+
+    fn play(mut self, variation: &Variation) -> Replay {
+        let run = self.run;
+        let until_ms = match self.failure {
+            Failure::Property(_) => variation.until_ms,
+            Failure::Assertion(index) => {
+                variation.until_ms.max(deadline_ms(&run.scenario.expectations[index], run.scenario.end_ms()))
+            }
+        };
+        for entry in run.entries.iter().take(variation.from_frame) {
+            self.take(entry.at_ms, entry.action.clone());
+            if entry.line.is_none() {
+                self.events.add(entry.at_ms);
+            }
+        }
+        // A property may have been violated and restored before the two runs part.
+        self.replay.has_failure = self.is_violated();
+        for &(rule, on) in &variation.switches {
+            self.take(self.cursor.world().now_ms(), Action::Switch { rule, on });
+        }
+
+        let mut original_events = EventCount::default();
+        for (frame, entry) in (1..).zip(&run.entries) {
+            let Some(line) = &entry.line else {
+                original_events.add(entry.at_ms);
+                continue;
+            };
+            if frame <= variation.from_frame || variation.omitted.contains(&frame) || entry.at_ms > until_ms {
+                continue;
+            }
+            self.run_events(entry.at_ms, original_events.at(entry.at_ms));
+            if let Ok(action) = run.scenario.read_line(self.cursor.world(), &line.words)
+                && !switches_any(&action, variation)
+            {
+                self.take(entry.at_ms, action);
+            }
+        }
+        self.run_events(until_ms, usize::MAX);
+
+        if let Failure::Assertion(index) = self.failure {
+            self.judge.close(&self.cursor);
+            self.replay.has_failure = self.judge.outcome().expectations[index].standing == "broken";
+        }
+        self.replay
+    }
+
+    /// Takes the scheduled events before `at_ms`, and those at that time until it has had `count` of them.
+    fn run_events(&mut self, at_ms: u64, count: usize) {
+        while let Some(event) = earliest(self.cursor.world())
+            && (event.due_ms < at_ms || (event.due_ms == at_ms && self.events.at(at_ms) < count))
+            && self.cursor.position().frame < FRAMES_MAX
+            && (self.keeps_frames || !self.replay.has_failure)
+        {
+            self.events.add(event.due_ms);
+            self.take(event.due_ms, event.action);
+        }
+    }
+
+    /// Takes a step, unless it is impossible.
+    fn take(&mut self, at_ms: u64, action: Action<Erased>) {
+        if self.cursor.take(at_ms, action).is_err() {
+            return;
+        }
+        match self.failure {
+            Failure::Property(_) => self.replay.has_failure |= self.is_violated(),
+            Failure::Assertion(_) => self.judge.see(&self.cursor),
+        }
+        if self.keeps_frames {
+            self.replay.history.push(&self.cursor);
+        }
+    }
+
+    fn is_violated(&self) -> bool {
+        matches!(self.failure, Failure::Property(index) if self.cursor.standings()[index].is_broken)
+    }
+}
+
+fn switches_any(action: &Action<Erased>, variation: &Variation) -> bool {
+    match action {
+        Action::Switch { rule, .. } => variation.switches.iter().any(|(switched, _)| switched == rule),
+        Action::Settings { settings } => settings.iter().any(|setting| switches_any(setting, variation)),
+        _ => false,
+    }
+}
