@@ -100,6 +100,13 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         false
     }
 
+    /// Says whether this thread replays variations of a run now, and returns what was said before. Those never happened,
+    /// so a call that fails in one is no failure of the protocol.
+    #[doc(hidden)]
+    fn set_hypothetical(&self, _is_hypothetical: bool) -> bool {
+        false
+    }
+
     /// By how much a clock may be fast or slow, if its safety relies on timers that keep their order.
     #[doc(hidden)]
     fn drift_percent(&self) -> Option<u8> {

@@ -156,18 +156,8 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
 
 /// Writes text in lines that start with `prefix`. Lines after the first are indented.
 fn write_wrapped(out: &mut dyn Write, prefix: &str, text: &str) -> Result<(), CallError> {
-    let mut line = prefix.to_owned();
-    let mut is_empty = true;
-    for word in text.split_whitespace() {
-        if !is_empty && line.chars().count() + word.chars().count() >= COLUMNS {
-            writeln!(out, "{line}")?;
-            line = format!("{prefix}  ");
-            is_empty = true;
-        }
-        line.extend([if is_empty { "" } else { " " }, word]);
-        is_empty = false;
-    }
-    Ok(writeln!(out, "{line}")?)
+    let words: Vec<&str> = text.split_whitespace().collect();
+    Ok(write!(out, "{}", super::output::wrapped(&words.join(" "), prefix, &format!("{prefix}  "), COLUMNS))?)
 }
 
 /// Runs each script's search and compares the result with the script's expectation.

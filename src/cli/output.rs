@@ -59,6 +59,23 @@ pub fn one_line(text: &str) -> String {
     escape(&text.replace('\n', "\\n").replace('\t', "\\t"), "")
 }
 
+/// Breaks a text at its spaces into lines of at most `columns` characters, or of one word. The first line starts with
+/// `first`, and the others with `indent`.
+pub fn wrapped(text: &str, first: &str, indent: &str, columns: usize) -> String {
+    let mut words = text.split(' ');
+    let mut lines = String::new();
+    let mut line = [first, words.next().unwrap_or_default()].concat();
+    for word in words {
+        if line.chars().count() + word.chars().count() >= columns {
+            lines.extend([&line, "\n"]);
+            line = [indent, word].concat();
+        } else {
+            line.extend([" ", word]);
+        }
+    }
+    lines + &line + "\n"
+}
+
 fn escape(text: &str, allowed: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {

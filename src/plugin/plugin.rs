@@ -92,6 +92,7 @@ struct Calls {
     steps: u64,
     work_us: u64,
     is_sampling: bool,
+    is_hypothetical: bool,
     exhaustions: u32,
     last_exhaustion: Option<Failure>,
 }
@@ -127,6 +128,7 @@ impl Plugin {
             steps: 0,
             work_us: 0,
             is_sampling: false,
+            is_hypothetical: false,
             exhaustions: 0,
             last_exhaustion: None,
         };
@@ -212,6 +214,10 @@ impl Plugin {
         std::mem::replace(&mut self.calls().is_sampling, is_sampling)
     }
 
+    pub(crate) fn set_hypothetical(&self, is_hypothetical: bool) -> bool {
+        std::mem::replace(&mut self.calls().is_hypothetical, is_hypothetical)
+    }
+
     /// Whether a failure of the observer is only its history outgrowing the limits in a random run. That gets a warning.
     pub(crate) fn excuses(&self, failure: &Failure, history: &str) -> bool {
         let is_limit = matches!(failure.kind, FailureKind::Fuel | FailureKind::Memory | FailureKind::Oversized);
@@ -229,8 +235,10 @@ impl Plugin {
     /// Records a failure, with the call that caused it.
     pub(crate) fn fail(&self, failure: Failure, during: &str) -> Failure {
         let failure = if failure.during.is_empty() { Failure { during: plain(during), ..failure } } else { failure };
-        self.first_failure.get_or_init(|| failure.clone());
-        self.failure_count.fetch_add(1, Ordering::Relaxed);
+        if !self.calls().is_hypothetical {
+            self.first_failure.get_or_init(|| failure.clone());
+            self.failure_count.fetch_add(1, Ordering::Relaxed);
+        }
         if matches!(failure.kind, FailureKind::Fuel | FailureKind::Memory) {
             self.calls().last_exhaustion = Some(failure.clone());
         }

@@ -245,6 +245,10 @@ impl Loaded for Registered {
         self.code.0.as_ref().is_some_and(|plugin| plugin.set_sampling(is_sampling))
     }
 
+    fn set_hypothetical(&self, is_hypothetical: bool) -> bool {
+        self.code.0.as_ref().is_some_and(|plugin| plugin.set_hypothetical(is_hypothetical))
+    }
+
     fn drift_percent(&self) -> Option<u8> {
         self.code.description().timing.as_ref().map(|timing| timing.drift_percent)
     }

@@ -39,7 +39,7 @@ fn assert_explained(explanation: &Value) {
 
 #[test]
 fn run_explains_a_declared_failure_of_a_single_file_or_on_request() {
-    assert!(out(&call(&["run", VOTE_ONCE])).contains("> 0.11 s  Aïcha votes for Jean-Pierre."));
+    assert!(out(&call(&["run", VOTE_ONCE])).contains("> 0.11 s  Aïcha votes for Jean-Pierre in term 1."));
     assert!(!out(&call(&["run", VOTE_ONCE, VOTE_ONCE])).contains(TURN));
     assert_eq!(out(&call(&["run", "--explain", VOTE_ONCE, VOTE_ONCE])).matches(TURN).count(), 2);
     assert_explained(&first_json(&["run", "--json", VOTE_ONCE])["explanation"]);
@@ -64,7 +64,7 @@ fn render_explains_a_moment_that_is_a_failure_and_no_other() {
     for format in ["html", "markdown", "svg"] {
         assert!(render("first-failure", format).contains(TURN) && !render("3", format).contains(TURN));
     }
-    assert!(render("first-failure", "svg").contains(">0.11 s: Aïcha votes for Michel.</text>"));
+    assert!(render("first-failure", "svg").contains(">0.11 s: Aïcha votes for Michel in term 1.</text>"));
     assert_explained(
         &first_json(&["render", "--at", "first-failure", "--as", "json", VOTE_ONCE])["moments"][0]["explanation"],
     );
@@ -77,7 +77,8 @@ fn a_plug_in_without_notes_is_explained_by_its_messages_and_cells() {
     let folder = folder("no-notes", &[("lock.js", LOCK), ("run.txt", script)]);
     let path = |name| folder.join(name).to_string_lossy().into_owned();
     let text = out(&call(&["run", "--plugin", &path("lock.js"), &path("run.txt")]));
-    for line in ["a gets Ask from b and replies Grant.", "a crashes and restarts", "Holder: b → none", "One crash."] {
+    for line in ["a gets Ask from b and sends Grant to b.", "a crashes and restarts", "Holder: b → none", "One crash."]
+    {
         assert!(text.contains(line), "{line}: {text}");
     }
 }
@@ -96,4 +97,23 @@ fn a_long_cell_shows_its_change_and_a_filter_is_not_one_message() {
     let text = out(&super::plugins::with_plugin("long-cell", code, &["run", "-"], script));
     assert!(text.contains("Round: idle x") && text.contains("… → lost x"), "{text}");
     assert!(text.contains("One message filter."), "{text}");
+}
+
+#[test]
+fn an_observer_that_throws_only_in_a_variation_of_the_run_has_not_failed() {
+    let code = "export default {
+      name: 'strict', init: () => ({ count: 0 }), requests: { add(ctx, s) { s.count += 1; } }, on: {},
+      history: { last: 0 },
+      observe(history, event) {
+        if (event.type !== 'state' || event.node !== 'a') return;
+        if (event.state.count > history.last + 1) throw new Error('a state is missing');
+        history.last = event.state.count;
+      },
+      invariants: { small: (states, { history }) => history.last < 3 },
+    };";
+    let script = "protocol strict\nnodes a b\nat 1s add at a\nat 2s add at a\nat 3s add at a\nrun 4s\n\
+                  expect property small\nverdict broken\n";
+    let output = super::plugins::with_plugin("strict-observer", code, &["run", "--explain", "-"], script);
+    assert_eq!(output.status.code(), Some(0), "{}", super::errors(&output));
+    assert!(out(&output).contains("How it happened:"), "{}", out(&output));
 }

@@ -47,7 +47,7 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
         lab.seek(*frame, None).expect("the branch exists");
         assert_eq!(lab.frame(None).mark, "failure", "{name}");
         assert!(headline.contains(' ') && requirement.ends_with('.'), "{name}: {explanation:?}");
-        assert!((2..=9).contains(&chain.len()), "{name}: {chain:#?}");
+        assert!((2..=8).contains(&chain.len()), "{name}: {chain:#?}");
         assert!(
             chain.is_sorted_by_key(|event| event.frame) && chain.is_sorted_by_key(|event| event.time_ms as u64),
             "{name}"
@@ -61,7 +61,8 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
         for text in lines.chain([headline, requirement]) {
             let syntax = ["expect", " -> ", "everyone is", "nobody is ", "some is", "script", "$", "~", "??"];
             let mut syntax = syntax.into_iter().chain(assertions.iter().map(|it| &*it.text));
-            let is_in = |words: &&str| text.replace("nexpected", "").replace("nobody is waiting", "").contains(words);
+            let plain = text.replace("nexpected", "").replace("they expect", "").replace("nobody is waiting", "");
+            let is_in = |words: &&str| plain.contains(words);
             assert_eq!(syntax.find(is_in), None, "{name}: {text}");
         }
     });
@@ -71,7 +72,7 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
 fn the_turning_point_is_where_the_rule_would_have_acted() {
     let explanation = explain(&*played(VOTE_ONCE));
     let turn = explanation.chain.iter().find(|event| !event.instead.is_empty()).expect("a rule is off");
-    assert_eq!(turn.text, "Aïcha votes for Jean-Pierre.");
+    assert_eq!(turn.text, "Aïcha votes for Jean-Pierre in term 1.");
     let instead = "With the rule on, Aïcha refuses to vote for Jean-Pierre because it has already voted for Michel.";
     assert_eq!((&*turn.instead, &explanation.rules[..]), (instead, &["vote_once"][..]));
 }
@@ -87,8 +88,8 @@ fn an_assertion_that_fails_before_the_violation_is_a_turning_point() {
         labels.filter(|(_, label)| label.is_turning_point).map(|(mark, _)| (mark.frame, mark.kind)).collect();
     assert!(turns.iter().any(|(frame, kind)| *frame == asserted && *kind != "failure"), "{turns:?}");
     assert!(lab.tables().contains(&asserted));
-    let awaited = &explanation.chain.last().expect("the chain has an end").detail;
-    assert!(awaited.starts_with("What should have happened: b yields"), "{awaited}");
+    let awaited = &explanation.chain.last().expect("the chain has an end").text;
+    assert!(awaited.contains("With the rule on, b yields"), "{awaited}");
 }
 
 #[test]
@@ -122,4 +123,37 @@ fn the_work_can_be_sliced_and_the_run_may_move_meanwhile() {
     let slices: Vec<_> = (0..10_000).map(|_| explainer.advance(50)).collect();
     assert!(slices[..3].iter().all(Option::is_none));
     assert_eq!(slices.into_iter().flatten().collect::<Vec<_>>(), Vec::from_iter(whole));
+}
+
+fn chain_of(script: &str) -> String {
+    texts(&explain(&*played(script))).join("\n")
+}
+
+#[test]
+fn both_votes_and_both_leaders_have_a_line() {
+    let chain = chain_of(include_str!("../scenarios/raft/r-durable-vote.txt"));
+    for candidate in ["Michel", "Jean-Pierre"] {
+        assert!(chain.contains(&format!("Aïcha votes for {candidate} in term 1")), "{chain}");
+        assert!(chain.contains(&format!("{candidate} becomes leader of term 1")), "{chain}");
+    }
+}
+
+#[test]
+fn a_liveness_failure_starts_at_the_step_that_got_its_nodes_stuck() {
+    let explanation = explain(&*played(include_str!("../scenarios/watercraft/w-11-first-implementation.txt")));
+    let turn = explanation.chain.iter().find(|event| !event.instead.is_empty()).expect("a rule is off");
+    assert!(turn.time_ms < 1_000.0 && turn.text.starts_with("c ignores a new connection with d"), "{turn:?}");
+}
+
+#[test]
+fn a_warning_is_named_only_if_the_run_without_the_failure_lacks_it() {
+    assert!(chain_of(include_str!("../scenarios/vr/r-grow-waits.txt")).contains("less than the round trip"));
+    assert!(!chain_of(include_str!("../scenarios/itchain/r-ask-leader.txt")).contains("needs 4 nodes"));
+}
+
+#[test]
+fn a_fault_is_never_the_turning_point() {
+    let explanation = explain(&*played(&format!("{NO_MAJORITY}expect store c is x=1")));
+    assert!(explanation.chain.iter().all(|event| event.instead.is_empty()), "{explanation:?}");
+    assert_eq!(explanation.time_ms, 12_000.0);
 }

@@ -54,6 +54,10 @@ pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
 #[doc(hidden)]
+pub use caption::statement as caption_statement;
+#[doc(hidden)]
+#[doc(hidden)]
+pub use explanation::statement as chain_statement;
 pub use explanation::{ChainEvent, Explainer, Explanation};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;

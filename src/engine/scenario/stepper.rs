@@ -90,10 +90,11 @@ impl Stepper {
     /// The first violated property, with its sentence.
     pub fn violation(&self, has_liveness: bool) -> Option<(PropertyInfo, String)> {
         self.cursor.properties().find_map(|(property, status)| match &status.finding {
-            Finding::Broken { why, .. }
+            Finding::Broken { why, cells }
                 if status.is_broken && (has_liveness || property.kind == PropertyKind::Safety) =>
             {
-                Some((property, Erased::explain(why, NodeId(0), self.cursor.world().roster())))
+                let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
+                Some((property, Erased::explain(why, subject, self.cursor.world().roster())))
             }
             _ => None,
         })

@@ -2,6 +2,7 @@
 
 use super::Position;
 use super::branch::Branches;
+use super::observation_log::LoggedObservation;
 use super::observed::{ObservedWorld, PropertyStatus, Turns};
 use crate::info::PropertyInfo;
 use crate::model::Model;
@@ -79,6 +80,18 @@ impl<P: Model> Cursor<P> {
     /// The observer's state at this frame.
     pub fn seen(&self) -> &P::Observer {
         &self.observed.seen
+    }
+
+    /// Starts or stops keeping [`observations`](Self::observations). A jump to a checkpoint stops it too.
+    #[doc(hidden)]
+    pub fn keep_observations(&mut self, is_kept: bool) {
+        self.observed.log = is_kept.then(Vec::new);
+    }
+
+    /// What the observer was told of the step that led to this frame.
+    #[doc(hidden)]
+    pub fn observations(&self) -> &[LoggedObservation<P>] {
+        self.observed.log.as_deref().unwrap_or_default()
     }
 
     /// The status of each property at this frame, in the protocol's order.

@@ -10,6 +10,7 @@ mod compare;
 mod compat;
 mod cursor;
 mod key;
+mod observation_log;
 mod observed;
 mod position;
 mod replay;
@@ -26,6 +27,8 @@ pub use branch::{Branch, Entry, Line};
 pub use compare::{Chain, Comparison, Divergence};
 pub use cursor::Cursor;
 pub use key::{Key, KeyKind};
+#[doc(hidden)]
+pub use observation_log::LoggedObservation;
 pub use observed::{PropertyStatus, observe};
 pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineError};
 pub use replay::{Read, ReplayWithout};

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::mem::discriminant;
 
 use super::key::KeyKind;
+use super::observation_log::{LoggedObservation, report};
 use crate::info::PropertyKind;
 use crate::model::Model;
 use crate::node::{Answer, ClusterView, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation};
@@ -74,6 +75,8 @@ pub(super) struct ObservedWorld<P: Model> {
     /// The number of the script's planned actions that are done.
     pub planned_done: usize,
     pub seen: P::Observer,
+    /// What the observer was told of the latest step, if that is being kept.
+    pub log: Option<Vec<LoggedObservation<P>>>,
     pub standings: Vec<PropertyStatus<P>>,
     /// The cached connected components, valid until the next external action.
     groups: Option<Groups>,
@@ -94,6 +97,7 @@ impl<P: Model> ObservedWorld<P> {
             seen: P::new_observer(world.rules()),
             standings: P::properties(world.rules()).map(holds).collect(),
             world,
+            log: None,
             planned_done: 0,
             groups: None,
             unflushed: Vec::new(),
@@ -102,6 +106,9 @@ impl<P: Model> ObservedWorld<P> {
 
     /// Updates the observer and the properties after a step.
     pub fn observe(&mut self, step: &Step<P>) -> Turns {
+        if let Some(log) = &mut self.log {
+            log.clear();
+        }
         let has_released = self.release_flushed(step);
         self.notify_observer(step);
         if has_released || step.needs_check() {
@@ -142,7 +149,7 @@ impl<P: Model> ObservedWorld<P> {
         self.unflushed.retain_mut(|(owner, flushes, state)| {
             *flushes -= usize::from(*owner == node);
             if *flushes == 0 {
-                P::observe(&mut self.seen, Observation::State { node, state });
+                report(&mut self.seen, &mut self.log, Observation::State { node, state });
             }
             *flushes > 0
         });
@@ -150,13 +157,13 @@ impl<P: Model> ObservedWorld<P> {
     }
 
     fn notify_observer(&mut self, step: &Step<P>) {
-        let (world, seen) = (&self.world, &mut self.seen);
+        let Self { world, seen, log, .. } = self;
         let Some(node) = step.node.or_else(|| subject_of(&step.action)) else { return };
         let Some(machine) = world.machine(node).filter(|it| step.node.is_some() || it.state().is_none()) else {
             return;
         };
         if let Some(Event::Request(request)) = step.event.as_ref().filter(|_| step.node.is_some()) {
-            P::observe(seen, Observation::Asked { node, request });
+            report(seen, log, Observation::Asked { node, request });
         }
         let is_flush = matches!(step.action, Action::Flush { .. });
         let flushes = machine.flushes().count();
@@ -166,15 +173,15 @@ impl<P: Model> ObservedWorld<P> {
             Some(state) if flushes > 0 && P::observes_durable(world.rules()) => {
                 self.unflushed.push((node, flushes, state.clone()));
             }
-            Some(state) => P::observe(seen, Observation::State { node, state }),
+            Some(state) => report(seen, log, Observation::State { node, state }),
             None => {}
         }
         for (request, answer) in &step.replies {
-            P::observe(seen, Observation::Answered { node, request, answer });
+            report(seen, log, Observation::Answered { node, request, answer });
         }
         if machine.state().is_none() {
             self.unflushed.retain(|(owner, ..)| *owner != node);
-            P::observe(seen, Observation::Ended { node });
+            report(seen, log, Observation::Ended { node });
         }
     }
 

@@ -69,7 +69,9 @@ fn finish(clause: &mut Clause, found: &Found, nodes: usize, has_remark: bool) {
             let is_equal = |member: &Item| member.fact.node == item.fact.node && has_same_args(member, item, template);
             item.phrase.parts()[0] == template && clause.members.iter().any(|member| is_equal(&found.items[*member]))
         };
-        if !found.is_complete || found.items.iter().filter(is_counted).count() != clause.members.len() {
+        // A step's input is an item only if the step has no note.
+        let has_all = found.is_complete && found.items[clause.members[0]].origin != Origin::Input;
+        if !has_all || found.items.iter().filter(is_counted).count() != clause.members.len() {
             event.frequency = Frequency::Repeatedly;
         }
     }

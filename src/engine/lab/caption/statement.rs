@@ -34,7 +34,7 @@ pub enum Statement {
         /// [`Time::Unstated`], or [`Time::UntilHeadline`] for all counted losses.
         time: Time,
     },
-    /// The interval has an action, a violation, a recovery or a note of a key frame's importance that no event tells.
+    /// The interval has an action, a violation, a recovery or a note of a key frame that no event tells.
     Omitted {
         /// Whether the text says that a fault or a repair is among them.
         has_faults: bool,

@@ -1,25 +1,31 @@
-//! The failure that is to be explained: its sentences, and the cells, nodes and values that it is about.
+//! The failure that is to be explained: its sentences, its time, and the cells and nodes that it is about.
 
 use std::sync::Arc;
 
 use super::super::key_frames::{FailedAssertion, KeyFrames};
 use super::Explanation;
-use super::record::{Kind, Record};
 use crate::erased::Erased;
-use crate::info::{PropertyKind, ProtocolInfo};
+use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::model::Presentation;
 use crate::node::{Finding, NodeId};
-use crate::scenario::{Amount, Claim, Expectation, When, offending_cells};
-use crate::timeline::{KeyKind, Position};
-use crate::world::World;
+use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};
+use crate::timeline::{Cursor, KeyKind, Position};
+use crate::world::{Step, World};
 
-/// What a rerun has to satisfy in order to hold.
+/// What another run has to satisfy in order not to have the failure.
 pub(super) enum Test {
     /// The invariant with this index is never violated.
     Safety(usize),
-    /// The property with this index holds at the time of the failure.
+    /// The property with this index is never violated, and holds at the time of the failure or later.
     Liveness(usize),
     Assertion(Expectation),
+}
+
+/// An assertion about the mechanism that fails before the failure.
+pub(super) struct EarlierAssertion {
+    pub frame: usize,
+    pub at_ms: u64,
+    pub headline: String,
 }
 
 pub(super) struct Failure {
@@ -30,185 +36,180 @@ pub(super) struct Failure {
     pub test: Test,
     /// Whether no property is violated.
     pub is_assertion: bool,
+    /// When it is established, if that is by the passing of time and not by the step of its frame.
+    pub deadline_ms: Option<u64>,
     pub headline: String,
     pub requirement: String,
-    /// What the invariant or the assertion found, without a full stop.
-    pub fact: String,
-    /// The number of messages or notes that an assertion has counted.
-    count: Option<u64>,
+    pub found: Found,
+    pub earlier: Option<EarlierAssertion>,
+}
+
+/// What the property or the assertion has found.
+#[derive(Default)]
+pub(super) struct Found {
+    /// As sentences, without the last full stop.
+    pub words: String,
+    /// The index of the property.
+    pub property: Option<usize>,
+
     /// The cells that show it, as nodes and column indices.
     pub cells: Vec<(NodeId, usize)>,
-    /// The nodes of those cells, and those that the failure names.
+    /// The nodes of those cells, or the node that the assertion names.
     pub nodes: Vec<NodeId>,
-    /// The values that it names: "x=2", "term 3".
-    pub values: Vec<String>,
-    /// An earlier frame at which an assertion about the mechanism fails, its time, and what it found.
-    pub earlier: Option<(usize, u64, String)>,
 }
 
-/// The words of a text, without punctuation around them.
-pub(super) fn words_of(text: &str) -> impl Iterator<Item = &str> {
-    let words = text.split([' ', ',', '’', '“', '”']).map(|word| word.trim_matches(['.', ':', ';', '(', ')']));
-    words.filter(|word| !word.is_empty())
-}
-
-/// The words of a sentence that look like values. A bare number is kept with the word before it.
-fn values_in(sentence: &str, is_name: &dyn Fn(&str) -> bool) -> Vec<String> {
-    let (mut values, mut before) = (Vec::new(), "");
-    for word in words_of(sentence) {
-        if word.bytes().all(|byte| byte.is_ascii_digit()) {
-            values.push(format!("{before} {word}"));
-        } else if !is_name(word) && word.contains(|sign: char| sign.is_ascii_digit() || "=:#@".contains(sign)) {
-            values.push(word.to_owned());
-        }
-        before = word;
+impl Found {
+    fn by_property(index: usize, here: &Cursor<Erased>, info: &ProtocolInfo) -> Option<Self> {
+        let Finding::Broken { why, cells } = &here.standings().get(index)?.finding else { return None };
+        let column = |id: &str| info.columns.iter().position(|column| column.id == id);
+        let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
+        let words = Erased::explain(why, subject, here.world().roster()).trim_end_matches('.').to_owned();
+        let cells = cells.iter().filter_map(|(node, id)| Some((*node, column(id)?))).collect();
+        Some(Self { property: Some(index), ..Self::new(words, cells) })
     }
-    values
+
+    fn by_assertion(assertion: &FailedAssertion, world: &World<Erased>) -> Self {
+        let expectation = &assertion.expectation;
+        let mut found = Self::new(expectation.shortfall(&assertion.found, world), offending_cells(expectation, world));
+        let named = match &expectation.claim {
+            Claim::Answer { node, .. } => Some(node),
+            Claim::Count { from: node, .. } | Claim::Notes { node, .. } => node.as_ref(),
+            Claim::Cell { .. } | Claim::Property(_) => None,
+        };
+        if let Some(node) = named.and_then(|name| world.roster().find(name)) {
+            found.nodes = vec![node];
+        }
+        found
+    }
+
+    fn new(words: String, cells: Vec<(NodeId, usize)>) -> Self {
+        let mut nodes = Vec::new();
+        for (node, _) in &cells {
+            if !nodes.contains(node) {
+                nodes.push(*node);
+            }
+        }
+        Self { words, cells, nodes, ..Self::default() }
+    }
 }
 
 impl Failure {
     /// The latest failure at or before `frame`, or else the main one.
-    pub fn find(keys: KeyFrames<'_>, frame: usize) -> Option<Self> {
+    pub fn find(scenario: &Scenario, keys: KeyFrames<'_>, frame: usize) -> Option<Self> {
         let all = keys.all();
-        let failures = || {
-            all.iter().filter_map(|key| match key.kind {
-                KeyKind::Failure(property) => Some((key.frame, property)),
+        let latest = |frame| {
+            all.iter().rev().find_map(|key| match key.kind {
+                KeyKind::Failure(property) if key.frame <= frame => Some((key.frame, property)),
                 _ => None,
             })
         };
-        let latest = |frame| failures().rfind(|(at, _)| *at <= frame);
         let (frame, index) = latest(frame).or_else(|| latest(keys.main_failure()?))?;
         let cursor = |frame| keys.timeline.cursor(Position { frame, ..keys.timeline.position() }).ok();
         let here = cursor(frame)?;
-        let (world, roster) = (here.world(), &**here.world().roster());
+        let world = here.world();
         let info = Erased::info(world.rules());
+        let property = info.properties.get(index);
         let assertion = keys.assertion_at(frame);
-        let (mut cells, mut nodes, mut values) = (Vec::new(), Vec::new(), Vec::new());
-        let (fact, requirement) = match (info.properties.get(index), here.standings().get(index), assertion) {
-            (Some(property), Some(status), _) if matches!(status.finding, Finding::Broken { .. }) => {
-                let Finding::Broken { why, cells: marked } = &status.finding else { return None };
-                let column = |id: &str| info.columns.iter().position(|column| column.id == id);
-                cells.extend(marked.iter().filter_map(|(node, id)| Some((*node, column(id)?))));
-                let subject = marked.first().map_or(NodeId(0), |(node, _)| *node);
-                let help = property.help.split_inclusive(". ").next().map(str::trim_end);
-                let requirement = help
-                    .map_or_else(|| format!("“{}” should hold.", property.title), |help| format!("Required: {help}"));
-                (Erased::explain(why, subject, roster).trim_end_matches('.').to_owned(), requirement)
-            }
-            (.., Some(assertion)) => {
-                let expectation = &assertion.expectation;
-                cells = offending_cells(expectation, world);
-                let named = |name: Option<&String>| name.and_then(|name| roster.find(name));
-                match &expectation.claim {
-                    Claim::Cell { values: wanted, .. } => values.clone_from(wanted),
-                    Claim::Answer { request, node, values: wanted, .. } => {
-                        nodes.extend(named(Some(node)));
-                        values.extend(wanted.iter().chain([request]).cloned());
-                    }
-                    Claim::Count { from: node, .. } | Claim::Notes { node, .. } => nodes.extend(named(node.as_ref())),
-                    Claim::Property(_) => {}
-                }
-                (expectation.shortfall(&assertion.found, world), expectation.requirement(&info))
-            }
-            _ => return None,
+
+        let (found, requirement) = match (Found::by_property(index, &here, &info), assertion) {
+            (Some(found), _) => (found, requirement_of(property?)),
+            (None, Some(it)) => (Found::by_assertion(it, world), it.expectation.requirement(&info)),
+            (None, None) => return None,
         };
-        let (first, rest) = fact.split_once(". ").unwrap_or((&fact, ""));
-        let is_same = |it: &&FailedAssertion| it.frame == frame && it.property().is_none_or(|its| its == index);
-        let sentence = assertion.or(keys.failed.iter().filter(|it| it.is_recorded).find(is_same));
-        let (headline, shown) = match sentence.and_then(|assertion| assertion.sentence.as_deref()) {
-            Some(sentence) => (sentence, if index < info.properties.len() { &*fact } else { "" }),
-            None => (first, rest),
+        let is_same =
+            |it: &&FailedAssertion| it.is_recorded && it.frame == frame && it.property().is_none_or(|its| its == index);
+        let described = assertion.or(keys.failed.iter().find(is_same)).and_then(|it| it.sentence.as_deref());
+        let (headline, rest) = match described {
+            Some(sentence) if property.is_some() => (sentence, &*found.words),
+            Some(sentence) => (sentence, ""),
+            None => found.words.split_once(". ").unwrap_or((&found.words, "")),
         };
-        let test = match (assertion, info.properties.get(index)) {
-            (Some(assertion), _) => Test::Assertion(assertion.expectation.clone()),
-            (None, Some(property)) if property.kind == PropertyKind::Safety => Test::Safety(index),
-            _ => Test::Liveness(index),
+        let requirement = if rest.is_empty() { requirement } else { format!("{rest}. {requirement}") };
+
+        let (test, deadline_ms) = match assertion {
+            Some(it) => (Test::Assertion(it.expectation.clone()), deadline_ms(it, here.step()?, &found, scenario)),
+            None if property?.kind == PropertyKind::Safety => (Test::Safety(index), None),
+            None => (Test::Liveness(index), Some(world.now_ms())),
         };
-        let earlier = keys.failed.iter().find(|assertion| assertion.is_turning_point && assertion.frame < frame);
-        let earlier = earlier.and_then(|it| Some((it, cursor(it.frame)?)));
-        let earlier = earlier.map(|(it, there)| (it.frame, there.world().now_ms(), it.headline(there.world())));
+        let earlier = keys.failed.iter().find(|it| it.is_turning_point && it.frame < frame).and_then(|it| {
+            let there = cursor(it.frame)?;
+            let world = there.world();
+            Some(EarlierAssertion { frame: it.frame, at_ms: world.now_ms(), headline: it.headline(world) })
+        });
         Some(Self {
             frame,
-            is_assertion: index >= info.properties.len(),
             world: world.clone(),
             test,
-            count: assertion.and_then(|assertion| assertion.found.split(' ').next()?.parse().ok()),
+            is_assertion: property.is_none(),
+            deadline_ms,
             headline: headline.to_owned(),
-            requirement: if shown.is_empty() { requirement } else { format!("{shown}. {requirement}") },
-            cells,
-            nodes,
-            values,
+            requirement,
+            found,
             earlier,
-            info,
-            fact: fact.clone(),
+            info: Arc::clone(&info),
         })
     }
 
-    /// Adds the nodes and values that its cells and its sentence name.
-    pub fn read_names(&mut self) {
-        let Self { world, fact, cells, nodes, values, .. } = self;
-        let roster = world.roster();
-        // "a" is an article, too.
-        let is_node =
-            |(before, word): &(&str, &str)| *word != "a" || !["is", "has", "gave", "without"].contains(before);
-        let words: Vec<&str> = words_of(fact).collect();
-        let named = std::iter::once("").chain(words.iter().copied()).zip(words.iter().copied()).filter(is_node);
-        let named = named.filter_map(|(_, word)| roster.find(word)).filter(|_| cells.is_empty());
-        for node in cells.iter().map(|(node, _)| *node).chain(named) {
-            if !nodes.contains(&node) {
-                nodes.push(node);
-            }
-        }
-        values.retain(|value| roster.find(value).is_none());
-        values.extend(values_in(fact, &|word| roster.find(word).is_some()));
+    /// When it is established.
+    pub fn at_ms(&self) -> u64 {
+        self.deadline_ms.unwrap_or(self.world.now_ms())
     }
 
     /// The explanation without its chain.
     pub fn summary(&self) -> Explanation {
-        let (headline, requirement) = (self.headline.clone(), self.requirement.clone());
         Explanation {
             frame: self.frame,
+            time_ms: self.at_ms() as f64,
             is_assertion: self.is_assertion,
-            headline,
-            requirement,
+            headline: self.headline.clone(),
+            requirement: self.requirement.clone(),
             ..Explanation::default()
         }
     }
 
-    /// The index of the step that causes it; `None` if it is only the passing of time.
-    pub fn cause(&self, records: &[Record]) -> Option<usize> {
-        let record = records.last().filter(|record| record.frame == self.frame && record.kind != Kind::Silent)?;
-        let is_marked = |column| record.step.node.is_some_and(|node| self.cells.contains(&(node, column)));
-        let writes = record.changes().iter().any(|change| is_marked(change.column));
-        let is_cause = match &self.test {
-            Test::Safety(_) => true,
-            Test::Liveness(_) => false,
-            Test::Assertion(Expectation { when, claim, is_negated, .. }) => match claim {
-                Claim::Count { amount, .. } | Claim::Notes { amount, .. } => {
-                    let count = self.count.unwrap_or(0);
-                    match *amount {
-                        Amount::Exactly(most) | Amount::AtMost(most) => count > most,
-                        Amount::AtLeast(_) => *is_negated,
-                    }
-                }
-                Claim::Answer { .. } => {
-                    record.step.node == self.nodes.first().copied() && !record.step.replies.is_empty()
-                }
-                Claim::Cell { .. } | Claim::Property(_) => {
-                    let When::During(from_ms, _) = *when else { return None };
-                    let is_within = record.step.at_ms > from_ms;
-                    match record.kind {
-                        Kind::Step if !writes => is_within && !record.changes().is_empty(),
-                        _ => record.step.at_ms >= from_ms,
-                    }
-                }
-            },
-        };
-        is_cause.then(|| records.len() - 1)
+    /// Whether a column shows the failure or survives a crash. A protocol that declares none durable may mean any.
+    pub fn is_lasting(&self, column: usize) -> bool {
+        let columns = &self.info.columns;
+        self.is_about(column) || columns[column].is_durable || !columns.iter().any(|other| other.is_durable)
     }
 
     /// Whether a column shows the failure at some node.
     pub fn is_about(&self, column: usize) -> bool {
-        self.cells.iter().any(|(_, marked)| *marked == column)
+        self.found.cells.iter().any(|(_, marked)| *marked == column)
     }
+}
+
+fn requirement_of(property: &PropertyInfo) -> String {
+    match property.help.split_inclusive(". ").next() {
+        Some(help) => format!("Required: {}", help.trim_end()),
+        None => format!("“{}” should hold.", property.title),
+    }
+}
+
+/// When an assertion fails, unless `step`, the one at its frame, makes it fail.
+fn deadline_ms(assertion: &FailedAssertion, step: &Step<Erased>, found: &Found, scenario: &Scenario) -> Option<u64> {
+    let expectation = &assertion.expectation;
+    let last_ms = expectation.last_ms().unwrap_or(scenario.end_ms());
+    let due_ms = match (&expectation.claim, expectation.when) {
+        (Claim::Count { amount, .. } | Claim::Notes { amount, .. }, _) => {
+            let count = assertion.found.split(' ').next().and_then(|count| count.parse().ok()).unwrap_or(0);
+            let is_exceeded = match *amount {
+                Amount::Exactly(most) | Amount::AtMost(most) => count > most,
+                Amount::AtLeast(_) => expectation.is_negated,
+            };
+            if is_exceeded {
+                return None;
+            }
+            last_ms
+        }
+        (Claim::Answer { .. }, _) if step.node == found.nodes.first().copied() && !step.replies.is_empty() => {
+            return None;
+        }
+        (_, When::During(from_ms, _)) if step.at_ms > from_ms => return None,
+        // At the very start of the period, the claim may have been false before the step.
+        (_, When::During(from_ms, _)) if step.at_ms == from_ms && step.needs_check() => return None,
+        (_, When::During(from_ms, _)) => from_ms,
+        _ => last_ms,
+    };
+    Some(due_ms.max(step.at_ms))
 }

@@ -1,24 +1,40 @@
 //! Explains a failure: what is wrong, and the chain of events that led to it.
 //!
-//! `record` replays the run up to the failure. `rerun` plays it again with a rule switched or a fault left out, and
-//! `turning` finds where such a run first differs. `select` ranks the steps by how directly the failure depends on
-//! them, and `stale_read` adds those that an answer contradicts. `deeds` has the phrases of a step, and `wording` writes
-//! the lines. Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and
-//! natively.
+//! Facts come first and words last:
+//!
+//! 1. `record` replays the run up to the `failure`.
+//! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`) and where the run goes wrong
+//!    (`turning`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
+//!    out.
+//! 3. `select` chooses the steps, with the scores of `signals` and `values`, and `lines` groups them.
+//! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
+//! 5. `wording` and `phrases` write the English.
+//!
+//! Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and natively.
 
-mod deeds;
+mod acts;
+mod chain;
 mod failure;
+mod lines;
+mod liveness;
+mod phrases;
 mod record;
+mod remarks;
+mod remedy;
 mod rerun;
 mod select;
-mod stale_read;
+mod signals;
+pub mod statement;
 mod turning;
+mod values;
+mod witness;
 mod wording;
 
 use std::cell::Cell;
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
 use serde::Serialize;
@@ -28,10 +44,14 @@ use super::key_frames::KeyFrames;
 use super::simulated::Open;
 use super::{Limits, Progress};
 use crate::erased::Erased;
+use crate::info::ProtocolInfo;
 use crate::scenario::Scenario;
 use crate::timeline::Timeline;
+use chain::Findings;
 use failure::Failure;
 use rerun::Reruns;
+use statement::Statements;
+use wording::Writer;
 
 /// What is wrong at a frame, and how it happened.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -41,15 +61,17 @@ use rerun::Reruns;
 pub struct Explanation {
     /// The frame of the failure.
     pub frame: usize,
+    /// When it is established, in milliseconds. A deadline, or the end of the run, can be later than its frame.
+    pub time_ms: f64,
     /// Whether only an assertion of the script fails there, and no invariant.
     pub is_assertion: bool,
     /// What is wrong with the cluster, without a full stop.
     pub headline: String,
     /// What should be so, after the invariant's own sentence if that is not the headline.
     pub requirement: String,
-    /// The events that led to the failure, in the order of time. The last is the failure.
+    /// The events that led to the failure, in the order of time: eight at most. The last is the failure.
     pub chain: Vec<ChainEvent>,
-    /// The faults without which the run holds, as a sentence. Empty if that is not known.
+    /// The faults that the failure needs, as sentences. Empty if that is not known.
     pub needs: String,
     /// The ids of the rules that prevent the failure when they are switched.
     pub rules: Vec<&'static str>,
@@ -59,6 +81,10 @@ pub struct Explanation {
     pub columns: Vec<&'static str>,
     /// All frames that its events stand for, and those that sent their messages.
     pub frames: Vec<usize>,
+    /// What its sentences claim.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub statements: Statements,
 }
 
 /// One line of an [`Explanation`].
@@ -67,16 +93,35 @@ pub struct Explanation {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ChainEvent {
-    /// The frame at which it happens.
+    /// The frame at which it happens, or begins.
     pub frame: usize,
     /// Its time, in milliseconds.
     pub time_ms: f64,
+    /// The frame of its last step. It is `frame` unless the line tells several steps.
+    pub last_frame: usize,
+    /// The time of its last step, in milliseconds.
+    pub last_time_ms: f64,
     /// What happens, in sentences.
     pub text: String,
-    /// The message that caused it and the cells that it changed, or what was awaited. It may be empty.
+    /// The message that caused it and the cells that it changed, as they are. It may be empty.
     pub detail: String,
     /// What would have happened instead in a run that holds. Empty except at the turning point.
     pub instead: String,
+}
+
+impl ChainEvent {
+    fn at(frame: usize, at_ms: u64, text: String) -> Self {
+        let time_ms = at_ms as f64;
+        Self {
+            frame,
+            time_ms,
+            last_frame: frame,
+            last_time_ms: time_ms,
+            text,
+            detail: String::new(),
+            instead: String::new(),
+        }
+    }
 }
 
 impl Explanation {
@@ -89,10 +134,17 @@ impl Explanation {
         lab.explainer(lab.main_failure()?)?.advance(usize::MAX)
     }
 
-    /// The place of an event: its time, or its frame where time stands still.
+    /// The place of an event: its time, or its frame where time stands still. That of several steps is a span.
     pub fn place(&self, event: &ChainEvent) -> String {
         let is_timeless = self.chain.iter().all(|other| other.time_ms == 0.0);
-        if is_timeless { format!("frame {}", event.frame) } else { clock(event.time_ms as u64) }
+        if is_timeless && event.frame == event.last_frame {
+            return format!("frame {}", event.frame);
+        }
+        if is_timeless {
+            return format!("frames {}–{}", event.frame, event.last_frame);
+        }
+        let (first, last) = (clock(event.time_ms as u64), clock(event.last_time_ms as u64));
+        if first == last { first } else { format!("{}–{last}", first.trim_end_matches(" s")) }
     }
 }
 
@@ -103,15 +155,17 @@ pub struct Explainer {
     input: Option<(Scenario, Timeline<Erased>, Failure)>,
     work: Option<Pin<Box<dyn Future<Output = Explanation>>>>,
     fuel: Fuel,
+    info: Arc<ProtocolInfo>,
 }
 
 impl Explainer {
     /// Prepares to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails.
     pub(super) fn begin(scenario: &Scenario, keys: KeyFrames<'_>, frame: usize) -> Option<Self> {
-        let failure = Failure::find(keys, frame)?;
+        let failure = Failure::find(scenario, keys, frame)?;
+        let info = Arc::clone(&failure.info);
         let summary = failure.summary();
         let input = Some((scenario.clone(), keys.timeline.clone(), failure));
-        Some(Self { summary, input, work: None, fuel: Fuel::default() })
+        Some(Self { summary, input, work: None, fuel: Fuel::default(), info })
     }
 
     /// What is wrong, without the chain. It needs no simulation.
@@ -125,9 +179,12 @@ impl Explainer {
             self.work = Some(Box::pin(explain(scenario, timeline, failure, self.fuel.clone())));
         }
         self.fuel.0.set(steps_max);
-        let Poll::Ready(done) = self.work.as_mut()?.as_mut().poll(&mut Context::from_waker(Waker::noop())) else {
-            return None;
-        };
+        let work = self.work.as_mut()?;
+        let set_hypothetical = |is_on| self.info.loaded.as_ref().is_some_and(|it| it.set_hypothetical(is_on));
+        let was_hypothetical = set_hypothetical(true);
+        let polled = work.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        set_hypothetical(was_hypothetical);
+        let Poll::Ready(done) = polled else { return None };
         self.work = None;
         Some(done)
     }
@@ -147,18 +204,25 @@ impl Fuel {
     }
 }
 
-async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Failure, fuel: Fuel) -> Explanation {
-    failure.read_names();
+async fn explain(scenario: Scenario, timeline: Timeline<Erased>, failure: Failure, fuel: Fuel) -> Explanation {
     let past = record::replay(&scenario, &timeline, &failure, &fuel).await;
+    let witnesses = witness::find(&past, &failure, &fuel).await;
     let mut reruns = Reruns::new(&scenario, &timeline, &failure, &past, &fuel);
-    let fix = turning::find_fix(&mut reruns).await;
-    let turn = turning::with_fix(&mut reruns, &fix).await;
-    let faults = turning::try_faults(&mut reruns).await;
-    let turn = match turn {
-        Some(turn) => Some(turn),
-        None => turning::without_fault(&mut reruns, &faults).await,
-    };
-    let items = select::choose(&past.records, &failure, turn.as_ref(), &faults);
-    let rules = fix.iter().map(|(rule, _)| failure.info.rules[*rule].id).collect();
-    Explanation { rules, ..wording::write(&past.records, &failure, &items, turn.as_ref(), &faults) }
+    let fix = remedy::find_fix(&mut reruns).await;
+    let mut turn = None;
+    if let Some(fix) = &fix {
+        turn = turning::find(&mut reruns, fix, &witnesses).await;
+    }
+    let faults = remedy::find_faults(&mut reruns).await;
+    let mut faultless = None;
+    if turn.is_none()
+        && failure.deadline_ms.is_some()
+        && let Some(last) = faults.needed.last()
+    {
+        faultless = reruns.good_run(reruns.without(vec![*last])).await;
+    }
+    let findings = Findings { turn, faultless, witnesses, needed_faults: faults.needed };
+    let statements = Statements { lines: chain::lines(&past, &failure, &findings), fix, needs: faults.needs };
+    let good = findings.good_run().map_or(&[][..], |good| &good.records);
+    Writer { failure: &failure, records: &past.records, good }.explanation(statements)
 }

@@ -2,17 +2,18 @@
 
 use super::Fuel;
 use super::failure::{Failure, Test};
-use crate::collections::SortedMap;
-use crate::erased::{Erased, Value};
+use super::witness::Observations;
+use crate::collections::{SortedMap, sort_by_key};
+use crate::erased::{Erased, Memory, Value};
 use crate::model::{Model, Presentation};
-use crate::network::Payload;
+use crate::network::{Payload, Trap};
 use crate::node::{Importance, NodeId};
 use crate::scenario::{Judge, Scenario, envelope_kind, showing};
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::Content;
 use crate::world::{Action, CLOCK_NOMINAL, Step, World};
 
-/// Of the frames before the last this many, only key frames and external actions are kept.
+/// Of the frames before the last this many, only key frames, external actions and answers are kept.
 pub(super) const RECORDS_MAX: usize = 20_000;
 /// Cells are compared at this many of the last frames, and at so many key frames before those.
 pub(super) const WITH_CELLS_MAX: usize = 1_500;
@@ -21,7 +22,7 @@ const KEYS_WITH_CELLS_MAX: usize = 200;
 const FORKS_MAX: usize = 64;
 
 /// What kind of event a step is.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// A node handles a message, a timer or a flush.
     Step,
@@ -41,6 +42,14 @@ pub(super) struct Change {
     pub now: Content,
 }
 
+/// The faults of the network that are in force.
+#[derive(Clone, Default)]
+pub(super) struct NetworkFaults {
+    pub cuts: Vec<(NodeId, NodeId)>,
+    pub traps: Vec<Trap<Value>>,
+}
+
+#[derive(Clone)]
 pub(super) struct Record {
     pub frame: usize,
     pub step: Step<Erased>,
@@ -51,11 +60,20 @@ pub(super) struct Record {
     pub sent: Vec<(&'static str, NodeId)>,
     /// `None` if the cells were not compared.
     pub changes: Option<Vec<Change>>,
+    /// The state after it, if it has notes. Their phrases may name values from it.
+    pub state: Option<Memory>,
+    /// After a fault or a repair; otherwise empty.
+    pub network: NetworkFaults,
 }
 
 impl Record {
     pub fn changes(&self) -> &[Change] {
         self.changes.as_deref().unwrap_or_default()
+    }
+
+    /// Whether it changes this cell.
+    pub fn writes(&self, (node, column): (NodeId, usize)) -> bool {
+        self.step.node == Some(node) && self.changes().iter().any(|change| change.column == column)
     }
 
     pub fn is_outside(&self) -> bool {
@@ -79,21 +97,45 @@ impl Record {
         self.step.notes.iter().filter(|note| Erased::importance(note) != Some(Importance::Trivial))
     }
 
+    pub fn note_kinds(&self) -> Vec<&'static str> {
+        self.notes().map(Erased::note_kind).collect()
+    }
+
+    /// Whether it answers the request of an earlier step, of which there is nothing else to say.
+    pub fn answers(&self, earlier: &Self) -> bool {
+        let Action::Request { node, request } = &earlier.step.action else { return false };
+        self.frame > earlier.frame
+            && earlier.notes().next().is_none()
+            && self.step.node == Some(*node)
+            && self.step.replies.iter().any(|(it, _)| it == request)
+    }
+
     /// The frame that sent the message that it handled.
     pub fn sender_frame(&self) -> Option<usize> {
-        let envelope = self.step.envelope.as_ref().filter(|_| self.kind == Kind::Step)?;
-        usize::try_from(envelope.sent_frame).ok()
+        let envelope = self.step.envelope.as_ref()?;
+        (self.kind == Kind::Step).then_some(envelope.sent_frame as usize)
     }
 
     /// The kind and the sender of the message that it handled, unless that only opens or closes a connection.
     pub fn received(&self) -> Option<(&'static str, NodeId)> {
-        let envelope = self.step.envelope.as_ref().filter(|it| matches!(it.content, Payload::Message(_)))?;
-        Some((envelope_kind::<Erased>(envelope), envelope.from)).filter(|_| self.step.node.is_some())
+        let envelope = self.step.envelope.as_ref()?;
+        let is_handled = self.step.node.is_some() && matches!(envelope.content, Payload::Message(_));
+        is_handled.then(|| (envelope_kind::<Erased>(envelope), envelope.from))
+    }
+
+    /// Whether the same node handles the same action in both, or the same kind of message from the same sender.
+    pub fn has_input_of(&self, other: &Self) -> bool {
+        let origin = |record: &Self| record.step.envelope.as_ref().map(|it| (it.from, envelope_kind::<Erased>(it)));
+        self.step.node == other.step.node
+            && match (&self.step.action, &other.step.action) {
+                (Action::Deliver { .. }, Action::Deliver { .. }) => origin(self) == origin(other),
+                (own, its) => own == its,
+            }
     }
 }
 
-fn kind_of(step: &Step<Erased>, world: &World<Erased>) -> Kind {
-    match &step.action {
+pub(super) fn kind_of(action: &Action<Erased>, world: &World<Erased>) -> Kind {
+    match action {
         Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => Kind::Step,
         Action::Request { .. } => Kind::Request,
         Action::Spawn { .. } => Kind::Start,
@@ -117,38 +159,75 @@ fn kind_of(step: &Step<Erased>, world: &World<Erased>) -> Kind {
     }
 }
 
-/// Follows the cells of each node from step to step. A crash does not clear them, so a restart shows what was lost.
+/// Makes the records of one run. It remembers the cells of each crashed node, so that a restart shows what was lost.
 #[derive(Clone, Default)]
-pub(super) struct Recorder(SortedMap<NodeId, Vec<Content>>);
+pub(super) struct Recorder {
+    before_crash: SortedMap<NodeId, Vec<Content>>,
+}
 
 impl Recorder {
-    /// The record of the step that led to the cursor's frame.
-    pub fn record(&mut self, here: &Cursor<Erased>, failure: &Failure, has_cells: bool) -> Option<Record> {
-        let (step, world) = (here.step()?, here.world());
-        let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
-        let lost = step.lost.iter().map(|(envelope, _)| envelope).filter(|envelope| envelope.sent_frame == step.frame);
-        let messages = posted.chain(lost).filter(|it| step.node.is_some() && !matches!(it.content, Payload::Accept));
-        let mut sent: Vec<_> = messages.map(|envelope| (envelope_kind::<Erased>(envelope), envelope.to)).collect();
-        crate::collections::sort_by_key(&mut sent, |(_, to)| *to);
-        let mut changes = has_cells.then(Vec::new);
-        if let (Some(changes), Some(view)) = (&mut changes, step.node.and_then(|node| showing(world, node))) {
-            let cell = |(index, column): (usize, &crate::view::ColumnInfo)| {
-                if column.is_detail && !failure.is_about(index) {
-                    Content::default()
-                } else {
-                    Erased::cell(&view, index)
-                }
-            };
-            let now: Vec<Content> = failure.info.columns.iter().enumerate().map(cell).collect();
-            let pairs = self.0.get(&view.me).into_iter().flatten().zip(&now).enumerate();
-            for (column, (was, now)) in pairs.filter(|(_, (was, now))| was.text != now.text) {
-                changes.push(Change { column, was: was.clone(), now: now.clone() });
-            }
-            self.0.insert(view.me, now);
+    /// The record of the step that led to the cursor's frame. Its cells are compared if the world `before` it is given.
+    pub fn record(&mut self, before: Option<&World<Erased>>, here: &Cursor<Erased>, failure: &Failure) -> Record {
+        let step = here.step().expect("only frame 0 has no step");
+        let world = here.world();
+        let mut record = Record {
+            frame: here.position().frame,
+            step: step.clone(),
+            kind: kind_of(&step.action, world),
+            is_ordered: false,
+            sent: sent_by(step, world),
+            changes: None,
+            state: None,
+            network: NetworkFaults::default(),
+        };
+        if record.notes().any(|note| Erased::importance(note) != Some(Importance::Routine)) {
+            record.state = step.node.and_then(|node| world.machine(node)?.state().cloned());
         }
-        let frame = here.position().frame;
-        Some(Record { frame, step: step.clone(), kind: kind_of(step, world), is_ordered: false, sent, changes })
+        if record.is_outside() {
+            record.network.cuts = world.network().cuts().collect();
+            record.network.traps = world.network().traps().to_vec();
+        }
+        let node = record.node();
+        let before_crash = step.node.and_then(|node| self.before_crash.remove(&node));
+        let Some(before) = before else { return record };
+        let was = node.and_then(|node| cells(before, node, failure)).or(before_crash);
+        let mut changes = Vec::new();
+        if let Some((node, was)) = node.zip(was) {
+            match cells(world, node, failure) {
+                Some(now) => changes = differences(was, now),
+                // The cells of a step that was cut short are not known.
+                None if step.is_cut_short => {}
+                None => _ = self.before_crash.insert(node, was),
+            }
+        }
+        record.changes = Some(changes);
+        record
     }
+}
+
+fn sent_by(step: &Step<Erased>, world: &World<Erased>) -> Vec<(&'static str, NodeId)> {
+    let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
+    let lost = step.lost.iter().map(|(envelope, _)| envelope).filter(|envelope| envelope.sent_frame == step.frame);
+    let own = posted.chain(lost).filter(|it| Some(it.from) == step.node && !matches!(it.content, Payload::Accept));
+    let mut sent: Vec<_> = own.map(|envelope| (envelope_kind::<Erased>(envelope), envelope.to)).collect();
+    sort_by_key(&mut sent, |(_, to)| *to);
+    sent
+}
+
+/// The cells of a running node. A column that is hidden by default is left empty, unless it shows the failure.
+fn cells(world: &World<Erased>, node: NodeId, failure: &Failure) -> Option<Vec<Content>> {
+    let view = showing(world, node)?;
+    let mut cells = Vec::new();
+    for (index, column) in failure.info.columns.iter().enumerate() {
+        let is_shown = !column.is_detail || failure.is_about(index);
+        cells.push(if is_shown { Erased::cell(&view, index) } else { Content::default() });
+    }
+    Some(cells)
+}
+
+fn differences(was: Vec<Content>, now: Vec<Content>) -> Vec<Change> {
+    let changes = was.into_iter().zip(now).enumerate().map(|(column, (was, now))| Change { column, was, now });
+    changes.filter(|change| change.was.text != change.now.text).collect()
 }
 
 /// A frame from which the run can be played again.
@@ -162,9 +241,13 @@ pub(super) struct Fork {
 
 /// The run up to its failure.
 pub(super) struct Past {
+    /// The last is that of the failure's frame.
     pub records: Vec<Record>,
+    /// From this index on, no step lacks a record, so counts are exact.
+    pub complete_from: usize,
     /// Frame 0, then the frames before scripted actions.
     pub forks: Vec<Fork>,
+    pub observations: Observations,
 }
 
 /// The index of a frame's record.
@@ -176,33 +259,42 @@ pub(super) async fn replay(scenario: &Scenario, timeline: &Timeline<Erased>, fai
     let mut alone = scenario.clone();
     alone.expectations.retain(|other| matches!(&failure.test, Test::Assertion(failed) if failed == other));
     let cursor = timeline.cursor(Position { frame: 0, ..timeline.position() }).expect("the current branch exists");
+    let mut observations = Observations::new(cursor.seen().clone());
     let mut here = Fork { cursor, judge: Judge::new(&alone), recorder: Recorder::default() };
-    let mut past = Past { records: Vec::new(), forks: vec![here.clone()] };
+    let mut forks = vec![here.clone()];
+    let mut records = Vec::new();
     let keys = timeline.branch().keys();
-    let exact_from = failure.frame.saturating_sub(WITH_CELLS_MAX);
-    let first_key = keys.partition_point(|key| key.frame < exact_from).saturating_sub(KEYS_WITH_CELLS_MAX);
+    let cells_from = failure.frame.saturating_sub(WITH_CELLS_MAX);
+    let first_key = keys.partition_point(|key| key.frame < cells_from).saturating_sub(KEYS_WITH_CELLS_MAX);
+    here.cursor.keep_observations(true);
     for frame in 1..=failure.frame {
         fuel.spend().await;
-        let entry = timeline.entry(frame).filter(|entry| entry.line.is_some());
-        if entry.is_some_and(|entry| entry.at_ms > 0 || !matches!(entry.action, Action::Spawn { .. })) {
-            if past.forks.len() > FORKS_MAX {
-                past.forks.remove(1);
+        let ordered = timeline.entry(frame).filter(|entry| entry.line.is_some());
+        if ordered.is_some_and(|entry| entry.at_ms > 0 || !matches!(entry.action, Action::Spawn { .. })) {
+            if forks.len() > FORKS_MAX {
+                forks.remove(1);
             }
-            past.forks.push(here.clone());
+            let mut fork = here.clone();
+            fork.cursor.keep_observations(false);
+            forks.push(fork);
         }
+        let key = keys.binary_search_by_key(&frame, |key| key.frame).ok();
+        let has_cells = frame >= cells_from || key.is_some_and(|key| key >= first_key);
+        let before = has_cells.then(|| here.cursor.world().clone());
         timeline.move_cursor(&mut here.cursor, frame);
         here.judge.see(&here.cursor);
-        let key = keys.binary_search_by_key(&frame, |key| key.frame).ok();
-        if key.is_some() || entry.is_some() || frame + RECORDS_MAX > failure.frame {
-            let has_cells = frame >= exact_from || key.is_some_and(|key| key >= first_key);
-            let Some(mut record) = here.recorder.record(&here.cursor, failure, has_cells) else { continue };
-            record.is_ordered = entry.is_some();
-            let line = entry.and_then(|entry| scenario.line_of(entry.line.as_ref()?, frame));
+        observations.add(&here.cursor);
+        let has_answered = here.cursor.step().is_some_and(|step| !step.replies.is_empty());
+        if key.is_some() || ordered.is_some() || has_answered || frame + RECORDS_MAX > failure.frame {
+            let mut record = here.recorder.record(before.as_ref(), &here.cursor, failure);
+            record.is_ordered = ordered.is_some();
+            let line = ordered.and_then(|entry| scenario.line_of(entry.line.as_ref()?, frame));
             if record.kind == Kind::Start && line == Some(scenario.nodes_line) {
                 record.kind = Kind::Silent;
             }
-            past.records.push(record);
+            records.push(record);
         }
     }
-    past
+    let complete_from = records.len().saturating_sub(RECORDS_MAX);
+    Past { records, complete_from, forks, observations }
 }

@@ -1,43 +1,67 @@
-//! Plays a run again from a fork, with rules switched or one scripted action left out, and tells whether it holds.
+//! Plays a [`Variation`] of the failing run, and tells whether it has the failure.
 
 use std::sync::Arc;
 
 use super::Fuel;
+use super::acts::fault_noun;
 use super::failure::{Failure, Test};
-use super::record::{Fork, Past, RECORDS_MAX, Record, WITH_CELLS_MAX};
+use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, WITH_CELLS_MAX, kind_of};
+use super::statement::Variation;
 use crate::erased::Erased;
 use crate::node::Finding;
-use crate::scenario::{Claim, Scenario, When};
+use crate::scenario::{Claim, Scenario, When, config_warnings};
 use crate::schedule::earliest;
-use crate::timeline::Timeline;
-use crate::world::Action;
+use crate::timeline::{Cursor, Timeline};
+use crate::world::{Action, World};
 
 /// The number of steps for all reruns of one explanation. A plug-in's steps are much slower.
 const STEPS_MAX: usize = 50_000;
-const PLUGIN_STEPS_MAX: usize = 6_000;
+const PLUGIN_STEPS_MAX: usize = 8_000;
 /// A rerun goes on for this long after a violation, so that one that is only delayed does not count as prevented.
 const MARGIN_MS: u64 = 2_000;
+/// After that it goes on towards the end of the script, with this share of all steps.
+const OVERTIME_SHARE: usize = 25;
 
-/// Rule indices with their new values.
-pub(super) type Switches = [(usize, bool)];
-
-/// A scripted or manual action of the original run.
-struct Scripted {
-    frame: usize,
-    at_ms: u64,
-    /// The number of events that preceded it within its millisecond.
-    events_before: usize,
-    words: Arc<str>,
+/// What a variation has shown.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Outcome {
+    /// It does not have the failure up to this time.
+    Holds {
+        until_ms: u64,
+    },
+    Fails,
+    /// The steps have run out, or the property could not be checked.
+    Unknown,
 }
 
-/// How a rerun differs from the original.
-#[derive(Clone, Copy)]
-pub(super) struct Variant<'a> {
-    /// The index of the fork at which it starts.
-    pub fork: usize,
-    pub switches: &'a Switches,
-    /// The frame of an action to leave out.
-    pub omitted: Option<usize>,
+/// A variation that does not have the failure, with its steps.
+pub(super) struct GoodRun {
+    pub variation: Variation,
+    pub records: Vec<Record>,
+    /// The configuration warnings at its end.
+    pub warnings: Vec<String>,
+}
+
+/// A moment between two steps: a time, and the number of scheduled events that have happened at that time.
+#[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
+struct Moment {
+    ms: u64,
+    events: usize,
+}
+
+impl Moment {
+    /// The moment just before the next event, which is due at `ms`.
+    fn at(self, ms: u64) -> Self {
+        if ms == self.ms { self } else { Self { ms, events: 0 } }
+    }
+}
+
+/// A scripted or manual action of the failing run.
+struct Scripted {
+    frame: usize,
+    moment: Moment,
+    words: Arc<str>,
+    is_fault: bool,
 }
 
 pub(super) struct Reruns<'a> {
@@ -46,7 +70,11 @@ pub(super) struct Reruns<'a> {
     pub past: &'a Past,
     fuel: &'a Fuel,
     script: Vec<Scripted>,
-    until_ms: u64,
+    /// A rerun has to reach this time in order to hold.
+    pub required_ms: u64,
+    /// It is played no further than this.
+    end_ms: u64,
+    overtime_steps: usize,
     steps_left: usize,
 }
 
@@ -58,87 +86,163 @@ impl<'a> Reruns<'a> {
         past: &'a Past,
         fuel: &'a Fuel,
     ) -> Self {
-        let now_ms = failure.world.now_ms();
-        let end_ms = scenario.run_ms.unwrap_or(u64::MAX).max(now_ms);
-        let until_ms = match &failure.test {
-            Test::Safety(_) => now_ms.saturating_add(MARGIN_MS),
-            Test::Liveness(_) => now_ms,
-            Test::Assertion(failed) => match (failed.when, &failed.claim) {
-                (When::During(from_ms, _), Claim::Cell { .. } | Claim::Property(_) | Claim::Answer { .. }) => {
-                    from_ms.max(now_ms).saturating_add(MARGIN_MS)
-                }
-                _ => failed.last_ms().unwrap_or(end_ms),
-            },
-        }
-        .min(end_ms);
-        let (mut script, mut events) = (Vec::new(), (0, 0));
-        for frame in 1..=timeline.branch().last() {
-            let Some(entry) = timeline.entry(frame).filter(|entry| entry.at_ms <= until_ms) else { break };
-            if events.0 != entry.at_ms {
-                events = (entry.at_ms, 0);
+        let margin_ms = failure.at_ms().saturating_add(MARGIN_MS);
+        let script_end_ms = scenario.run_ms.unwrap_or(margin_ms).max(failure.at_ms());
+        let mut end_ms = script_end_ms;
+        let mut required_ms = margin_ms;
+        if let Test::Assertion(failed) = &failure.test {
+            end_ms = failed.last_ms().unwrap_or(scenario.end_ms()).max(failure.at_ms());
+            let is_counted = matches!(failed.claim, Claim::Count { .. } | Claim::Notes { .. });
+            if is_counted || !matches!(failed.when, When::During(..)) {
+                required_ms = end_ms;
             }
+        }
+        let mut script = Vec::new();
+        let mut moment = Moment::default();
+        for frame in 1..=timeline.branch().last() {
+            let Some(entry) = timeline.entry(frame).filter(|entry| entry.at_ms <= end_ms) else { break };
+            moment = moment.at(entry.at_ms);
             match &entry.line {
                 Some(line) => {
-                    let words = line.words.clone();
-                    script.push(Scripted { frame, at_ms: entry.at_ms, events_before: events.1, words });
+                    let is_fault =
+                        kind_of(&entry.action, &failure.world) == Kind::Fault && fault_noun(&entry.action).is_some();
+                    script.push(Scripted { frame, moment, words: line.words.clone(), is_fault });
                 }
-                None => events.1 += 1,
+                None => moment.events += 1,
             }
         }
         let steps_left = if failure.info.loaded.is_some() { PLUGIN_STEPS_MAX } else { STEPS_MAX };
-        Self { scenario, failure, past, fuel, script, until_ms, steps_left }
+        let required_ms = required_ms.min(end_ms);
+        let overtime_steps = steps_left / OVERTIME_SHARE;
+        Self { scenario, failure, past, fuel, script, required_ms, end_ms, overtime_steps, steps_left }
     }
 
-    /// Whether the variant avoids the failure; `None` if the steps have run out. With `records`, it is recorded and has
-    /// steps of its own, so that the final rerun is always possible.
-    pub async fn holds(&mut self, variant: Variant<'_>, mut records: Option<&mut Vec<Record>>) -> Option<bool> {
-        let Fork { mut cursor, mut judge, mut recorder } = self.past.forks[variant.fork].clone();
-        let fork_frame = cursor.position().frame;
-        for &(rule, on) in variant.switches {
+    /// The frames of the scripted and manual faults, including those after the failure.
+    pub fn faults(&self) -> Vec<usize> {
+        self.script.iter().filter(|line| line.is_fault).map(|line| line.frame).collect()
+    }
+
+    /// The variation that leaves out these actions, from the last fork before them.
+    pub fn without(&self, omitted: Vec<usize>) -> Variation {
+        let first = omitted.iter().copied().min().unwrap_or(1);
+        let from_frame = self.fork_at(first - 1).cursor.position().frame;
+        Variation { from_frame, omitted, ..Variation::default() }
+    }
+
+    fn fork_at(&self, frame: usize) -> &'a Fork {
+        let forks = &self.past.forks;
+        &forks[forks.partition_point(|fork| fork.cursor.position().frame <= frame) - 1]
+    }
+
+    pub async fn outcome(&mut self, variation: &Variation) -> Outcome {
+        let mut steps_left = self.steps_left;
+        let outcome = self.play(variation, &mut steps_left, None).await;
+        self.steps_left = steps_left;
+        outcome.unwrap_or(Outcome::Unknown)
+    }
+
+    /// Records a variation, if it holds. It has steps of its own, so that the search for it cannot have used them up.
+    pub async fn good_run(&self, variation: Variation) -> Option<GoodRun> {
+        let mut run = GoodRun { variation: variation.clone(), records: Vec::new(), warnings: Vec::new() };
+        let mut steps_left = RECORDS_MAX;
+        let Outcome::Holds { until_ms } = self.play(&variation, &mut steps_left, Some(&mut run)).await? else {
+            return None;
+        };
+        run.variation.until_ms = until_ms;
+        Some(run)
+    }
+
+    async fn play(
+        &self,
+        variation: &Variation,
+        steps_left: &mut usize,
+        mut recorded: Option<&mut GoodRun>,
+    ) -> Option<Outcome> {
+        let Fork { mut cursor, mut judge, mut recorder } = self.fork_at(variation.from_frame).clone();
+        for &(rule, on) in &variation.switches {
             cursor.take(cursor.world().now_ms(), Action::Switch { rule, on }).ok()?;
         }
-        let is_kept = |line: &&Scripted| line.frame > fork_frame && Some(line.frame) != variant.omitted;
-        let mut script = self.script.iter().filter(is_kept).peekable();
-        let mut own_steps = RECORDS_MAX;
-        let steps_left = if records.is_some() { &mut own_steps } else { &mut self.steps_left };
-        // The first line is due at once, unless the fork is frame 0.
-        let first = script.peek().filter(|line| line.frame == fork_frame + 1);
-        let mut events = first.map_or((0, 0), |line| (line.at_ms, line.events_before));
-        loop {
+        let later = &self.script[self.script.partition_point(|line| line.frame <= variation.from_frame)..];
+        // A fork other than frame 0 is just before a scripted action.
+        let first = later.first().filter(|line| line.frame == variation.from_frame + 1);
+        let moment = first.map_or(Moment::default(), |line| line.moment);
+        let mut player = Player { scenario: self.scenario, variation, script: later, moment, end_ms: self.end_ms };
+        let mut overtime_steps = self.overtime_steps;
+        let mut until_ms = self.end_ms;
+        let mut has_recovered = false;
+        while let Some((at_ms, action)) = player.next(cursor.world()) {
             self.fuel.spend().await;
-            *steps_left = steps_left.checked_sub(1)?;
-            let (due_ms, events_max) =
-                script.peek().map_or((self.until_ms, usize::MAX), |it| (it.at_ms, it.events_before));
-            let is_before =
-                |ms: u64| ms < due_ms || (ms == due_ms && (if events.0 == ms { events.1 } else { 0 }) < events_max);
-            if let Some(next) = earliest(cursor.world()).filter(|next| is_before(next.due_ms)) {
-                events = (next.due_ms, if events.0 == next.due_ms { events.1 + 1 } else { 1 });
-                cursor.take(next.due_ms, next.action).ok()?;
-            } else if let Some(line) = script.next() {
-                let undoes = |action: &Action<Erased>| matches!(action, Action::Switch { rule, .. } if variant.switches.iter().any(|(own, _)| own == rule));
-                // An action that has become impossible is skipped.
-                let action = self.scenario.read_line(cursor.world(), &line.words).ok().filter(|it| !undoes(it));
-                if action.is_none_or(|action| cursor.take(line.at_ms.max(cursor.world().now_ms()), action).is_err()) {
-                    continue;
+            if at_ms > self.required_ms {
+                if overtime_steps == 0 || *steps_left == 0 {
+                    until_ms = at_ms - 1;
+                    break;
                 }
-            } else {
-                break;
+                overtime_steps -= 1;
+            }
+            *steps_left = steps_left.checked_sub(1)?;
+            has_recovered |= at_ms > self.failure.at_ms() && self.is_live(&cursor);
+            let has_cells = recorded.as_ref().is_some_and(|run| run.records.len() < WITH_CELLS_MAX);
+            let before = has_cells.then(|| cursor.world().clone());
+            if cursor.take(at_ms, action).is_err() {
+                continue;
             }
             judge.see(&cursor);
-            if let Some(records) = &mut records {
-                let is_key = cursor.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1);
-                let has_cells = records.len() < WITH_CELLS_MAX || (is_key && records.len() < 2 * WITH_CELLS_MAX);
-                records.extend(recorder.record(&cursor, self.failure, has_cells));
+            if let Some(run) = &mut recorded {
+                run.records.push(recorder.record(before.as_ref(), &cursor, self.failure));
             }
-            if matches!(self.failure.test, Test::Safety(index) if cursor.standings()[index].is_broken) {
-                return Some(false);
+            if let Test::Safety(index) | Test::Liveness(index) = self.failure.test
+                && cursor.standings()[index].is_broken
+            {
+                return Some(Outcome::Fails);
             }
         }
         judge.close(&cursor);
-        Some(match self.failure.test {
-            Test::Safety(_) => true,
-            Test::Liveness(index) => !matches!(cursor.standings()[index].finding, Finding::Broken { .. }),
-            Test::Assertion(_) => judge.outcome().standing == "holds",
-        })
+        if let Some(run) = recorded {
+            run.warnings = config_warnings(cursor.world());
+        }
+        match self.failure.test {
+            Test::Safety(index) if !matches!(cursor.standings()[index].finding, Finding::Holds) => None,
+            Test::Liveness(_) if !has_recovered && !self.is_live(&cursor) => None,
+            Test::Assertion(_) if judge.outcome().standing != "holds" => Some(Outcome::Fails),
+            _ => Some(Outcome::Holds { until_ms }),
+        }
+    }
+
+    /// Whether the failure is one of liveness, and its property holds here.
+    fn is_live(&self, here: &Cursor<Erased>) -> bool {
+        matches!(self.failure.test, Test::Liveness(index) if matches!(here.standings()[index].finding, Finding::Holds))
+    }
+}
+
+/// Interleaves the scheduled events of a variation with the actions of the script.
+struct Player<'a> {
+    scenario: &'a Scenario,
+    variation: &'a Variation,
+    /// The actions that are still to come.
+    script: &'a [Scripted],
+    moment: Moment,
+    end_ms: u64,
+}
+
+impl Player<'_> {
+    /// The next action and its time. A scripted one may have become impossible.
+    fn next(&mut self, world: &World<Erased>) -> Option<(u64, Action<Erased>)> {
+        loop {
+            let limit = self.script.first().map_or(Moment { ms: self.end_ms, events: usize::MAX }, |line| line.moment);
+            if let Some(event) = earliest(world).filter(|event| self.moment.at(event.due_ms) < limit) {
+                self.moment = self.moment.at(event.due_ms);
+                self.moment.events += 1;
+                return Some((event.due_ms, event.action));
+            }
+            let line = self.script.split_off_first()?;
+            if self.variation.omitted.contains(&line.frame) {
+                continue;
+            }
+            match self.scenario.read_line(world, &line.words) {
+                Ok(Action::Switch { rule, .. }) if self.variation.switches.iter().any(|(own, _)| *own == rule) => {}
+                Ok(action) => return Some((line.moment.ms.max(world.now_ms()), action)),
+                Err(_) => {}
+            }
+        }
     }
 }

@@ -1,233 +1,231 @@
-//! Finds a similar run that holds, and the turning point: the step at which the two first differ.
+//! Finds the turning point: the first step at which the failing run differs from the run with the fix.
 
-use super::deeds::fault_noun;
-use super::failure::{Failure, Test};
-use super::record::{Kind, Record};
-use super::rerun::{Reruns, Switches, Variant};
+use super::acts::{self, Telling};
+use super::failure::Failure;
+use super::record::{Kind, Record, index_of};
+use super::rerun::{GoodRun, Outcome, Reruns};
+use super::statement::{Difference, StepFacts, Variation};
 use crate::erased::Erased;
-use crate::model::{Model, Presentation};
-use crate::node::NodeId;
-use crate::world::{Action, Step};
+use crate::model::Presentation;
+use crate::world::Action;
 
-/// With more rules changed than this, a run with the defaults is too different to learn from.
-const SWITCHED_TOGETHER_MAX: usize = 3;
-/// How far to look for a step that has only changed places with another.
+/// Steps that are no further apart than this may only have changed places.
 const REORDER_STEPS: usize = 12;
 const REORDER_MS: u64 = 50;
-
-/// How the run that holds differs at the turning point.
-pub(super) enum Instead {
-    /// The node handles the same event in this way.
-    Otherwise(Record),
-    /// This step happens, which the failing run lacks.
-    Extra(Record),
-    /// The step does not happen.
-    Nothing,
-}
+/// A message that is handled this much earlier or later in the other run is only delayed, and not missing.
+const DELAY_MS: u64 = 1_000;
+/// Once the runs differ in this many ways that a reader cannot see, they are no longer comparable.
+const UNSEEN_MAX: usize = 8;
 
 pub(super) struct Turn {
-    /// The frame of the step, or for [`Instead::Extra`] the last frame before it.
-    pub frame: usize,
-    pub instead: Instead,
-    /// "With the rule on"
-    pub condition: &'static str,
-    /// The step of the run that holds which changes the cells that show the failure.
-    pub awaited: Option<Record>,
+    pub point: Point,
+    pub good: GoodRun,
 }
 
-/// The frame of each scripted fault that was tried, and whether the run holds without it.
-pub(super) type Faults = [(usize, bool)];
+/// Where and how two runs first differ.
+pub(super) enum Point {
+    /// The good run differs at the failing run's record with this index.
+    Step { index: usize, difference: Difference },
+    /// The failing run lacks a step of the good run.
+    Missing { after_frame: usize, step: StepFacts },
+}
 
-/// The rules that prevent the failure: those that the script names, or else as few as possible of those that differ
-/// from their defaults.
-pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Vec<(usize, bool)> {
-    let Failure { info, world, .. } = reruns.failure;
-    let is_change = |(rule, on): &(usize, bool)| Erased::is_on(world.rules(), *rule) != *on;
-    let declared = reruns.scenario.fix().into_iter().flat_map(|fix| fix.switches());
-    let declared = declared.filter_map(|(id, on)| Some((info.find_rule(id)?, on))).filter(is_change).collect();
-    let changed: Vec<_> = info.rules.iter().map(|rule| rule.default).enumerate().filter(is_change).collect();
-    let mut candidates: Vec<Vec<(usize, bool)>> = vec![declared];
-    // A script that declares a failure without a fix says that no rule prevents it.
-    if reruns.scenario.verdict.is_none() || changed.len() <= SWITCHED_TOGETHER_MAX || !candidates[0].is_empty() {
-        candidates.extend(changed.iter().map(|switch| vec![*switch]));
-    }
-    candidates.extend((2..=SWITCHED_TOGETHER_MAX).contains(&changed.len()).then_some(changed));
-    for switches in candidates.into_iter().filter(|switches| !switches.is_empty()) {
-        if reruns.holds(Variant { fork: 0, switches: &switches, omitted: None }, None).await == Some(true) {
-            return switches;
+impl Turn {
+    /// The index of the failing run's record that goes wrong, if one does.
+    pub fn index(&self) -> Option<usize> {
+        match self.point {
+            Point::Step { index, .. } => Some(index),
+            Point::Missing { .. } => None,
         }
     }
-    Vec::new()
 }
 
-/// The first difference to the run with the rules switched. A rule often acts long before it matters, as in an earlier
-/// election, so the rules are switched at the last scripted action at which that still prevents the failure.
-pub(super) async fn with_fix(reruns: &mut Reruns<'_>, switches: &Switches) -> Option<Turn> {
-    let condition = match switches {
-        [] => return None,
-        [(_, true)] => "With the rule on",
-        [(_, false)] => "With the rule off",
-        _ if switches.iter().all(|(_, on)| *on) => "With the rules on",
-        _ => "With the rules switched",
-    };
-    let from = |fork| Variant { fork, switches, omitted: None };
-    let (mut good, mut bad) = (0, reruns.past.forks.len());
-    while good + 1 < bad {
-        let middle = good.midpoint(bad);
-        *(if reruns.holds(from(middle), None).await == Some(true) { &mut good } else { &mut bad }) = middle;
+/// A rule often acts long before it matters, as in an earlier election. So the rules are switched as late as possible,
+/// but before the last witness: after that, a rule can only repair the harm.
+pub(super) async fn find(reruns: &mut Reruns<'_>, fix: &Variation, witnesses: &[usize]) -> Option<Turn> {
+    let harm_frame = witnesses.last().map_or(usize::MAX, |index| reruns.past.records[*index].frame);
+    let last_frame = last_chance(reruns, fix, harm_frame).await;
+    // Of several rules, one may change the start of the run without bearing on the failure.
+    if let Some(&fault) = reruns.faults().first()
+        && fix.switches.len() > 1
+        && let before_fault = reruns.without(vec![fault]).from_frame
+        && before_fault > last_frame
+        && let Some(turn) = compare(reruns, fix, before_fault).await
+    {
+        return Some(turn);
     }
-    // Of several rules, one may change the run from its start without bearing on the failure.
-    let is_fault = |record: &&Record| record.kind == Kind::Fault && fault_noun(&record.step.action).is_some();
-    let first_fault = reruns.past.records.iter().find(is_fault).map(|fault| without(reruns, fault.frame).fork);
-    let late =
-        compare(reruns, from(first_fault.filter(|_| switches.len() > 1).map_or(good, |it| it.max(good))), condition)
-            .await;
-    if good == 0 || switches.len() > 1 {
+    let late = compare(reruns, fix, last_frame).await;
+    if last_frame == 0 || (fix.switches.len() > 1 && late.is_some()) {
         return late;
     }
-    let (late, early) = match (late, compare(reruns, from(0), condition).await) {
-        (Some(late), Some(early)) => (late, early),
-        (late, early) => return late.or(early),
-    };
-    // Of a step that goes wrong again and again in the same way, the first is the turning point.
-    let records = &reruns.past.records;
-    let manner = |turn: &Turn| {
-        let step = &records[super::record::index_of(records, turn.frame)?].step;
-        let kinds: Vec<_> = step.notes.iter().map(Erased::note_kind).collect();
-        let standing = |fields: crate::node::KeyFields| (fields.role, fields.term, fields.leader, fields.committed);
-        let is_idle = step.key_fields.0 == step.key_fields.1 && matches!(turn.instead, Instead::Otherwise(_));
-        Some((step.node, kinds, step.key_fields.0.map(standing))).filter(|_| is_idle && !step.notes.is_empty())
-    };
-    let is_repeated =
-        reruns.failure.info.loaded.is_none() && manner(&early).is_some_and(|it| Some(it) == manner(&late));
-    Some(if is_repeated { early } else { late })
-}
-
-/// Leaves out each scripted fault in turn, the latest first.
-pub(super) async fn try_faults(reruns: &mut Reruns<'_>) -> Vec<(usize, bool)> {
-    let mut faults = Vec::new();
-    for record in reruns.past.records.iter().rev().filter(|record| record.is_ordered && record.kind == Kind::Fault) {
-        let Some(holds) = reruns.holds(without(reruns, record.frame), None).await else { break };
-        faults.push((record.frame, holds));
+    match (compare(reruns, fix, 0).await, late) {
+        (Some(early), Some(late)) if is_same_mistake(&early, &late, reruns) => Some(early),
+        (early, late) => late.or(early),
     }
-    faults
 }
 
-fn without(reruns: &Reruns<'_>, frame: usize) -> Variant<'static> {
-    let fork = reruns.past.forks.partition_point(|fork| fork.cursor.position().frame < frame) - 1;
-    Variant { fork, switches: &[], omitted: Some(frame) }
-}
-
-/// Where no rule prevents the failure, the turning point is the last fault that it needs.
-pub(super) async fn without_fault(reruns: &mut Reruns<'_>, faults: &Faults) -> Option<Turn> {
-    let (frame, _) = *faults.iter().find(|(_, is_needed)| *is_needed)?;
-    let mut good = Vec::new();
-    reruns.holds(without(reruns, frame), Some(&mut good)).await;
-    let awaited = awaited(&good, &reruns.past.records, reruns.failure).map(|index| good.swap_remove(index));
-    Some(Turn { frame, instead: Instead::Nothing, condition: "Without this fault", awaited })
-}
-
-async fn compare(reruns: &mut Reruns<'_>, variant: Variant<'_>, condition: &'static str) -> Option<Turn> {
-    let mut good = Vec::new();
-    reruns.holds(variant, Some(&mut good)).await;
-    let (failure, fork_frame) = (reruns.failure, reruns.past.forks[variant.fork].cursor.position().frame);
-    let records = &reruns.past.records;
-    let is_visible = |record: &Record| {
-        record.step.node.is_some()
-            && (record.notes().next().is_some()
-                || !(record.sent.is_empty() && record.changes().is_empty() && record.step.replies.is_empty()))
-    };
-    let mut own: Vec<&Record> = records.iter().rev().take_while(|record| record.frame > fork_frame).collect();
-    own.retain(|record| record.step.node.is_some());
-    // Both lists are used from their ends.
-    let mut other: Vec<usize> = (0..good.len()).rev().filter(|index| good[*index].step.node.is_some()).collect();
-    let (frame, index, is_same_event) = loop {
-        let next = other.last().map(|index| &good[*index]);
-        let Some(&mine) = own.last() else {
-            let is_due = |index: &&usize| is_visible(&good[**index]);
-            break (failure.frame, Some(*other.iter().rfind(is_due)?), false);
-        };
-        let is_near = |record: &Record| record.step.at_ms <= mine.step.at_ms + REORDER_MS;
-        let near = other.iter().rev().take(REORDER_STEPS).take_while(|index| is_near(&good[**index]));
-        let twin =
-            near.enumerate().find(|(_, index)| is_same_event(mine, &good[**index])).map(|(place, it)| (place, *it));
-        match (twin, next) {
-            (Some((place, index)), _) if is_same_outcome(mine, &good[index], failure) => {
-                own.pop();
-                other.remove(other.len() - 1 - place);
-                // A step that was passed over and has no twin either is the difference.
-                let has_twin =
-                    |theirs: &Record| own.iter().rev().take(REORDER_STEPS).any(|it| is_same_event(it, theirs));
-                if let Some(theirs) = next.filter(|theirs| place > 0 && is_visible(theirs) && !has_twin(theirs)) {
-                    break (mine.frame - 1, good.iter().position(|it| std::ptr::eq(it, theirs)), false);
-                }
-            }
-            (Some((_, index)), _) => break (mine.frame, Some(index), true),
-            (None, Some(theirs)) if theirs.step.at_ms < mine.step.at_ms => {
-                let index = other.pop();
-                if is_visible(theirs) {
-                    break (mine.frame - 1, index, false);
-                }
-            }
-            (None, _) if is_visible(mine) => break (mine.frame, None, false),
-            (None, _) => _ = own.pop(),
+/// The last fork at which switching the rules still prevents the failure, by binary search.
+async fn last_chance(reruns: &mut Reruns<'_>, fix: &Variation, harm_frame: usize) -> usize {
+    let mut frames: Vec<usize> = reruns.past.forks.iter().map(|fork| fork.cursor.position().frame).collect();
+    frames.retain(|frame| *frame < harm_frame);
+    let mut in_time = 0;
+    let mut too_late = frames.len();
+    while in_time + 1 < too_late {
+        let middle = in_time.midpoint(too_late);
+        match reruns.outcome(&Variation { from_frame: frames[middle], ..fix.clone() }).await {
+            Outcome::Holds { .. } => in_time = middle,
+            _ => too_late = middle,
         }
-    };
-    // Of the nodes that would act at this moment, one that shows the failure is the best witness.
-    let index = index.map(|first| {
-        let kinds = |record: &Record| record.notes().map(Erased::note_kind).collect::<Vec<_>>();
-        let at_once = (first..good.len()).take_while(|it| good[*it].step.at_ms <= good[first].step.at_ms + REORDER_MS);
-        let mut alike = at_once.filter(|it| !is_same_event && kinds(&good[*it]) == kinds(&good[first]));
-        let is_witness = |it: &usize| good[*it].step.node.is_some_and(|node| failure.nodes.contains(&node));
-        alike.find(is_witness).filter(|_| good[first].notes().next().is_some()).unwrap_or(first)
-    });
-    let awaited = awaited(&good, records, failure).filter(|awaited| index.is_none_or(|index| *awaited > index));
-    let awaited = awaited.map(|awaited| good.remove(awaited));
-    let instead = match index.map(|index| good.swap_remove(index)) {
-        Some(record) if is_same_event => Instead::Otherwise(record),
-        Some(record) => Instead::Extra(record),
-        None => Instead::Nothing,
-    };
-    Some(Turn { frame, instead, condition, awaited })
+    }
+    frames[in_time]
 }
 
-fn is_same_event(one: &Record, other: &Record) -> bool {
-    let (one_step, other_step) = (&one.step, &other.step);
-    let origin = |record: &Record| record.step.envelope.as_ref().map(|it| (it.from, it.content.word()));
-    one_step.node == other_step.node
-        && match (&one_step.action, &other_step.action) {
-            (Action::Deliver { .. }, Action::Deliver { .. }) => {
-                origin(one) == origin(other) && one.received() == other.received()
+/// Whether a node that makes no progress mishandles the same event at both turning points. Then the first one counts.
+fn is_same_mistake(early: &Turn, late: &Turn, reruns: &Reruns<'_>) -> bool {
+    let idle_step = |turn: &Turn| {
+        let Point::Step { index, difference: Difference::Otherwise { .. } } = turn.point else { return None };
+        let step = &reruns.past.records[index].step;
+        (step.key_fields.0 == step.key_fields.1 && !step.notes.is_empty()).then_some(step)
+    };
+    let Some((early, late)) = idle_step(early).zip(idle_step(late)) else { return false };
+    let progress = |fields: crate::node::KeyFields| (fields.role, fields.term, fields.leader, fields.committed);
+    // A plug-in's notes may all be of one kind.
+    reruns.failure.info.loaded.is_none()
+        && early.node == late.node
+        && early.key_fields.0.map(progress) == late.key_fields.0.map(progress)
+        && early.notes.iter().map(Erased::note_kind).eq(late.notes.iter().map(Erased::note_kind))
+}
+
+/// The turning point against the run in which the rules are switched after `from_frame`.
+async fn compare(reruns: &Reruns<'_>, fix: &Variation, from_frame: usize) -> Option<Turn> {
+    let good = reruns.good_run(Variation { from_frame, ..fix.clone() }).await?;
+    let (records, failure) = (&reruns.past.records, reruns.failure);
+    let first = records.partition_point(|record| record.frame <= from_frame);
+    if first < reruns.past.complete_from {
+        return None;
+    }
+    let mut alignment = Alignment { failing: of_nodes(&records[first..]), good: of_nodes(&good.records) };
+    let mut mismatches = std::iter::from_fn(|| alignment.next_mismatch()).take(UNSEEN_MAX);
+    let point = mismatches.find_map(|mismatch| point_of(mismatch, records, &good.records, failure))?;
+    Some(Turn { point, good })
+}
+
+/// The steps of nodes, the last first.
+fn of_nodes(records: &[Record]) -> Vec<&Record> {
+    records.iter().rev().filter(|record| record.step.node.is_some()).collect()
+}
+
+enum Mismatch<'a> {
+    Outcome { failing: &'a Record, good: &'a Record },
+    OnlyFailing(&'a Record),
+    OnlyGood(&'a Record),
+}
+
+/// Pairs the steps of two runs by their inputs. Both lists are used up from their ends.
+struct Alignment<'a> {
+    failing: Vec<&'a Record>,
+    good: Vec<&'a Record>,
+}
+
+impl<'a> Alignment<'a> {
+    /// The next step that has no twin in the other run, or whose twin does something else.
+    fn next_mismatch(&mut self) -> Option<Mismatch<'a>> {
+        loop {
+            let next_failing = self.failing.last().copied();
+            if let Some(good) = self.good.last().copied()
+                && twin(good, &self.failing).is_none()
+                && next_failing.is_none_or(|it| good.step.at_ms < it.step.at_ms || twin(it, &self.good).is_some())
+            {
+                self.good.pop();
+                if is_visible(good) {
+                    return Some(Mismatch::OnlyGood(good));
+                }
+                continue;
             }
-            (one, other) => one == other,
+            let failing = self.failing.pop()?;
+            match twin(failing, &self.good).map(|index| self.good.remove(index)) {
+                Some(good) if !is_same_outcome(failing, good) => return Some(Mismatch::Outcome { failing, good }),
+                None if is_visible(failing) => return Some(Mismatch::OnlyFailing(failing)),
+                _ => {}
+            }
         }
+    }
 }
 
-/// Whether a reader could not tell two steps apart. The contents of messages and of the disk show only in later steps.
-fn is_same_outcome(one: &Record, other: &Record, failure: &Failure) -> bool {
-    let texts = |record: &Record| -> Vec<String> {
-        let (node, roster) = (record.step.node.unwrap_or(NodeId(0)), failure.world.roster());
-        record.notes().map(|note| Erased::explain(note, node, roster)).collect()
-    };
+/// The index of the step with the same input among the next few of the other run.
+fn twin(record: &Record, others: &[&Record]) -> Option<usize> {
+    let mut next = (0..others.len()).rev().take(REORDER_STEPS);
+    next.find(|index| {
+        let other = others[*index];
+        other.step.at_ms.abs_diff(record.step.at_ms) <= REORDER_MS && other.has_input_of(record)
+    })
+}
+
+fn is_visible(record: &Record) -> bool {
+    record.notes().next().is_some()
+        || !record.sent.is_empty()
+        || !record.changes().is_empty()
+        || !record.step.replies.is_empty()
+}
+
+/// The contents of messages and of the disk are not compared: they show in later steps.
+fn is_same_outcome(one: &Record, other: &Record) -> bool {
     one.sent == other.sent
         && one.step.replies == other.step.replies
+        && one.notes().eq(other.notes())
         && (one.changes.is_none() || other.changes.is_none() || one.changes == other.changes)
-        && (one.notes().eq(other.notes()) || texts(one) == texts(other))
 }
 
-/// The last step that changes a cell that shows the failure, at the first node whose cell does change. A step
-/// that the failing run has too is not awaited, and neither is any step if a safety property is violated.
-fn awaited(good: &[Record], bad: &[Record], failure: &Failure) -> Option<usize> {
-    let has_happened = |step: &Step<Erased>| {
-        !step.notes.is_empty() && bad.iter().any(|it| it.step.node == step.node && it.step.notes == step.notes)
-    };
-    failure.cells.iter().filter(|_| !matches!(failure.test, Test::Safety(_))).find_map(|(node, column)| {
-        let shown = crate::scenario::showing(&failure.world, *node).map(|view| Erased::cell(&view, *column));
-        let writes = |record: &Record| {
-            let change = record.changes().iter().find(|change| change.column == *column);
-            change.filter(|_| record.step.node == Some(*node)).map(|change| Some(&change.now) != shown.as_ref())
-        };
-        let (index, is_other) = good.iter().enumerate().rev().find_map(|(index, it)| Some((index, writes(it)?)))?;
-        (is_other && !has_happened(&good[index].step)).then_some(index)
-    })
+/// What can be said of a mismatch; `None` if a reader would see the same thing happen in both runs.
+fn point_of(mismatch: Mismatch<'_>, records: &[Record], good: &[Record], failure: &Failure) -> Option<Point> {
+    let at = |record: &Record, difference| Some(Point::Step { index: index_of(records, record.frame)?, difference });
+    match mismatch {
+        Mismatch::Outcome { failing, good } => at(failing, acts::difference(failing, good, failure)?),
+        Mismatch::OnlyFailing(step) if step.kind == Kind::Step && !happens_in(good, step) => {
+            at(step, Difference::NotThen)
+        }
+        Mismatch::OnlyGood(step) if step.step.at_ms <= failure.at_ms() => {
+            let step = at_marked_node(step, good, failure);
+            let after = records.iter().rfind(|record| record.step.at_ms < step.step.at_ms || record.frame == 1)?;
+            let after_frame = after.frame.max(last_shared_frame(records, good, step));
+            let facts = acts::of_step(step, failure, Telling::Brief);
+            (!happens_in(records, step)).then_some(Point::Missing { after_frame, step: facts })
+        }
+        _ => None,
+    }
+}
+
+/// The failing run's last step at the time of a missing one that the good run takes before it. Where time stands still,
+/// only this places the missing step.
+fn last_shared_frame(records: &[Record], good: &[Record], missing: &Record) -> usize {
+    let is_at_once = |record: &&Record| record.step.at_ms == missing.step.at_ms;
+    let earlier = good.iter().filter(is_at_once).take_while(|record| record.frame < missing.frame);
+    let mut failing = records.iter().filter(is_at_once);
+    let mut frame = 0;
+    for step in earlier {
+        let mut rest = failing.clone();
+        if let Some(shared) = rest.find(|record| record.has_input_of(step)) {
+            frame = shared.frame;
+            failing = rest;
+        }
+    }
+    frame
+}
+
+/// Whether a run has the same input, or the same notes at the same node, at about the time of a step.
+fn happens_in(run: &[Record], step: &Record) -> bool {
+    let apart_ms = if matches!(step.step.action, Action::Fire { .. }) { REORDER_MS } else { DELAY_MS };
+    let mut near = run.iter().filter(|other| other.step.at_ms.abs_diff(step.step.at_ms) <= apart_ms);
+    near.any(|other| acts::has_deeds_of(other, step))
+}
+
+/// Of the nodes that take a step like this one at this moment, prefers one that shows the failure.
+fn at_marked_node<'a>(first: &'a Record, good: &'a [Record], failure: &Failure) -> &'a Record {
+    let last_ms = (first.step.at_ms + REORDER_MS).min(failure.at_ms());
+    let mut at_once = good.iter().filter(|record| record.frame >= first.frame && record.step.at_ms <= last_ms);
+    let is_marked = |record: &Record| record.step.node.is_some_and(|node| failure.found.nodes.contains(&node));
+    let alike = at_once.find(|record| {
+        is_marked(record) && !first.note_kinds().is_empty() && record.note_kinds() == first.note_kinds()
+    });
+    alike.unwrap_or(first)
 }

@@ -1,283 +1,307 @@
-//! Writes the chosen steps as the lines of the chain.
+//! Writes the English of an explanation from its [`Statements`]. Nothing is chosen or counted here.
 
 use super::super::actions::Description;
-use super::super::caption::sentences_of;
+use super::super::caption::{clock, sentences_of};
 use super::super::words::{beginning, envelope_words};
-use super::deeds::{deeds, deeds_of, difference, effects, fault_noun, is_bare, is_late, negated, shown_change};
-use super::failure::{Failure, Test};
-use super::record::{Change, Kind, Record, index_of};
-use super::select::Item;
-use super::turning::{Faults, Instead, Turn};
+use super::acts::{fault_noun, is_bare};
+use super::failure::Failure;
+use super::phrases::{negated, of_acts, shown_change};
+use super::record::{Change, Record, index_of};
+use super::statement::{Act, Difference, Line, Needs, Remark, Statements, StepFacts, Subject, Variation};
 use super::{ChainEvent, Explanation};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
-use crate::model::{Model, Presentation};
-use crate::network::{Cause, Envelope};
+use crate::model::Presentation;
+use crate::network::Cause;
 use crate::node::NodeId;
-use crate::scenario::{When, envelope_kind};
-use crate::view::{count_of, list_of, say};
+use crate::view::{Phrase, count_of, list_of, say};
 use crate::world::Action;
 
-/// The number of changed cells of one step that a line names.
+/// The number of changed cells in the details of a line.
 const CHANGES_MAX: usize = 3;
 /// A longer message is abbreviated.
-const MESSAGE_CHARS_MAX: usize = 72;
-/// A turning point that recurs this often says so.
-const REPEATS_MIN: usize = 3;
+const MESSAGE_CHARS_MAX: usize = 96;
 
-struct Writer<'a> {
-    records: &'a [Record],
-    failure: &'a Failure,
+pub(super) struct Writer<'a> {
+    pub failure: &'a Failure,
+    /// The steps of the failing run, and of the variation that the statements refer to.
+    pub records: &'a [Record],
+    pub good: &'a [Record],
+}
+
+/// The record of a frame that a statement names.
+fn record_at(records: &[Record], frame: usize) -> &Record {
+    &records[index_of(records, frame).expect("statements are made from records")]
+}
+
+/// Interleaves the phrases of neighbouring steps that have the same ones, so that each is said once of all their nodes.
+fn side_by_side(steps: Vec<Vec<Description>>) -> Vec<Description> {
+    let is_same = |one: &Vec<Description>, other: &Vec<Description>| {
+        one.iter().map(|(_, phrase)| phrase).eq(other.iter().map(|(_, phrase)| phrase))
+    };
+    let mut described = Vec::new();
+    for same in steps.chunk_by(is_same) {
+        for index in 0..same[0].len() {
+            described.extend(same.iter().map(|step| step[index].clone()));
+        }
+    }
+    described
 }
 
 impl Writer<'_> {
+    pub fn explanation(&self, statements: Statements) -> Explanation {
+        let rules = statements.fix.iter().flat_map(|fix| &fix.switches);
+        let mut explanation = Explanation {
+            chain: statements.lines.iter().map(|line| self.event(line)).collect(),
+            needs: statements.needs.as_ref().map(|needs| self.needs(needs)).unwrap_or_default(),
+            rules: rules.map(|(rule, _)| self.failure.info.rules[*rule].id).collect(),
+            ..self.failure.summary()
+        };
+        self.add_scope(&mut explanation, &statements.lines);
+        Explanation { statements, ..explanation }
+    }
+
     fn text(&self, described: Vec<Description>, opening: &str) -> String {
         sentences_of(described, opening, self.failure.world.roster())
     }
 
-    /// The message and the changed cells of a step. Where phrases say what it does, only what they may not say,
-    /// which is more for a step that `is_decisive`.
-    fn detail(&self, index: usize, is_decisive: bool) -> String {
-        let (record, failure) = (&self.records[index], self.failure);
+    fn sentence(&self, node: Option<NodeId>, phrase: Phrase) -> String {
+        self.text(vec![(node, phrase)], "")
+    }
+
+    fn phrases(&self, records: &[Record], step: &StepFacts) -> Vec<Description> {
+        of_acts(record_at(records, step.frame), &step.acts, self.failure)
+    }
+
+    fn event(&self, line: &Line) -> ChainEvent {
+        let failure = self.failure;
+        let mut event = match &line.subject {
+            Subject::Steps(steps) => self.steps(steps),
+            Subject::Missing { after_frame, step, variation } => {
+                let record = record_at(self.good, step.frame);
+                let main = step.acts.iter().find(|act| matches!(act, Act::Note { .. })).unwrap_or(&step.acts[0]);
+                let text = self.text(vec![negated(record, main, failure)], "");
+                let instead = self.text(self.phrases(self.good, step), &self.condition(variation));
+                ChainEvent { instead, ..ChainEvent::at(*after_frame, step.at_ms, text) }
+            }
+            Subject::EarlierAssertion { frame, at_ms } => {
+                let headline = failure.earlier.as_ref().map_or("", |earlier| &earlier.headline);
+                let instead = "This is the first assertion that fails.".to_owned();
+                ChainEvent { instead, ..ChainEvent::at(*frame, *at_ms, format!("{headline}.")) }
+            }
+            Subject::Deadline { at_ms, is_end } => {
+                let opening = if *is_end { "The run ends" } else { "Time is up" };
+                ChainEvent::at(failure.frame, *at_ms, format!("{opening}. {}.", failure.headline))
+            }
+        };
+        // The headline of an assertion may not say what was found.
+        if event.last_frame == failure.frame && failure.is_assertion && failure.found.words != failure.headline {
+            let is_last = matches!(line.subject, Subject::Deadline { .. }) || failure.deadline_ms.is_none();
+            if is_last && event.detail.is_empty() && event.instead.is_empty() {
+                event.detail = format!("{}.", failure.found.words);
+            }
+        }
+        let mut sentences = Vec::new();
+        for remark in &line.remarks {
+            let sentence = self.remark(remark, line, &event);
+            if matches!(remark, Remark::Instead { .. }) {
+                event.instead = sentence;
+            } else if !sentences.contains(&sentence) {
+                sentences.push(sentence);
+            }
+        }
+        sentences.insert(0, event.text);
+        ChainEvent { text: sentences.join(" "), ..event }
+    }
+
+    fn steps(&self, steps: &[StepFacts]) -> ChainEvent {
+        let (first, last) = (&steps[0], &steps[steps.len() - 1]);
+        let text = self.text(side_by_side(steps.iter().map(|step| self.phrases(self.records, step)).collect()), "");
+        let mut details = steps.iter().filter(|step| step.node.is_some()).map(|step| self.detail(step));
+        let mut detail = details.next().unwrap_or_default();
+        if details.any(|other| other != detail) {
+            detail.clear();
+        }
+        let event = ChainEvent::at(first.frame, first.at_ms, text);
+        ChainEvent { last_frame: last.frame, last_time_ms: last.at_ms as f64, detail, ..event }
+    }
+
+    /// The message and the changed cells of a step, as they are. The notes of a compiled protocol say enough about both,
+    /// except for the cells that show the failure.
+    fn detail(&self, step: &StepFacts) -> String {
+        let (record, failure) = (record_at(self.records, step.frame), self.failure);
         let roster = failure.world.roster();
-        let is_bare = is_bare(record, failure) || (is_decisive && failure.info.loaded.is_some());
+        let is_raw = failure.info.loaded.is_some() || is_bare(record, failure);
         let mut parts = Vec::new();
         if let Some((envelope, (kind, from))) = record.step.envelope.as_ref().zip(record.received()) {
             let content = beginning(&envelope_words::<Erased>(envelope, roster), MESSAGE_CHARS_MAX);
-            if is_bare && !content.is_empty() {
+            if is_raw && !content.is_empty() {
                 parts.push(format!("{kind} from {} ({content})", roster.name(from)));
-            } else if !is_bare && is_late(self.records, index) {
-                parts.push(format!("On a delayed {kind} from {}", roster.name(from)));
             }
         }
-        let is_restart = record.kind == Kind::Repair;
         let mut changes: Vec<&Change> = record.changes().iter().collect();
-        let is_rewritten = |change: &Change| {
-            let later = self.records[index + 1..].iter().filter(|it| it.step.node == record.step.node);
-            later.flat_map(Record::changes).any(|it| it.column == change.column)
-        };
-        let is_news = |change: &Change| {
-            let is_marked = record.step.node.is_some_and(|node| failure.cells.contains(&(node, change.column)));
-            is_marked && change.now.tone.is_empty() && (is_decisive || !is_rewritten(change))
-        };
-        let is_lost = |change: &Change| {
-            is_restart
-                && change.was.values != change.now.values
-                && (is_decisive || failure.info.columns[change.column].is_durable)
-        };
-        changes.retain(|change| is_bare || is_lost(change) || is_news(change));
-        sort_by_key(&mut changes, |change| {
-            (is_restart && !change.now.values.is_empty(), !failure.is_about(change.column))
-        });
-        let title = |change: &Change| failure.info.columns[change.column].title;
-        let changes = changes.into_iter().take(CHANGES_MAX);
-        parts.extend(changes.map(|change| format!("{}: {}", title(change), shown_change(&change.was, &change.now))));
+        changes.retain(|change| is_raw || record.is_outside() || failure.is_about(change.column));
+        sort_by_key(&mut changes, |change| !failure.is_about(change.column));
+        for change in changes.into_iter().take(CHANGES_MAX) {
+            let title = failure.info.columns[change.column].title;
+            parts.push(format!("{title}: {}", shown_change(&change.was, &change.now)));
+        }
         parts.join(" · ")
     }
 
-    /// The messages that were lost, with the causes.
-    fn losses(&self) -> impl DoubleEndedIterator<Item = &(Envelope<<Erased as Model>::Message>, Cause)> {
-        self.records.iter().flat_map(|record| &record.step.lost)
+    /// "With the rule on, "
+    fn condition(&self, variation: &Variation) -> String {
+        if let Some(frame) = variation.omitted.first() {
+            let step = &record_at(self.records, *frame).step;
+            return format!("Without the {} at {}, ", fault_noun(&step.action).unwrap_or("action"), clock(step.at_ms));
+        }
+        let condition = match variation.switches[..] {
+            [(_, true)] => "With the rule on, ",
+            [(_, false)] => "With the rule off, ",
+            _ if variation.switches.iter().all(|(_, on)| *on) => "With the rules on, ",
+            _ => "With the rules switched, ",
+        };
+        condition.to_owned()
     }
 
-    fn event(&self, item: &[usize], is_decisive: bool) -> ChainEvent {
-        let (first, last) = (&self.records[item[0]], item[item.len() - 1]);
-        let mut described: Vec<_> = item.iter().flat_map(|index| deeds(self.records, *index, self.failure)).collect();
-        let is_idle = first.kind == Kind::Step && first.step.node.is_some() && first.changes().is_empty();
-        if is_idle && effects(first, self.failure).is_empty() {
-            described.extend(item.iter().map(|index| (self.records[*index].step.node, say("@ ~do nothing", &[]))));
-        }
-        let is_own = |sent: u64| item.iter().any(|index| self.records[*index].frame as u64 == sent);
-        // A loss that a fault's own line explains is news only where it hits a node that shows the failure.
-        let is_news = |to, cause| match cause {
-            Cause::Chance | Cause::Full => true,
-            Cause::Cut | Cause::Trapped => {
-                self.failure.nodes.contains(&to) && self.failure.cause(self.records) != Some(last)
+    fn remark(&self, remark: &Remark, line: &Line, event: &ChainEvent) -> String {
+        // Another step is placed by its frame if the clock cannot tell it from this line.
+        let place = |frame: usize, ms: u64| match clock(ms) {
+            time if time == clock(event.time_ms as u64) => format!("frame {frame}"),
+            time => time,
+        };
+        let is_alone = matches!(&line.subject, Subject::Steps(steps) if steps.len() == 1);
+        match remark {
+            Remark::SentEarlier { kind, from, sent_frame, sent_ms, .. } => {
+                self.sentence(None, say("the $0 from $1 was sent at $2", &[kind, from, &place(*sent_frame, *sent_ms)]))
             }
-            _ => false,
-        };
-        let lost = self.losses().filter(|(it, cause)| is_own(it.sent_frame) && is_news(it.to, *cause));
-        let lost: Vec<_> = lost.map(|(envelope, _)| (envelope_kind::<Erased>(envelope), envelope.to)).collect();
-        if let Some((kind, _)) = lost.first().filter(|_| !first.is_outside()) {
-            let mut receivers: Vec<NodeId> = lost.iter().filter(|(its, _)| its == kind).map(|(_, to)| *to).collect();
-            sort_by_key(&mut receivers, |node| *node);
-            receivers.dedup();
-            described.push((None, say("the $0 to $1 ^be lost", &[kind, &receivers])));
+            Remark::Lost { kind, to, .. } => self.sentence(None, say("its $0 to $1 ^be lost", &[kind, to])),
+            Remark::Ends { frame, end_frame, end_ms, is_partial } => {
+                self.end_of_fault(record_at(self.records, *frame), &place(*end_frame, *end_ms), *is_partial, is_alone)
+            }
+            Remark::Repeats { frame, count, last_frame, last_ms, is_identical } => {
+                let record = record_at(self.records, *frame);
+                let until = place(*last_frame, *last_ms);
+                let phrase = match (record.received(), &record.step.action) {
+                    _ if *is_identical => say("@ ~do this $0 more times, until $1", &[count, &until]),
+                    (Some((kind, from)), _) => {
+                        say("@ ~get $0 more $2 messages from $3, until $1", &[count, &until, &kind, &from])
+                    }
+                    (_, Action::Fire { timer, .. }) => {
+                        let title = Erased::timer_title(timer, self.failure.world.roster());
+                        say("the timer “$2” ^run out $0 more times at @, until $1", &[count, &until, &title])
+                    }
+                    _ => say("@ ~handle this event $0 more times, until $1", &[count, &until]),
+                };
+                self.sentence(record.step.node, phrase)
+            }
+            Remark::NeverArrive { kind, from, to, cause, count, first_frame, first_ms } => {
+                let template = match (count, cause) {
+                    (1, Cause::Cut) => "the $1 from $2 to $3 at $4 was lost on a cut link",
+                    (1, _) => "the $1 from $2 to $3 at $4 was lost",
+                    (_, Cause::Cut) => "since $4, $0 $1 messages from $2 to $3 were lost on a cut link",
+                    _ => "since $4, $0 $1 messages from $2 to $3 were lost",
+                };
+                self.sentence(None, say(template, &[count, kind, from, to, &place(*first_frame, *first_ms)]))
+            }
+            Remark::Awaited { step, variation } => self.text(self.phrases(self.good, step), &self.condition(variation)),
+            Remark::Warning(warning) => warning.clone(),
+            Remark::Instead { frame, difference, variation } => {
+                self.instead(record_at(self.records, *frame), difference, &self.condition(variation), is_alone)
+            }
         }
-        let detail = self.detail(last, is_decisive);
-        let is_shared =
-            |index: &usize| self.records[*index].step.node.is_none() || self.detail(*index, is_decisive) == detail;
-        let detail = if item.iter().all(is_shared) { detail } else { String::new() };
-        let text = self.text(described, "");
-        ChainEvent { frame: first.frame, time_ms: first.step.at_ms as f64, text, detail, instead: String::new() }
     }
 
-    /// What the run that holds does at the turning point.
-    fn instead(&self, turn: &Turn) -> String {
-        let (failure, opening) = (self.failure, format!("{}, ", turn.condition));
-        let own = index_of(self.records, turn.frame).map(|index| &self.records[index]);
-        let phrases = match (&turn.instead, own) {
-            (Instead::Extra(other), _) => return self.text(deeds_of(other, false, failure), &opening),
-            (Instead::Otherwise(other), Some(own)) => difference(own, other, failure),
-            (_, Some(own)) if own.is_outside() => match &turn.awaited {
-                Some(awaited) => return self.text(deeds_of(awaited, false, failure), &opening),
-                None => return format!("{opening}nothing fails."),
-            },
-            _ => Vec::new(),
+    fn end_of_fault(&self, fault: &Record, place: &str, is_partial: bool, is_alone: bool) -> String {
+        let is_down = matches!(fault.step.action, Action::Crash { .. } | Action::Wipe { .. } | Action::Leave { .. });
+        let template = match fault.step.action {
+            _ if is_down || fault.step.is_cut_short => "@ ~restart at $0",
+            Action::Pause { .. } => "@ ~be paused until $0",
+            _ if is_partial => "part of the $1 ^be healed at $0",
+            Action::Cut { .. } | Action::Partition { .. } if is_alone => "the $1 ^end at $0",
+            _ if is_alone => "this ^last until $0",
+            _ => "one $1 ^last until $0",
         };
-        if phrases.is_empty() {
-            let is_timer = own.is_some_and(|own| matches!(own.step.action, Action::Fire { .. }));
-            let is_early = is_timer && matches!(turn.instead, Instead::Nothing);
-            return opening + if is_early { "this timer does not run out now." } else { "this does not happen." };
-        }
-        self.text(phrases.into_iter().map(|phrase| (own.and_then(|own| own.step.node), phrase)).collect(), &opening)
+        self.sentence(fault.node(), say(template, &[&place, &fault_noun(&fault.step.action).unwrap_or("fault")]))
     }
 
-    /// The last line of a failure that no step causes: what was awaited, and why it did not come.
-    fn deadline(&self, turn: Option<&Turn>) -> ChainEvent {
-        let Failure { frame, world, fact, nodes, .. } = self.failure;
-        let awaited = turn.filter(|turn| !matches!(turn.instead, Instead::Nothing)).and_then(|it| it.awaited.as_ref());
-        let mut details = Vec::from_iter(awaited.map(|it| {
-            let text = self.text(deeds_of(it, false, self.failure), "What should have happened: ");
-            match it.received().filter(|_| !is_bare(it, self.failure)) {
-                Some((kind, from)) => {
-                    format!("{}, on {kind} from {}.", text.trim_end_matches('.'), world.roster().name(from))
+    fn instead(&self, own: &Record, difference: &Difference, condition: &str, is_alone: bool) -> String {
+        let described = match difference {
+            Difference::Otherwise { other, omits } => {
+                let omitted = omits.iter().map(|act| negated(own, act, self.failure));
+                self.phrases(self.good, other).into_iter().chain(omitted).collect()
+            }
+            Difference::NotThen => {
+                let template = match own.step.action {
+                    Action::Fire { .. } => "this timer ^do not run out at @ now",
+                    _ if is_alone => "this ^do not happen now",
+                    _ => "this ^do not happen at @ now",
+                };
+                vec![(own.step.node, say(template, &[]))]
+            }
+        };
+        self.text(described, condition)
+    }
+
+    fn needs(&self, needs: &Needs) -> String {
+        let mut counts: Vec<(&str, u64)> = Vec::new();
+        for noun in needs.faults.iter().filter_map(|frame| fault_noun(&record_at(self.records, *frame).step.action)) {
+            match counts.iter_mut().find(|(its, _)| *its == noun) {
+                Some((_, count)) => *count += 1,
+                None => counts.push((noun, 1)),
+            }
+        }
+        let counted = |(noun, count): &(&str, u64)| {
+            let word = ["no", "one", "two", "three", "four", "five", "six"].get(*count as usize);
+            word.map_or_else(|| count_of(*count, noun), |word| format!("{word}{}", &count_of(*count, noun)[1..]))
+        };
+        let without = match needs.faults.len() {
+            0 if needs.is_lossy => return "No crash or cut, on this lossy network.".to_owned(),
+            0 => return "No crash, cut or lost message. These events are enough.".to_owned(),
+            1 => "it",
+            2 => "one or the other",
+            _ => "any one of them",
+        };
+        let mut list = list_of(&counts.iter().map(counted).collect::<Vec<_>>());
+        list[..1].make_ascii_uppercase();
+        let network = if needs.is_lossy { ", on this lossy network" } else { "" };
+        format!("{list}{network}. Without {without}, this failure does not happen.")
+    }
+
+    /// Lists the nodes, columns and frames that the chain is about, the most important first.
+    fn add_scope(&self, explanation: &mut Explanation, lines: &[Line]) {
+        let failure = self.failure;
+        let mut steps: Vec<&Record> = Vec::new();
+        let mut turn = None;
+        let mut frames = vec![failure.frame];
+        for line in lines.iter().rev() {
+            if let Subject::Steps(own) = &line.subject {
+                steps.extend(own.iter().map(|step| record_at(self.records, step.frame)));
+            }
+            for remark in &line.remarks {
+                match remark {
+                    Remark::Ends { end_frame, .. } => frames.push(*end_frame),
+                    Remark::Instead { frame, .. } => turn = Some(record_at(self.records, *frame)),
+                    _ => {}
                 }
-                None => text,
-            }
-        }));
-        let node_of = |(it, cause): &(Envelope<_>, Cause)| {
-            let is_fault = matches!(cause, Cause::Cut | Cause::Trapped | Cause::Chance | Cause::ByHand | Cause::Full);
-            let is_later = turn.is_none_or(|turn| it.sent_frame >= turn.frame as u64);
-            (is_fault && is_later && nodes.contains(&it.to)).then_some(it.to)
-        };
-        if let Some(last @ (envelope, cause)) = self.losses().rfind(|loss| node_of(loss).is_some()) {
-            let kind = envelope_kind::<Erased>(envelope);
-            let has_come =
-                |it: &Record| it.step.node == Some(envelope.to) && it.received() == Some((kind, envelope.from));
-            let since = self.records.iter().rfind(|it| has_come(it)).map_or(0, |it| it.frame as u64);
-            let is_alike = |loss: &&(Envelope<_>, Cause)| {
-                node_of(loss) == node_of(last) && envelope_kind::<Erased>(&loss.0) == kind && loss.0.sent_frame > since
-            };
-            if let count @ 1.. = self.losses().filter(is_alike).count() {
-                let (what, to) = (count_of(count as u64, &format!("{kind} message")), world.roster().name(envelope.to));
-                let why =
-                    if matches!(cause, Cause::Chance | Cause::ByHand) { String::new() } else { format!(": {cause}") };
-                details.push(format!("{what} to {to} never arrived{why}."));
             }
         }
-        let is_end = matches!(&self.failure.test, Test::Assertion(failed) if failed.when == When::End);
-        let opening = if is_end { "The run ends." } else { "Time is up." };
-        let (text, detail) = (format!("{opening} {fact}."), details.join(" "));
-        ChainEvent { frame: *frame, time_ms: world.now_ms() as f64, text, detail, instead: String::new() }
-    }
-}
-
-/// How often the node of a step later takes one with the same kinds of notes.
-fn repeats(records: &[Record], index: usize) -> usize {
-    let kinds = |record: &Record| record.notes().map(Erased::note_kind).collect::<Vec<_>>();
-    let (record, own) = (&records[index], kinds(&records[index]));
-    let is_alike =
-        |other: &&Record| other.step.node == record.step.node && other.kind == Kind::Step && kinds(other) == own;
-    if own.is_empty() { 0 } else { records[index + 1..].iter().filter(is_alike).count() }
-}
-
-/// The faults without which the run holds.
-fn needs(records: &[Record], faults: &Faults) -> String {
-    let mut counts: Vec<(&str, u64)> = Vec::new();
-    for (frame, _) in faults.iter().rev().filter(|(_, is_needed)| *is_needed) {
-        let Some(noun) = index_of(records, *frame).and_then(|it| fault_noun(&records[it].step.action)) else {
-            continue;
-        };
-        match counts.iter_mut().find(|(its, _)| *its == noun) {
-            Some((_, count)) => *count += 1,
-            None => counts.push((noun, 1)),
-        }
-    }
-    let counted = |(noun, count): &(&str, u64)| {
-        let word = ["no", "one", "two", "three", "four", "five", "six"].get(*count as usize);
-        word.map_or_else(|| count_of(*count, noun), |word| format!("{word}{}", &count_of(*count, noun)[1..]))
-    };
-    let is_faulty = |record: &Record| fault_noun(&record.step.action).is_some() || !record.step.lost.is_empty();
-    let without = match counts.iter().map(|(_, count)| count).sum() {
-        0 if records.iter().any(is_faulty) => return String::new(),
-        0 => return "None. This order of events is enough.".to_owned(),
-        1 => "it",
-        2 => "one or the other",
-        _ => "any one of them",
-    };
-    let mut list = list_of(&counts.iter().map(counted).collect::<Vec<_>>());
-    list[..1].make_ascii_uppercase();
-    format!("{list}. Without {without}, nothing fails.")
-}
-
-pub(super) fn write(
-    records: &[Record],
-    failure: &Failure,
-    items: &[Item],
-    turn: Option<&Turn>,
-    faults: &Faults,
-) -> Explanation {
-    let (writer, roster) = (Writer { records, failure }, failure.world.roster());
-    let cause = failure.cause(records).map(|index| vec![index]);
-    let items: Vec<&Item> = items.iter().chain(&cause).collect();
-    let mut chain = Vec::new();
-    for item in &items {
-        let is_here = |turn: &&Turn| item.iter().any(|index| records[*index].frame == turn.frame);
-        let turn = turn.filter(is_here).filter(|turn| !matches!(turn.instead, Instead::Extra(_)));
-        let mut event = writer.event(item, turn.is_some() || cause.as_ref() == Some(*item));
-        if let Some(turn) = turn {
-            event.instead = writer.instead(turn);
-            // Where nothing happens in time, it is often because the same thing keeps happening. A plug-in's
-            // notes may all be of one kind.
-            if let (None, None, repeats @ REPEATS_MIN..) = (&cause, &failure.info.loaded, repeats(records, item[0])) {
-                event.text = format!("{} This recurs {repeats} times.", event.text);
+        for node in failure.found.nodes.iter().copied().chain(steps.iter().filter_map(|step| step.node())) {
+            let name = failure.world.roster().name(node).to_owned();
+            if !explanation.nodes.contains(&name) {
+                explanation.nodes.push(name);
             }
         }
-        chain.push(event);
-    }
-    let mut last = if cause.is_some() { chain.pop().expect("the cause has a line") } else { writer.deadline(turn) };
-    // An assertion's headline may not say what was found.
-    if cause.is_some() && matches!(failure.test, Test::Assertion(_)) && last.detail.is_empty() {
-        last.detail = format!("{}.", failure.fact);
-    }
-    let line = |frame, time_ms: u64, text, instead| ChainEvent {
-        frame,
-        time_ms: (time_ms as f64).min(last.time_ms),
-        text,
-        detail: String::new(),
-        instead,
-    };
-    chain.extend(match (turn, &failure.earlier) {
-        (Some(turn @ Turn { instead: Instead::Extra(other), .. }), _) => {
-            let (node, first) = deeds_of(other, false, failure).swap_remove(0);
-            let lack = node.and_then(|node| negated(&first, node, failure));
-            let text = writer.text(vec![(node, lack.unwrap_or_else(|| say("nothing ^happen at @", &[])))], "");
-            Some(line(turn.frame, other.step.at_ms, text, writer.instead(turn)))
+        let changed = turn.iter().chain(&steps).flat_map(|step| step.changes()).map(|change| change.column);
+        for column in failure.found.cells.iter().map(|(_, column)| *column).chain(changed) {
+            let id = failure.info.columns[column].id;
+            if !explanation.columns.contains(&id) {
+                explanation.columns.push(id);
+            }
         }
-        (None, Some((frame, time_ms, found))) => {
-            Some(line(*frame, *time_ms, format!("{found}."), "This is where the run first goes wrong.".to_owned()))
-        }
-        _ => None,
-    });
-    sort_by_key(&mut chain, |event| event.frame);
-    chain.push(last);
-    for index in (1..chain.len()).rev() {
-        chain[index - 1].time_ms = chain[index - 1].time_ms.min(chain[index].time_ms);
+        frames.extend(steps.iter().flat_map(|step| [Some(step.frame), step.sender_frame()]).flatten());
+        sort_by_key(&mut frames, |frame| *frame);
+        frames.dedup();
+        explanation.frames = frames;
     }
-    let steps = || items.iter().rev().flat_map(|item| item.iter()).map(|index| &records[*index]);
-    let (mut nodes, mut columns, mut frames) = (Vec::new(), Vec::new(), vec![failure.frame]);
-    for node in failure.nodes.iter().copied().chain(steps().filter_map(Record::node)) {
-        let name = roster.name(node).to_owned();
-        nodes.extend((!nodes.contains(&name)).then_some(name));
-    }
-    let changed = steps().flat_map(Record::changes).map(|change| change.column);
-    for column in failure.cells.iter().map(|(_, column)| *column).chain(changed) {
-        let id = failure.info.columns[column].id;
-        columns.extend((!columns.contains(&id)).then_some(id));
-    }
-    frames.extend(steps().flat_map(|record| [Some(record.frame), record.sender_frame()]).flatten());
-    sort_by_key(&mut frames, |frame| *frame);
-    frames.dedup();
-    Explanation { chain, needs: needs(records, faults), nodes, columns, frames, ..failure.summary() }
 }

@@ -1,0 +1,257 @@
+//! Picks the [`Act`]s that tell a step: its notes and answers, or else its input, its messages and its cells.
+
+use std::cmp::Reverse;
+
+use super::super::caption::phrase_of;
+use super::failure::Failure;
+use super::record::{Change, Kind, Record};
+use super::statement::{Act, Difference, StepFacts};
+use crate::collections::sort_by_key;
+use crate::erased::{Erased, Value};
+use crate::model::{Model, Presentation};
+use crate::network::Treatment;
+use crate::node::{AnswerKind, Importance, NodeId};
+use crate::view::{Content, Tense, Voice};
+use crate::world::Action;
+
+/// The number of cells of one step that a sentence names.
+const CHANGES_MAX: usize = 2;
+/// A longer cell does not fit into a sentence.
+const CELL_CHARS_MAX: usize = 16;
+
+/// How much of a step to tell.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Telling {
+    Brief,
+    /// For a witness, the turning point and the failure, where any note may be the one that matters.
+    Full,
+}
+
+impl Telling {
+    fn notes_max(self, kind: Kind) -> usize {
+        match (self, kind) {
+            (Self::Brief, Kind::Step) => 2,
+            (Self::Brief, _) => 1,
+            (Self::Full, _) => 4,
+        }
+    }
+
+    fn answers_max(self) -> usize {
+        if self == Self::Full { 3 } else { 1 }
+    }
+}
+
+/// What a fault is called when faults are counted; `None` for any other action, such as a change of a parameter.
+pub(super) fn fault_noun(action: &Action<Erased>) -> Option<&'static str> {
+    let treated = |what| match what {
+        Treatment::Drop => "lost message",
+        Treatment::Duplicate => "duplicated message",
+        Treatment::Delay { .. } => "delayed message",
+    };
+    Some(match action {
+        Action::Crash { .. } | Action::CrashAfter { .. } => "crash",
+        Action::Leave { .. } => "departure",
+        Action::Pause { .. } => "pause",
+        Action::Wipe { .. } | Action::Corrupt { .. } => "disk failure",
+        Action::Disk { .. } => "slow disk",
+        Action::Clock { .. } => "drifting clock",
+        Action::Hold { .. } => "held timer",
+        Action::Cut { .. } => "cut",
+        Action::Partition { .. } => "partition",
+        Action::Link { .. } | Action::Network { .. } => "network change",
+        Action::Chaos { .. } => "random fault period",
+        Action::Drop { .. } => treated(Treatment::Drop),
+        Action::Duplicate { .. } => treated(Treatment::Duplicate),
+        Action::Delay { by_ms, .. } => treated(Treatment::Delay { by_ms: *by_ms }),
+        Action::Trap { trap } if trap.nth.is_none() => "message filter",
+        Action::Trap { trap } => treated(trap.what),
+        Action::Settings { settings } => return fault_noun(settings.first()?),
+        _ => return None,
+    })
+}
+
+pub(super) fn importance_of(note: &Value) -> Importance {
+    Erased::importance(note).unwrap_or(Importance::Key)
+}
+
+/// Whether the protocol has no phrase for what a step does, so that its input and its cells have to be named.
+pub(super) fn is_bare(record: &Record, failure: &Failure) -> bool {
+    let notes = main_notes(record, 1);
+    notes.iter().all(|index| Erased::narrate(&record.step.notes[*index], None, failure.world.roster()).is_none())
+}
+
+/// The indices of a step's most important notes, in their order.
+fn main_notes(record: &Record, notes_max: usize) -> Vec<usize> {
+    let importance = |index: &usize| importance_of(&record.step.notes[*index]);
+    let mut notes: Vec<usize> = (0..record.step.notes.len()).collect();
+    sort_by_key(&mut notes, |index| Reverse(importance(index)));
+    let Some(highest) = notes.first().map(importance) else { return notes };
+    notes.retain(|index| importance(index) >= highest.min(Importance::Detail));
+    notes.truncate(if highest == Importance::Trivial { 1 } else { notes_max });
+    sort_by_key(&mut notes, |index| *index);
+    notes
+}
+
+fn note_act(record: &Record, index: usize) -> Act {
+    Act::Note { index, kind: Erased::note_kind(&record.step.notes[index]) }
+}
+
+fn change_act(change: &Change) -> Act {
+    let text = |cell: &Content| if cell.values.is_empty() { String::new() } else { cell.text.clone() };
+    Act::Changes { column: change.column, was: text(&change.was), now: text(&change.now) }
+}
+
+/// The first of these kinds of message, with its receivers.
+fn send_act(sent: &[(&'static str, NodeId)]) -> Option<Act> {
+    let (kind, _) = *sent.first()?;
+    let mut to: Vec<NodeId> = sent.iter().filter(|(its, _)| *its == kind).map(|(_, to)| *to).collect();
+    to.dedup();
+    Some(Act::Sends { kind, to })
+}
+
+fn facts(record: &Record, acts: Vec<Act>) -> StepFacts {
+    StepFacts { frame: record.frame, at_ms: record.step.at_ms, node: record.step.node, acts }
+}
+
+/// What happens in a step. There is at least one act.
+pub(super) fn of_step(record: &Record, failure: &Failure, telling: Telling) -> StepFacts {
+    let step = &record.step;
+    let is_bare = is_bare(record, failure);
+    let notes = main_notes(record, telling.notes_max(record.kind));
+    let answers = main_answers(record, telling, !notes.is_empty());
+    let mut acts = Vec::from_iter(input(record, is_bare, &answers));
+    acts.extend(notes.iter().map(|index| note_act(record, *index)));
+    if notes.is_empty() && answers.is_empty() && record.kind != Kind::Repair {
+        acts.extend(send_act(&record.sent));
+    }
+    acts.extend(answers.into_iter().map(|index| Act::Answers { index }));
+    if step.is_cut_short {
+        acts.push(Act::IsCutShort);
+    }
+    acts.extend(main_changes(record, failure, telling, is_bare));
+    facts(record, acts)
+}
+
+/// What sets off a step, unless its notes or its answer say so.
+fn input(record: &Record, is_bare: bool, answers: &[usize]) -> Option<Act> {
+    let step = &record.step;
+    match (&step.action, record.received()) {
+        _ if step.node.is_none() => Some(Act::Action),
+        _ if record.kind == Kind::Step && !is_bare => None,
+        (Action::Deliver { .. }, Some((kind, from))) => Some(Act::Receives { kind, from }),
+        (Action::Fire { .. }, _) => Some(Act::TimesOut),
+        (Action::Request { request, .. }, _) => {
+            let is_answered = answers.iter().any(|index| step.replies[*index].0 == *request);
+            (!is_answered).then_some(Act::GetsRequest)
+        }
+        _ => Some(Act::Action),
+    }
+}
+
+/// The indices of the answers to tell. An immediate "done" adds nothing to a note, unless it is the result of a read.
+fn main_answers(record: &Record, telling: Telling, has_notes: bool) -> Vec<usize> {
+    let replies = &record.step.replies;
+    let is_read = |index: &usize| Erased::is_read(&replies[*index].0);
+    let is_implied = |index: &usize| {
+        let is_done = replies[*index].1.kind() == AnswerKind::Done;
+        telling == Telling::Brief && record.kind == Kind::Request && has_notes && is_done && !is_read(index)
+    };
+    let mut answers: Vec<usize> = (0..replies.len()).filter(|index| !is_implied(index)).collect();
+    sort_by_key(&mut answers, |index| !is_read(index));
+    answers.truncate(telling.answers_max());
+    sort_by_key(&mut answers, |index| *index);
+    answers
+}
+
+fn is_short(cell: &Content) -> bool {
+    cell.text.chars().count() <= CELL_CHARS_MAX
+}
+
+/// The changed cells that the notes may not tell: what a restart has forgotten, and what a bare step has done.
+fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: bool) -> Vec<Act> {
+    let is_only_change = record.kind == Kind::Step && record.changes().len() == 1;
+    let is_news = |change: &&Change| {
+        let is_marked = failure.is_about(change.column);
+        if record.kind == Kind::Repair {
+            let is_forgotten = !change.was.values.is_empty() && change.was.values != change.now.values;
+            return is_forgotten
+                && (failure.info.columns[change.column].is_durable
+                    || (telling == Telling::Full && failure.is_lasting(change.column) && change.now.tone.is_empty()));
+        }
+        let is_lasting = telling == Telling::Full && record.kind == Kind::Step && failure.is_lasting(change.column);
+        is_bare
+            && record.step.replies.is_empty()
+            && (is_marked || is_lasting || change.was.tone != change.now.tone || is_only_change)
+    };
+    let mut changes: Vec<&Change> = record.changes().iter().filter(is_news).collect();
+    changes.retain(|change| is_short(&change.was) && is_short(&change.now));
+    sort_by_key(&mut changes, |change| !failure.is_about(change.column));
+    changes.into_iter().take(CHANGES_MAX).map(change_act).collect()
+}
+
+/// Whether `record` does at the same node what would be told of `other`: one of its notes, or else its input.
+pub(super) fn has_deeds_of(record: &Record, other: &Record) -> bool {
+    let Some(&main) = main_notes(other, 1).first() else { return record.has_input_of(other) };
+    record.step.node == other.step.node && record.step.notes.contains(&other.step.notes[main])
+}
+
+/// How `good` differs from `own`, when both handle the same event; `None` if a reader would see no difference.
+pub(super) fn difference(own: &Record, good: &Record, failure: &Failure) -> Option<Difference> {
+    let own_notes = notes_only_of(own, good, failure);
+    let good_notes = notes_only_of(good, own, failure);
+    let rank = |record: &Record, notes: &[usize]| notes.iter().map(|it| importance_of(&record.step.notes[*it])).max();
+    let mut omits = Vec::new();
+    if rank(own, &own_notes) > rank(good, &good_notes) {
+        omits.extend(own_notes.first().map(|index| note_act(own, *index)));
+    }
+    let mut does = Vec::new();
+    if omits.is_empty() || rank(good, &good_notes) >= Some(Importance::Detail) {
+        does.extend(good_notes.iter().take(2).map(|index| note_act(good, *index)));
+    }
+    let answer_only_of = |one: &Record, other: &Record| {
+        let index = one.step.replies.iter().position(|reply| !other.step.replies.contains(reply))?;
+        Some(Act::Answers { index })
+    };
+    let sent_only_by = |one: &Record, other: &Record| {
+        send_act(&one.sent.iter().copied().filter(|sent| !other.sent.contains(sent)).collect::<Vec<_>>())
+    };
+    does.extend(answer_only_of(good, own));
+    if does.is_empty() && omits.is_empty() {
+        omits.extend(answer_only_of(own, good));
+    }
+    if does.is_empty() && omits.is_empty() {
+        does.extend(sent_only_by(good, own));
+    }
+    if does.is_empty() && omits.is_empty() {
+        omits.extend(sent_only_by(own, good));
+    }
+    if does.is_empty() && omits.is_empty() {
+        let (own_changes, good_changes) = own.changes.as_ref().zip(good.changes.as_ref())?;
+        let is_kept = |change: &&Change| good_changes.iter().all(|its| its.column != change.column);
+        let is_other =
+            |change: &&Change| own_changes.iter().all(|its| its.column != change.column || its.now != change.now);
+        match own_changes.iter().find(is_kept) {
+            Some(change) => omits.push(change_act(change)),
+            None => does.push(change_act(good_changes.iter().find(is_other)?)),
+        }
+    }
+    Some(Difference::Otherwise { other: facts(good, does), omits })
+}
+
+/// The indices of the notes of `one` that `other` lacks, the most important first and without bookkeeping. Two notes may
+/// differ only in values that are never shown, such as a random timeout, so they are compared as a reader would compare them.
+fn notes_only_of(one: &Record, other: &Record, failure: &Failure) -> Vec<usize> {
+    let (node, roster) = (one.step.node.unwrap_or(NodeId(0)), failure.world.roster());
+    let shown = |note: &Value| {
+        let phrase = phrase_of(note, node, None, roster);
+        phrase.fill(phrase.parts()[0], Voice { subjects: &[node], tense: Tense::Present, roster })
+    };
+    let theirs: Vec<String> = other.step.notes.iter().map(shown).collect();
+    let mut notes: Vec<usize> = (0..one.step.notes.len()).collect();
+    notes.retain(|index| {
+        let note = &one.step.notes[*index];
+        importance_of(note) > Importance::Trivial && !theirs.contains(&shown(note))
+    });
+    sort_by_key(&mut notes, |index| Reverse(importance_of(&one.step.notes[*index])));
+    notes
+}

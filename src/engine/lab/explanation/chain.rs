@@ -1,0 +1,127 @@
+//! Turns what the replays have found into the [`Line`]s of the chain.
+
+use super::acts::{self, Telling};
+use super::failure::{Failure, Test};
+use super::record::{Kind, Past, index_of};
+use super::rerun::GoodRun;
+use super::select::{self, Known};
+use super::statement::{Act, Line, Remark, Subject};
+use super::turning::{Point, Turn};
+use super::{liveness, remarks};
+use crate::scenario::{When, config_warnings};
+
+/// What the replays have found.
+pub(super) struct Findings {
+    pub turn: Option<Turn>,
+    /// Without a turning point, a run that holds without a fault.
+    pub faultless: Option<GoodRun>,
+    /// Indices of records.
+    pub witnesses: Vec<usize>,
+    /// Frames.
+    pub needed_faults: Vec<usize>,
+}
+
+impl Findings {
+    pub fn good_run(&self) -> Option<&GoodRun> {
+        self.turn.as_ref().map(|turn| &turn.good).or(self.faultless.as_ref())
+    }
+}
+
+pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<Line> {
+    let records = &past.records;
+    let has_cause = failure.deadline_ms.is_none();
+    let extra = extra_line(failure, findings.turn.as_ref());
+    let turn = findings.turn.as_ref().and_then(Turn::index);
+    let known = Known {
+        cause: has_cause.then(|| records.len() - 1),
+        turn,
+        witnesses: findings.witnesses.clone(),
+        repeated: if has_cause { None } else { liveness::repeated(past, failure, turn) },
+        needed_faults: findings.needed_faults.iter().filter_map(|frame| index_of(records, *frame)).collect(),
+        has_extra_line: extra.is_some(),
+    };
+    let mut groups = select::choose(records, failure, &known);
+    let earlier_len = groups.len();
+    groups.extend(known.cause.map(|cause| vec![cause]));
+    let listed = groups.concat();
+    let builder = Builder { past, failure, findings, known: &known, listed: &listed };
+    let mut lines: Vec<Line> = groups.iter().map(|group| builder.line(group)).collect();
+    if let Some((after_frame, line)) = extra {
+        let place = groups[..earlier_len].partition_point(|group| records[group[0]].frame <= after_frame);
+        lines.insert(place, line);
+    }
+    lines.extend(failure.deadline_ms.map(|at_ms| builder.deadline(at_ms)));
+    lines
+}
+
+/// The line of a missing step, or else of an earlier assertion, with the frame that it follows.
+fn extra_line(failure: &Failure, turn: Option<&Turn>) -> Option<(usize, Line)> {
+    let (frame, subject) = match (turn, &failure.earlier) {
+        (Some(Turn { point: Point::Missing { after_frame, step }, good }), _) => {
+            let (after_frame, variation) = (*after_frame, good.variation.clone());
+            (after_frame, Subject::Missing { after_frame, step: step.clone(), variation })
+        }
+        (None, Some(it)) => (it.frame, Subject::EarlierAssertion { frame: it.frame, at_ms: it.at_ms }),
+        _ => return None,
+    };
+    Some((frame, Line { subject, remarks: Vec::new() }))
+}
+
+struct Builder<'a> {
+    past: &'a Past,
+    failure: &'a Failure,
+    findings: &'a Findings,
+    known: &'a Known,
+    /// The indices of all records that have a line.
+    listed: &'a [usize],
+}
+
+impl Builder<'_> {
+    fn line(&self, group: &[usize]) -> Line {
+        let Self { past, failure, known, .. } = *self;
+        let records = &past.records;
+        let is_decisive =
+            |index: &usize| [known.cause, known.turn].contains(&Some(*index)) || known.witnesses.contains(index);
+        let telling = if group.iter().any(is_decisive) { Telling::Full } else { Telling::Brief };
+        let mut steps: Vec<_> = group.iter().map(|index| acts::of_step(&records[*index], failure, telling)).collect();
+        // The cells of several nodes would bury what they all do.
+        if steps.iter().filter(|step| step.node.is_some()).count() > 1 {
+            for step in &mut steps {
+                step.acts.retain(|act| !matches!(act, Act::Changes { .. }));
+            }
+        }
+        let mut remarks = Vec::new();
+        if let [index] = *group {
+            if known.cause != Some(index) && records[index].kind != Kind::Repair {
+                remarks.extend(remarks::lost(past, index, failure));
+            }
+            remarks.extend(remarks::sent_earlier(records, index));
+        }
+        for &index in group {
+            remarks.extend(remarks::ends_of_fault(records, index, self.listed));
+        }
+        if let Some(index) = known.repeated.filter(|index| group.contains(index)) {
+            remarks.extend(liveness::repeats(past, index));
+        }
+        if let Some(Turn { point: Point::Step { index, difference }, good }) = &self.findings.turn
+            && group.contains(index)
+        {
+            let (difference, variation) = (difference.clone(), good.variation.clone());
+            remarks.push(Remark::Instead { frame: records[*index].frame, difference, variation });
+        }
+        Line { subject: Subject::Steps(steps), remarks }
+    }
+
+    /// The last line of a failure that no step causes.
+    fn deadline(&self, at_ms: u64) -> Line {
+        let Self { past, failure, .. } = *self;
+        let mut remarks = Vec::from_iter(liveness::never_arriving(past, failure));
+        let good = self.findings.good_run();
+        // A warning that a run without the failure has too is about something else.
+        let is_relevant = |warning: &String| good.is_none_or(|good| !good.warnings.contains(warning));
+        remarks.extend(config_warnings(&failure.world).into_iter().find(is_relevant).map(Remark::Warning));
+        remarks.extend(good.and_then(|good| liveness::awaited(good, &past.records, failure)));
+        let is_end = matches!(&failure.test, Test::Assertion(failed) if failed.when == When::End);
+        Line { subject: Subject::Deadline { at_ms, is_end }, remarks }
+    }
+}

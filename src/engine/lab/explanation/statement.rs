@@ -1,0 +1,150 @@
+//! What an explanation claims about a run, as plain data. Its sentences are written from this alone, and the audit in
+//! `tests/audit` checks each claim against the run.
+
+use crate::network::Cause;
+use crate::node::NodeId;
+
+/// All claims of an explanation.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Statements {
+    /// One for each line of the chain.
+    pub lines: Vec<Line>,
+    /// This variation, which has the named rules switched from frame 0 on, does not have the failure.
+    pub fix: Option<Variation>,
+    /// The faults that the failure needs.
+    pub needs: Option<Needs>,
+}
+
+/// Another run. It is the failing run up to `from_frame`, where the rules are switched. From there on, the scripted and
+/// manual actions keep their times and their order, and one that has become impossible is skipped.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Variation {
+    /// The last frame that the two runs share.
+    pub from_frame: usize,
+    /// Indices of rules, with their new values. A later action that switches one of them is skipped.
+    pub switches: Vec<(usize, bool)>,
+    /// The frames of the actions that are left out.
+    pub omitted: Vec<usize>,
+    /// The time up to which it was played.
+    pub until_ms: u64,
+}
+
+/// With these scripted faults alone, the failure still happens. Without any one of them as well, it does not.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Needs {
+    /// Their frames. There may be none.
+    pub faults: Vec<usize>,
+    /// The frames of all other scripted faults, including those after the failure.
+    pub spare: Vec<usize>,
+    /// Whether the network also loses messages at random before the failure.
+    pub is_lossy: bool,
+    /// Each of those variations was played at least up to this time, or until it failed.
+    pub until_ms: u64,
+}
+
+/// One line of the chain.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Line {
+    /// What it is about.
+    pub subject: Subject,
+    /// What else it says.
+    pub remarks: Vec<Remark>,
+}
+
+/// What a line is about.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Subject {
+    /// These steps happen, in this order. No other fault or repair, and no step of another line, lies between them.
+    Steps(Vec<StepFacts>),
+    /// The failing run does not have this step of a variation at that time, which is not before `after_frame`.
+    #[expect(missing_docs, reason = "the variant's documentation covers the fields")]
+    Missing { after_frame: usize, step: StepFacts, variation: Variation },
+    /// An assertion of the script about the mechanism fails at this frame, before the failure.
+    #[expect(missing_docs, reason = "the variant's documentation covers the fields")]
+    EarlierAssertion { frame: usize, at_ms: u64 },
+    /// No step causes the failure: it is established at this time, which `is_end` of the run or else a deadline.
+    #[expect(missing_docs, reason = "the variant's documentation covers the fields")]
+    Deadline { at_ms: u64, is_end: bool },
+}
+
+/// Some of what happens in one step.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StepFacts {
+    /// Its frame. In a variation, each switched rule counts as a frame.
+    pub frame: usize,
+    /// Its time.
+    pub at_ms: u64,
+    /// The node that takes it, if one does.
+    pub node: Option<NodeId>,
+    /// What happens in it.
+    pub acts: Vec<Act>,
+}
+
+/// One thing that happens in a step.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "each variant's documentation covers its fields")]
+pub enum Act {
+    /// The step's action takes place: a fault, a repair, a start or a flush.
+    Action,
+    /// The node gets the request of the step's action.
+    GetsRequest,
+    /// The node handles a message.
+    Receives { kind: &'static str, from: NodeId },
+    /// The node handles the timer of the step's action.
+    TimesOut,
+    /// The node emits its note with this index.
+    Note { index: usize, kind: &'static str },
+    /// The node sends a message of this kind to each of these nodes.
+    Sends { kind: &'static str, to: Vec<NodeId> },
+    /// The node gives its answer with this index to a client.
+    Answers { index: usize },
+    /// The text of a cell of the node changes. A cell without values has no text. Before a restart, a cell has its
+    /// value from before the crash.
+    Changes { column: usize, was: String, now: String },
+    /// The node crashes before the step is complete.
+    IsCutShort,
+}
+
+/// Something that a line says besides its subject. `frame` is that of one of its steps.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "each variant's documentation covers its fields")]
+pub enum Remark {
+    /// The message that this step handles was sent then.
+    SentEarlier { frame: usize, kind: &'static str, from: NodeId, sent_frame: usize, sent_ms: u64 },
+    /// Up to the failure, what this step sends of this kind to these nodes is lost, and none of it arrives.
+    Lost { frame: usize, kind: &'static str, to: Vec<NodeId> },
+    /// This fault is in force until a step that has no line ends it, or ends a part of it.
+    Ends { frame: usize, end_frame: usize, end_ms: u64, is_partial: bool },
+    /// Up to the failure, the node handles this step's timer, or its kind of message from its sender, exactly `count` more
+    /// times. With `is_identical`, only the steps with equal notes (apart from trivial ones) and equal kinds and receivers
+    /// of messages are counted.
+    Repeats { frame: usize, count: usize, last_frame: usize, last_ms: u64, is_identical: bool },
+    /// Up to the failure, exactly `count` messages of this kind on this link that were sent at `first_frame` or later
+    /// are lost for this cause, and none that was sent since then arrives.
+    NeverArrive {
+        kind: &'static str,
+        from: NodeId,
+        to: NodeId,
+        cause: Cause,
+        count: usize,
+        first_frame: usize,
+        first_ms: u64,
+    },
+    /// A variation that does not have the failure has this step, and the failing run has no step like it.
+    Awaited { step: StepFacts, variation: Variation },
+    /// The settings at the failure have this configuration warning.
+    Warning(String),
+    /// A variation that does not have the failure differs at this step.
+    Instead { frame: usize, difference: Difference, variation: Variation },
+}
+
+/// How a variation differs at a step of the failing run.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "each variant's documentation covers its fields")]
+pub enum Difference {
+    /// The node handles the same event in `other`. It does what `other` lists, which the failing step does not, and it
+    /// does not do what `omits` lists of the failing step.
+    Otherwise { other: StepFacts, omits: Vec<Act> },
+    /// The variation has no such step at that time.
+    NotThen,
+}
