@@ -96,10 +96,10 @@ impl Report {
             println!("FALSE {check:?} | {run} | {reason} | {text}");
         }
         println!("Checked {} statements: {:?}", self.checked.values().sum::<usize>(), self.checked);
-        assert!(self.findings.is_empty(), "{} statements are false", self.findings.len());
         for (check, minimum) in minimums {
             let count = self.checked.get(check).copied().unwrap_or(0);
             assert!(count >= *minimum, "{check:?} has checked {count} statements, and at least {minimum} are expected");
         }
+        assert!(self.findings.is_empty(), "{} statements are false", self.findings.len());
     }
 }

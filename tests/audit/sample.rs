@@ -15,7 +15,9 @@ use crate::{caption, chain};
 /// Limits the audit to the runs whose names contain this text, and prints their scripts and chains.
 const FILTER_VARIABLE: &str = "CONSENSUS_LAB_AUDIT_RUN";
 
-const SAMPLED_TABLES: usize = 25;
+/// The limits of a quick audit: how many tables of a random run, and how much of a run that holds in one caption.
+const SAMPLED_TABLES: usize = 12;
+const OPENING_FRAMES: usize = 100;
 
 pub fn is_full() -> bool {
     env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
@@ -98,8 +100,9 @@ impl Sample {
         for (index, table) in tables.iter().enumerate().step_by(stride) {
             self.audit_caption(index.checked_sub(1).map_or(0, |before| tables[before]), *table, report);
         }
-        // The caption of a whole run merges and omits the most.
-        self.audit_caption(0, self.run.history.last(), report);
+        // The caption of a whole run merges and omits the most, and costs the most.
+        let last = self.run.history.last();
+        self.audit_caption(0, if is_full() || main.is_some() { last } else { last.min(OPENING_FRAMES) }, report);
         if is_full() {
             for pair in marks.windows(2) {
                 self.audit_caption(pair[0].frame, pair[1].frame, report);

@@ -84,7 +84,8 @@ fn needs(chain: &Chain, needs: &Needs) -> Verdict {
     for frame in faults.iter().chain(spare) {
         ensure!(run.is_scripted(*frame), "frame {frame} is not scripted");
     }
-    for frame in chain.history.all().iter().filter(|frame| run.is_scripted(frame.number) && is_fault(frame)) {
+    let played = chain.history.all().iter().take_while(|frame| frame.step.at_ms <= *until_ms);
+    for frame in played.filter(|frame| run.is_scripted(frame.number) && is_fault(frame)) {
         let number = frame.number;
         ensure!(faults.contains(&number) != spare.contains(&number), "the fault at frame {number} is not listed once");
     }

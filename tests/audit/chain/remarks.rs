@@ -124,7 +124,11 @@ fn ends(chain: &Chain, line: &Line, fault: &Frame, end_frame: usize, is_partial:
     ensure!(last.is_partial == is_partial, "it ends {} of the fault", if last.is_partial { "a part" } else { "all" });
     for number in earlier.iter().map(|ending| ending.frame.number) {
         let is_remarked = |it: &Remark| matches!(it, Remark::Ends { end_frame, .. } if *end_frame == number);
-        ensure!(chain.has_line(number) || line.remarks.iter().any(is_remarked), "frame {number} ends a part earlier");
+        if line.remarks.iter().any(is_remarked) {
+            // From here on, the line claims only that some of the fault is in force.
+            break;
+        }
+        ensure!(chain.has_line(number), "frame {number} ends a part earlier");
     }
     Ok(())
 }

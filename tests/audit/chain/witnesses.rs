@@ -10,6 +10,8 @@ use super::Chain;
 use crate::report::{Check, Report, Verdict};
 use crate::variation::Failure;
 
+/// The id of election safety in Raft, and in a Go solution.
+const ONE_LEADER: [&str; 2] = ["election_safety", "one_leader"];
 /// The id of the column with a node's vote, in the built-in Raft and in the planted one.
 const VOTE_COLUMNS: [&str; 2] = ["voted_for", "vote"];
 
@@ -20,7 +22,7 @@ pub fn check(chain: &Chain, report: &mut Report) {
         let verdict = absent.map_or(Ok(()), |node| Err(format!("no step of {} has a line", chain.history.name(*node))));
         report.add(Check::BothSides, headline, verdict);
     }
-    if chain.property() == Some("election_safety") {
+    if chain.property().is_some_and(|id| ONE_LEADER.contains(&id)) {
         two_leaders(chain, report);
     }
 }

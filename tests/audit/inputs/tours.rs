@@ -81,7 +81,7 @@ impl Chapter {
         let status = sample.lab.status();
         if status.branch != 0 || status.frames != sample.run.history.last() {
             sample = Sample::of_branch(registry(), sample.lab);
-            sample.audit(report);
+            sample.audit_sample(report);
         }
         audit_screen(&mut sample, result, report);
         sample.audit_caption(opening, result, report);
