@@ -50,9 +50,7 @@ pub fn repeat_counts(text: &str) -> Vec<usize> {
 pub fn clock(time_ms: u64) -> String {
     let minutes = time_ms / 60_000;
     match (minutes / 60, minutes % 60) {
-        // `toFixed` rounds an exact tie up, and Rust to the even digit.
-        (0, 0) if time_ms % 250 == 125 => format!("{:.2} s", (time_ms + 1) as f64 / 1000.0),
-        (0, 0) => format!("{:.2} s", time_ms as f64 / 1000.0),
+        (0, 0) => format!("{:.2} s", (time_ms as f64 / 10.0).round() / 100.0),
         (0, _) => format!("{minutes} min {:02}.{} s", time_ms / 1000 % 60, time_ms / 100 % 10),
         (hours, 0) => format!("{hours} h"),
         (hours, minutes) => format!("{hours} h {minutes} min"),

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_FEATURES } from '../../xtask/build/cargo.mjs';
 import { run } from '../../xtask/shell.mjs';
+import { auditProgram } from '../../xtask/test/native.mjs';
 import { scratch } from './student.mjs';
 
 const FOLDER = path.join(scratch, 'audit');
@@ -21,9 +21,9 @@ export function keepForAudit(name, { scriptFile, moduleFile }) {
 
 export async function auditKept() {
   assert.ok(kept > 0, 'no failure was kept');
-  const args = ['test', ...TEST_FEATURES, '--test', 'audit', '--', '--exact', 'inputs::files::folder', '--nocapture'];
+  const args = ['--exact', 'inputs::files::folder', '--nocapture'];
   const env = { CONSENSUS_LAB_AUDIT_FOLDER: FOLDER };
-  const { status, output } = await run('cargo', args, { mode: 'capture', env });
+  const { status, output } = await run(await auditProgram(), args, { mode: 'capture', env });
   assert.equal(status, 0, output);
   assert.ok(output.includes(`Audited ${kept} scripts.`), output);
 }

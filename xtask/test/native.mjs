@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
-import { ROOT, Stop, run } from '../shell.mjs';
+import { ROOT, Stop, must, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 import { runsLong, runsShort } from './tier.mjs';
 
@@ -59,6 +59,22 @@ export async function nativeTests() {
     counts.push(await cargoTest([...crates, '--doc']));
   }
   return sum(counts);
+}
+
+/** Names the test program tests/audit once the test runner has built it. */
+export const AUDIT_VARIABLE = 'CONSENSUS_LAB_AUDIT_PROGRAM';
+
+/** Builds the test program tests/audit if it is stale, and returns its path. */
+export async function auditProgram() {
+  const built = process.env[AUDIT_VARIABLE];
+  if (built) return built;
+  const args = ['test', '--quiet', '--no-run', '--message-format', 'json', ...TEST_FEATURES, '--test', 'audit'];
+  const { output } = await must('Compiling the audit', 'cargo', args, { mode: 'quiet', env: UNOPTIMISED });
+  const messages = output.split('\n').filter((line) => line.startsWith('{'));
+  const artifact = messages
+    .map((line) => JSON.parse(line))
+    .find((one) => one.executable && one.target.name === 'audit');
+  return /** @type {string} */ (artifact.executable);
 }
 
 /** @type {Promise<Count> | undefined} */

@@ -9,15 +9,15 @@ import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from '../setup.mjs';
 import { announced, say } from '../shell.mjs';
 import { ensureBrowsers } from './browsers.mjs';
-import { writeNativeFrames } from './native.mjs';
+import { AUDIT_VARIABLE, auditProgram, writeNativeFrames } from './native.mjs';
 import { isFull } from './tier.mjs';
 
 /**
  * `program` is the native command line, and `frames` are its frames for the browsers to compare theirs with. `bundle` is
  * the element and the page, and `wasi` the command line of the npm package. With `release`, all that is packed is built
- * as it is published.
+ * as it is published. `auditor` is the test program that checks the explanations of Go failures.
  * @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'program' | 'frames' | 'modules' | 'bundle' | 'example'
- *   | 'wasi' | 'release'} Need
+ *   | 'auditor' | 'wasi' | 'release'} Need
  */
 
 /** @type {Promise<number> | undefined} */
@@ -43,6 +43,7 @@ export function prepare(wanted) {
     },
     program: () => ready('rust').then(setProgramAside),
     frames: () => ready('program').then(writeNativeFrames),
+    auditor: () => ready('program').then(async () => (process.env[AUDIT_VARIABLE] = await auditProgram())),
     modules: () => ready('target').then(() => buildWasm({ profile: isRelease ? 'dist' : 'page' })),
     async bundle() {
       await Promise.all([ready('modules'), ready('packages')]);

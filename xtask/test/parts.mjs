@@ -109,7 +109,7 @@ const PAGE = {
   go: {
     title: 'WASI programs and the command go',
     tiers: ['short', 'long'],
-    needs: ['bundle', 'program', 'browsers'],
+    needs: ['bundle', 'program', 'auditor', 'browsers'],
     run: goTests,
   },
   package: {

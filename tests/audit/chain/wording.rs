@@ -16,7 +16,9 @@ pub fn check(chain: &Chain, report: &mut Report) {
     report.add(Check::Placeholders, &summary, has_no_placeholder(&summary));
     for (line, event) in chain.lines() {
         let text = format!("{} {} {}", event.text, event.instead, event.detail);
-        report.add(Check::Placeholders, &text, has_no_placeholder(&text));
+        // The details quote cells and messages as they are.
+        let sentences = format!("{} {}", event.text, event.instead);
+        report.add(Check::Placeholders, &sentences, has_no_placeholder(&sentences));
         report.add(Check::Wording, &text, subject(chain, line, event).and_then(|()| counts(chain, line, event)));
         for one in &line.remarks {
             report.add(Check::Wording, &text, remark(chain, one, event, &text));

@@ -120,7 +120,13 @@ impl Builder<'_> {
         // A warning that a run without the failure has too is about something else.
         let is_relevant = |warning: &String| good.is_none_or(|good| !good.warnings.contains(warning));
         remarks.extend(config_warnings(&failure.world).into_iter().find(is_relevant).map(Remark::Warning));
-        remarks.extend(good.and_then(|good| liveness::awaited(good, &past.records, failure)));
+        let awaited = good.and_then(|good| Some((liveness::awaited(good, &past.records, failure)?, good)));
+        if let Some((step, good)) = awaited
+            && self.findings.turn.as_ref().and_then(Turn::good_frame) != Some(step.frame)
+        {
+            let step = acts::of_step(step, failure, Telling::Brief);
+            remarks.push(Remark::Awaited { step, variation: good.variation.clone() });
+        }
         let is_end = matches!(&failure.test, Test::Assertion(failed) if failed.when == When::End);
         Line { subject: Subject::Deadline { at_ms, is_end }, remarks }
     }

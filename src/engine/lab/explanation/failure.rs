@@ -211,5 +211,5 @@ fn deadline_ms(assertion: &FailedAssertion, step: &Step<Erased>, found: &Found, 
         (_, When::During(from_ms, _)) => from_ms,
         _ => last_ms,
     };
-    Some(due_ms.max(step.at_ms))
+    Some(due_ms)
 }

@@ -1,6 +1,6 @@
 //! Says why nothing happened in time: the exchange that repeats, the messages that never arrive, and what is awaited.
 
-use super::acts::{self, Telling, has_deeds_of};
+use super::acts::has_deeds_of;
 use super::failure::Failure;
 use super::record::{Kind, Past, Record};
 use super::rerun::GoodRun;
@@ -111,13 +111,12 @@ pub(super) fn never_arriving(past: &Past, failure: &Failure) -> Option<Remark> {
 }
 
 /// The good run's last change of a cell that shows the failure, at the first node where it ends up with another value.
-pub(super) fn awaited(good: &GoodRun, records: &[Record], failure: &Failure) -> Option<Remark> {
+pub(super) fn awaited<'a>(good: &'a GoodRun, records: &[Record], failure: &Failure) -> Option<&'a Record> {
     let in_time = &good.records[..good.records.partition_point(|record| record.step.at_ms <= failure.at_ms())];
-    let step = failure.found.cells.iter().find_map(|&(node, column)| {
+    failure.found.cells.iter().find_map(|&(node, column)| {
         let writer = in_time.iter().rfind(|record| record.writes((node, column)))?;
         let written = &writer.changes().iter().find(|change| change.column == column)?.now;
         let is_shown = showing(&failure.world, node).is_some_and(|view| Erased::cell(&view, column) == *written);
         (!is_shown && !records.iter().any(|record| has_deeds_of(record, writer))).then_some(writer)
-    })?;
-    Some(Remark::Awaited { step: acts::of_step(step, failure, Telling::Brief), variation: good.variation.clone() })
+    })
 }

@@ -54,6 +54,9 @@ pub(super) fn lost(past: &Past, index: usize, failure: &Failure) -> Option<Remar
         }
     }
     // A step may send two messages of one kind to a node, and the network may copy one.
+    let count = |messages: &[(&str, NodeId)], message| messages.iter().filter(|other| **other == message).count();
+    let all_lost = lost.clone();
+    lost.retain(|message| count(&all_lost, *message) == count(&record.sent, *message));
     let arrivals = later.iter().filter(|other| other.sender_frame() == Some(record.frame) && other.step.node.is_some());
     for envelope in arrivals.filter_map(|other| other.step.envelope.as_ref()) {
         lost.retain(|message| *message != (envelope_kind::<Erased>(envelope), envelope.to));

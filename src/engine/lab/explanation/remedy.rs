@@ -41,7 +41,7 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
 pub(super) struct Faults {
     /// The frames of those that are known to be needed, in order.
     pub needed: Vec<usize>,
-    /// `None` unless every fault could be tried.
+    /// `None` if the replays have not established it.
     pub needs: Option<Needs>,
 }
 
@@ -67,6 +67,10 @@ pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
             untried = std::mem::take(&mut needed);
             is_settled = true;
         }
+    }
+    // An assertion is written for the script's own faults. Without some of them it may well fail for another reason.
+    if reruns.failure.is_assertion && spare.iter().any(|frame| *frame <= reruns.failure.frame) {
+        return Faults { needed, needs: None };
     }
     let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);
     let is_lossy = losses.any(|(_, cause)| *cause == Cause::Chance);

@@ -62,10 +62,12 @@ pub(super) struct Known {
 
 /// The lines before the failure's own, in the order of time.
 pub(super) fn choose(records: &[Record], failure: &Failure, known: &Known) -> Vec<Group> {
-    let before = &records[..known.cause.unwrap_or(records.len())];
+    // A deadline may be noticed only at the next step.
+    let in_time = records.partition_point(|record| record.step.at_ms <= failure.at_ms());
+    let before = &records[..known.cause.unwrap_or(in_time)];
     let mut chain = Chain {
         records: before,
-        cause: records.get(before.len()),
+        cause: known.cause.map(|index| &records[index]),
         chosen: Vec::new(),
         reserved: 1 + usize::from(known.has_extra_line),
     };
@@ -259,7 +261,7 @@ impl Chain<'_> {
 
     fn add_within(&mut self, index: usize, lines_max: usize) {
         let Err(place) = self.chosen.binary_search(&index) else { return };
-        if self.records.get(index).is_some_and(|record| record.kind != Kind::Silent) {
+        if index < self.records.len() {
             self.chosen.insert(place, index);
             if self.lines() > lines_max {
                 self.chosen.remove(place);

@@ -34,7 +34,7 @@ pub struct Variation {
 pub struct Needs {
     /// Their frames. There may be none.
     pub faults: Vec<usize>,
-    /// The frames of all other scripted faults, including those after the failure.
+    /// The frames of all other scripted faults up to `until_ms`, including those after the failure, and maybe of later ones.
     pub spare: Vec<usize>,
     /// Whether the network also loses messages at random before the failure.
     pub is_lossy: bool,

@@ -31,6 +31,16 @@ pub(super) enum Point {
 }
 
 impl Turn {
+    /// The frame of the good run's step at this point, if it has one.
+    pub fn good_frame(&self) -> Option<usize> {
+        match &self.point {
+            Point::Step { difference: Difference::Otherwise { other: step, .. }, .. } | Point::Missing { step, .. } => {
+                Some(step.frame)
+            }
+            Point::Step { .. } => None,
+        }
+    }
+
     /// The index of the failing run's record that goes wrong, if one does.
     pub fn index(&self) -> Option<usize> {
         match self.point {

@@ -149,17 +149,31 @@ impl<'a> Search<'a> {
         let mut answers = Vec::new();
         let mut states = Vec::new();
         let mut started = Vec::new();
+        let mut starts = Vec::new();
         for (index, observed) in log.iter().enumerate() {
             match observed.what {
                 LoggedObservation::Answered { .. } => answers.push(index),
                 LoggedObservation::State { node, .. } if started.contains(&node) => states.push(index),
                 // A node's first state introduces it to the observer.
-                LoggedObservation::State { node, .. } => started.push(node),
+                LoggedObservation::State { node, .. } => {
+                    started.push(node);
+                    starts.push((node, index));
+                }
                 _ => {}
             }
         }
         self.weaken(initial, &running, &answers[answers.len().saturating_sub(ANSWERS_MAX)..], frames).await?;
         self.weaken(initial, &running, &states, frames).await?;
+        // A node that shows the failure and has no witness yet may have been wrong from its start.
+        for (node, index) in starts {
+            let has_witness = log.iter().any(|it| {
+                matches!(it.what, LoggedObservation::State { node: its, .. } if its == node)
+                    && frames.contains(&it.frame)
+            });
+            if !has_witness && self.failure.found.nodes.contains(&node) {
+                self.weaken(initial, &running, &[index], frames).await?;
+            }
+        }
         // What remains are the writes whose values the conflicting reads return, where their own answers do not matter.
         let mut open: Vec<usize> =
             (0..log.len()).rev().filter(|index| self.is_open(*index)).take(ANSWERS_MAX).collect();
