@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drop, early, storedRuns, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
+import { ask, choose, drop, early, storedRuns, textOf, until, untilHead, untilStoredRun, untilToast } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -408,9 +408,7 @@ eachBrowser.slow('turning saving off deletes the saved run and saves nothing mor
   await untilStored(page);
   await page.locator('#set-up').click();
   await page.locator('#keep').click();
-  await page.waitForFunction(
-    () => document.querySelector('#said')?.textContent === 'Saving is off; the stored runs were deleted.',
-  );
+  await untilToast(page, /^Saving is off; the stored runs were deleted\.$/);
   assert.deepEqual(await storedRuns(page), []);
   await comeBack(page, `${url}${LIVE}`);
   assert.equal(await page.$eval('#keep', (box) => /** @type {HTMLInputElement} */ (box).checked), false);
@@ -443,11 +441,18 @@ eachBrowser('without browser storage the page shows a notice and keeps working',
     },
   });
   await actByHand(page);
-  await page.waitForFunction(
-    () =>
-      document.querySelector('#said')?.textContent ===
-      'Runs cannot be saved here: the browser does not allow it (SecurityError: not here).',
+  await page.waitForSelector('#warning:not([hidden])');
+  // The first save fails whenever its timer fires, so the notice must outlast a toast.
+  await page.locator('#share-more').click();
+  await page.locator('#share').click();
+  await untilToast(page, /^(Copied|Not copied)/);
+  await page.waitForSelector('#said:empty');
+  assert.equal(
+    await page.$eval('#warning:not([hidden]) span', (words) => words.textContent),
+    'Runs cannot be saved here: the browser does not allow it (SecurityError: not here).',
   );
+  await page.locator('#warning-dismiss').click();
+  await page.waitForSelector('#warning[hidden]');
   const box = await page.$eval('#keep', (element) => ({
     checked: /** @type {HTMLInputElement} */ (element).checked,
     disabled: /** @type {HTMLInputElement} */ (element).disabled,

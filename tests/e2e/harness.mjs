@@ -141,6 +141,7 @@ async function play(browserName, body, allowed, signal) {
     watch(page, errors);
     await page.setViewport({ width, height });
     if (browserName === 'chromium') await page.evaluateOnNewDocument(limitFrameRate, FRAME_RATE);
+    await page.evaluateOnNewDocument(recordToasts);
     await before?.(page);
     await page.goto(site.url + path, { waitUntil: 'load' });
     return page;
@@ -188,6 +189,16 @@ async function newSite(errors) {
       interceptor = given;
     },
   };
+}
+
+/** Runs in the page: keeps the text of every toast, which a busy machine may not poll for before it goes. */
+function recordToasts() {
+  const toasts = [];
+  Object.assign(window, { toasts });
+  document.addEventListener('DOMContentLoaded', () => {
+    const toast = document.querySelector('#said');
+    if (toast) new MutationObserver(() => toasts.push(toast.textContent)).observe(toast, { childList: true });
+  });
 }
 
 /** @param {BrowserName} name */

@@ -72,6 +72,11 @@ export async function untilHead(page) {
   await until(page, () => document.querySelector('#scenario:not([disabled])'));
 }
 
+/** Waits until the page has shown a toast, which may have gone again. @param {Page} page @param {RegExp} pattern */
+export async function untilToast(page, pattern) {
+  await poll(page, (_, source) => window.toasts.some((text) => new RegExp(source).test(text)), pattern.source);
+}
+
 /** Pauses and waits until pending work is finished and rendered; the status changes before that. @param {Page} page */
 export async function settle(page) {
   await ask(page, (element) => element.pause());

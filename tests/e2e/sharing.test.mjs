@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, choose, pauseLed, press, runOn, textsOf, until, view } from './lab.mjs';
+import { ask, choose, pauseLed, press, runOn, textsOf, until, view, untilToast } from './lab.mjs';
 
 eachBrowser.main('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
@@ -52,9 +52,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
   assert.match(here.verdict ?? '', /broken|holds/);
   await page.locator('#share-more').click();
   await page.locator('#share').click();
-  await page.waitForFunction(() =>
-    /^(Copied|Not copied).* contains only the shown branch/.test(document.querySelector('#said')?.textContent ?? ''),
-  );
+  await untilToast(page, /^(Copied|Not copied).* contains only the shown branch/);
   const link = await ask(page, (element) => element.toURL());
   // The sender's own browser would continue its stored run instead of reading the link.
   const reader = await open(link.slice(url.length));

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../www/text/tables.js';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, textOf, textsOf, until } from './lab.mjs';
+import { ask, drop, textOf, textsOf, until, untilToast } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -80,7 +80,7 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
   const page = await open(PAGE);
   const looping = (await sample(page, 'cases/itf-two-change.itf.json')).replace('{', '{"loop": 0, ');
   await drop(page, looping, ['second.json', 'third.json']);
-  await until(page, () => document.querySelector('#said').textContent.startsWith('Opened 3 files.'));
+  await untilToast(page, /^Opened 3 files\./);
   const titles = await page.$$eval('consensus-lab', (all) => all.slice(0, 3).map(({ lab }) => lab.setup.title));
   assert.deepEqual(titles, ['dropped.txt', 'second.json', 'third.json']);
   assert.equal(await textOf(page, '.title'), 'dropped.txt');

@@ -21,6 +21,8 @@ import { SHOWN, cannotContinue, createStoredRuns, newKey } from './stored-runs.j
  * @property {(about: Entry['about'], isReload: boolean) => void} onRestore - the shown run is a stored one
  * @property {() => void} onList - the list of stored runs has changed
  * @property {(words: string) => void} notify
+ * @property {(words: string) => void} warn
+ * @property {(words: string) => void} retract - takes back a warning
  */
 
 /**
@@ -96,6 +98,7 @@ async function write(options, entries) {
   if (!isOn()) return false;
   try {
     await store.put(entries);
+    options.retract(options.parts.box.title);
     Object.assign(options.parts.box, { checked: isOn(), title: '' });
     return true;
   } catch (error) {
@@ -109,9 +112,9 @@ async function write(options, entries) {
  * @param {Options} options
  * @param {unknown} error
  */
-function report({ parts: { box }, notify }, error) {
+function report({ parts: { box }, warn }, error) {
   const words = `Runs cannot be saved here: ${/** @type {Error} */ (error).message}.`;
-  if (box.title !== words) notify(words);
+  if (box.title !== words) warn(words);
   Object.assign(box, { checked: false, title: words });
 }
 

@@ -30,10 +30,10 @@ export function loadDraft() {
  * @param {Draft | null} options.draft - the stored draft
  * @param {HTMLElement} options.button - offers the draft while the editor holds another run's script
  * @param {(text: string) => void} options.onRestore
- * @param {(words: string) => void} options.notify - reports, once, that the draft cannot be stored
+ * @param {(words: string) => void} options.warn - reports, once, that the draft cannot be stored
  * @returns {(edited: string | null, isOpen: boolean) => void} takes the editor's text, or null if it is unedited
  */
-export function createDraftSaver({ draft, button, onRestore, notify }) {
+export function createDraftSaver({ draft, button, onRestore, warn }) {
   let text = draft?.text ?? null;
   let isRefused = false;
   button.addEventListener('click', () => onRestore(text ?? ''));
@@ -47,7 +47,7 @@ export function createDraftSaver({ draft, button, onRestore, notify }) {
       sessionStorage.setItem(KEY, JSON.stringify({ text, isShown: edited !== null, isOpen, address: location.hash }));
       isRefused = false;
     } catch {
-      if (!isRefused) notify('The browser cannot store this script, so a reload would lose it.');
+      if (!isRefused) warn('The browser cannot store this script, so a reload would lose it.');
       isRefused = true;
     }
   };

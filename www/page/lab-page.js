@@ -19,6 +19,7 @@ import { isSavedRun, readRecord } from '../run/record.js';
 import { guideFirstSteps, resumeGuide, startHere, takeMission, takeSlides, takeTour } from './guides.js';
 import { createLooks, createSheet, reserveHeader } from './appearance.js';
 import { examine, receiveFiles } from './open-file.js';
+import { createNotices } from './notices.js';
 import { createPicker } from './picker.js';
 import { createPlugins } from './plugins.js';
 import { createRuns } from './runs.js';
@@ -40,6 +41,13 @@ import {
 
 /** @template {HTMLElement} E @param {string} id @returns {E} */
 const byId = (id) => /** @type {E} */ (document.getElementById(id));
+
+const { notify, warn, retract } = createNotices({
+  toast: byId('said'),
+  warning: byId('warning'),
+  words: byId('warning-words'),
+  dismiss: byId('warning-dismiss'),
+});
 
 const scenarioMenu = createPicker({
   field: byId('scenario'),
@@ -77,7 +85,7 @@ const editor = createEditor({
   diagnostic: byId('diagnostic'),
   lab: () => shown().lab,
   onFrame: (frame) => void shown().seek(frame),
-  drafts: { draft: restoredDraft, button: byId('restore-draft'), notify },
+  drafts: { draft: restoredDraft, button: byId('restore-draft'), warn },
 });
 
 /** The shown element. */
@@ -186,6 +194,8 @@ const autosave = createAutosave({
   },
   onList: () => void listScenarios(),
   notify,
+  warn,
+  retract,
 });
 const past = autosave.past();
 shown().past = past;
@@ -201,17 +211,6 @@ const ONE_BY_ONE_MAX = 50;
 const LIVE_NAMES = ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé'];
 /** The menu's entry for a run that is neither the live cluster nor one of the scenarios. */
 const OWN = 'own';
-
-/** How long a toast is shown. */
-const TOAST_MS = 6000;
-
-/** @param {string} words */
-function notify(words) {
-  byId('said').textContent = words;
-  setTimeout(() => {
-    if (byId('said').textContent === words) byId('said').textContent = '';
-  }, TOAST_MS);
-}
 
 /** Updates the header, the settings and the editor for the shown run. */
 async function showRun() {

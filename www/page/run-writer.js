@@ -20,9 +20,9 @@ import { claimKey } from './stored-runs.js';
  * @param {object} options
  * @param {(entries: Record<string, Entry | null>) => Promise<boolean>} options.write - resolves with its success
  * @param {(run: Run) => boolean} options.isFirstScreen - a visitor who has seen only that gets it again
- * @param {(words: string) => void} options.notify
+ * @param {(words: string) => void} options.warn
  */
-export function createRunWriter({ write, isFirstScreen, notify }) {
+export function createRunWriter({ write, isFirstScreen, warn }) {
   /** @type {Map<Run, Slot>} */
   const slots = new Map();
 
@@ -62,7 +62,7 @@ export function createRunWriter({ write, isFirstScreen, notify }) {
     const hasTrails = element.paused || document.hidden;
     const saved = captureRun(lab, { isFree: element.isFree, address, ...element.shownView }, { hasTrails });
     if ('error' in saved && !slot.isTooLarge)
-      notify(`This run is not saved any more: ${saved.error}. The last saved state stays.`);
+      warn(`This run is not saved any more: ${saved.error}. The last saved state stays.`);
     slot.isTooLarge = 'error' in saved;
     const text = 'text' in saved ? saved.text : slot.entry?.text;
     /** @type {Entry} */
