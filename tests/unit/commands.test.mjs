@@ -65,12 +65,6 @@ test('one command toggles playback, and playing resumes following the run', asyn
   assert.deepEqual(playing.asked, [['pause']]);
 });
 
-test('a change at the start is applied there, and then the run plays', async () => {
-  const { carryOut, asked } = await parts();
-  await carryOut({ do: 'replay', line: 'rule a on' });
-  assert.deepEqual(asked, [['walk.seek', 0], ['actions.atStart', 'rule a on'], ['play'], ['lab-play']]);
-});
-
 test('a step uses the current frame unit, unless it specifies another', async () => {
   const { carryOut, asked } = await parts();
   await carryOut({ do: 'step', by: 1 });

@@ -84,15 +84,6 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
   }
 
   /**
-   * Applies a change at time 0, for a replay of the whole run. The caller must have seeked to the start.
-   * @param {string} line
-   */
-  async function atStart(line) {
-    await branching(line, 'This is replayed from the start with this change', () => lab.act(line, { timeMs: 0 }));
-    emitRules(line);
-  }
-
-  /**
    * Replays the run with rules switched at the start, then returns to the current time.
    * @param {string[]} lines
    * @param {string} name - the branch name
@@ -143,7 +134,7 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
     );
   }
 
-  return { act, atStart, replayWith, strike };
+  return { act, replayWith, strike };
 }
 
 /**

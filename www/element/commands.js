@@ -30,9 +30,9 @@ export function createCommands(needs) {
     needs;
   /** @type {Handlers} */
   const handlers = {
-    ...seeking({ lab, exclusive, shown, walk, drawing }),
+    ...seeking({ lab, exclusive, shown, walk, menus, drawing }),
     ...playing({ shown, playback, player }),
-    ...branching({ host, lab, exclusive, shown, player, walk, actions }),
+    ...branching({ host, lab, exclusive, shown, actions }),
     ...viewing({ lab, exclusive, shown, layout }),
     ...popups({ host, layout, menus, send }),
     ...tools({ root, signal, lab, exclusive, shown, layout, playback, walk, actions, drawing, send }),
@@ -51,8 +51,8 @@ export function createCommands(needs) {
   };
 }
 
-/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'walk' | 'drawing'>} needs */
-function seeking({ lab, exclusive, shown, walk, drawing }) {
+/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'walk' | 'menus' | 'drawing'>} needs */
+function seeking({ lab, exclusive, shown, walk, menus, drawing }) {
   /** Past the last table, an unfinished run advances to its next key frame. @param {number} by */
   const toTable = (by) => {
     const status = lab.status();
@@ -82,17 +82,23 @@ function seeking({ lab, exclusive, shown, walk, drawing }) {
         lab.seek(frame);
       }),
     mark: ({ by }) => walk.toMark(by),
-    failure: () => walk.toFailure(),
+    failure: async () => {
+      await walk.toFailure();
+      // The explanation opens again, even if it was put away.
+      shown.isExplained ||= null;
+    },
     explain: async ({ isOpen }) => {
       if (isOpen) await loadPanes();
       Object.assign(shown, { isExplained: isOpen, followed: null });
+      if (isOpen) await exclusive(menus.revealExplanation);
     },
-    'follow-chain': ({ failure, frame }) => {
+    'follow-chain': async ({ failure, frame }) => {
       shown.followed = { branch: lab.status().branch, frame: failure };
-      return walk.seek(frame);
+      await walk.seek(frame);
+      menus.revealTable();
     },
     dim: async ({ isOn, failure }) => {
-      Object.assign(shown, { isDimmed: isOn, isExplained: null, tab: 'space-time' });
+      Object.assign(shown, { isDimmed: isOn, tab: 'space-time' });
       if (failure !== undefined) await walk.seek(failure);
     },
   });
@@ -117,14 +123,9 @@ function playing({ shown, playback, player }) {
   });
 }
 
-/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'player' | 'walk' | 'actions'>} needs */
-function branching({ host, lab, exclusive, shown, player, walk, actions }) {
+/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'actions'>} needs */
+function branching({ host, lab, exclusive, shown, actions }) {
   return /** @satisfies {Partial<Handlers>} */ ({
-    replay: async ({ line }) => {
-      await walk.seek(0);
-      await actions.atStart(line);
-      player.play();
-    },
     'replay-with': ({ lines, name }) => actions.replayWith(lines, name),
     open: ({ scenario, script, tour = null }) => {
       const options = { detail: { scenario, script, tour }, bubbles: true, composed: true, cancelable: true };
@@ -165,6 +166,7 @@ function viewing({ lab, exclusive, shown, layout }) {
     tool: ({ tool }) => {
       if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
       shown.tool = tool;
+      if (shown.failure !== undefined) shown.isExplained = false;
     },
     since: ({ frame }) =>
       set({ isOpening: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),

@@ -8,7 +8,7 @@ import { TABS, arrange } from './layout.js';
 import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
-import { suggest, suggestRepair } from './suggest.js';
+import { suggest } from './suggest.js';
 import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
@@ -25,6 +25,7 @@ import { renderStory } from '../view/story.js';
 import { renderViolation } from '../view/violation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../view/violation.js').Violation} Violation */
 
 /** A table with at most this many rows takes priority over its caption for space. */
 const FEW_ROWS = 7;
@@ -35,10 +36,13 @@ const RECENT_MARKS = 500;
 export function drawScene(scene) {
   const { layout, model, shown } = scene;
   for (const part of [layout.outcome, layout.story, layout.main, layout.bar]) part.dataset['moment'] = model.id;
+  const violation = violationAt(scene, model.frame);
+  shown.failure = loadedExplanation()?.chooseFailure(scene, violation);
+  loadedExplanation()?.drawExplanation(scene, shown.isExplained ? shown.failure : undefined);
   drawFrame(scene);
   drawHead(scene);
   drawNotice(scene);
-  drawStory(scene);
+  drawStory(scene, violation);
   drawTabs(scene);
   ({ state: drawTable, picture: drawPicture, ...loadedPanes() })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
@@ -61,6 +65,7 @@ function drawFrame({ layout, shown, model }) {
   setAttribute(body, 'data-view', shown.tab);
   setAttribute(body, 'data-split', isSplit(shown));
   setAttribute(body, 'data-tools', hasTools(shown));
+  setAttribute(body, 'data-explained', !layout.explanation.hidden);
   setAttribute(body, 'data-few', shown.rowsMax <= FEW_ROWS);
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
@@ -83,6 +88,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     isScript: isScriptsRun(status, shown.hasActions, model.marks),
     isChanged: isChanged(lab, model.marks),
     failure: mainFailureOf(lab, model.marks),
+    marks: model.marks,
   });
   shown.verdicts.set(status.branch, verdict.standing);
   renderOutcome(layout.outcome, verdict, send);
@@ -111,8 +117,8 @@ function drawNotice({ layout, shown, send }) {
   show(layout.notices, shown.notice !== null);
 }
 
-/** @param {Scene} scene */
-function drawStory(scene) {
+/** @param {Scene} scene @param {Violation | null} violation */
+function drawStory(scene, violation) {
   const { layout, model, shown, send } = scene;
   const { narrated, frame, caption } = model;
   const hosts = renderStory(
@@ -121,7 +127,7 @@ function drawStory(scene) {
       narrated,
       start: model.start,
       isSkimmed: shown.isSkimmed,
-      suggestions: suggestionsOf(scene),
+      suggestions: suggestionsOf(scene, violation),
       struck: shown.struck.get(model.status.branch) ?? null,
       branched: shown.branched,
       hasDetails: hasTools(shown),
@@ -130,14 +136,13 @@ function drawStory(scene) {
     send,
   );
   const names = frame.rows.map(({ name }) => name);
-  const violation = violationAt(scene, frame);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation, false) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: captionLabel(scene) });
-  const isExplained = loadedExplanation()?.(scene, violation) ?? false;
-  renderViolation(hosts.violation, { violation: isExplained ? null : violation, names }, send);
+  // Where the explanation is beside the table, it says the same.
+  const isRepeated = !layout.explanation.hidden && (shown.isWide || shown.controls !== 'full');
+  renderViolation(hosts.violation, { violation: isRepeated ? null : violation, names }, send);
   setAttribute(hosts.violation, 'data-narrated', violation?.words.startsWith(`${caption.headline}.`));
-  setAttribute(layout.body, 'data-explained', isExplained && (violation?.frame === frame.frame ? 'failure' : 'cause'));
 }
 
 /** The line above the caption, which says what it and the table's marks are compared with. @param {Scene} scene */
@@ -149,14 +154,18 @@ function captionLabel(scene) {
   return `Since the previous ${caption.steps === 1 ? 'step' : 'table'}, at ${clockOf(scene.lab)(caption.sinceMs)}`;
 }
 
-/** @param {Scene} scene */
-function suggestionsOf(scene) {
-  const { lab, shown, model } = scene;
+/** @param {Scene} scene @param {Violation | null} violation */
+function suggestionsOf(scene, violation) {
+  const { lab, layout, shown, model } = scene;
   const { status } = model;
   if (shown.controls === 'none' || shown.isSkimmed) return [];
   const isBroken = !shown.isFree && status.outcome.standing === 'broken' && !isChanged(lab, model.marks);
-  const repairs = isBroken ? suggestRepair(lab.setup, model.frame) : [];
-  if (repairs.length > 0) return repairs;
+  if (isBroken && mainFailureOf(lab, model.marks) !== undefined) {
+    // A violation has its own link to the explanation, which has the only button that replays the run.
+    const command = /** @type {const} */ ({ do: 'explain', isOpen: true });
+    const why = { command, title: 'Why does it fail?', help: 'How it happened, and what prevents it.' };
+    return violation || !layout.explanation.hidden ? [] : [why];
+  }
   // Suggest actions only after the scenario has ended or the user has closed its guide.
   const isOver = !model.isToRun && status.frame === status.frames;
   const isReaders = shown.isFree || shown.isExplored || isOver;

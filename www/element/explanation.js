@@ -7,7 +7,7 @@ import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
 import { tablesOf } from '../run/tables.js';
 import { placeOf } from '../text/chain.js';
-import { once, show } from '../view/dom.js';
+import { show } from '../view/dom.js';
 import { renderExplanation } from '../view/explanation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -67,19 +67,46 @@ export function failureFor({ lab, model, shown }, frame) {
 }
 
 /**
+ * Decides whether the explanation is open. It opens by itself at a failure, unless the user has put it away, a guide is
+ * telling the story, or an embed has not been asked for it.
  * @param {Scene} scene
- * @param {HTMLElement} host
- * @param {number | undefined} at - the frame of the failure; undefined hides the host
- * @param {readonly number[]} [tables] - the frames of the tables beside which it is shown
+ * @param {import('../view/violation.js').Violation | null} violation - that of the shown frame
+ * @returns {number | undefined} the frame of the failure that there is to explain
  */
-export function drawFailure(scene, host, at, tables) {
+export function chooseFailure(scene, violation) {
+  const { lab, shown, model } = scene;
+  const { branch, frame, frames } = model.status;
+  if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
+  const isOverTime = shown.tab === 'over-time';
+  const table = () => tablesOf(lab, model.status, model.marks, !model.isPlaying).findLast((at) => at <= frame) ?? 0;
+  const failure = isOverTime
+    ? failureFor(scene, table())
+    : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
+  if (failure === undefined) {
+    shown.isExplained = null;
+    return undefined;
+  }
+  const hasEnded = !shown.isFree && !model.isToRun && frame === frames;
+  const isAtFailure = (violation !== null || hasEnded) && !model.isPlaying && !shown.isSkimmed;
+  const isDue = isOverTime || (shown.controls === 'full' && isAtFailure && violation?.summary !== null);
+  if (isDue && !shown.isGuided) shown.isExplained ??= true;
+  return failure;
+}
+
+/**
+ * @param {Scene} scene
+ * @param {number | undefined} at - the frame of the failure; undefined hides the explanation
+ */
+export function drawExplanation(scene, at) {
+  const { lab, layout, shown, model } = scene;
   const known = at === undefined ? null : failureAt(scene, at);
   const violation = known && violationAt(scene, known.frame);
-  show(host, violation !== null);
-  if (!known || !violation) return once(host, '', () => host.replaceChildren());
+  show(layout.explanation, violation !== null);
+  if (!known || !violation) return;
   const { frame, explanation } = known;
+  const isOverTime = shown.tab === 'over-time';
   renderExplanation(
-    host,
+    layout.explanation,
     {
       violation: { ...violation, frame: frame.frame },
       explanation,
@@ -88,32 +115,22 @@ export function drawFailure(scene, host, at, tables) {
         Object.assign(known, { explanation: undefined, error: '', isAsked: false });
         scene.redraw();
       },
-      remedy: remedyAt(scene, frame, explanation?.rules ?? []),
-      places: explanation?.chain.map((event) => placeOf(explanation, event, scene.model.start)) ?? [],
+      remedy: explanation === undefined ? null : remedyAt(scene, frame, explanation?.rules ?? []),
+      places: explanation?.chain.map((event) => placeOf(explanation, event, model.start)) ?? [],
       names: frame.rows.map(({ name }) => name),
-      tables: tables ?? tablesOf(scene.lab, scene.model.status, scene.model.marks, false),
-      isBesideTables: tables !== undefined,
-      shown: scene.model.status.frame,
+      tables: isOverTime ? tablesOf(lab, model.status, model.marks, !model.isPlaying) : [],
+      isClosable: shown.isGuided || !isOverTime,
+      shown: model.status.frame,
     },
     scene.send,
   );
 }
 
 /**
- * Draws the explanation below the current table, if it is open. It opens by itself only where it has room.
+ * The ids of the columns that the open explanation is about, the most important first.
  * @param {Scene} scene
- * @param {import('../view/violation.js').Violation | null} violation - that of the shown frame
- * @returns {boolean} whether it is shown
  */
-export function drawExplanation(scene, violation) {
-  const { shown, model } = scene;
-  const host = scene.layout.explanation;
-  const { branch, frame } = model.status;
-  if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
-  const hasRoom =
-    shown.controls === 'full' && shown.isWide && shown.tab === 'state' && !shown.isGuided && !model.isPlaying;
-  const isOpen = (shown.isExplained ?? hasRoom) && shown.tab !== 'over-time' && !shown.isSkimmed;
-  const at = shown.followed?.frame ?? (violation?.summary ? violation.frame : undefined);
-  drawFailure(scene, host, isOpen ? at : undefined);
-  return !host.hidden;
+export function explainedColumns(scene) {
+  const { failure, isExplained } = scene.shown;
+  return (failure !== undefined && isExplained && failureAt(scene, failure).explanation?.columns) || [];
 }

@@ -83,7 +83,7 @@ function headOf(send) {
   return { head: h('header', { class: 'head' }, title, tabs, end), title, tabs, moreTabs, outcome, rulesOff };
 }
 
-/** Two columns: the guide, the table's card, diagrams and history; and the picture. Below them, a failure's explanation. */
+/** Two columns: the guide, the table's card, diagrams and history; and the picture. */
 function mainOf() {
   const panes = /** @type {Record<Tab, HTMLElement>} */ ({});
   for (const { id, label } of TABS) panes[id] = pane(id, label);
@@ -98,7 +98,6 @@ function mainOf() {
   const history = h('section', { class: 'card history', 'aria-label': 'History', hidden: true });
   const side = h('div', { class: 'stack side-column' }, framed('picture'));
   const column = h('div', { class: 'stack main-column' }, guide, about, card, diagrams, history);
-  const explanation = h('section', { hidden: true, 'aria-label': 'Explanation of the failure' });
   for (const scroller of [...Object.values(panes), story, column]) cueScrolling(scroller);
   return {
     panes,
@@ -109,8 +108,7 @@ function mainOf() {
     diagrams,
     history,
     side,
-    explanation,
-    main: h('div', { class: 'main' }, column, side, explanation),
+    main: h('div', { class: 'main' }, column, side),
   };
 }
 
@@ -130,6 +128,7 @@ function toolsOf(send) {
   const toolTabs = h(
     'div',
     { class: 'tabs tool-tabs', role: 'group', 'aria-label': 'Tools' },
+    button(send, { do: 'explain', isOpen: true }, { 'data-tool': 'why', text: 'Why', hidden: true }),
     ...Object.entries(TOOLS).map(([tool, text]) =>
       button(send, { do: 'tool', tool: /** @type {Tool} */ (tool) }, { 'data-tool': tool, text }),
     ),
@@ -139,8 +138,9 @@ function toolsOf(send) {
   const toolBody = h('div', { class: 'tool-body' }, checker, ...Object.values(panels).map(({ section }) => section));
   const invariants = h('section', { class: 'invariants', 'aria-label': 'Invariants', tabindex: 0 });
   for (const scroller of [toolBody, invariants]) cueScrolling(scroller);
-  const toolPanel = h('div', { class: 'panels' }, toolTabs, toolBody, invariants);
-  return { panels, toolTabs, toolBody, invariants, toolPanel };
+  const explanation = h('section', { class: 'explanation', hidden: true, 'aria-label': 'Explanation of the failure' });
+  const toolPanel = h('div', { class: 'panels' }, toolTabs, explanation, toolBody, invariants);
+  return { panels, toolTabs, explanation, toolBody, invariants, toolPanel };
 }
 
 function barOf() {
@@ -173,11 +173,13 @@ function menusOf(send) {
 }
 
 /**
- * Moves the view tabs to the player in an embed and on a phone, and the verdict to the tool panel where that is shown.
+ * Moves the view tabs to the player in an embed and on a phone, and the verdict and the explanation to the tool panel
+ * where that is shown.
  * @param {Layout} layout
  * @param {{hasTabsOnBar: boolean, hasTools: boolean}} state
  */
-export function arrange({ tabs, bar, title, labLink, outcome, invariants, rulesOff }, { hasTabsOnBar, hasTools }) {
+export function arrange(layout, { hasTabsOnBar, hasTools }) {
+  const { tabs, bar, title, labLink, outcome, invariants, rulesOff, explanation, main, toolTabs } = layout;
   if ((tabs.parentElement === bar) !== hasTabsOnBar) {
     if (hasTabsOnBar) labLink.before(tabs);
     else title.after(tabs);
@@ -185,6 +187,10 @@ export function arrange({ tabs, bar, title, labLink, outcome, invariants, rulesO
   if ((outcome.parentElement === invariants) !== hasTools) {
     if (hasTools) invariants.prepend(outcome);
     else rulesOff.before(outcome);
+  }
+  if ((explanation.parentElement === main) === hasTools) {
+    if (hasTools) toolTabs.after(explanation);
+    else main.append(explanation);
   }
 }
 

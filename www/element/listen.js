@@ -107,6 +107,7 @@ export function lookForGuide({ layout, shown }) {
   const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
   const isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
   shown.isExplored ||= shown.isGuided && !isGuided;
+  if (shown.isGuided !== isGuided) shown.isExplained = null;
   shown.isToolWanted &&= shown.isGuided === isGuided;
   if (!isGuided && shown.isNamedByGuide) Object.assign(shown, { named: [], isNamedByGuide: false });
   shown.isGuided = isGuided;

@@ -15,18 +15,18 @@ export function loadedPanes() {
 
 export async function loadPanes() {
   const load = async () => {
-    const { PANES, drawExplanation, loadPaneStyle } = await import('./panes.js');
-    await loadPaneStyle();
-    explanation = drawExplanation;
-    return PANES;
+    const loaded = await import('./panes.js');
+    await loaded.loadPaneStyle();
+    explanation = loaded.explanation;
+    return loaded.PANES;
   };
   panes ??= await withTimeout(load(), 'The lab could not be loaded.');
 }
 
-/** @type {typeof import('./panes.js').drawExplanation | null} */
+/** @type {typeof import('./explanation.js') | null} */
 let explanation = null;
 
-/** The render function of a failure's explanation, or null before the views have loaded. */
+/** The module that explains a failure, or null before the views have loaded. */
 export function loadedExplanation() {
   return explanation;
 }

@@ -1,5 +1,5 @@
 /**
- * Opens and places the popovers, and reveals sections of the tool panel.
+ * Opens and places the popovers, and reveals sections of the tool panel and the explanation.
  */
 
 import { PANELS } from './layout.js';
@@ -60,11 +60,25 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   function openPanel(id) {
     const { section } = layout.panels[id];
     Object.assign(shown, { tool: PANELS.find((panel) => panel.id === id)?.tool, isToolWanted: true });
+    if (shown.failure !== undefined) shown.isExplained = false;
     if (section instanceof HTMLDetailsElement) section.open = true;
     drawing.draw();
     layout.toolBody.scrollTop = section.offsetTop;
     // Below the table, the panel may be out of sight. A guide must stay in view.
     if (!shown.isWide && !shown.isGuided) layout.toolPanel.scrollIntoView({ block: 'start' });
+  }
+
+  /** Scrolls to the explanation where it is below the cards. An embed keeps its table in view. */
+  function revealExplanation() {
+    drawing.draw();
+    if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
+    else if (!shown.isWide) layout.toolPanel.scrollIntoView({ block: 'start' });
+  }
+
+  /** Scrolls back to the cards, if the explanation is below them. */
+  function revealTable() {
+    if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
+    else if (!shown.isWide) layout.main.scrollIntoView({ block: 'start' });
   }
 
   /** Opens the request forms with a node selected. @param {string} name */
@@ -90,7 +104,17 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     { signal },
   );
 
-  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPauseMenu, openPanel, ask };
+  return {
+    openMenu,
+    hideMenu,
+    openColumnMenu,
+    openViewMenu,
+    openPauseMenu,
+    openPanel,
+    revealExplanation,
+    revealTable,
+    ask,
+  };
 }
 
 /**

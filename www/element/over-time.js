@@ -1,15 +1,16 @@
 /**
- * Feeds the Over time view: the tables of the shown branch, and the explanation of its failure.
+ * Feeds the Over time view: the tables of the shown branch.
  */
 
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { drawFailure, failureAt, failureFor } from './explanation.js';
+import { failureAt } from './explanation.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { tablesOf } from '../run/tables.js';
+import { lastFrameOf } from '../text/chain.js';
 import { count, grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
 import { NODES_MAX } from '../view/cluster.js';
@@ -49,14 +50,13 @@ export function drawOverTime(scene) {
   const current = tables.findLastIndex((frame) => frame <= status.frame);
   const failures = marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame);
   const main = mainFailureOf(lab, marks);
-  const failure = failureFor(scene, tables[current] ?? 0);
+  const { failure } = shown;
   const { frame, explanation } = failure === undefined ? {} : failureAt(scene, failure);
-  const turn = explanation?.chain.find(({ instead }) => instead !== '')?.frame ?? Infinity;
+  const turn = explanation?.chain.find(({ instead }) => instead !== '');
   const turns = [
-    tables.find((table) => table >= turn),
+    turn && tables.find((table) => table >= lastFrameOf(turn)),
     ...marks.filter((mark) => mark.isTurningPoint).map((mark) => mark.frame),
   ];
-  const explained = failure === undefined ? -1 : tables.indexOf(failure);
   const hasPictures = shown.canPicture && model.frame.rows.length <= NODES_MAX;
   const columns = [...shown.columnChoice, lab.setup.columns.length, ...shown.named];
   // The columns are chosen again each time that the number of tables has doubled.
@@ -71,15 +71,15 @@ export function drawOverTime(scene) {
     size,
     ...columns,
   ].join();
-  const host = renderOverTime(
+  renderOverTime(
     layout.panes['over-time'],
     {
       tables,
       current,
-      explained,
       edition,
       canGoOn: !showsTrace(lab) && !status.isQuiet && (lab.setup.endMs === null || isUnrecorded),
       hasPictures,
+      nodes: shown.rowsMax,
       named: frame && namedBy(frame, explanation, lab.setup.columns),
       fill: (index, hosts) => {
         const [since = 0, frame = 0] = [tables[index - 1], tables[index]];
@@ -90,7 +90,6 @@ export function drawOverTime(scene) {
     },
     send,
   );
-  drawFailure(scene, host, failure, tables);
 }
 
 /**
@@ -102,11 +101,8 @@ export function drawOverTime(scene) {
 function namedBy(frame, explanation, columns) {
   const failed = failedIn(frame, columns);
   if (!explanation) return failed;
-  const turn = explanation.chain.find(({ instead }) => instead !== '');
-  const isNamed = (/** @type {string} */ title) =>
-    turn?.detail.includes(`${title}:`) || turn?.instead.includes(`“${title}”`);
-  const named = columns.find(({ id, title }) => !failed.columns.includes(id) && isNamed(title));
-  return { nodes: explanation.nodes.slice(0, NAMED_NODES), columns: [...failed.columns, ...(named ? [named.id] : [])] };
+  const unmarked = explanation.columns.filter((id) => !failed.columns.includes(id));
+  return { nodes: explanation.nodes.slice(0, NAMED_NODES), columns: [...failed.columns, ...unmarked.slice(0, 1)] };
 }
 
 /**
@@ -168,7 +164,7 @@ function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }
   const names = frame.rows.map(({ name }) => name);
   const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
   const violation = violationAt(scene, frame);
-  // The explanation below the cards has the rest.
+  // The explanation has the rest.
   const brief = violation && isMain ? withoutRepeats(caption, violation, true) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: label, isTitled: true });
 

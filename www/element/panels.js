@@ -107,11 +107,13 @@ export function drawPanels(scene) {
   renderInvariants(layout.invariants, lab.setup.properties, model.frame.properties, send);
   // A trace cannot be changed.
   const isFixed = showsTrace(lab);
-  show(layout.toolTabs, !isFixed);
-  show(layout.toolBody, !isFixed);
-  if (isFixed) return;
+  const isExplained = !layout.explanation.hidden;
+  show(layout.toolTabs, !isFixed && (!shown.isGuided || shown.isToolWanted));
+  show(layout.toolBody, !isFixed && !isExplained);
+  show(/** @type {HTMLElement} */ (layout.toolTabs.firstElementChild), shown.failure !== undefined);
   for (const tab of layout.toolTabs.children)
-    setAttribute(tab, 'aria-pressed', String(tab.getAttribute('data-tool') === shown.tool));
+    setAttribute(tab, 'aria-pressed', String(tab.getAttribute('data-tool') === (isExplained ? 'why' : shown.tool)));
+  if (layout.toolBody.hidden) return;
   show(/** @type {HTMLElement} */ (layout.toolBody.firstElementChild), shown.tool === 'check');
   for (const { id, tool } of PANELS) {
     const { section, body, note } = layout.panels[id];

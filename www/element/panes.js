@@ -16,7 +16,7 @@ import { renderRelations } from '../view/relations.js';
 import { renderSpaceTime } from '../view/space-time.js';
 import { renderSheets } from '../view/sheets.js';
 
-export { drawExplanation } from './explanation.js';
+export * as explanation from './explanation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 

@@ -91,7 +91,7 @@ function announceEnd({ lab, shown, emit, reflection }) {
   const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
   const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
   const start = startOfSteps(lab.setup.script, lab.marks(0));
-  const more = { start, isChanged: isChanged(lab, lab.marks(0)), failure: lab.mainFailure() };
+  const more = { start, isChanged: isChanged(lab, lab.marks(0)), failure: lab.mainFailure(), marks: lab.marks(0) };
   reflection.add(`End of the scenario: ${verdictOf({ ...seen, ...more }).words}.`);
   shown.isFollowing = true;
 }

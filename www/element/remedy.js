@@ -2,7 +2,7 @@
  * Finds the rule that would prevent a failure.
  */
 
-import { isScriptsRun } from '../run/marks.js';
+import { isScriptsRun, unscripted } from '../run/marks.js';
 import { rulesOff } from '../text/about.js';
 import { list } from '../text/format.js';
 
@@ -19,7 +19,7 @@ function some(words) {
 }
 
 /**
- * The rules that prevent the failure, or else those that the script names as its fix, or else those that are off.
+ * The rules that prevent the failure. If none is known to, those that the script names or that are off, without a claim.
  * @param {Scene} scene
  * @param {Frame} frame - a frame with a violation
  * @param {readonly string[]} proven - the ids of the rules that prevent it when they are switched
@@ -42,26 +42,42 @@ export function remedyAt(scene, frame, proven) {
   const noun = suspects.length === 1 ? 'rule' : 'rules';
   const state = first.isOn ? 'off' : 'on';
   const isMixed = suspects.some(({ isOn }) => isOn !== first.isOn);
-  const verb = first.isOn ? 'cause' : 'prevent';
-  const label =
-    declared.length > 0
-      ? `The ${noun} that ${isMixed ? 'decide' : verb}${suspects.length === 1 ? 's' : ''} it`
-      : `The ${noun} that ${suspects.length === 1 ? 'is' : 'are'} off`;
+  const isOne = suspects.length === 1;
+  const verb = isMixed ? 'decide' : first.isOn ? 'cause' : 'prevent';
+  let label = `The ${noun} that ${isOne ? 'is' : 'are'} off`;
+  if (declared.length > 0) label = `The ${noun} that the script names`;
+  if (declared.length > 0 && proven.length > 0) label = `The ${noun} that ${verb}${isOne ? 's' : ''} it`;
   const lines = suspects.map(({ id, isOn }) => `rule ${id} ${isOn ? 'off' : 'on'}`);
-  const command = isScript
-    ? { do: /** @type {const} */ ('replay-with'), lines, name: lines.join(', ') }
-    : undoing(scene, lines);
+  const command = isScript ? replaying([], lines) : (undoing(scene, lines) ?? replayingAgain(scene, lines));
   const title = `Replay with the ${noun} ${isMixed ? 'switched' : state}`;
   return {
     label,
-    words: suspects.length === 1 ? `“${first.title}”.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
-    without:
-      suspects.length > 1 || first.breaksWithout === ''
-        ? ''
-        : `${first.isOn ? '' : 'Without it: '}${first.breaksWithout}`,
-    action:
-      command && shown.controls !== 'none' ? { command, title, help: first.isOn ? '' : first.breaksWithout } : null,
+    words: isOne ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
+    without: isOne && !first.isOn ? first.breaksWithout : '',
+    action: command && shown.controls !== 'none' ? { command, title } : null,
   };
+}
+
+/**
+ * @param {string[]} kept - script lines that the shown branch has already
+ * @param {string[]} lines
+ * @returns {import('../view/dom.js').Command}
+ */
+function replaying(kept, lines) {
+  return { do: 'replay-with', lines: [...kept, ...lines], name: lines.join(', ') };
+}
+
+/**
+ * A branch that only switches rules at the start can be replayed with more of them.
+ * @param {Scene} scene
+ * @param {string[]} lines
+ */
+function replayingAgain({ model: { marks } }, lines) {
+  const actions = unscripted(marks);
+  const kept = actions
+    .filter(({ timeMs, words }) => timeMs === 0 && words.startsWith('rule '))
+    .map(({ words }) => words);
+  return kept.length > 0 && kept.length === actions.length ? replaying(kept, lines) : null;
 }
 
 /**

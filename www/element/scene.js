@@ -20,7 +20,8 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {string} sheet
  * @property {string} sheetNode - the node whose rows the sheet shows; '' for all
  * @property {Set<number>} recorded - the branches that "Over time" has run to the end of the scenario
- * @property {boolean | null} isExplained - whether a failure's chain is open below the table; null for the default
+ * @property {number | undefined} failure - the frame of the failure that there is to explain
+ * @property {boolean | null} isExplained - whether its explanation is open; null until it first opens or is put away
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain
@@ -150,9 +151,14 @@ export function isPictured(shown) {
   return (shown.tab === 'picture' && !shown.isCrowd) || isSplit(shown);
 }
 
-/** A guide or the Over time view takes the tool panel's space, unless a tool was requested. @param {Shown} shown */
-export function hasTools({ controls, isGuided, isToolWanted, tab }) {
-  return controls === 'full' && (isToolWanted || !(isGuided || tab === 'over-time'));
+/**
+ * A guide or the Over time view takes the tool panel's space, unless a tool was requested or a failure is to be
+ * explained there.
+ * @param {Shown} shown
+ */
+export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained }) {
+  const hasRoom = isGuided ? isExplained === true : tab !== 'over-time' || failure !== undefined;
+  return controls === 'full' && (isToolWanted || hasRoom);
 }
 
 /** @param {Shown} shown */

@@ -93,29 +93,3 @@ function sidesOf(rows, leader) {
   const other = present.map((row) => row.name).filter((name) => !one.includes(name));
   return { one, other, hasMajority: running.length - minoritySize >= majority };
 }
-
-/**
- * For a failing scenario, suggests replaying it with the rule changes that fix it.
- * @param {import('../engine/messages.js').Setup} setup
- * @param {Pick<Frame, 'rules'>} frame
- * @returns {Suggestion[]}
- */
-export function suggestRepair({ verdict, rules }, frame) {
-  const repair = (/** @type {string} */ id, /** @type {'on' | 'off'} */ to) => {
-    const index = rules.findIndex((rule) => rule.id === id);
-    const rule = rules[index];
-    if (!rule || frame.rules[index] === (to === 'on')) return [];
-    const help = to === 'on' ? rule.breaksWithout : '';
-    return [
-      {
-        command: /** @type {import('../view/dom.js').Command} */ ({ do: 'replay', line: `rule ${id} ${to}` }),
-        title: `Turn ${to} “${rule.title}” and replay`,
-        help,
-      },
-    ];
-  };
-  return [
-    ...(verdict?.fixedBy ?? []).flatMap((id) => repair(id, 'on')),
-    ...(verdict?.fixedWithout ?? []).flatMap((id) => repair(id, 'off')),
-  ];
-}

@@ -27,6 +27,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     sheet: sheets[0]?.id ?? '',
     sheetNode: '',
     recorded: new Set(),
+    failure: undefined,
     isExplained: null,
     followed: null,
     isComparing: false,

@@ -70,9 +70,11 @@ export function violationAt(scene, frame) {
   const found = summaryAt(scene, start.frame);
   const summary = found?.frame === start.frame ? found : null;
   const step = `step ${grouped(stepOf(start.frame, model.start))}`;
+  const isCounted = isTimeless(scene) || showsTrace(lab);
   const common = {
     frame: start.frame,
-    when: isTimeless(scene) || showsTrace(lab) ? step : `${clockOf(lab)(start.timeMs)} · ${step}`,
+    when: isCounted ? step : clockOf(lab)(summary?.timeMs ?? start.timeMs),
+    step,
     summary,
   };
   const titles = (/** @type {{title: string}[]} */ all) => all.map(({ title }) => title);

@@ -4,7 +4,7 @@
 
 import { openLab } from '../engine/lab.js';
 import { startOfSteps } from '../run/steps.js';
-import { placeOf } from '../text/chain.js';
+import { lastFrameOf, placeOf } from '../text/chain.js';
 import { h } from '../view/dom.js';
 
 /**
@@ -25,13 +25,17 @@ export function renderChainOf(script, core, show) {
     if (!explanation) return;
     const lines = explanation.chain.map((event) => {
       const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event, start) });
-      go.addEventListener('click', () => show(event.frame));
-      const more = [event.detail, event.instead].map((text) => text !== '' && h('small', { text }));
-      return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('span', {}, event.text, ...more));
+      go.addEventListener('click', () => show(lastFrameOf(event)));
+      const instead = event.instead !== '' && h('small', { text: event.instead });
+      return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('span', {}, event.text, instead));
     });
+    const details = explanation.chain
+      .filter(({ detail }) => detail !== '')
+      .map((event) => h('small', { text: `${placeOf(explanation, event, start)}: ${event.detail}` }));
     section.append(
       h('h3', { text: `How it happened: ${explanation.headline}` }),
       h('ol', {}, ...lines),
+      details.length > 0 ? h('details', {}, h('summary', { text: 'Details' }), ...details) : '',
       h('h3', { text: 'Every step' }),
     );
   };

@@ -40,9 +40,21 @@ function firstFailure(outcome, properties) {
  * @param {boolean} [run.isChanged] - the user has changed the run, so its assertions do not judge it
  * @param {number} [run.start] - the frame after which steps are counted
  * @param {number | undefined} [run.failure] - the frame of the branch's main failure
+ * @param {readonly import('../engine/messages.js').Mark[]} [run.marks] - of the branch
  * @returns {Verdict}
  */
-export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChanged = false, start = 0, failure }) {
+export function verdictOf({
+  setup,
+  outcome,
+  now,
+  last,
+  isFree,
+  isScript,
+  isChanged = false,
+  start = 0,
+  failure,
+  marks,
+}) {
   const titleOf = (/** @type {Standing} */ { id }) =>
     setup.properties.find((property) => property.id === id)?.title ?? id;
   const seen = isFree ? now : [...now, ...last];
@@ -53,7 +65,9 @@ export function verdictOf({ setup, outcome, now, last, isFree, isScript, isChang
   const frame = first === null ? null : Math.max(first, (isScript && !isChanged) || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
-    return { standing: 'broken', words: `fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
+    const mark = marks?.find((one) => one.kind === 'failure' && one.frame === frame);
+    const kind = (mark?.isAssertion ?? frame === outcome.frame) ? 'an assertion' : 'an invariant';
+    return { standing: 'broken', words: `${kind} fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
     const names = broken.length > NAMED_MAX ? `${broken.length} properties` : list(broken);

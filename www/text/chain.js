@@ -5,14 +5,34 @@
 import { clock } from './format.js';
 
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
+/** @typedef {Explanation['chain'][number]} ChainEvent */
+
+/** The last of the steps that a line stands for. An older core gives only the first. @param {ChainEvent} event */
+export const lastFrameOf = (event) => event.lastFrame ?? event.frame;
+
+/** @param {ChainEvent} event */
+const lastTimeOf = (event) => event.lastTimeMs ?? event.timeMs;
 
 /**
- * When an event happens: its time, or its step in a run where time stands still.
+ * When a line happens: its time or span of time, or its steps in a run where time stands still.
  * @param {Explanation} explanation
- * @param {Explanation['chain'][number]} event
+ * @param {ChainEvent} event
  * @param {number} [start] - the last frame of a counterexample's start state, after which steps are counted
  */
-export function placeOf({ chain }, { frame, timeMs }, start = 0) {
-  if (start === 0 && chain.some((event) => event.timeMs > 0)) return clock(timeMs);
-  return frame <= start ? 'before' : `step ${frame - start}`;
+export function placeOf({ chain }, event, start = 0) {
+  if (start === 0 && chain.some((one) => lastTimeOf(one) > 0)) return spanOf(event.timeMs, lastTimeOf(event));
+  const [first, last] = [event.frame - start, lastFrameOf(event) - start];
+  if (last <= 0) return 'before';
+  if (first <= 0) return `up to step ${last}`;
+  return first === last ? `step ${first}` : `steps ${first}–${last}`;
+}
+
+/** From here on, a time has more than one unit. */
+const MINUTE_MS = 60_000;
+
+/** @param {number} fromMs @param {number} toMs */
+function spanOf(fromMs, toMs) {
+  const [from, to] = [clock(fromMs), clock(toMs)];
+  if (from === to) return from;
+  return toMs < MINUTE_MS ? `${(fromMs / 1000).toFixed(2)}–${to}` : `${from} – ${to}`;
 }

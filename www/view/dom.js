@@ -16,7 +16,6 @@
  *   | {do: 'dim', isOn: boolean, failure?: number}
  *   | {do: 'play'} | {do: 'pause'} | {do: 'toggle'}
  *   | {do: 'finish'}
- *   | {do: 'replay', line: string}
  *   | {do: 'replay-with', lines: string[], name: string}
  *   | {do: 'play-until', until: string}
  *   | {do: 'pause-menu'}

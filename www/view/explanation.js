@@ -6,6 +6,7 @@ import { button, h, icon, once, setAttribute } from './dom.js';
 import { prose } from './parts/prose.js';
 import { cueScrolling } from './parts/scroll-cue.js';
 import { addendumOf } from './violation.js';
+import { lastFrameOf } from '../text/chain.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
@@ -15,7 +16,7 @@ import { addendumOf } from './violation.js';
  * @property {string} label - "The rule that prevents it"
  * @property {string} words
  * @property {string} without - what the rule is for
- * @property {{command: import('./dom.js').Command, title: string, help: string} | null} action
+ * @property {{command: import('./dom.js').Command, title: string} | null} action
  */
 
 /**
@@ -27,8 +28,9 @@ import { addendumOf } from './violation.js';
  * @property {string[]} places - when each event of its chain happens
  * @property {Remedy | null} remedy
  * @property {readonly string[]} names - the node names
- * @property {readonly number[]} tables - the frame of each table
- * @property {boolean} isBesideTables - a line leads to the table that tells of it, and not to its own step
+ * @property {readonly number[]} tables - the frame of each table of Over time; empty in other views, where a line
+ *   leads to its own step
+ * @property {boolean} isClosable
  * @property {number} shown - the shown frame
  */
 
@@ -38,44 +40,51 @@ import { addendumOf } from './violation.js';
  * @param {Send} send
  */
 export function renderExplanation(host, data, send) {
-  const { violation, explanation, remedy, isBesideTables } = data;
-  const numbers = [violation, ...(explanation?.chain ?? [])].map(({ frame }) => tableOf(data, frame));
-  once(host, JSON.stringify([violation, explanation ?? String(explanation), remedy, isBesideTables && numbers]), () => {
-    host.className = 'explanation';
-    const sections = [whatOf(data, send), howOf(data, send), remedyOf(data, send)];
+  const { violation, explanation, remedy, isClosable } = data;
+  const targets = explanation?.chain.map((event) => targetOf(data, event));
+  once(host, JSON.stringify([violation, explanation ?? String(explanation), remedy, targets, isClosable]), () => {
+    const sections = [whatOf(data, send), howOf(data, send), needsOf(data), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
+    const close = { class: 'explanation-close', 'aria-label': 'Close the explanation' };
     host.replaceChildren(cueScrolling(body));
-    const close = { class: 'quiet explanation-close', 'aria-label': 'Close the explanation' };
-    if (!isBesideTables) host.append(button(send, { do: 'explain', isOpen: false }, close, icon('cross')));
+    if (remedy) host.append(remedyOf(remedy, send));
+    if (isClosable) host.append(button(send, { do: 'explain', isOpen: false }, close, icon('cross')));
   });
   for (const go of host.querySelectorAll('.chain-go'))
     setAttribute(go, 'aria-current', go.getAttribute('data-frame') === String(data.shown) ? 'step' : null);
 }
 
-/** The index of the table that tells of a frame. @param {ExplanationData} data @param {number} frame */
-function tableOf({ tables }, frame) {
-  return tables.findIndex((table) => table >= frame);
+/**
+ * Where a line leads: to the table that tells of its last step.
+ * @param {ExplanationData} data
+ * @param {Explanation['chain'][number]} event
+ * @returns {{frame: number, table: number}} `table` counts from 1, and is 0 where tables have no numbers
+ */
+function targetOf({ tables }, event) {
+  const last = lastFrameOf(event);
+  const index = tables.findIndex((table) => table >= last);
+  return { frame: tables[index] ?? last, table: index + 1 };
 }
 
 /** @param {ExplanationData} data @param {Send} send */
-function whatOf(data, send) {
-  const { violation, names, isBesideTables } = data;
+function whatOf({ violation, names }, send) {
   const { kind, title, help, words, frame, when, summary } = violation;
-  const place = isBesideTables ? `in table ${tableOf(data, frame) + 1}` : `at ${when.split(' · ')[0]}`;
-  const verdict = `${kind === 'assertion' ? 'Assertion fails' : `“${title}” is violated`} ${place}`;
-  const rest = summary ? summary.requirement : help;
+  const verdict = `${kind === 'assertion' ? 'Assertion fails' : `“${title}” is violated`} at ${when}`;
+  const requirement = kind === 'assertion' ? '' : (summary?.requirement ?? help);
+  const rest = requirement + addendumOf({ ...violation, overdue: '' });
+  const go = /** @type {const} */ ({ do: 'follow-chain', failure: frame, frame });
   return h(
     'div',
     { class: 'explanation-what' },
-    button(send, { do: 'seek', frame }, { class: 'status bad', title: 'Go there' }, icon('alert'), verdict),
+    button(send, go, { class: 'status bad', title: 'Go there' }, icon('alert'), verdict),
     h('h3', {}, ...prose(summary?.headline ?? words.replace(/\.$/, ''), names)),
-    h('p', {}, ...prose(rest + addendumOf({ ...violation, overdue: '' }), names)),
+    rest !== '' && h('p', {}, ...prose(rest, names)),
   );
 }
 
 /** @param {ExplanationData} data @param {Send} send */
 function howOf(data, send) {
-  const { violation, explanation, names, tables, isBesideTables } = data;
+  const { violation, explanation, names } = data;
   if (data.error) {
     const retry = h('button', { type: 'button', class: 'link', text: 'Try again' });
     retry.addEventListener('click', data.onRetry);
@@ -83,21 +92,24 @@ function howOf(data, send) {
   }
   if (explanation === null || !violation.summary) return null;
   const lines = (explanation?.chain ?? []).map((event, index) => {
-    const table = isBesideTables ? tableOf(data, event.frame) : -1;
-    const frame = tables[table] ?? event.frame;
-    const aside = (/** @type {string} */ text, /** @type {string} */ kind) =>
-      text !== '' && h('small', { class: kind }, ' ', ...prose(text, names));
-    return h(
-      'li',
-      { class: event.instead === '' ? '' : 'is-turn' },
-      h('time', { text: data.places[index] }),
-      h('p', {}, ...prose(event.text, names), aside(event.detail, 'detail'), aside(event.instead, 'instead')),
-      button(
-        send,
-        { do: 'follow-chain', failure: violation.frame, frame },
-        { class: 'link chain-go', 'data-frame': frame, text: table < 0 ? 'show' : `table ${table + 1}` },
+    const { frame, table } = targetOf(data, event);
+    const pin = table > 0 ? [h('span', { class: 'visually-hidden', text: 'Table ' }), String(table)] : [];
+    const go = button(
+      send,
+      { do: 'follow-chain', failure: violation.frame, frame },
+      { class: 'chain-go', 'data-frame': frame },
+      h('span', { class: 'chain-pin' }, ...pin),
+      ' ',
+      h(
+        'span',
+        { class: 'chain-text' },
+        ...prose(event.text, names),
+        ' ',
+        h('time', { text: data.places[index] }),
+        event.instead !== '' && h('small', { class: 'instead' }, ' ', ...prose(event.instead, names)),
       ),
     );
+    return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go);
   });
   const chain = explanation
     ? h('ol', { class: 'causes', 'aria-label': 'How it happened' }, ...lines)
@@ -105,19 +117,38 @@ function howOf(data, send) {
   return h('div', { class: 'explanation-how' }, h('div', { class: 'label', text: 'How it happened' }), chain);
 }
 
-/** @param {ExplanationData} data @param {Send} send */
-function remedyOf({ violation, explanation, remedy, names }, send) {
-  const part = (/** @type {string} */ label, /** @type {string} */ text) => [
-    h('div', { class: 'label', text: label }),
-    h('p', {}, ...prose(text, names)),
-  ];
-  /** @type {HTMLElement[]} */
-  const parts = remedy ? part(remedy.label, remedy.words) : [];
-  if (remedy?.without) parts.push(h('p', { class: 'without', text: remedy.without }));
-  const action = remedy?.action;
-  if (action) parts.push(button(send, action.command, { class: 'button primary', title: action.help }, action.title));
-  if (explanation?.needs) parts.push(...part('Faults needed', explanation.needs));
+/** @param {ExplanationData} data */
+function needsOf({ explanation, names }) {
+  if (!explanation?.needs) return null;
+  const label = h('div', { class: 'label', text: 'Faults needed' });
+  return h('div', {}, label, h('p', {}, ...prose(explanation.needs, names)));
+}
+
+/** What is exact, but not a sentence of the story. @param {ExplanationData} data @param {Send} send */
+function detailsOf({ violation, explanation, remedy, places }, send) {
+  const entries = [
+    ['Assertion', violation.kind === 'assertion' ? violation.help : ''],
+    ...(explanation?.chain ?? []).map(({ detail }, index) => [places[index], detail]),
+    ['Without the rule', remedy?.without],
+  ].filter(([, text]) => text);
+  if (entries.length === 0 && !explanation) return null;
   const dim = /** @type {const} */ ({ do: 'dim', isOn: true, failure: violation.frame });
-  if (explanation) parts.push(button(send, dim, { class: 'link', text: 'Show in Space-time' }));
-  return parts.length > 0 ? h('div', { class: 'explanation-remedy' }, ...parts) : null;
+  return h(
+    'details',
+    { class: 'explanation-details' },
+    h('summary', { text: 'Details' }),
+    h('dl', {}, ...entries.flatMap(([name, text]) => [h('dt', { text: name }), h('dd', { text })])),
+    explanation ? button(send, dim, { class: 'link', text: 'Show in Space-time' }) : null,
+  );
+}
+
+/** @param {Remedy} remedy @param {Send} send */
+function remedyOf({ label, words, action }, send) {
+  return h(
+    'div',
+    { class: 'explanation-remedy' },
+    h('div', { class: 'label', text: label }),
+    h('p', { text: words }),
+    action && button(send, action.command, { class: 'button primary' }, action.title),
+  );
 }

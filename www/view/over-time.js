@@ -1,13 +1,13 @@
 /**
- * Over time: a strip of successive tables with Back and Forward, above a container for a violation's explanation.
+ * Over time: a strip of successive tables with Back and Forward.
  *
  * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
- * the picture, the table and the caption into them. All cards have the same rows, at the same heights. Where the strip
- * is too short for them, it shows fewer rows, and at last no pictures, before it lets a caption scroll out of view.
+ * the picture, the table and the caption into them. All cards have the same rows, at the same heights. No caption is
+ * cut: `saveHeight` says what gives way where the strip is too short.
  */
 
 import { button, h, icon, keep, once, setAttribute, setText, show } from './dom.js';
-import { chooseRows } from './parts/relevance.js';
+import { chooseRows, neededNodes } from './parts/relevance.js';
 import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
@@ -23,10 +23,10 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @typedef {object} OverTimeData
  * @property {readonly number[]} tables - the frame of each table
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
- * @property {number} explained - the index of the table that the explanation is about; -1 for none
  * @property {string} edition - changes whenever a table of the same frame would look different
  * @property {boolean} canGoOn - the run can continue beyond its last table
  * @property {boolean} hasPictures
+ * @property {number} nodes - how many the run has
  * @property {import('./parts/relevance.js').Named | undefined} [named] - shown in preference to other rows and columns
  * @property {(index: number, hosts: CardHosts) => Card} fill
  */
@@ -39,6 +39,8 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 /** How many rows a table has at most where there is room, and where there is none. */
 const ROWS_MAX = 9;
 const ROWS_MIN = 5;
+/** With at most this many nodes, the cards always keep their pictures. */
+const PICTURED_NODES = 5;
 
 /** @type {WeakMap<Element, Card & {index: number}>} */
 const cards = new WeakMap();
@@ -61,7 +63,6 @@ export function cardsInView({ left, width, pitch }, total) {
  * @param {HTMLElement} host
  * @param {OverTimeData} data
  * @param {Send} send
- * @returns {HTMLElement} the host for the explanation
  */
 export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
@@ -85,7 +86,6 @@ export function renderOverTime(host, data, send) {
   Object.assign(strip, { data, send });
   if (strip.width === 0) measure(strip);
   draw(strip);
-  return strip.explanation;
 }
 
 /** @param {HTMLElement} host @param {Send} send */
@@ -97,11 +97,10 @@ function build(host, send) {
     ruler: h('i', { class: 'strip-ruler' }),
     track: h('ol', { class: 'strip-track' }),
     empty: h('p', { class: 'help strip-empty', text: 'Nothing has happened yet. Press Forward.' }),
-    explanation: h('div', { hidden: true }),
   };
-  const { back, range, forward, ruler, track, empty, explanation } = parts;
+  const { back, range, forward, ruler, track, empty } = parts;
   const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track));
-  host.replaceChildren(h('div', { class: 'strip-nav' }, back, range, forward), scroller, empty, explanation);
+  host.replaceChildren(h('div', { class: 'strip-nav' }, back, range, forward), scroller, empty);
   return { ...parts, host, scroller };
 }
 
@@ -122,10 +121,12 @@ function draw(strip) {
   setAttribute(strip.back, 'aria-disabled', current <= 0);
   setAttribute(strip.forward, 'aria-disabled', current === tables.length - 1 && !canGoOn);
   if (strip.width === 0) return;
-  const fitted = JSON.stringify([edition, strip.data.named, strip.width, innerHeight]);
+  // The window's width, because the strip's changes when the page gets a scrollbar.
+  const fitted = JSON.stringify([edition, strip.data.named, innerWidth, innerHeight]);
   if (fitted !== strip.fitted) {
     Object.assign(strip, { fitted, rowsMax: ROWS_MAX });
     strip.track.classList.remove('is-short');
+    strip.host.classList.remove('is-wide', 'is-tall');
     strip.host.style.removeProperty('--needed');
   }
   const wanted = `${edition}.${current}.${tables[current]}`;
@@ -150,8 +151,8 @@ function reveal(strip) {
 
 /** @param {Strip} strip */
 function drawCards(strip) {
-  const { scroller, track, pitch, width, inset, explanation, data } = strip;
-  const { tables, current, explained, edition } = data;
+  const { scroller, track, pitch, width, data } = strip;
+  const { tables, current, edition } = data;
   if (width === 0) return;
   const left = scroller.scrollLeft;
   const indices = cardsInView({ left, width, pitch }, tables.length);
@@ -174,9 +175,6 @@ function drawCards(strip) {
   drawTables(strip, first - 1, last - 1);
   const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;
   setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
-  const pointer = (explained + 0.5) * pitch - left;
-  explanation.style.setProperty('--at', `${pointer}px`);
-  explanation.toggleAttribute('data-points', pointer > inset && pointer < width - 3 * inset);
 }
 
 /** The cards that exist, each with its element. @param {Strip} strip */
@@ -199,8 +197,7 @@ function drawTables(strip, first, last) {
   const inView = all.filter(({ index }) => index >= first && index <= last);
   inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
   const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
-  // The named nodes leave a row for the leader.
-  const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, (named?.nodes.length ?? 0) + 1));
+  const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, neededNodes(inView, named?.nodes).length));
   // The button would take the place of a single hidden row.
   const isFoldable = total > room + 1;
   const most = isFoldable && !strip.hasAllRows ? room : Infinity;
@@ -224,7 +221,7 @@ function drawTables(strip, first, last) {
  * @param {Strip} strip
  */
 function fit(strip) {
-  const { host, track, scroller, explanation } = strip;
+  const { host, track, scroller } = strip;
   const tables = [...track.querySelectorAll('table')];
   if (scroller.clientWidth === 0) return;
   for (const { rows } of tables) for (const row of rows) row.style.height = '';
@@ -237,15 +234,28 @@ function fit(strip) {
   if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
 
   updateCue(scroller);
-  const overflow = scroller.scrollHeight - scroller.clientHeight;
-  if (overflow <= 1 || strip.hasAllRows) return;
-  const rowsMax = Math.max(ROWS_MIN, strip.rows.length - 1 - Math.ceil(overflow / (heights[0]?.at(-1) || 1)));
-  if (rowsMax < strip.rowsMax) drawCards(Object.assign(strip, { rowsMax }));
-  // The table cannot stand in for a tree, so a tree stays for as long as the table is in view.
-  const bottom = (tables[0]?.getBoundingClientRect().bottom ?? 0) + scroller.scrollTop;
-  const isInView = bottom <= scroller.getBoundingClientRect().bottom;
-  const isNeeded = explanation.hidden || (isInView && cardsOf(strip).some(({ hasTree }) => hasTree));
-  if (!isNeeded && scroller.scrollHeight > scroller.clientHeight + 1) track.classList.add('is-short');
+  saveHeight(strip, heights[0]?.at(-1) || 1);
+}
+
+/**
+ * Takes these steps in turn, for as long as the cards are too high: fewer rows, wider cards with shorter captions, and
+ * no pictures of a large cluster. If that is not enough, the page grows.
+ * @param {Strip} strip
+ * @param {number} rowHeight - in pixels
+ */
+function saveHeight(strip, rowHeight) {
+  const { host, track, scroller } = strip;
+  const overflow = () => scroller.scrollHeight - scroller.clientHeight - 1;
+  if (overflow() <= 0) return;
+  if (!strip.hasAllRows) {
+    const rowsMax = Math.max(ROWS_MIN, strip.rows.length - 1 - Math.ceil(overflow() / rowHeight));
+    if (rowsMax < strip.rowsMax) drawCards(Object.assign(strip, { rowsMax }));
+    if (overflow() > 0) host.classList.add('is-wide');
+    // The table cannot stand in for a tree.
+    const isPictureSpare = cardsOf(strip).every(({ hasTree }) => !hasTree) && strip.data.nodes > PICTURED_NODES;
+    if (isPictureSpare && overflow() > 0) track.classList.add('is-short');
+  }
+  if (overflow() > 0) host.classList.add('is-tall');
 }
 
 /** @param {HTMLElement} card @param {number} index @param {Strip} strip */

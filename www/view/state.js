@@ -123,7 +123,7 @@ function build(host, data, send) {
     data,
     send,
     survey: createSurvey(data.setup),
-    inView: createInView(host),
+    inView: createInView(),
     hostWidth: 0,
     slots: [],
     layout: '',

@@ -14,7 +14,8 @@ import { prose } from './parts/prose.js';
  * @property {string} [overdue] - says since when a property that had time to recover has not held
  * @property {string[]} others - the titles of the other invariants that are violated at the same time
  * @property {number} frame - the frame at which it began
- * @property {string} when - that frame as a label: "9.45 s · step 123"
+ * @property {string} when - the time at which it is established, or its step where time stands still
+ * @property {string} step - "step 123"
  * @property {import('../engine/shapes.js').Explanation | null} summary - without its chain; null if none can be computed
  */
 
@@ -27,7 +28,7 @@ export function renderViolation(host, { violation, names }, send) {
   show(host, violation !== null);
   if (!violation) return;
   once(host, JSON.stringify(violation), () => {
-    const { kind, title, help, words, frame, when, summary } = violation;
+    const { kind, title, help, words, frame, when, step, summary } = violation;
     const verdict = kind === 'assertion' ? 'An assertion fails.' : `“${title}” is violated.`;
     const more = `${kind === 'assertion' ? ` ${help}` : ''}${addendumOf(violation)}`;
     const what = h('span', { class: 'what-failed' }, ' ', ...prose(words, names));
@@ -35,7 +36,11 @@ export function renderViolation(host, { violation, names }, send) {
     host.replaceChildren(
       icon('alert'),
       h('p', {}, h('b', { text: verdict }), what, ...prose(more, names)),
-      button(send, { do: 'seek', frame }, { class: 'link', text: when, title: 'Go to where it began' }),
+      button(
+        send,
+        { do: 'seek', frame },
+        { class: 'link', text: when === step ? step : `${when} · ${step}`, title: 'Go to where it began' },
+      ),
     );
     if (summary) host.append(button(send, { do: 'explain', isOpen: true }, { class: 'link', text: 'How it happened' }));
   });

@@ -13,11 +13,8 @@ const REST_MS = 300;
  * @typedef {{begin: (rows: number) => (row: Element, draw: () => void) => void}} InView
  */
 
-/**
- * @param {HTMLElement} host - the table's scroll container
- * @returns {InView}
- */
-export function createInView(host) {
+/** @returns {InView} */
+export function createInView() {
   /** @type {WeakSet<Element>} */
   const unseen = new WeakSet();
   /** @type {Map<Element, () => void>} */
@@ -27,16 +24,13 @@ export function createInView(host) {
     owed.get(row)?.();
     owed.delete(row);
   };
-  const observer = new IntersectionObserver(
-    (entries) => {
-      for (const { target, isIntersecting } of entries) {
-        if (!target.isConnected) observer.unobserve(target);
-        if (isIntersecting && unseen.delete(target)) catchUp(target);
-        else if (!isIntersecting) unseen.add(target);
-      }
-    },
-    { root: host },
-  );
+  const observer = new IntersectionObserver((entries) => {
+    for (const { target, isIntersecting } of entries) {
+      if (!target.isConnected) observer.unobserve(target);
+      if (isIntersecting && unseen.delete(target)) catchUp(target);
+      else if (!isIntersecting) unseen.add(target);
+    }
+  });
   const rest = () => {
     timer = 0;
     for (const row of owed.keys()) catchUp(row);

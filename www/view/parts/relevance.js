@@ -18,6 +18,8 @@ const RANK = { required: 0, named: 0.25, failed: 0.3, role: 0.4, changed: 0.5 };
 const REQUIRED_MAX = 3;
 /** So many failing nodes stand for all. */
 const FAILED_MAX = 3;
+/** So many of the nodes that a headline names must have a row. */
+const HEADLINED_MAX = 2;
 /** How much a table still counts once one of its changes is shown. */
 const COVERED = 0.3;
 
@@ -31,6 +33,25 @@ function namedIn(text, names) {
   const isName = (/** @type {{text: string, kind: string}} */ { text: word, kind }) =>
     kind === 'name' || (!/^(a|\d+)$/i.test(word) && names.includes(word));
   return proseParts(text, names).flatMap((part) => (isName(part) ? [part.text] : []));
+}
+
+/**
+ * The nodes without whose rows some tables would not show what is said about them.
+ * @param {Told[]} tables - the most important first
+ * @param {readonly string[]} [named] - these come first
+ */
+export function neededNodes(tables, named = []) {
+  const all = [...new Set(tables.flatMap(({ frame }) => frame.rows.map(({ name }) => name)))];
+  const first = (/** @type {(cell: Row['cells'][number]) => boolean} */ test) =>
+    tables.flatMap(({ frame }) => frame.rows.find(({ cells }) => cells.some(test))?.name ?? []);
+  // One node of each kind, so that twenty failed nodes do not hide the leader.
+  const needed = [
+    ...named,
+    ...first(({ isFailed }) => isFailed),
+    ...tables.flatMap(({ caption }) => namedIn(caption.headline, all).slice(0, HEADLINED_MAX)),
+    ...first(({ tone }) => tone === 'leader'),
+  ];
+  return [...new Set(needed)].filter((name) => all.includes(name));
 }
 
 /**
@@ -50,11 +71,9 @@ export function chooseRows(tables, most, { named = [], before = [] } = {}) {
   const leaders = where(({ cells }) => cells.some(({ tone }) => tone === 'leader'));
   const down = where(({ status }) => status === 'crashed' || status === 'paused');
   const headlined = tables.map(({ caption }) => namedIn(caption.headline, all));
-  const firsts = (/** @type {string[][]} */ lists) => lists.flatMap((list) => list.slice(0, 1));
   const wanted = [
-    named,
-    // One node of each kind comes first, so that twenty failed nodes do not hide the leader.
-    ...[failed, leaders, headlined, down].map(firsts),
+    neededNodes(tables, named),
+    down.flatMap((names) => names.slice(0, 1)),
     ...failed,
     ...leaders,
     ...headlined,
