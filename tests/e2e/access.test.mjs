@@ -422,7 +422,8 @@ async function openBroken(open) {
   await playbackOption(page, '.finish');
   await until(
     page,
-    ({ shadowRoot }) => shadowRoot?.querySelector('.outcome.broken') && shadowRoot.querySelector('.story .try'),
+    ({ shadowRoot }) =>
+      shadowRoot?.querySelector('.outcome.broken') && shadowRoot.querySelector('.explanation .button'),
   );
   return page;
 }
@@ -433,11 +434,11 @@ eachBrowser(
     const page = await openBroken(open);
     await page.emulateMediaType('print');
     const printed = await ask(page, (element) =>
-      ['.sentence', '.violation', '.about .ruled', '.try', '.unfold', '.play'].filter((selector) =>
-        element.shadowRoot?.querySelector(selector)?.checkVisibility(),
+      ['.sentence', '.violation', '.about .ruled', '.causes', '.explanation .button', '.unfold', '.play'].filter(
+        (selector) => element.shadowRoot?.querySelector(selector)?.checkVisibility(),
       ),
     );
-    assert.deepEqual(printed, ['.sentence', '.violation', '.about .ruled']);
+    assert.deepEqual(printed, ['.sentence', '.violation', '.about .ruled', '.causes']);
   },
   { browsers: ['chromium'] },
 ); // only Chromium can emulate print media
@@ -450,7 +451,7 @@ eachBrowser(
     const folded = await inView(page);
     assert.ok(folded.rows >= 5, `${folded.rows} rows are in view`);
     assert.equal(folded.story.failures.length, 1);
-    assert.match(await textOf(page, '.story .try'), /^Turn on “Only commit entries from the current term” and replay$/);
+    assert.match(await textOf(page, '.explanation-remedy'), /Only commit entries from the current term\.Replay with/);
     assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), false);
     await press(page, '.story .unfold');
     assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), true);
@@ -460,11 +461,11 @@ eachBrowser(
     );
     // Rotating the phone keeps the focus and the unfolded reasons.
     await ask(page, ({ shadowRoot }) => {
-      /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.story .try')).focus();
+      /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.explanation .button')).focus();
     });
     await page.setViewport({ width: 740, height: 360 });
     await drawn(page);
-    assert.equal(await ask(page, (element) => element.shadowRoot?.activeElement?.className), 'try');
+    assert.equal(await ask(page, (element) => element.shadowRoot?.activeElement?.className), 'button primary');
     assert.ok(
       await ask(
         page,

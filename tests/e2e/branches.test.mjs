@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, drawn, pauseLed, press, runOn, settle, textOf, textsOf, until } from './lab.mjs';
+import { ask, drawn, pauseLed, press, replayWithRule, runOn, settle, textOf, textsOf, until } from './lab.mjs';
 
 eachBrowser.main('going back and acting makes a branch, and both can be compared', async ({ open }) => {
   const page = await open();
@@ -134,7 +134,7 @@ eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }
   };
   const before = await said();
   assert.match(before, /^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
-  await press(page, '.try');
+  await replayWithRule(page);
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
   assert.match(await said(), /^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);

@@ -218,10 +218,18 @@ export async function explore(page) {
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }
 
-/** Selects a tab of the tool panel. @param {Page} page @param {'faults' | 'clients' | 'rules' | 'check'} name */
+/** Selects a tab of the tool panel. @param {Page} page @param {'why' | 'faults' | 'clients' | 'rules' | 'check'} name */
 export async function tool(page, name) {
   await press(page, `.tool-tabs [data-tool="${name}"]`);
   await drawn(page);
+}
+
+/** Replays a failing run with the rule that its explanation names. @param {Page} page */
+export async function replayWithRule(page) {
+  await tool(page, 'why');
+  await press(page, '.explanation-remedy .button');
+  await until(page, (element) => element.branch === 1);
+  await settle(page);
 }
 
 /** Presses an entry of the playback menu, and closes the menu. @param {Page} page @param {string} selector */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, press, resize, settle, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, drawn, explore, press, resize, settle, textOf, textsOf, tool, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -34,16 +34,12 @@ eachBrowser.short(
     assert.equal(pin, await textOf(page, '.moment.is-failing .moment-number'));
 
     await resize(page, { width: 1366, height: 700 });
-    const [captionEnd, top, bottom, bar] = await ask(page, ({ shadowRoot }) => {
+    await until(page, ({ shadowRoot }) => {
       const box = (selector) => shadowRoot.querySelector(selector).getBoundingClientRect();
-      return [
-        box('.moment.is-failing .caption').bottom,
-        box('.explanation').top,
-        box('.explanation').bottom,
-        box('.bar').top,
-      ];
+      const [caption, explanation, bar] = ['.moment.is-failing .caption', '.explanation', '.bar'].map(box);
+      // The captions and their explanation fit a laptop’s window.
+      return caption.right <= explanation.left && Math.max(caption.bottom, explanation.bottom) <= bar.top + 1;
     });
-    assert.ok(captionEnd <= top && bottom <= bar, 'the captions and their explanation fit a laptop’s window');
 
     await press(page, '.table-back');
     await settle(page);
@@ -52,9 +48,10 @@ eachBrowser.short(
     await until(page, (element) => element.lab?.frame().mark === 'failure');
 
     await view(page, 'state');
-    await press(page, '.explanation-close');
+    await tool(page, 'faults');
     assert.match(await textOf(page, '.story .violation'), /^“No deaf pair” is violated\. c and d/);
     await view(page, 'over-time');
+    await tool(page, 'why');
     await press(page, '.explanation .button');
     await until(page, ({ lab, shadowRoot }) => lab?.status().branch === 1 && !shadowRoot?.querySelector('.is-failing'));
   },

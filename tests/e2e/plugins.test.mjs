@@ -430,7 +430,7 @@ eachBrowser('a plug-in without styles is legible, and is searched as it is', asy
   await page.locator('#checker button[type=submit]').click();
   await page.locator('#checker .checker-buttons .main-button').click();
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.outcome-room .outcome.broken'));
-  assert.match(await textOf(page, '.outcome-room .outcome.broken'), /^fails at step \d+$/);
+  assert.match(await textOf(page, '.outcome-room .outcome.broken'), /^an (assertion|invariant) fails at step \d+$/);
   assert.match(await page.title(), /^“Untouched” is violated/);
 
   await untilStoredRun(page, (text) => text.includes('"name":"plain"'));

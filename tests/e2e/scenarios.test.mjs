@@ -6,8 +6,8 @@ import {
   ask,
   choose,
   pauseLed,
-  playbackOption,
   press,
+  replayWithRule,
   runOn,
   settle,
   textOf,
@@ -44,7 +44,7 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
   await settle(page);
-  assert.match(await textOf(page, '.outcome-room .outcome'), /fails at step \d+, as intended/);
+  assert.match(await textOf(page, '.outcome-room .outcome'), /^an invariant fails at step \d+, as intended/);
   assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
   const first = Number(/\d+/.exec(await textOf(page, '.outcome-room .outcome'))?.[0]);
   await press(page, '.outcome-room .outcome');
@@ -64,10 +64,9 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
     return frames;
   });
   assert.ok(linked.includes(first), 'the list of expectations leads to the same frame');
-  assert.match(await textOf(page, '.try'), /^Turn on “.*” and replay$/);
-  await press(page, '.try');
+  await replayWithRule(page);
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
-  await settle(page);
+  await ask(page, (element) => element.seek('100%'));
   assert.equal(await textOf(page, '.outcome-room .outcome'), 'works now; the original script fails');
   assert.match(await textOf(page, '.try'), /^Crash /, 'after the end the user controls the cluster');
   await ask(page, (element) => element.seek(5));
@@ -173,10 +172,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome'));
     assert.match(await textOf(page, '.about .measured'), /^Result: fails$/);
     assert.equal(await textOf(page, '.place .clock'), '20.00 s');
-    await press(page, '.try');
-    await until(page, (element) => element.branch === 1 && !element.paused);
-    await settle(page);
-    await playbackOption(page, '.finish');
+    await replayWithRule(page);
     await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
     assert.deepEqual(
       (await textsOf(page, '.about .outcome')).map((words) => words.replace('Result: ', '').split(' ')[0]),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { contrastsOf } from '../../www/run/comparison.js';
-import { describeCuts } from '../../www/view/compare.js';
+import { describeCuts } from '../../www/view/parts/cuts.js';
 import { openLab } from '../fixture/core.mjs';
 
 test('two branches are compared from their fork, by the events that only one of them has', async () => {
@@ -49,4 +49,18 @@ test('a partition is one phrase, and cuts that both runs have are left out', () 
   assert.deepEqual(describeCuts(cutsOf('ac bc ca cb'), []), ['c is cut off from a and b']);
   assert.deepEqual(describeCuts([...partition, ...cutsOf('cd ce')], partition), ['c cannot send to d and e']);
   assert.deepEqual(describeCuts(partition, partition), []);
+});
+
+test('a comparison starts at the first difference that can be seen', async () => {
+  const script = readFileSync(new URL('../scenarios/raft/f-one-way-turns.txt', import.meta.url), 'utf8');
+  const lab = await openLab(script, { seed: '1' });
+  await lab.finish();
+  lab.seek(0);
+  await lab.act('rule leader_stickiness on');
+  await lab.finish();
+  const { conduct } = await lab.compare(0, 1);
+  const [{ frames, sentences }] = contrastsOf(lab, [0, 1], conduct);
+  assert.ok(frames[0] > conduct[0], 'the runs diverge earlier, in a timer');
+  assert.notDeepEqual(sentences[0], sentences[1]);
+  lab.dispose();
 });

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';
-import { failureAt } from '../../www/element/explanation.js';
+import { failureAt, targetOf } from '../../www/element/explanation.js';
+import { remedyAt } from '../../www/element/remedy.js';
 import { explaining } from '../../www/engine/explaining.js';
+import { placeOf } from '../../www/text/chain.js';
+import { createSurvey, planColumns } from '../../www/view/parts/column-plan.js';
 import { openLab } from '../fixture/core.mjs';
 
 const VOTE_ONCE = readFileSync(new URL('../scenarios/raft/r-vote-once.txt', import.meta.url), 'utf8');
@@ -33,4 +36,42 @@ test('a chain costs one summary, since each copies the timeline', async () => {
   const core = { explain: mock.fn(() => ({})), explains: () => true, explained: () => ({}), status: () => ({}) };
   await explaining(core).explain(1);
   assert.equal(core.explain.mock.callCount(), 1);
+});
+
+test('a merged line gives its span, and leads to the table of its last step', () => {
+  const place = (event, start) => placeOf({ chain: [event] }, event, start);
+  const merged = { frame: 4, lastFrame: 9, timeMs: 300, lastTimeMs: 410 };
+  assert.equal(place(merged), '0.30–0.41 s');
+  assert.equal(place({ ...merged, lastTimeMs: 302 }), '0.30 s');
+  assert.equal(place({ ...merged, timeMs: 0 }), '0.00–0.41 s');
+  assert.equal(place({ ...merged, lastTimeMs: 61_000 }), '0.30 s – 1 min 01.0 s');
+  assert.equal(place({ ...merged, timeMs: 0, lastTimeMs: 0 }), 'steps 4–9');
+  assert.deepEqual(
+    [2, 5, 9].map((start) => place(merged, start)),
+    ['steps 2–7', 'up to step 4', 'before'],
+  );
+  assert.equal(place({ frame: 4, timeMs: 300 }), '0.30 s', 'a line of an older core');
+  assert.deepEqual(targetOf(merged, [5, 12, 20]), { frame: 12, table: 2 });
+  assert.deepEqual(targetOf(merged, []), { frame: 9, table: 0 });
+  assert.deepEqual(targetOf({ frame: 4 }, [5, 12]), { frame: 5, table: 1 });
+});
+
+test('only a rule that the explanation names is said to prevent the failure', async () => {
+  const lab = await played(VOTE_ONCE);
+  const scene = { lab, model: { status: lab.status(), marks: lab.marks(0) }, shown: {} };
+  const remedy = (proven) => remedyAt(scene, lab.frame({ frame: lab.mainFailure() }), proven);
+  assert.equal(remedy(['pre_vote']).label, 'The rule that prevents it');
+  assert.deepEqual(remedy(['pre_vote']).action.command.lines, ['rule pre_vote on']);
+  assert.equal(remedy([]).label, 'The rule that the script names');
+});
+
+test('the table makes room for the columns that an explanation is about', async () => {
+  const lab = await played(VOTE_ONCE);
+  const { setup } = lab;
+  const shown = (explained) =>
+    planColumns(setup, createSurvey(setup), { columns: [], explained }, lab.frame().rows, 48).slots.map(
+      ({ index }) => setup.columns[index]?.id,
+    );
+  assert.ok(!shown([]).includes('members'));
+  assert.ok(shown(['members']).includes('members'));
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseRows, failedIn, rankByStory, withNamed } from '../../www/view/parts/relevance.js';
+import { chooseRows, failedIn, neededNodes, rankByStory, withNamed } from '../../www/view/parts/relevance.js';
 
 const COLUMNS = ['role', 'term', 'log', 'commit', 'votes'].map((id) => ({ id, title: id, kind: 'text', rank: 1 }));
 const NAMES = Array.from({ length: 25 }, (_, node) => `n${node + 1}`);
@@ -29,6 +29,13 @@ test('named nodes get their rows first, and the rows keep the order of the nodes
   const told = table({ n3: { log: FAILED }, n4: { role: LEADER } });
   assert.deepEqual(chooseRows([told], 3, { named: ['n21', 'nobody', 'n9'] }), ['n3', 'n9', 'n21']);
   assert.deepEqual(chooseRows([told], 1, { named: ['n21', 'n9'] }), ['n21']);
+});
+
+test('the nodes of every headline in view need a row, before the lesser nodes of an explanation', () => {
+  const tables = [table({}, { headline: 'n7 and n8 ignore each other' }), table({}, { headline: 'n9 becomes host' })];
+  const named = ['n1', 'n2', 'n3', 'n4'];
+  assert.deepEqual(neededNodes(tables, named), ['n1', 'n2', 'n7', 'n8', 'n9']);
+  assert.deepEqual(chooseRows(tables, 6, { named }), ['n1', 'n2', 'n3', 'n7', 'n8', 'n9']);
 });
 
 test('rows stay while nothing needs their place', () => {

@@ -58,18 +58,32 @@ test('the verdict never passes while a property is violated, at any frame', () =
 });
 
 test('the verdict names the earliest failure', () => {
-  assert.equal(verdict({ outcome: BROKEN, last: brokenAt(37) }, 'broken'), 'broken 37: fails at step 37, as intended');
-  assert.equal(verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'), 'broken 40: fails at step 40, as intended');
-  assert.equal(verdict({ outcome: BROKEN, failure: 45 }, 'broken'), 'broken 45: fails at step 45, as intended');
+  assert.equal(
+    verdict({ outcome: BROKEN, last: brokenAt(37) }, 'broken'),
+    'broken 37: an invariant fails at step 37, as intended',
+  );
+  assert.equal(
+    verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'),
+    'broken 40: an assertion fails at step 40, as intended',
+  );
+  const marks = [{ kind: 'failure', frame: 40, isAssertion: false }];
+  assert.match(verdict({ outcome: BROKEN, marks }), /^broken 40: an invariant fails/, 'the mark decides');
+  assert.equal(
+    verdict({ outcome: BROKEN, failure: 45 }, 'broken'),
+    'broken 45: an invariant fails at step 45, as intended',
+  );
 });
 
 test('a branch that deviates from the script is not an error', () => {
   assert.equal(verdict({ isScript: false }, 'broken'), 'holds null: works now; the original script fails');
   assert.equal(
     verdict({ outcome: BROKEN, isScript: false }),
-    'broken 40: fails at step 40 now; the original script works',
+    'broken 40: an assertion fails at step 40 now; the original script works',
   );
-  assert.equal(verdict({ outcome: BROKEN }), 'broken 40: fails at step 40 – the script promised it would work');
+  assert.equal(
+    verdict({ outcome: BROKEN }),
+    'broken 40: an assertion fails at step 40 – the script promised it would work',
+  );
 });
 
 test('an expectation missed because of the user’s actions is not blamed on the protocol', () => {

@@ -30,7 +30,7 @@ export function createCommands(needs) {
     needs;
   /** @type {Handlers} */
   const handlers = {
-    ...seeking({ lab, exclusive, shown, walk, menus, drawing }),
+    ...seeking({ host, lab, exclusive, shown, layout, walk, drawing }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
     ...viewing({ lab, exclusive, shown, layout }),
@@ -51,8 +51,13 @@ export function createCommands(needs) {
   };
 }
 
-/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'walk' | 'menus' | 'drawing'>} needs */
-function seeking({ lab, exclusive, shown, walk, menus, drawing }) {
+/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'walk' | 'drawing'>} needs */
+function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
+  /** Where the explanation is below the cards, scrolls to one of them. An embed has room for both without its picture. */
+  const reveal = (/** @type {HTMLElement} */ part) => {
+    if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
+    else if (!shown.isWide) part.scrollIntoView({ block: 'start' });
+  };
   /** Past the last table, an unfinished run advances to its next key frame. @param {number} by */
   const toTable = (by) => {
     const status = lab.status();
@@ -86,16 +91,22 @@ function seeking({ lab, exclusive, shown, walk, menus, drawing }) {
       await walk.toFailure();
       // The explanation opens again, even if it was put away.
       shown.isExplained ||= null;
+      // A long table makes the page scroll, which only the lab's own page may do unasked.
+      if (!host.hasAttribute('data-framed') || !shown.isWide) return;
+      await exclusive(drawing.draw);
+      layout.panes.state.querySelector('td.failed')?.scrollIntoView({ block: 'nearest' });
     },
     explain: async ({ isOpen }) => {
       if (isOpen) await loadPanes();
       Object.assign(shown, { isExplained: isOpen, followed: null });
-      if (isOpen) await exclusive(menus.revealExplanation);
+      if (!isOpen) return;
+      await exclusive(drawing.draw);
+      reveal(layout.toolPanel);
     },
     'follow-chain': async ({ failure, frame }) => {
       shown.followed = { branch: lab.status().branch, frame: failure };
       await walk.seek(frame);
-      menus.revealTable();
+      reveal(layout.main);
     },
     dim: async ({ isOn, failure }) => {
       Object.assign(shown, { isDimmed: isOn, tab: 'space-time' });

@@ -6,7 +6,7 @@ import { columnsAt } from './columns.js';
 import { keepFocus } from './focus.js';
 import { nameOf } from './scene.js';
 import { violatedAt } from './violation.js';
-import { contrastsOf, inEach, stepsOf } from '../run/comparison.js';
+import { contrastsOf, firstVisible, inEach, stepsOf } from '../run/comparison.js';
 import { clock } from '../text/format.js';
 import { renderCompare, splitStep } from '../view/compare.js';
 import { show } from '../view/dom.js';
@@ -21,6 +21,7 @@ import { show } from '../view/dom.js';
  * @property {boolean} isStepwise
  * @property {import('../view/compare.js').Side['violation'][]} violations
  * @property {import('../view/compare.js').Search | undefined} search
+ * @property {number} first - the index of the first difference that can be seen; -1 if it is not among the moments
  * @property {number} at - the index of the shown moment
  */
 
@@ -73,7 +74,8 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
         const steps = stepsOf(lab, branches, found.conduct);
         const moments = steps ?? contrastsOf(lab, branches, found.conduct);
         const differs = steps?.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) ?? 0;
-        const at = wanted !== undefined && moments[wanted] ? wanted : Math.max(0, differs);
+        const first = steps && differs >= 0 ? firstVisible(lab, branches, steps, differs) : differs;
+        const at = wanted !== undefined && moments[wanted] ? wanted : Math.max(0, first);
         const violations = inEach(lab, branches, (_, { frames }) => {
           const all = violatedAt(lab.setup, lab.frame({ frame: frames }));
           const first = all.find(({ frame }) => frame === all.at(-1)?.frame);
@@ -81,7 +83,7 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
         });
         const labels = moments.map(({ sentences }) => splitStep(sentences[0]?.[0] ?? '')[0]);
         shown.steps = steps && { branches, frames: steps.map(({ frames }) => frames), labels };
-        current = { branches, found, moments, isStepwise: steps !== null, violations, at, search };
+        current = { branches, found, moments, isStepwise: steps !== null, violations, first, at, search };
         show(layout.compare, true);
         draw(view, current);
       });

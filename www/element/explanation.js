@@ -6,7 +6,7 @@ import { remedyAt } from './remedy.js';
 import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
 import { tablesOf } from '../run/tables.js';
-import { placeOf } from '../text/chain.js';
+import { lastFrameOf, placeOf } from '../text/chain.js';
 import { show } from '../view/dom.js';
 import { renderExplanation } from '../view/explanation.js';
 
@@ -19,6 +19,8 @@ import { renderExplanation } from '../view/explanation.js';
 
 /** How many failures of a run are remembered. */
 const KNOWN_MAX = 16;
+/** So many of an explanation's columns may displace the usual ones. */
+const COLUMNS_MAX = 4;
 
 /** @type {WeakMap<object, Map<string, Known>>} */
 const runs = new WeakMap();
@@ -105,6 +107,7 @@ export function drawExplanation(scene, at) {
   if (!known || !violation) return;
   const { frame, explanation } = known;
   const isOverTime = shown.tab === 'over-time';
+  const tables = isOverTime ? tablesOf(lab, model.status, model.marks, !model.isPlaying) : [];
   renderExplanation(
     layout.explanation,
     {
@@ -118,7 +121,7 @@ export function drawExplanation(scene, at) {
       remedy: explanation === undefined ? null : remedyAt(scene, frame, explanation?.rules ?? []),
       places: explanation?.chain.map((event) => placeOf(explanation, event, model.start)) ?? [],
       names: frame.rows.map(({ name }) => name),
-      tables: isOverTime ? tablesOf(lab, model.status, model.marks, !model.isPlaying) : [],
+      targets: explanation?.chain.map((event) => targetOf(event, tables)) ?? [],
       isClosable: shown.isGuided || !isOverTime,
       shown: model.status.frame,
     },
@@ -127,10 +130,22 @@ export function drawExplanation(scene, at) {
 }
 
 /**
+ * A line leads to the table that tells of its last step. Without a series of tables, that is the step's own.
+ * @param {Explanation['chain'][number]} event
+ * @param {readonly number[]} tables
+ */
+export function targetOf(event, tables) {
+  const last = lastFrameOf(event);
+  const index = tables.findIndex((table) => table >= last);
+  return { frame: tables[index] ?? last, table: index + 1 };
+}
+
+/**
  * The ids of the columns that the open explanation is about, the most important first.
  * @param {Scene} scene
  */
 export function explainedColumns(scene) {
   const { failure, isExplained } = scene.shown;
-  return (failure !== undefined && isExplained && failureAt(scene, failure).explanation?.columns) || [];
+  if (failure === undefined || !isExplained) return [];
+  return failureAt(scene, failure).explanation?.columns.slice(0, COLUMNS_MAX) ?? [];
 }

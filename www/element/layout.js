@@ -108,7 +108,7 @@ function mainOf() {
     diagrams,
     history,
     side,
-    main: h('div', { class: 'main' }, column, side),
+    main: cueScrolling(h('div', { class: 'main' }, column, side)),
   };
 }
 

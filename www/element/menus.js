@@ -1,5 +1,5 @@
 /**
- * Opens and places the popovers, and reveals sections of the tool panel and the explanation.
+ * Opens and places the popovers, and reveals sections of the tool panel.
  */
 
 import { PANELS } from './layout.js';
@@ -68,19 +68,6 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     if (!shown.isWide && !shown.isGuided) layout.toolPanel.scrollIntoView({ block: 'start' });
   }
 
-  /** Scrolls to the explanation where it is below the cards. An embed keeps its table in view. */
-  function revealExplanation() {
-    drawing.draw();
-    if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
-    else if (!shown.isWide) layout.toolPanel.scrollIntoView({ block: 'start' });
-  }
-
-  /** Scrolls back to the cards, if the explanation is below them. */
-  function revealTable() {
-    if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
-    else if (!shown.isWide) layout.main.scrollIntoView({ block: 'start' });
-  }
-
   /** Opens the request forms with a node selected. @param {string} name */
   function ask(name) {
     hideMenu();
@@ -104,17 +91,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     { signal },
   );
 
-  return {
-    openMenu,
-    hideMenu,
-    openColumnMenu,
-    openViewMenu,
-    openPauseMenu,
-    openPanel,
-    revealExplanation,
-    revealTable,
-    ask,
-  };
+  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPauseMenu, openPanel, ask };
 }
 
 /**

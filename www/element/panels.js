@@ -36,7 +36,9 @@ const SECTIONS = {
     isOffered: (scene) => present(scene).length > 1,
     note: ({ model: { frame, marks } }) => {
       if (frame.cuts.length === 0) return '';
-      const cut = marks.findLast((mark) => mark.frame <= frame.frame && /^(partition|cut) /.test(mark.words));
+      const cut = marks.findLast(
+        (mark) => mark.frame <= frame.frame && /^(partition|cut|heal|isolate) /.test(mark.words),
+      );
       return cut ? `since ${clock(cut.timeMs)}` : 'active';
     },
     draw: (body, scene) => renderPartition(body, { names: present(scene), cuts: scene.model.frame.cuts }, scene.send),

@@ -3,7 +3,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { loadedDiagrams } from './load-parts.js';
+import { loadedDiagrams, loadedExplanation } from './load-parts.js';
 import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
 import { count } from '../text/format.js';
 import { renderState } from '../view/state.js';
@@ -26,6 +26,7 @@ export function drawTable(scene) {
     setup: lab.setup,
     frame,
     columns: shownColumns(scene),
+    explained: loadedExplanation()?.explainedColumns(scene) ?? [],
     isNamed: shown.named.length > 0,
     choice: shown.columnChoice,
     caption: `${placeOf(scene)} · ${clockOf(lab)(nowMs)} · ${changes}`.trim(),

@@ -31,7 +31,7 @@ export function inEach(lab, branches, ask) {
 }
 
 /**
- * Pairs frames at the first difference, at each later key moment that differs, and at the last common time.
+ * Pairs frames at the first difference that can be seen, at each later key moment that differs, and at the last common time.
  * @param {Lab} lab
  * @param {number[]} branches - the two branch ids
  * @param {number[] | null} conduct - the frames at which their behaviour first differs
@@ -75,10 +75,34 @@ export function contrastsOf(lab, branches, conduct) {
   const frames = inEach(lab, branches, () => times.map(({ timeMs }) => lab.frameAt(timeMs, 'all')));
   const later = times.map((moment, at) => ({ ...moment, frames: frames.map((own) => own[at] ?? 0) }));
   if (firstMs === Infinity) return later;
-  return [
+  const all = [
     divergence,
     ...later.filter((one) => one.frames.some((frame, side) => frame > (divergence.frames[side] ?? 0))),
   ];
+  return all.slice(firstVisible(lab, branches, all, 0));
+}
+
+/**
+ * The first moment whose two sides look different. Runs can diverge in a timer or a message's field long before.
+ * @param {Lab} lab
+ * @param {number[]} branches - the two branch ids
+ * @param {Contrast[]} moments
+ * @param {number} from - the index of the moment at which they diverge; it is returned if nothing ever shows
+ */
+export function firstVisible(lab, branches, moments, from) {
+  const isVisible = (/** @type {Contrast} */ { frames, sentences }) => {
+    const sides = inEach(lab, branches, (side) => lab.frame({ frame: frames[side] ?? 0 }));
+    const [one, other] = sides.map(({ rows, cuts }) =>
+      JSON.stringify([cuts, rows.map(({ status, cells }) => [status, cells.map(({ text }) => text)])]),
+    );
+    const [here = [], there = []] = sentences;
+    // A routine step that only one run takes at this time changes nothing but the caption.
+    const isNews =
+      (here.length > 0 && there.length > 0) || sides.some(({ isKey }, side) => isKey && sentences[side]?.length);
+    return one !== other || (isNews && here.join() !== there.join());
+  };
+  const found = moments.findIndex((moment, index) => index >= from && isVisible(moment));
+  return found < 0 ? from : found;
 }
 
 /** A longer sequence of steps at one instant is compared by time. */

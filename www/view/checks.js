@@ -31,7 +31,10 @@ export function renderInvariants(host, cards, standings, send) {
   const violated = checks.filter(({ standing }) => standing === 'broken');
   const allHold = checks.every(({ standing }) => standing === 'holds');
   const note = /** @type {HTMLElement} */ (host.querySelector('.panel-note'));
-  setText(note, violated.length > 0 ? `${violated.length} violated` : allHold ? 'all hold' : 'none violated');
+  setText(
+    note,
+    violated.length > 0 ? `${violated.length} violated` : allHold ? 'all hold at this step' : 'none violated',
+  );
   note.classList.toggle('bad', violated.length > 0);
   const list = /** @type {HTMLElement} */ (host.querySelector('.checks'));
   drawChecks(list, [...new Set([...violated, ...checks])], INVARIANT, send);

@@ -18,7 +18,7 @@ export { hasNewLeader } from './picture/nodes.js';
 
 /**
  * @typedef {object} ClusterData
- * @property {Pick<Frame, 'branch' | 'frame' | 'since' | 'timeMs' | 'rows' | 'cuts' | 'inFlight'>} frame
+ * @property {Pick<Frame, 'branch' | 'frame' | 'since' | 'timeMs' | 'rows' | 'cuts' | 'inFlight' | 'properties'>} frame
  * @property {import('../engine/messages.js').Message[]} messages - the latest ones, up to the shown frame
  * @property {number} atMs - the time at which messages and timeouts are drawn
  * @property {number} rate - a multiple of real time; 0 when nothing moves

@@ -6,6 +6,7 @@
 import { renderCaption } from './caption.js';
 import { renderCluster } from './cluster.js';
 import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
+import { describeCuts } from './parts/cuts.js';
 import { renderState } from './state.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
@@ -35,6 +36,7 @@ import { renderState } from './state.js';
  * @property {Side[]} sides - two, at the shown moment
  * @property {import('../run/comparison.js').Contrast[]} moments
  * @property {boolean} isStepwise - the moments are the steps of a counterexample
+ * @property {number} first - the index of the first difference that can be seen; -1 if it is not among the moments
  * @property {number} at - the index of the shown moment
  * @property {number[]} columns - shown even where they do not differ
  * @property {import('../engine/messages.js').Setup} setup
@@ -69,10 +71,10 @@ export function renderCompare(host, data, send) {
   const subject = isStepwise ? `${moments.length} steps violate` : 'This run violates';
   const title = isCounterexample ? `${subject} ${one.violation?.title}` : '';
   setText(parts.title, title || `“${one.name}” and “${other.name}”`);
-  setText(parts.words, (isCounterexample && rulesSentence(one, other, setup)) || found.words);
+  setText(parts.words, (isCounterexample && rulesSentence(one, other, setup)) || found.words + firstSeen(data));
   setText(parts.listTitle, isStepwise ? (search?.title ?? 'Steps') : 'Differences');
   setText(parts.description, isStepwise && !search ? data.description : '');
-  for (const [index, to] of [firstDifference(data), at - 1, at + 1, moments.length - 1].entries()) {
+  for (const [index, to] of [data.first, at - 1, at + 1, moments.length - 1].entries()) {
     const walk = onPress(/** @type {HTMLElement} */ (parts.walks[index]), send, { do: 'compare-at', at: to });
     setAttribute(walk, 'aria-disabled', to === at || !moments[to]);
   }
@@ -139,7 +141,7 @@ function drawSide(parts, data, differs, send) {
   setText(parts.badge, rule === undefined ? name : `Rule ${isOff ? 'off' : 'on'}: ${rule}`);
   parts.badge.classList.toggle('off', isOff);
   const when = isStepwise ? `Step ${at + 1}` : clock(frame.timeMs);
-  setText(parts.place, `${when}${at === firstDifference(data) && data.found.conduct ? ' · first difference' : ''}`);
+  setText(parts.place, `${when}${at === data.first && data.found.conduct ? ' · first difference' : ''}`);
   setAttribute(parts.place, 'title', `Show this moment of “${name}”`);
   onPress(parts.place, send, { do: 'seek', branch: frame.branch, frame: frame.frame });
   const still = { setup, frame, caption: `${name}, ${when}`, isInteractive: false, isCompact: true };
@@ -181,9 +183,11 @@ function rulesSentence(one, other, { rules }) {
   return `This happens without ${off.map(({ title }) => `“${title}”`).join(' and ')}.${fixed}`;
 }
 
-/** @param {CompareData} data */
-function firstDifference({ found, moments, isStepwise }) {
-  return isStepwise ? moments.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) : 0;
+/** Says when the runs first look different, if they diverge before that. @param {CompareData} data */
+function firstSeen({ found: { conduct }, moments, first, isStepwise, clock }) {
+  const moment = moments[first];
+  const isLater = conduct && moment?.frames.some((frame, side) => frame > (conduct[side] ?? 0));
+  return moment && isLater && !isStepwise ? ` It first shows at ${clock(moment.timeMs)}.` : '';
 }
 
 /** The keys "node:column" of the cells whose texts differ. @param {Frame} one @param {Frame} other */
@@ -229,7 +233,7 @@ function drawMoments(list, data, send) {
       );
       const violation = sides[0]?.violation?.frame === frames[0] ? sides[0]?.violation : null;
       const cut = unlistedFromMs === undefined ? '' : ` Differences from ${clock(unlistedFromMs)} on are not listed.`;
-      const first = index === firstDifference(data) ? 'The two runs first differ here.' : '';
+      const first = index === data.first ? 'The two runs first differ here.' : '';
       const [event, detail] = splitStep(here);
       const texts = isStepwise
         ? [String(index + 1), event, violation ? `“${violation.title}” is violated.` : first || detail]
@@ -284,37 +288,4 @@ function settingRows(one, other, setup) {
 /** @param {unknown[]} all @param {number} shown */
 function moreOf({ length }, shown) {
   return length > shown ? ` (${length - shown} more)` : '';
-}
-
-/**
- * Describes the cuts that another run does not have, with one phrase for all nodes that have lost the same peers.
- * @param {{from: string, to: string}[]} cuts
- * @param {{from: string, to: string}[]} others
- */
-export function describeCuts(cuts, others) {
-  const keysOf = (/** @type {typeof cuts} */ some) => new Set(some.map(({ from, to }) => `${from}\n${to}`));
-  const shared = keysOf(others);
-  const own = cuts.filter(({ from, to }) => !shared.has(`${from}\n${to}`));
-  const keys = keysOf(own);
-  const lostBy = (/** @type {string} */ node) => own.filter(({ from }) => from === node).map(({ to }) => to);
-  const senders = [...new Set(own.map(({ from }) => from))].map((node) => ({ node, lost: lostBy(node) }));
-  const order = senders.sort((one, other) => other.lost.length - one.lost.length).map(({ node }) => node);
-  /** @type {Map<string, {nodes: string[], peers: string[], isMutual: boolean}>} */
-  const groups = new Map();
-  for (const [place, { node, lost }] of senders.entries()) {
-    const mutual = lost.filter((peer) => keys.has(`${peer}\n${node}`));
-    // A link that is cut both ways is described from the end that has lost more peers.
-    const untold = mutual.filter((peer) => order.indexOf(peer) > place);
-    const oneWay = lost.filter((peer) => !mutual.includes(peer));
-    for (const peers of [untold, oneWay].filter(({ length }) => length > 0)) {
-      const isMutual = peers === untold;
-      const key = `${isMutual} ${peers}`;
-      groups.set(key, { nodes: [...(groups.get(key)?.nodes ?? []), node], peers, isMutual });
-    }
-  }
-  const names = new Intl.ListFormat('en-GB');
-  return [...groups.values()].map(({ nodes, peers, isMutual }) => {
-    const verb = isMutual ? `${nodes.length === 1 ? 'is' : 'are'} cut off from` : 'cannot send to';
-    return `${names.format(nodes)} ${verb} ${names.format(peers)}`;
-  });
 }

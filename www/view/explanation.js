@@ -6,7 +6,6 @@ import { button, h, icon, once, setAttribute } from './dom.js';
 import { prose } from './parts/prose.js';
 import { cueScrolling } from './parts/scroll-cue.js';
 import { addendumOf } from './violation.js';
-import { lastFrameOf } from '../text/chain.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
@@ -28,8 +27,8 @@ import { lastFrameOf } from '../text/chain.js';
  * @property {string[]} places - when each event of its chain happens
  * @property {Remedy | null} remedy
  * @property {readonly string[]} names - the node names
- * @property {readonly number[]} tables - the frame of each table of Over time; empty in other views, where a line
- *   leads to its own step
+ * @property {{frame: number, table: number}[]} targets - where each event leads; `table` counts from 1, and is 0 where
+ *   tables have no numbers
  * @property {boolean} isClosable
  * @property {number} shown - the shown frame
  */
@@ -40,8 +39,7 @@ import { lastFrameOf } from '../text/chain.js';
  * @param {Send} send
  */
 export function renderExplanation(host, data, send) {
-  const { violation, explanation, remedy, isClosable } = data;
-  const targets = explanation?.chain.map((event) => targetOf(data, event));
+  const { violation, explanation, remedy, targets, isClosable } = data;
   once(host, JSON.stringify([violation, explanation ?? String(explanation), remedy, targets, isClosable]), () => {
     const sections = [whatOf(data, send), howOf(data, send), needsOf(data), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
@@ -54,22 +52,10 @@ export function renderExplanation(host, data, send) {
     setAttribute(go, 'aria-current', go.getAttribute('data-frame') === String(data.shown) ? 'step' : null);
 }
 
-/**
- * Where a line leads: to the table that tells of its last step.
- * @param {ExplanationData} data
- * @param {Explanation['chain'][number]} event
- * @returns {{frame: number, table: number}} `table` counts from 1, and is 0 where tables have no numbers
- */
-function targetOf({ tables }, event) {
-  const last = lastFrameOf(event);
-  const index = tables.findIndex((table) => table >= last);
-  return { frame: tables[index] ?? last, table: index + 1 };
-}
-
 /** @param {ExplanationData} data @param {Send} send */
 function whatOf({ violation, names }, send) {
   const { kind, title, help, words, frame, when, summary } = violation;
-  const verdict = `${kind === 'assertion' ? 'Assertion fails' : `“${title}” is violated`} at ${when}`;
+  const verdict = `${kind === 'assertion' ? 'Assertion fails' : `“${title}” is violated`} at ${when.replace(/ /g, '\u00a0')}`;
   const requirement = kind === 'assertion' ? '' : (summary?.requirement ?? help);
   const rest = requirement + addendumOf({ ...violation, overdue: '' });
   const go = /** @type {const} */ ({ do: 'follow-chain', failure: frame, frame });
@@ -92,7 +78,7 @@ function howOf(data, send) {
   }
   if (explanation === null || !violation.summary) return null;
   const lines = (explanation?.chain ?? []).map((event, index) => {
-    const { frame, table } = targetOf(data, event);
+    const { frame = event.frame, table = 0 } = data.targets[index] ?? {};
     const pin = table > 0 ? [h('span', { class: 'visually-hidden', text: 'Table ' }), String(table)] : [];
     const go = button(
       send,

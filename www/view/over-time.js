@@ -33,12 +33,14 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
 /**
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
- *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean}} Strip
+ *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, isWidening: boolean}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
 const ROWS_MAX = 9;
 const ROWS_MIN = 5;
+/** A tree shows every node, so its table can do with fewer. */
+const TREE_ROWS_MIN = 3;
 /** With at most this many nodes, the cards always keep their pictures. */
 const PICTURED_NODES = 5;
 
@@ -67,7 +69,7 @@ export function cardsInView({ left, width, pitch }, total) {
 export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
   if (!strip) {
-    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false };
+    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, isWidening: false };
     const made = { ...build(host, send), ...fitting, data, send, pitch: 0, inset: 0, width: 0, revealed: '' };
     made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
     const sizes = new ResizeObserver(() =>
@@ -128,6 +130,7 @@ function draw(strip) {
     strip.track.classList.remove('is-short');
     strip.host.classList.remove('is-wide', 'is-tall');
     strip.host.style.removeProperty('--needed');
+    measure(strip);
   }
   const wanted = `${edition}.${current}.${tables[current]}`;
   if (wanted !== strip.revealed) reveal(strip);
@@ -197,7 +200,8 @@ function drawTables(strip, first, last) {
   const inView = all.filter(({ index }) => index >= first && index <= last);
   inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
   const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
-  const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, neededNodes(inView, named?.nodes).length));
+  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(inView, named?.nodes).length;
+  const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, needed));
   // The button would take the place of a single hidden row.
   const isFoldable = total > room + 1;
   const most = isFoldable && !strip.hasAllRows ? room : Infinity;
@@ -232,6 +236,8 @@ function fit(strip) {
     for (const [place, row] of [...rows].entries())
       row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
   if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
+  measure(strip);
+  if (strip.revealed === '') draw(strip);
 
   updateCue(scroller);
   saveHeight(strip, heights[0]?.at(-1) || 1);
@@ -246,16 +252,33 @@ function fit(strip) {
 function saveHeight(strip, rowHeight) {
   const { host, track, scroller } = strip;
   const overflow = () => scroller.scrollHeight - scroller.clientHeight - 1;
-  if (overflow() <= 0) return;
+  if (overflow() <= 0 || strip.isWidening) return;
   if (!strip.hasAllRows) {
-    const rowsMax = Math.max(ROWS_MIN, strip.rows.length - 1 - Math.ceil(overflow() / rowHeight));
-    if (rowsMax < strip.rowsMax) drawCards(Object.assign(strip, { rowsMax }));
-    if (overflow() > 0) host.classList.add('is-wide');
+    const hasTree = cardsOf(strip).some((card) => card.hasTree);
+    const fitting = strip.rows.length - 1 - Math.ceil(overflow() / rowHeight);
+    const rowsMax = Math.max(hasTree ? TREE_ROWS_MIN : ROWS_MIN, fitting);
+    if (rowsMax < strip.rowsMax) {
+      // The new rows call `fit` again, unless they are the same.
+      const before = strip.rows.join();
+      drawCards(Object.assign(strip, { rowsMax }));
+      if (strip.rows.join() !== before) return;
+    }
+    if (!host.classList.contains('is-wide')) return widen(strip);
     // The table cannot stand in for a tree.
-    const isPictureSpare = cardsOf(strip).every(({ hasTree }) => !hasTree) && strip.data.nodes > PICTURED_NODES;
-    if (isPictureSpare && overflow() > 0) track.classList.add('is-short');
+    if (!hasTree && strip.data.nodes > PICTURED_NODES) track.classList.add('is-short');
   }
   if (overflow() > 0) host.classList.add('is-tall');
+}
+
+/** Makes the cards wider, and fits them again once their tables have adapted, two frames later. @param {Strip} strip */
+function widen(strip) {
+  strip.host.classList.add('is-wide');
+  strip.isWidening = true;
+  measure(strip);
+  draw(strip);
+  requestAnimationFrame(() =>
+    requestAnimationFrame(() => setTimeout(() => fit(Object.assign(strip, { isWidening: false })))),
+  );
 }
 
 /** @param {HTMLElement} card @param {number} index @param {Strip} strip */

@@ -1,12 +1,18 @@
 /**
  * The partition editor: two sides, between which the user moves nodes, and buttons to partition and to heal.
+ * Sides that are only a proposal are drawn as one, below the cuts that there really are.
  */
 
 import { button, h, icon, onPress, once, setText, show } from './dom.js';
 import { chipLabels } from './parts/chip.js';
+import { describeCuts } from './parts/cuts.js';
 import { cueScrolling } from './parts/scroll-cue.js';
+import { cutLinks } from './picture/ground.js';
 
 /** @typedef {{names: string[], cuts: {from: string, to: string}[]}} PartitionData */
+
+/** Cuts that need more phrases than this are counted. */
+const PHRASES_MAX = 4;
 
 /**
  * The nodes of the second side, if the cuts are exactly a partition in two; otherwise null.
@@ -34,6 +40,7 @@ export function renderPartition(host, data, send) {
     );
     const split = button(send, '', { class: 'button split' });
     const heal = button(send, 'merge', { class: 'button primary heal' }, icon('heal'), 'Heal');
+    const proposal = h('p', { class: 'label proposal', text: 'New partition, not applied yet' });
     const labels = chipLabels(names);
     const chips = names.map((name) => {
       const label = `Move ${name} to the other side`;
@@ -51,11 +58,22 @@ export function renderPartition(host, data, send) {
       split.disabled = sides.some(({ length }) => length === 0);
       setText(split, split.disabled ? 'Each side needs a node' : `Partition ${sides.map((s) => s.length).join(' | ')}`);
       onPress(split, send, `partition ${sides.map((side) => side.join(' ')).join(' | ')}`);
-      show(split, !actual || names.some((name) => actual.has(name) !== second.has(name)));
+      const isProposal = !actual || names.some((name) => actual.has(name) !== second.has(name));
+      show(split, isProposal);
+      show(proposal, isProposal && cuts.length > 0);
+      for (const box of boxes) box.classList.toggle('is-proposed', isProposal);
     }
     update();
     show(heal, cuts.length > 0);
     const sides = h('div', { class: 'sides' }, boxes[0], icon('split'), boxes[1]);
-    host.replaceChildren(sides, h('div', { class: 'tool-row' }, heal, split));
+    const real = actual || cuts.length === 0 ? '' : h('p', { class: 'real-cuts', text: cutsInWords(cuts) });
+    host.replaceChildren(real, proposal, sides, h('div', { class: 'tool-row' }, heal, split));
   });
+}
+
+/** @param {PartitionData['cuts']} cuts */
+function cutsInWords(cuts) {
+  const phrases = describeCuts(cuts);
+  if (phrases.length <= PHRASES_MAX) return `${phrases.join('; ')}.`;
+  return `${cutLinks(cuts).length} links are cut. “Edit links” shows which.`;
 }

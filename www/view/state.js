@@ -16,6 +16,7 @@ import {
   planColumns,
   textWidth,
 } from './parts/column-plan.js';
+import { failingNode } from './parts/failing.js';
 import { createInView } from './parts/in-view.js';
 import { rowGroups } from './parts/row-groups.js';
 import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/sequence.js';
@@ -280,10 +281,11 @@ function drawRow(tr, row, state) {
   }
 }
 
-/** Shows that a node is down, unless the role column already does. */
+/** Shows that a node is down, unless the role column already does, and a violation that has no cell. */
 function drawName(/** @type {HTMLElement} */ th, /** @type {Row} */ row, /** @type {Table} */ { data, slots, send }) {
   const isInteractive = Boolean(data.isInteractive) && !data.isCompact;
-  once(th, `${isInteractive} ${row.name}`, () => {
+  const isFailing = failingNode(data.frame) === row.node;
+  once(th, `${isInteractive} ${isFailing} ${row.name}`, () => {
     const look = {
       class: 'node-name',
       'data-node': row.node,
@@ -293,11 +295,12 @@ function drawName(/** @type {HTMLElement} */ th, /** @type {Row} */ row, /** @ty
     const name = isInteractive
       ? button(send, { do: 'node-menu', node: row.node }, look, row.name)
       : h('span', { class: 'node-name', text: row.name });
-    th.replaceChildren(name, h('small', { class: 'node-status' }));
+    const remark = isFailing ? h('span', { class: 'visually-hidden', text: ' (violation)' }) : '';
+    th.replaceChildren(name, remark, h('small', { class: 'node-status' }));
   });
   const isInRole = row.status !== 'paused' && slots.some(({ kind }) => kind === 'role');
   setText(/** @type {Element} */ (th.lastChild), row.status === 'running' || isInRole ? '' : row.status);
-  setAttribute(th, 'class', !isInRole && !['', 'absent'].includes(row.statusWas) && 'changed');
+  setAttribute(th, 'class', isFailing ? 'failed' : !isInRole && !['', 'absent'].includes(row.statusWas) && 'changed');
 }
 
 /** @param {HTMLElement} td @param {Row} row @param {Slot} slot @param {string} hue @param {Table} state */

@@ -2,8 +2,8 @@
  * Decides which columns the table has and how wide they are, in em.
  *
  * The plan depends on the protocol, the script and the available width rather than on the frame, so columns stay put
- * during a run. It changes only when a cell needs more width than was reserved, when a hidden column shows a violation,
- * or when a column that gains content fits into the space on the right.
+ * during a run. It changes only when a cell needs more width than was reserved, when a hidden column shows or explains a
+ * violation, or when a column that gains content fits into the space on the right.
  */
 
 /** @typedef {import('../../engine/messages.js').Column} Column */
@@ -39,6 +39,7 @@
  * @property {boolean} [isNamed] - the author named the columns, in this order
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
  * @property {Map<number, number>} [ranks] - for a compact table: ranks that replace the protocol's
+ * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -286,6 +287,7 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
       if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 0.2);
     } else {
       if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
+      if (wishes.explained?.includes(id) && !isNamed) own = Math.min(own, 1.6 + wishes.explained.indexOf(id) / 100);
       if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;
       // Computed columns have a negative `place`, and are pinned.
       if (choice.get(index) || place < 0) own = -1;

@@ -18,7 +18,7 @@ const RANK = { required: 0, named: 0.25, failed: 0.3, role: 0.4, changed: 0.5 };
 const REQUIRED_MAX = 3;
 /** So many failing nodes stand for all. */
 const FAILED_MAX = 3;
-/** So many of the nodes that a headline names must have a row. */
+/** So many of the nodes that a headline or an explanation names must have a row. */
 const HEADLINED_MAX = 2;
 /** How much a table still counts once one of its changes is shown. */
 const COVERED = 0.3;
@@ -38,7 +38,7 @@ function namedIn(text, names) {
 /**
  * The nodes without whose rows some tables would not show what is said about them.
  * @param {Told[]} tables - the most important first
- * @param {readonly string[]} [named] - these come first
+ * @param {readonly string[]} [named] - by an explanation, the most important first
  */
 export function neededNodes(tables, named = []) {
   const all = [...new Set(tables.flatMap(({ frame }) => frame.rows.map(({ name }) => name)))];
@@ -46,20 +46,20 @@ export function neededNodes(tables, named = []) {
     tables.flatMap(({ frame }) => frame.rows.find(({ cells }) => cells.some(test))?.name ?? []);
   // One node of each kind, so that twenty failed nodes do not hide the leader.
   const needed = [
-    ...named,
+    ...named.filter((name) => all.includes(name)).slice(0, HEADLINED_MAX),
     ...first(({ isFailed }) => isFailed),
     ...tables.flatMap(({ caption }) => namedIn(caption.headline, all).slice(0, HEADLINED_MAX)),
     ...first(({ tone }) => tone === 'leader'),
   ];
-  return [...new Set(needed)].filter((name) => all.includes(name));
+  return [...new Set(needed)];
 }
 
 /**
  * Chooses the rows that neighbouring tables share, so that they line up.
  * @param {Told[]} tables - the most important first
  * @param {number} most - how many rows there is room for
- * @param {{named?: readonly string[] | undefined, before?: readonly string[]}} [wishes] - the nodes in `named` come
- *   before all others; those in `before` stay unless their place is needed
+ * @param {{named?: readonly string[] | undefined, before?: readonly string[]}} [wishes] - `named` are those of an
+ *   explanation; the nodes in `before` stay unless their place is needed
  * @returns {string[]} node names, in the order of the nodes
  */
 export function chooseRows(tables, most, { named = [], before = [] } = {}) {
@@ -73,6 +73,7 @@ export function chooseRows(tables, most, { named = [], before = [] } = {}) {
   const headlined = tables.map(({ caption }) => namedIn(caption.headline, all));
   const wanted = [
     neededNodes(tables, named),
+    named,
     down.flatMap((names) => names.slice(0, 1)),
     ...failed,
     ...leaders,

@@ -14,6 +14,8 @@ import { h, svg } from '../dom.js';
 const CONNECTIONS_MAX = 300;
 /** With more cuts, only their crosses are drawn. */
 const CUT_LINES_MAX = 60;
+/** A one-way cut has its cross this far from the sender, and an arrow that runs into it. */
+const ONE_WAY_SHARE = 0.6;
 const ZIGZAG_STEP = 0.8;
 
 /**
@@ -74,8 +76,8 @@ export function drawGround(ground, layout, names, cuts, connections) {
     if (!from || !to || sideOf(a) !== sideOf(b)) continue;
     if (cuts.length <= CUT_LINES_MAX || regions.length > 0)
       lines.append(svg('path', { class: 'cut-line', d: lineBetween(from, to) }));
-    // A one-way cut has its cross near the receiver.
-    lines.append(...cross(from, to, cut.isBothWays ? 0.5 : 0.68, ''));
+    lines.append(...cross(from, to, cut.isBothWays ? 0.5 : ONE_WAY_SHARE, ''));
+    if (!cut.isBothWays) lines.append(arrowBefore(from, to, ONE_WAY_SHARE));
   }
   for (const [index, region] of regions.entries()) {
     const before = regions[index - 1];
@@ -104,6 +106,14 @@ function cross(from, to, share, look) {
     svg('circle', { class: `cut-disc ${look}`, cx, cy, r: 0.6 }),
     svg('path', { class: `cut-sign ${look}`, d: `M${cx - 0.22} ${cy - 0.22}l.44 .44m0 -.44l-.44 .44` }),
   ];
+}
+
+/** An arrowhead that points at the cross. @param {Point} from @param {Point} to @param {number} share */
+function arrowBefore(from, to, share) {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const degrees = (Math.atan2(dy, dx) * 180) / Math.PI;
+  const transform = `translate(${from.x + dx * share} ${from.y + dy * share}) rotate(${degrees})`;
+  return svg('path', { class: 'cut-arrow', d: 'M-.62 0l-.75 -.42v.84z', transform });
 }
 
 /** @param {Layout} layout @param {Layout['regions'][number]} before @param {Layout['regions'][number]} after */

@@ -4,6 +4,7 @@
 
 import { button, h, icon, keep, once, setAttribute, setText, svg } from '../dom.js';
 import { chipLabels, termClass } from '../parts/chip.js';
+import { failingNode } from '../parts/failing.js';
 import { textWidth } from '../parts/column-plan.js';
 
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
@@ -98,6 +99,7 @@ export function drawNodes(list, data, layout, send) {
   const termWord = setup?.columns[termAt]?.title.toLowerCase() ?? '';
   const labels = chipLabels(frame.rows.map(({ name }) => name));
   /** @type {HTMLElement} */ (list).style.setProperty('--radius-node', `${layout.radius}em`);
+  const failing = failingNode(data.frame);
   keep(
     list,
     frame.rows,
@@ -121,7 +123,7 @@ export function drawNodes(list, data, layout, send) {
       const number = Number(row.cells[termAt]?.values[0]);
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
-      const isFailed = row.cells.some((cell) => cell.isFailed);
+      const isFailed = row.node === failing || row.cells.some((cell) => cell.isFailed);
       const flags = { failed: isFailed, timed: timeoutOf(row), above: isLabelAbove };
       const classes = Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? flag : []));
       const signature = [x, y, layout.radius, layout.hasLabels, row.name, labels.size, row.status, word, tone, term];
