@@ -5,7 +5,7 @@ import { failureAt, targetOf } from '../../www/element/explanation.js';
 import { remedyAt } from '../../www/element/remedy.js';
 import { explaining } from '../../www/engine/explaining.js';
 import { placeOf } from '../../www/text/chain.js';
-import { createSurvey, planColumns } from '../../www/view/parts/column-plan.js';
+import { createSurvey, observe, planColumns } from '../../www/view/parts/column-plan.js';
 import { openLab } from '../fixture/core.mjs';
 
 const VOTE_ONCE = readFileSync(new URL('../scenarios/raft/r-vote-once.txt', import.meta.url), 'utf8');
@@ -68,10 +68,11 @@ test('only a rule that the explanation names is said to prevent the failure', as
 test('the table makes room for the columns that an explanation is about', async () => {
   const lab = await played(VOTE_ONCE);
   const { setup } = lab;
+  const { rows } = lab.frame();
+  const survey = createSurvey(setup);
+  observe(survey, setup, rows, []);
   const shown = (explained) =>
-    planColumns(setup, createSurvey(setup), { columns: [], explained }, lab.frame().rows, 48).slots.map(
-      ({ index }) => setup.columns[index]?.id,
-    );
+    planColumns(setup, survey, { columns: [], explained }, rows, 48).slots.map(({ index }) => setup.columns[index]?.id);
   assert.ok(!shown([]).includes('members'));
   assert.ok(shown(['members']).includes('members'));
 });

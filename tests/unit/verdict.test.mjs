@@ -66,8 +66,7 @@ test('the verdict names the earliest failure', () => {
     verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'),
     'broken 40: an assertion fails at step 40, as intended',
   );
-  const marks = [{ kind: 'failure', frame: 40, isAssertion: false }];
-  assert.match(verdict({ outcome: BROKEN, marks }), /^broken 40: an invariant fails/, 'the mark decides');
+  assert.match(verdict({ outcome: BROKEN, isAssertionAt: () => false }), /^broken 40: an invariant fails/);
   assert.equal(
     verdict({ outcome: BROKEN, failure: 45 }, 'broken'),
     'broken 45: an invariant fails at step 45, as intended',

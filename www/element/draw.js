@@ -11,7 +11,7 @@ import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from
 import { suggest } from './suggest.js';
 import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
-import { isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
+import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';
 import { MARKS } from '../text/format.js';
@@ -88,7 +88,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     isScript: isScriptsRun(status, shown.hasActions, model.marks),
     isChanged: isChanged(lab, model.marks),
     failure: mainFailureOf(lab, model.marks),
-    marks: model.marks,
+    isAssertionAt: (at) => isAssertionAt(lab, at),
   });
   shown.verdicts.set(status.branch, verdict.standing);
   renderOutcome(layout.outcome, verdict, send);

@@ -5,7 +5,7 @@
 import { aim, aimAtPauses, dropAim } from './goal.js';
 import { showsTrace } from './scene.js';
 import { note } from './view-state.js';
-import { isChanged, isScriptsRun } from '../run/marks.js';
+import { isAssertionAt, isChanged, isScriptsRun } from '../run/marks.js';
 import { startOfSteps } from '../run/steps.js';
 import { nextStop, stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
@@ -91,7 +91,12 @@ function announceEnd({ lab, shown, emit, reflection }) {
   const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
   const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
   const start = startOfSteps(lab.setup.script, lab.marks(0));
-  const more = { start, isChanged: isChanged(lab, lab.marks(0)), failure: lab.mainFailure(), marks: lab.marks(0) };
+  const more = {
+    start,
+    isChanged: isChanged(lab, lab.marks(0)),
+    failure: lab.mainFailure(),
+    isAssertionAt: (/** @type {number} */ at) => isAssertionAt(lab, at),
+  };
   reflection.add(`End of the scenario: ${verdictOf({ ...seen, ...more }).words}.`);
   shown.isFollowing = true;
 }

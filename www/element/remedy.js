@@ -54,7 +54,8 @@ export function remedyAt(scene, frame, proven) {
     label,
     words: isOne ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
     without: isOne && !first.isOn ? first.breaksWithout : '',
-    action: command && shown.controls !== 'none' ? { command, title } : null,
+    // A guide has its own button.
+    action: command && shown.controls !== 'none' && !shown.isGuided ? { command, title } : null,
   };
 }
 

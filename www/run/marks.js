@@ -90,6 +90,24 @@ export function mainFailureOf(lab, marks) {
   return mainFailures.get(marks);
 }
 
+/** The latest answer, because a summary copies the timeline. @type {WeakMap<object, {key: string, answer: boolean | undefined}>} */
+const failureKinds = new WeakMap();
+
+/**
+ * Whether only an assertion fails at a frame. The mark cannot tell, since an assertion may be about an invariant.
+ * @param {Pick<Lab, 'failure' | 'status'>} lab
+ * @param {number} frame
+ * @returns {boolean | undefined} undefined if the core does not say
+ */
+export function isAssertionAt(lab, frame) {
+  const key = `${lab.status().branch}.${frame}`;
+  if (failureKinds.get(lab)?.key !== key) {
+    const summary = lab.failure(frame);
+    failureKinds.set(lab, { key, answer: summary?.frame === frame ? summary.isAssertion : undefined });
+  }
+  return failureKinds.get(lab)?.answer;
+}
+
 /** A link writes the user's actions into its script, and says so in its last line. The engine reads that line too. */
 const CHANGED = /\n# Changed by hand from frame (\d+) .*\n?$/;
 

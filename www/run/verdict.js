@@ -40,7 +40,7 @@ function firstFailure(outcome, properties) {
  * @param {boolean} [run.isChanged] - the user has changed the run, so its assertions do not judge it
  * @param {number} [run.start] - the frame after which steps are counted
  * @param {number | undefined} [run.failure] - the frame of the branch's main failure
- * @param {readonly import('../engine/messages.js').Mark[]} [run.marks] - of the branch
+ * @param {(frame: number) => boolean | undefined} [run.isAssertionAt] - whether no invariant fails there, if known
  * @returns {Verdict}
  */
 export function verdictOf({
@@ -53,7 +53,7 @@ export function verdictOf({
   isChanged = false,
   start = 0,
   failure,
-  marks,
+  isAssertionAt,
 }) {
   const titleOf = (/** @type {Standing} */ { id }) =>
     setup.properties.find((property) => property.id === id)?.title ?? id;
@@ -65,8 +65,7 @@ export function verdictOf({
   const frame = first === null ? null : Math.max(first, (isScript && !isChanged) || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
-    const mark = marks?.find((one) => one.kind === 'failure' && one.frame === frame);
-    const kind = (mark?.isAssertion ?? frame === outcome.frame) ? 'an assertion' : 'an invariant';
+    const kind = (isAssertionAt?.(frame ?? 0) ?? frame === outcome.frame) ? 'an assertion' : 'an invariant';
     return { standing: 'broken', words: `${kind} fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {

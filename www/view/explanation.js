@@ -119,13 +119,15 @@ function detailsOf({ violation, explanation, remedy, places }, send) {
   ].filter(([, text]) => text);
   if (entries.length === 0 && !explanation) return null;
   const dim = /** @type {const} */ ({ do: 'dim', isOn: true, failure: violation.frame });
-  return h(
+  const details = h(
     'details',
     { class: 'explanation-details' },
     h('summary', { text: 'Details' }),
     h('dl', {}, ...entries.flatMap(([name, text]) => [h('dt', { text: name }), h('dd', { text })])),
     explanation ? button(send, dim, { class: 'link', text: 'Show in Space-time' }) : null,
   );
+  details.addEventListener('toggle', () => details.scrollIntoView({ block: 'nearest' }));
+  return details;
 }
 
 /** @param {Remedy} remedy @param {Send} send */

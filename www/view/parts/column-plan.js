@@ -287,7 +287,8 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
       if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 0.2);
     } else {
       if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
-      if (wishes.explained?.includes(id) && !isNamed) own = Math.min(own, 1.6 + wishes.explained.indexOf(id) / 100);
+      const importance = isNamed || !survey.used.has(index) ? -1 : (wishes.explained?.indexOf(id) ?? -1);
+      if (importance >= 0) own = Math.min(own, 1.6 + importance / 100);
       if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;
       // Computed columns have a negative `place`, and are pinned.
       if (choice.get(index) || place < 0) own = -1;
