@@ -47,6 +47,8 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   assert.match(await textOf(page, '.outcome-room .outcome'), /^an invariant fails at step \d+, as intended/);
   assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
   const first = Number(/\d+/.exec(await textOf(page, '.outcome-room .outcome'))?.[0]);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
+  await tool(page, 'faults');
   await press(page, '.outcome-room .outcome');
   assert.equal(
     await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame)),
