@@ -88,6 +88,8 @@ eachBrowser('an embed shows the chain on request, and keeps its table and captio
   assert.deepEqual(await scrollersOf(embed), ['main']);
   await press(embed, '.explanation-close');
   await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.violation:not([hidden])'));
+  await view(embed, 'over-time');
+  await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.explanation').checkVisibility());
 });
 
 eachBrowser('on a phone the page scrolls as one, to the chain and back to the table', async ({ open }) => {

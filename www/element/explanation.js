@@ -3,6 +3,7 @@
  */
 
 import { remedyAt } from './remedy.js';
+import { showsTrace } from './scene.js';
 import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
 import { tablesOf } from '../run/tables.js';
@@ -92,6 +93,8 @@ export function chooseFailure(scene, violation) {
   const isAtFailure = (violation !== null || hasEnded) && !model.isPlaying && !shown.isSkimmed;
   const isDue = isOverTime || (shown.controls === 'full' && isAtFailure && violation?.summary !== null);
   if (isDue && !shown.isGuided) shown.isExplained ??= true;
+  // Without tabs, Over time has nothing that would open it again.
+  if (isOverTime && !shown.isGuided && (shown.controls !== 'full' || showsTrace(lab))) shown.isExplained = true;
   return failure;
 }
 
