@@ -7,7 +7,7 @@
  * @param {Pick<import('../../engine/messages.js').Frame, 'frame' | 'rows' | 'properties'>} frame
  * @returns {number | undefined}
  */
-export function failingNode({ frame, rows, properties }) {
+export function failingNode({ frame, rows, properties = [] }) {
   const isViolation = properties.some((one) => one.standing === 'broken' && one.frame === frame);
   if (!isViolation || rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return undefined;
   return rows.find(({ acted }) => acted)?.node;
