@@ -72,6 +72,11 @@ export async function untilHead(page) {
   await until(page, () => document.querySelector('#scenario:not([disabled])'));
 }
 
+/** Waits until the page has shown a toast, which may have gone again. @param {Page} page @param {RegExp} pattern */
+export async function untilToast(page, pattern) {
+  await poll(page, (_, source) => window.toasts.some((text) => new RegExp(source).test(text)), pattern.source);
+}
+
 /** Pauses and waits until pending work is finished and rendered; the status changes before that. @param {Page} page */
 export async function settle(page) {
   await ask(page, (element) => element.pause());
@@ -213,10 +218,18 @@ export async function explore(page) {
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }
 
-/** Selects a tab of the tool panel. @param {Page} page @param {'faults' | 'clients' | 'rules' | 'check'} name */
+/** Selects a tab of the tool panel. @param {Page} page @param {'why' | 'faults' | 'clients' | 'rules' | 'check'} name */
 export async function tool(page, name) {
   await press(page, `.tool-tabs [data-tool="${name}"]`);
   await drawn(page);
+}
+
+/** Replays a failing run with the rule that its explanation names. @param {Page} page */
+export async function replayWithRule(page) {
+  await tool(page, 'why');
+  await press(page, '.explanation-remedy .button');
+  await until(page, (element) => element.branch === 1);
+  await settle(page);
 }
 
 /** Presses an entry of the playback menu, and closes the menu. @param {Page} page @param {string} selector */

@@ -3,11 +3,12 @@
  */
 
 import { remedyAt } from './remedy.js';
+import { showsTrace } from './scene.js';
 import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
 import { tablesOf } from '../run/tables.js';
-import { placeOf } from '../text/chain.js';
-import { once, show } from '../view/dom.js';
+import { lastFrameOf, placeOf } from '../text/chain.js';
+import { show } from '../view/dom.js';
 import { renderExplanation } from '../view/explanation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -19,6 +20,8 @@ import { renderExplanation } from '../view/explanation.js';
 
 /** How many failures of a run are remembered. */
 const KNOWN_MAX = 16;
+/** So many of an explanation's columns may displace the usual ones. */
+const COLUMNS_MAX = 4;
 
 /** @type {WeakMap<object, Map<string, Known>>} */
 const runs = new WeakMap();
@@ -67,19 +70,49 @@ export function failureFor({ lab, model, shown }, frame) {
 }
 
 /**
+ * Decides whether the explanation is open. It opens by itself at a failure, unless the user has put it away, a guide is
+ * telling the story, or an embed has not been asked for it.
  * @param {Scene} scene
- * @param {HTMLElement} host
- * @param {number | undefined} at - the frame of the failure; undefined hides the host
- * @param {readonly number[]} [tables] - the frames of the tables beside which it is shown
+ * @param {import('../view/violation.js').Violation | null} violation - that of the shown frame
+ * @returns {number | undefined} the frame of the failure that there is to explain
  */
-export function drawFailure(scene, host, at, tables) {
+export function chooseFailure(scene, violation) {
+  const { lab, shown, model } = scene;
+  const { branch, frame, frames } = model.status;
+  if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
+  const isOverTime = shown.tab === 'over-time';
+  const table = () => tablesOf(lab, model.status, model.marks, !model.isPlaying).findLast((at) => at <= frame) ?? 0;
+  const failure = isOverTime
+    ? failureFor(scene, table())
+    : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
+  if (failure === undefined) {
+    shown.isExplained = null;
+    return undefined;
+  }
+  const hasEnded = !shown.isFree && !model.isToRun && frame === frames;
+  const isAtFailure = (violation !== null || hasEnded) && !model.isPlaying && !shown.isSkimmed;
+  const isDue = isOverTime || (shown.controls === 'full' && isAtFailure && violation?.summary !== null);
+  if (isDue && !shown.isGuided) shown.isExplained ??= true;
+  // Without tabs, Over time has nothing that would open it again.
+  if (isOverTime && !shown.isGuided && (shown.controls !== 'full' || showsTrace(lab))) shown.isExplained = true;
+  return failure;
+}
+
+/**
+ * @param {Scene} scene
+ * @param {number | undefined} at - the frame of the failure; undefined hides the explanation
+ */
+export function drawExplanation(scene, at) {
+  const { lab, layout, shown, model } = scene;
   const known = at === undefined ? null : failureAt(scene, at);
   const violation = known && violationAt(scene, known.frame);
-  show(host, violation !== null);
-  if (!known || !violation) return once(host, '', () => host.replaceChildren());
+  show(layout.explanation, violation !== null);
+  if (!known || !violation) return;
   const { frame, explanation } = known;
+  const isOverTime = shown.tab === 'over-time';
+  const tables = isOverTime ? tablesOf(lab, model.status, model.marks, !model.isPlaying) : [];
   renderExplanation(
-    host,
+    layout.explanation,
     {
       violation: { ...violation, frame: frame.frame },
       explanation,
@@ -88,32 +121,34 @@ export function drawFailure(scene, host, at, tables) {
         Object.assign(known, { explanation: undefined, error: '', isAsked: false });
         scene.redraw();
       },
-      remedy: remedyAt(scene, frame, explanation?.rules ?? []),
-      places: explanation?.chain.map((event) => placeOf(explanation, event, scene.model.start)) ?? [],
+      remedy: explanation === undefined ? null : remedyAt(scene, frame, explanation?.rules ?? []),
+      places: explanation?.chain.map((event) => placeOf(explanation, event, model.start)) ?? [],
       names: frame.rows.map(({ name }) => name),
-      tables: tables ?? tablesOf(scene.lab, scene.model.status, scene.model.marks, false),
-      isBesideTables: tables !== undefined,
-      shown: scene.model.status.frame,
+      targets: explanation?.chain.map((event) => targetOf(event, tables)) ?? [],
+      isClosable: shown.isGuided || !isOverTime,
+      shown: model.status.frame,
     },
     scene.send,
   );
 }
 
 /**
- * Draws the explanation below the current table, if it is open. It opens by itself only where it has room.
- * @param {Scene} scene
- * @param {import('../view/violation.js').Violation | null} violation - that of the shown frame
- * @returns {boolean} whether it is shown
+ * A line leads to the table that tells of its last step. Without a series of tables, that is the step's own.
+ * @param {Explanation['chain'][number]} event
+ * @param {readonly number[]} tables
  */
-export function drawExplanation(scene, violation) {
-  const { shown, model } = scene;
-  const host = scene.layout.explanation;
-  const { branch, frame } = model.status;
-  if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
-  const hasRoom =
-    shown.controls === 'full' && shown.isWide && shown.tab === 'state' && !shown.isGuided && !model.isPlaying;
-  const isOpen = (shown.isExplained ?? hasRoom) && shown.tab !== 'over-time' && !shown.isSkimmed;
-  const at = shown.followed?.frame ?? (violation?.summary ? violation.frame : undefined);
-  drawFailure(scene, host, isOpen ? at : undefined);
-  return !host.hidden;
+export function targetOf(event, tables) {
+  const last = lastFrameOf(event);
+  const index = tables.findIndex((table) => table >= last);
+  return { frame: tables[index] ?? last, table: index + 1 };
+}
+
+/**
+ * The ids of the columns that the open explanation is about, the most important first.
+ * @param {Scene} scene
+ */
+export function explainedColumns(scene) {
+  const { failure, isExplained } = scene.shown;
+  if (failure === undefined || !isExplained) return [];
+  return failureAt(scene, failure).explanation?.columns.slice(0, COLUMNS_MAX) ?? [];
 }
