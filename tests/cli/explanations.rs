@@ -117,3 +117,31 @@ fn an_observer_that_throws_only_in_a_variation_of_the_run_has_not_failed() {
     assert_eq!(output.status.code(), Some(0), "{}", super::errors(&output));
     assert!(out(&output).contains("How it happened:"), "{}", out(&output));
 }
+
+/// The chain for a planted bug's witness. The rule is taken out of the code, so that no turning point gives it away.
+fn chain_of_planted(plugin: &str, rule: &str) -> String {
+    let read = |path: &str| std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{path}: {error}"));
+    let code = read(plugin).replace(&format!("ctx.rules.{rule}"), "false");
+    let script = read(&format!("tests/audit/witnesses/{rule}.txt"));
+    let text = out(&super::plugins::with_plugin(rule, &code, &["run", "--explain", "-"], &script));
+    assert!(!text.contains("It is prevented by"), "{text}");
+    text
+}
+
+#[test]
+fn a_chain_has_the_old_message_that_undoes_a_write() {
+    let text = chain_of_planted("tests/planted/abd.js", "newer_only");
+    assert!(text.contains("a stores none.") && text.contains("was sent at frame"), "{text}");
+}
+
+#[test]
+fn a_change_of_a_cell_is_not_said_to_repeat() {
+    let code = "export default {
+      name: 'ticks', init(ctx) { ctx.setTimer('tick', 100); return { count: 0 }; },
+      timers: { tick(ctx, s) { s.count += 1; ctx.setTimer('tick', 100); } },
+      liveness: { done: { withinMs: 2000, check: () => ({ why: 'a is not done', nodes: ['a'], column: 'count' }) } },
+    };";
+    let script = "protocol ticks\nnodes a\nrun 5s\nexpect property done\n";
+    let text = out(&super::plugins::with_plugin("ticks", code, &["run", "-"], script));
+    assert!(text.contains("runs out 20 more times") && !text.contains("does this"), "{text}");
+}

@@ -18,7 +18,8 @@ export function grouped(whole) {
  */
 export function clock(timeMs) {
   const seconds = timeMs / 1000;
-  if (seconds < 60) return `${seconds.toFixed(2)} s`;
+  // Half a hundredth is rounded up, as in the engine's sentences. `toFixed` would round the nearest float.
+  if (seconds < 60) return `${(Math.round(timeMs / 10) / 100).toFixed(2)} s`;
   if (seconds >= HOUR_S) {
     const hours = Math.floor(seconds / HOUR_S);
     const rest = Math.floor((seconds - hours * HOUR_S) / 60);

@@ -199,7 +199,7 @@ function init(ctx, disk) {
   if (starts === 1 && ctx.diskGeneration === 0) {
     enter(ctx, s, 0, primaryOf(ctx, 0) === ctx.me ? 'primary' : 'backup');
   } else {
-    ctx.note('starts to recover: it has lost its log', 'key');
+    ctx.note('starts to recover: the log is lost', 'key');
     recover(ctx, s);
   }
   return s;

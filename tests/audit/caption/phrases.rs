@@ -14,6 +14,7 @@ use consensus_lab::view::{Arg, Phrase};
 use consensus_lab::world::Action;
 
 use super::{Interval, has_frame};
+use crate::faults::{is_fault, is_repair};
 use crate::history::{Frame, kind_of};
 use crate::report::{Check, Report, Verdict};
 
@@ -216,7 +217,13 @@ fn other_fact(interval: &Interval, event: &Event, fact: &Fact) -> Verdict {
             }
             let words = verbs_of(&frame.step.action);
             let is_named = words.is_empty() || words.iter().any(|word| event.phrase.template.contains(word));
-            ensure!(is_named, "frame {} has {:?}", fact.frame, frame.step.action);
+            // Of a step that the caption has not replayed, it knows only that a random fault begins or ends.
+            let is_drawn = match event.phrase.template {
+                "a random fault ^happen" => is_fault(frame),
+                "a random fault ^end" => is_repair(frame),
+                _ => false,
+            };
+            ensure!(is_named || is_drawn, "frame {} has {:?}", fact.frame, frame.step.action);
             links(interval, event)?;
         }
         _ => {}

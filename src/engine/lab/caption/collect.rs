@@ -16,6 +16,9 @@ use crate::world::{Action, Machine, Step};
 /// The maximum number of key frames to report from the range that is not replayed. The latest ones are used.
 const EARLY_KEYS_MAX: usize = 200;
 
+/// Choosing takes quadratic time, and one step may have many notes. So only this many of the last notes and answers count.
+const ITEMS_MAX: usize = 1_000;
+
 /// The raw material of a caption.
 #[derive(Default)]
 pub(super) struct Found {
@@ -73,6 +76,7 @@ pub(super) fn collect(
             }
         }
     }
+    found.trim();
     found
 }
 
@@ -188,6 +192,16 @@ impl Found {
             value: index,
         });
         &mut self.items[index]
+    }
+
+    fn trim(&mut self) {
+        let mut excess = self.items.len().saturating_sub(ITEMS_MAX);
+        self.is_complete &= excess == 0;
+        self.items.retain(|item| {
+            let is_dropped = excess > 0 && item.topic.is_none() && item.origin != Origin::Failure;
+            excess -= usize::from(is_dropped);
+            !is_dropped
+        });
     }
 
     fn add_action(&mut self, action: &Action<Erased>, description: Description, importance: Importance) {

@@ -4,7 +4,7 @@ use super::choose::{CLAUSES_MAX, Choice, choose};
 use super::collect::Found;
 use super::merge::{Clause, has_same_args, is_mirror, merge_first, without_remark};
 use super::statement::{Event, Frequency, Statement, Time};
-use super::{Item, Origin};
+use super::{Item, Origin, Topic};
 use crate::node::Importance;
 
 /// A reader takes an event without a time to follow at once. After a pause this long, which is several round trips, or
@@ -62,6 +62,10 @@ fn finish(clause: &mut Clause, found: &Found, nodes: usize, has_remark: bool) {
     event.is_all_nodes = event.subjects.len() >= nodes.max(ALL_FROM);
     if !has_remark {
         event.phrase.template = without_remark(&event.phrase);
+    }
+    // Random faults that are not known one by one are no repeats of each other.
+    if found.items[clause.members[0]].topic == Some(Topic::Unknown) {
+        event.frequency = Frequency::Unstated;
     }
     if let Frequency::Times(_) = event.frequency {
         let template = event.phrase.parts()[0];

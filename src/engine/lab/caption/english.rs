@@ -128,8 +128,9 @@ impl Writer<'_> {
             {
                 let second = self.clause(next, tense, Start::Verb);
                 // Words that only repeat the first clause are left out: "reached a quorum of Prevotes and PreCommits".
-                let shared = text.rsplit_once(' ').zip(second.rsplit_once(' '));
-                let last = shared.filter(|((one, _), (other, _))| other.contains(' ') && one.ends_with(other));
+                let first = self.clause(event, tense, Start::Verb);
+                let shared = first.rsplit_once(' ').zip(second.rsplit_once(' '));
+                let last = shared.filter(|((one, _), (other, _))| other.contains(' ') && one == other);
                 let and = if next.time == event.time { "and" } else { "and then" };
                 text = format!("{text} {and} {}", last.map_or(&*second, |(_, (_, word))| word));
                 rest = others;

@@ -174,9 +174,7 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
         let is_marked = failure.is_about(change.column);
         if record.kind == Kind::Repair {
             let is_forgotten = !change.was.values.is_empty() && change.was.values != change.now.values;
-            return is_forgotten
-                && (failure.info.columns[change.column].is_durable
-                    || (telling == Telling::Full && failure.is_lasting(change.column) && change.now.tone.is_empty()));
+            return is_forgotten && failure.is_lasting(change.column) && change.now.tone.is_empty();
         }
         let is_lasting = telling == Telling::Full && record.kind == Kind::Step && failure.is_lasting(change.column);
         is_bare
@@ -215,7 +213,9 @@ pub(super) fn difference(own: &Record, good: &Record, failure: &Failure) -> Opti
     let sent_only_by = |one: &Record, other: &Record| {
         send_act(&one.sent.iter().copied().filter(|sent| !other.sent.contains(sent)).collect::<Vec<_>>())
     };
-    does.extend(answer_only_of(good, own));
+    if does.is_empty() {
+        does.extend(answer_only_of(good, own));
+    }
     if does.is_empty() && omits.is_empty() {
         omits.extend(answer_only_of(own, good));
     }

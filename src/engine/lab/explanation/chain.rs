@@ -3,6 +3,7 @@
 use super::acts::{self, Telling};
 use super::failure::{Failure, Test};
 use super::record::{Kind, Past, index_of};
+use super::remedy::Faults;
 use super::rerun::GoodRun;
 use super::select::{self, Known};
 use super::statement::{Act, Line, Remark, Subject};
@@ -17,8 +18,7 @@ pub(super) struct Findings {
     pub faultless: Option<GoodRun>,
     /// Indices of records.
     pub witnesses: Vec<usize>,
-    /// Frames.
-    pub needed_faults: Vec<usize>,
+    pub faults: Faults,
 }
 
 impl Findings {
@@ -32,12 +32,14 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<
     let has_cause = failure.deadline_ms.is_none();
     let extra = extra_line(failure, findings.turn.as_ref());
     let turn = findings.turn.as_ref().and_then(Turn::index);
+    let indices = |frames: &[usize]| frames.iter().filter_map(|frame| index_of(records, *frame)).collect();
     let known = Known {
         cause: has_cause.then(|| records.len() - 1),
         turn,
         witnesses: findings.witnesses.clone(),
         repeated: if has_cause { None } else { liveness::repeated(past, failure, turn) },
-        needed_faults: findings.needed_faults.iter().filter_map(|frame| index_of(records, *frame)).collect(),
+        needed_faults: indices(&findings.faults.needed),
+        spare_faults: findings.faults.needs.as_ref().map_or(Vec::new(), |needs| indices(&needs.spare)),
         has_extra_line: extra.is_some(),
     };
     let mut groups = select::choose(records, failure, &known);
@@ -101,7 +103,7 @@ impl Builder<'_> {
             remarks.extend(remarks::ends_of_fault(records, index, self.listed));
         }
         if let Some(index) = known.repeated.filter(|index| group.contains(index)) {
-            remarks.extend(liveness::repeats(past, index));
+            remarks.extend(liveness::repeats(past, index, failure));
         }
         if let Some(Turn { point: Point::Step { index, difference }, good }) = &self.findings.turn
             && group.contains(index)

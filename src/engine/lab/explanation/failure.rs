@@ -7,7 +7,7 @@ use super::Explanation;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::model::Presentation;
-use crate::node::{Finding, NodeId};
+use crate::node::{Finding, NodeId, Roster};
 use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};
 use crate::timeline::{Cursor, KeyKind, Position};
 use crate::world::{Step, World};
@@ -32,6 +32,8 @@ pub(super) struct Failure {
     pub frame: usize,
     /// The world at that frame.
     pub world: World<Erased>,
+    /// The names for its sentences. They include those of nodes that only a variation has started by then.
+    pub names: Arc<Roster>,
     pub info: Arc<ProtocolInfo>,
     pub test: Test,
     /// Whether no property is violated.
@@ -139,6 +141,7 @@ impl Failure {
         Some(Self {
             frame,
             world: world.clone(),
+            names: Arc::clone(world.roster()),
             test,
             is_assertion: property.is_none(),
             deadline_ms,

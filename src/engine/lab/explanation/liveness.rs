@@ -1,6 +1,6 @@
 //! Says why nothing happened in time: the exchange that repeats, the messages that never arrive, and what is awaited.
 
-use super::acts::has_deeds_of;
+use super::acts::{has_deeds_of, is_bare};
 use super::failure::Failure;
 use super::record::{Kind, Past, Record};
 use super::rerun::GoodRun;
@@ -30,7 +30,9 @@ struct Exchange {
 
 /// Whether a node does the same again.
 fn is_identical(one: &Record, other: &Record) -> bool {
-    one.has_input_of(other) && one.notes().eq(other.notes()) && one.sent == other.sent
+    // The network may have copied a message.
+    let sends_all_of = |one: &Record, other: &Record| other.sent.iter().all(|sent| one.sent.contains(sent));
+    one.has_input_of(other) && one.notes().eq(other.notes()) && sends_all_of(one, other) && sends_all_of(other, one)
 }
 
 /// The index of the first step of the most notable exchange that repeats until the failure. A heartbeat is not notable.
@@ -39,7 +41,7 @@ pub(super) fn repeated(past: &Past, failure: &Failure, turn: Option<usize>) -> O
     let records = &past.records;
     if let Some(turn) = turn
         && activity(&records[turn]) > Activity::Routine
-        && repeats(past, turn).is_some()
+        && repeats(past, turn, failure).is_some()
     {
         return Some(turn);
     }
@@ -69,7 +71,7 @@ pub(super) fn repeated(past: &Past, failure: &Failure, turn: Option<usize>) -> O
 }
 
 /// How often a step happens again, or else its input, if that is often.
-pub(super) fn repeats(past: &Past, index: usize) -> Option<Remark> {
+pub(super) fn repeats(past: &Past, index: usize, failure: &Failure) -> Option<Remark> {
     let record = &past.records[index];
     if index < past.complete_from || record.kind != Kind::Step {
         return None;
@@ -80,7 +82,10 @@ pub(super) fn repeats(past: &Past, index: usize) -> Option<Remark> {
         let (last_frame, last_ms) = (last.frame, last.step.at_ms);
         Some(Remark::Repeats { frame: record.frame, count: later.len(), last_frame, last_ms, is_identical })
     };
-    count(true, is_identical).or_else(|| count(false, Record::has_input_of))
+    // The line may tell of an answer or a cell, which need not be the same again.
+    let may_tell_more = !record.step.replies.is_empty() || (is_bare(record, failure) && !record.changes().is_empty());
+    let identical = if may_tell_more { None } else { count(true, is_identical) };
+    identical.or_else(|| count(false, Record::has_input_of))
 }
 
 /// The last kind of message that a fault keeps from a node that shows the failure, since the last repair.

@@ -204,7 +204,7 @@ impl Fuel {
     }
 }
 
-async fn explain(scenario: Scenario, timeline: Timeline<Erased>, failure: Failure, fuel: Fuel) -> Explanation {
+async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Failure, fuel: Fuel) -> Explanation {
     let past = record::replay(&scenario, &timeline, &failure, &fuel).await;
     let witnesses = witness::find(&past, &failure, &fuel).await;
     let mut reruns = Reruns::new(&scenario, &timeline, &failure, &past, &fuel);
@@ -221,8 +221,12 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, failure: Failur
     {
         faultless = reruns.good_run(reruns.without(vec![*last])).await;
     }
-    let findings = Findings { turn, faultless, witnesses, needed_faults: faults.needed };
-    let statements = Statements { lines: chain::lines(&past, &failure, &findings), fix, needs: faults.needs };
+    let findings = Findings { turn, faultless, witnesses, faults };
+    let needs = findings.faults.needs.clone();
+    let statements = Statements { lines: chain::lines(&past, &failure, &findings), fix, needs };
+    if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {
+        failure.names = Arc::clone(&good.roster);
+    }
     let good = findings.good_run().map_or(&[][..], |good| &good.records);
     Writer { failure: &failure, records: &past.records, good }.explanation(statements)
 }

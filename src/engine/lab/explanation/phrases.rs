@@ -21,7 +21,7 @@ pub(super) fn of_acts(record: &Record, acts: &[Act], failure: &Failure) -> Vec<D
     let is_input = |act: &Act| matches!(act, Act::Action | Act::GetsRequest | Act::Receives { .. } | Act::TimesOut);
     sort_by_key(&mut described, |(act, (_, phrase))| (!is_input(act), !phrase.is_trigger));
     // The acts may not list every note, so the repeats of a phrase cannot be counted.
-    let voice = Voice { subjects: &[], tense: Tense::Present, roster: failure.world.roster() };
+    let voice = Voice { subjects: &[], tense: Tense::Present, roster: &*failure.names };
     let event = |phrase: &Phrase| phrase.fill(phrase.parts()[0], voice);
     let mut phrases: Vec<Description> = Vec::new();
     for (_, (node, phrase)) in described {
@@ -33,9 +33,11 @@ pub(super) fn of_acts(record: &Record, acts: &[Act], failure: &Failure) -> Vec<D
 }
 
 fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> {
-    let (step, roster) = (&record.step, failure.world.roster());
+    let (step, roster) = (&record.step, &*failure.names);
     let phrase = match (act, &step.action) {
-        (Act::Action, Action::Partition { groups }) if groups.len() == 2 && groups.concat().len() == roster.len() => {
+        (Act::Action, Action::Partition { groups })
+            if groups.len() == 2 && groups.concat().len() == failure.world.roster().len() =>
+        {
             say("the network ^be partitioned, with $0 on one side and $1 on the other", &[&groups[0], &groups[1]])
         }
         (Act::GetsRequest, Action::Request { request, .. }) => {
@@ -67,7 +69,7 @@ fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> 
 /// "a does not vote for b".
 pub(super) fn negated(record: &Record, act: &Act, failure: &Failure) -> Description {
     let node = record.step.node.unwrap_or(NodeId(0));
-    let voice = Voice { subjects: &[node], tense: Tense::Present, roster: failure.world.roster() };
+    let voice = Voice { subjects: &[node], tense: Tense::Present, roster: &*failure.names };
     let negate = |phrase: Phrase| {
         let event = phrase.parts()[0].strip_prefix("@ ~")?.replace(" and ~", " and ");
         match event.split_once(' ') {

@@ -76,6 +76,11 @@ impl Record {
         self.step.node == Some(node) && self.changes().iter().any(|change| change.column == column)
     }
 
+    pub fn changes_members(&self) -> bool {
+        let (before, after) = self.step.key_fields;
+        before.zip(after).is_some_and(|(before, after)| before.members != after.members)
+    }
+
     pub fn is_outside(&self) -> bool {
         matches!(self.kind, Kind::Fault | Kind::Repair)
     }

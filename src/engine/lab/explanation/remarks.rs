@@ -81,6 +81,9 @@ pub(super) fn ends_of_fault(records: &[Record], index: usize, listed: &[usize]) 
         let cut_before = still_cut.len();
         still_cut.retain(|link| record.network.cuts.contains(link));
         if still_cut.len() == cut_before && !ends(record, fault) {
+            if overrides(record, fault) {
+                break;
+            }
             continue;
         }
         let is_partial = !still_cut.is_empty();
@@ -100,6 +103,14 @@ fn links_cut_by(fault: &Record) -> &[(NodeId, NodeId)] {
         Action::Cut { links } => links,
         Action::Partition { .. } => &fault.network.cuts,
         _ => &[],
+    }
+}
+
+/// Whether a later action sets options of the same links, so that it is not known how long the fault's own last.
+fn overrides(later: &Record, fault: &Record) -> bool {
+    match (&fault.step.action, &later.step.action) {
+        (Action::Link { links, .. }, Action::Link { links: its, .. }) => links.iter().any(|link| its.contains(link)),
+        _ => false,
     }
 }
 

@@ -8,7 +8,7 @@ use super::failure::{Failure, Test};
 use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, WITH_CELLS_MAX, kind_of};
 use super::statement::Variation;
 use crate::erased::Erased;
-use crate::node::Finding;
+use crate::node::{Finding, Roster};
 use crate::scenario::{Claim, Scenario, When, config_warnings};
 use crate::schedule::earliest;
 use crate::timeline::{Cursor, Timeline};
@@ -40,6 +40,8 @@ pub(super) struct GoodRun {
     pub records: Vec<Record>,
     /// The configuration warnings at its end.
     pub warnings: Vec<String>,
+    /// Its nodes at its end.
+    pub roster: Arc<Roster>,
 }
 
 /// A moment between two steps: a time, and the number of scheduled events that have happened at that time.
@@ -143,7 +145,8 @@ impl<'a> Reruns<'a> {
 
     /// Records a variation, if it holds. It has steps of its own, so that the search for it cannot have used them up.
     pub async fn good_run(&self, variation: Variation) -> Option<GoodRun> {
-        let mut run = GoodRun { variation: variation.clone(), records: Vec::new(), warnings: Vec::new() };
+        let roster = Arc::clone(&self.failure.names);
+        let mut run = GoodRun { variation: variation.clone(), records: Vec::new(), warnings: Vec::new(), roster };
         let mut steps_left = RECORDS_MAX;
         let Outcome::Holds { until_ms } = self.play(&variation, &mut steps_left, Some(&mut run)).await? else {
             return None;
@@ -199,6 +202,7 @@ impl<'a> Reruns<'a> {
         judge.close(&cursor);
         if let Some(run) = recorded {
             run.warnings = config_warnings(cursor.world());
+            run.roster = Arc::clone(cursor.world().roster());
         }
         match self.failure.test {
             Test::Safety(index) if !matches!(cursor.standings()[index].finding, Finding::Holds) => None,

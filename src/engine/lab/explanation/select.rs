@@ -25,7 +25,7 @@ const CLEAR: f32 = 0.5;
 const CANDIDATES_MAX: usize = 64;
 /// The number of lines that needed faults get before the scores decide.
 const FAULT_LINES: usize = 4;
-/// The score of a needed fault beyond those, and of an action that only sets the stage.
+/// The score of a needed fault beyond those, and of a spare fault or an action that only sets the stage.
 const NEEDED_FAULT: f32 = 0.9;
 const STAGING: f32 = 0.2;
 /// The score of a fault among many, from the first to the last step: the latest is the likeliest cause.
@@ -35,6 +35,9 @@ const LAST_FAULT: f32 = 0.5;
 const ROLLBACK: f32 = 0.75;
 /// The score of a step that introduces one of the values in conflict.
 const ORIGIN: f32 = 0.75;
+/// The score of a change of members, on which every quorum depends. With more changes than this, they are routine.
+const RECONFIGURATION: f32 = 0.95;
+const RECONFIGURATIONS_MAX: usize = 4;
 /// The score of a step that acts on an old message, which is how many protocols go wrong, and how many such steps count.
 const OLD_MESSAGE: f32 = 0.6;
 const OLD_MESSAGES_MAX: usize = 2;
@@ -56,6 +59,8 @@ pub(super) struct Known {
     /// The first step of an exchange that repeats until the failure.
     pub repeated: Option<usize>,
     pub needed_faults: Vec<usize>,
+    /// The faults without all of which the run still fails.
+    pub spare_faults: Vec<usize>,
     /// Whether a line goes to something other than a step, besides the failure's own.
     pub has_extra_line: bool,
 }
@@ -159,6 +164,9 @@ fn candidates(records: &[Record], failure: &Failure, known: &Known) -> Vec<Candi
     score_values(&mut scores, records, failure, &anchors.witnesses, signals::sides(&events, &anchors.witnesses));
     signals::raise(&mut scores, &old_messages(records), OLD_MESSAGE);
     signals::raise(&mut scores, open_outcome(records, known.cause).as_slice(), DECISIVE);
+    if known.cause.is_some() {
+        signals::raise(&mut scores, &reconfigurations(records), RECONFIGURATION);
+    }
     score_faults(&mut scores, records, known);
     let mut candidates = Vec::new();
     while candidates.len() < CANDIDATES_MAX
@@ -208,6 +216,24 @@ fn open_outcome(records: &[Record], cause: Option<usize>) -> Option<usize> {
     records[..cause].iter().rposition(is_open)
 }
 
+/// In a run whose members seldom change, the last two steps that introduce new members, and with them a new quorum.
+fn reconfigurations(records: &[Record]) -> Vec<usize> {
+    let mut known = Vec::new();
+    let mut steps = Vec::new();
+    for (index, record) in records.iter().enumerate() {
+        let Some(fields) = record.step.key_fields.1.filter(|fields| !known.contains(&fields.members)) else { continue };
+        known.push(fields.members);
+        if record.changes_members() {
+            steps.insert(0, index);
+        }
+        if steps.len() > RECONFIGURATIONS_MAX {
+            return Vec::new();
+        }
+    }
+    steps.truncate(2);
+    steps
+}
+
 /// The last steps in which an old message has an effect.
 fn old_messages(records: &[Record]) -> Vec<usize> {
     let deeds = (0..records.len()).rev().filter(|index| activity(&records[*index]) > Activity::Routine);
@@ -224,7 +250,7 @@ fn score_faults(scores: &mut [f32], records: &[Record], known: &Known) {
             Kind::Fault if known.needed_faults.contains(&index) && is_staging(record) => FIRST_FAULT,
             Kind::Fault if known.needed_faults.contains(&index) => NEEDED_FAULT,
             Kind::Fault if matches!(record.step.action, Action::Switch { .. } | Action::Param { .. }) => DECISIVE,
-            Kind::Fault if is_staging(record) => STAGING,
+            Kind::Fault if is_staging(record) || known.spare_faults.contains(&index) => STAGING,
             Kind::Repair if is_staging(record) => STAGING,
             Kind::Fault if are_few => scores[index].max(DECISIVE),
             Kind::Fault => scores[index].max(FIRST_FAULT + (LAST_FAULT - FIRST_FAULT) * lateness),

@@ -164,7 +164,8 @@ fn quorum_overlap(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
     let supporters = |witness: usize| -> Vec<usize> {
         let received = events[..=witness].iter().rev().filter(|event| event.node == events[witness].node);
         let senders = received.filter_map(|event| event.sender).take(QUORUM_MESSAGES);
-        senders.filter(|sender| events[*sender].activity.is_deed()).collect()
+        let is_reply = |step: &Event| step.sender.is_some_and(|asking| events[asking].node == events[witness].node);
+        senders.filter(|sender| events[*sender].activity.is_deed() && is_reply(&events[*sender])).collect()
     };
     let Some([first, second]) = sides(events, witnesses) else { return Vec::new() };
     let of_second = supporters(second);
@@ -264,9 +265,12 @@ mod tests {
 
     #[test]
     fn the_node_in_both_quorums_is_found_although_other_votes_came_last() {
-        let first = [step(2, Detail), step(3, Detail), from(0, step(0, Routine)), from(1, step(0, Major))];
-        let second = [step(2, Detail), step(4, Detail), from(4, step(1, Routine)), from(5, step(1, Major))];
-        assert_eq!(quorum_overlap(&[first, second].concat(), &[3, 7]), [0, 4]);
+        let election = |start: usize, leader, last_voter| {
+            let votes = [2, last_voter].map(|voter| from(start, step(voter, Detail)));
+            let counts = [from(start + 1, step(leader, Routine)), from(start + 2, step(leader, Major))];
+            [&[step(leader, Key)][..], &votes, &counts].concat()
+        };
+        assert_eq!(quorum_overlap(&[election(0, 0, 3), election(5, 1, 4)].concat(), &[4, 9]), [1, 6]);
     }
 
     #[test]

@@ -19,13 +19,7 @@ pub(super) struct Write<'a> {
     pub now: &'a [String],
 }
 
-impl<'a> Write<'a> {
-    pub fn added(self) -> impl Iterator<Item = &'a String> {
-        self.now.iter().filter(move |value| !self.was.contains(value))
-    }
-}
-
-/// The last values in a list, such as a log, that one side of a conflict has and the other lacks. A side is a node, just
+/// The last values in a column of data, such as a log, that one side of a conflict has and the other lacks. A side is a node, just
 /// before the step with this index.
 pub(super) fn only_in<'a>(writes: &[Write<'a>], own: (NodeId, usize), other: (NodeId, usize)) -> Vec<&'a str> {
     let held = |(node, step): (NodeId, usize), column: usize| {
@@ -36,7 +30,9 @@ pub(super) fn only_in<'a>(writes: &[Write<'a>], own: (NodeId, usize), other: (No
     };
     let mut lists: Vec<usize> = Vec::new();
     for write in writes {
-        if write.now.len() > 1 && !lists.contains(&write.cell.1) {
+        // A counter or a flag holds no data.
+        let is_data = |value: &String| value.parse::<u64>().is_err() && value.parse::<bool>().is_err();
+        if (write.now.len() > 1 || write.now.iter().any(is_data)) && !lists.contains(&write.cell.1) {
             lists.push(write.cell.1);
         }
     }
@@ -49,7 +45,8 @@ pub(super) fn only_in<'a>(writes: &[Write<'a>], own: (NodeId, usize), other: (No
 
 /// The steps that first wrote these values anywhere. A conflict is between values, and each was introduced by a step.
 pub(super) fn origins(writes: &[Write<'_>], values: &[&str]) -> Vec<usize> {
-    let origin = |value: &&str| writes.iter().find(|write| write.added().any(|added| added == value));
+    let has = |cell: &[String], value: &str| cell.iter().any(|other| other == value);
+    let origin = |value: &&str| writes.iter().find(|write| has(write.now, value) && !has(write.was, value));
     let mut steps = Vec::new();
     for write in values.iter().filter_map(origin) {
         if steps.len() < STEPS_MAX && !steps.contains(&write.step) {

@@ -5,6 +5,7 @@
 //! conflicting operations. Then each node is moved back through its earlier states. No protocol needs code for this.
 
 use std::cell::OnceCell;
+use std::collections::VecDeque;
 use std::ops::Range;
 
 use super::Fuel;
@@ -19,8 +20,8 @@ use crate::scenario::Claim;
 use crate::timeline::{Cursor, LoggedObservation};
 use crate::world::{Action, Status};
 
-/// When there are this many observations, the older half can no longer be left out.
-const OBSERVATIONS_MAX: usize = 4_000;
+/// Only this many of the last observations can be left out.
+const OBSERVATIONS_MAX: usize = 3_000;
 /// The number of calls of the observer and the property for one explanation. A plug-in's calls are much slower.
 const CALLS_MAX: usize = 30_000;
 const PLUGIN_CALLS_MAX: usize = 4_000;
@@ -35,7 +36,7 @@ const OF_ASSERTION_MAX: usize = 3;
 pub(super) struct Observations {
     /// The observer before the first of `log`.
     initial: Memory,
-    log: Vec<Observed>,
+    log: VecDeque<Observed>,
 }
 
 struct Observed {
@@ -45,7 +46,7 @@ struct Observed {
 
 impl Observations {
     pub fn new(initial: Memory) -> Self {
-        Self { initial, log: Vec::new() }
+        Self { initial, log: VecDeque::new() }
     }
 
     /// Adds those of the step that led to the cursor's frame, if it can have changed a property.
@@ -53,10 +54,10 @@ impl Observations {
         if !here.step().is_some_and(|step| step.needs_check() || matches!(step.action, Action::Flush { .. })) {
             return;
         }
-        if self.log.len() >= OBSERVATIONS_MAX {
-            for old in self.log.drain(..OBSERVATIONS_MAX / 2) {
-                old.what.replay(&mut self.initial);
-            }
+        while self.log.len() > OBSERVATIONS_MAX
+            && let Some(old) = self.log.pop_front()
+        {
+            old.what.replay(&mut self.initial);
         }
         let frame = here.position().frame;
         self.log.extend(here.observations().iter().map(|what| Observed { frame, what: what.clone() }));
@@ -126,7 +127,7 @@ struct Search<'a> {
     property: usize,
     /// Why it fails with nothing varied. An incremental check in the run may have named the nodes in another order.
     why: Option<Value>,
-    log: &'a [Observed],
+    log: &'a VecDeque<Observed>,
     /// For each observation: an answer is unknown, and anything else is left out.
     is_weakened: Vec<bool>,
     fuel: &'a Fuel,

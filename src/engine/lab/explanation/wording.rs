@@ -62,7 +62,7 @@ impl Writer<'_> {
     }
 
     fn text(&self, described: Vec<Description>, opening: &str) -> String {
-        sentences_of(described, opening, self.failure.world.roster())
+        sentences_of(described, opening, &self.failure.names)
     }
 
     fn sentence(&self, node: Option<NodeId>, phrase: Phrase) -> String {
@@ -130,7 +130,7 @@ impl Writer<'_> {
     /// except for the cells that show the failure.
     fn detail(&self, step: &StepFacts) -> String {
         let (record, failure) = (record_at(self.records, step.frame), self.failure);
-        let roster = failure.world.roster();
+        let roster = &*failure.names;
         let is_raw = failure.info.loaded.is_some() || is_bare(record, failure);
         let mut parts = Vec::new();
         if let Some((envelope, (kind, from))) = record.step.envelope.as_ref().zip(record.received()) {
@@ -166,10 +166,8 @@ impl Writer<'_> {
 
     fn remark(&self, remark: &Remark, line: &Line, event: &ChainEvent) -> String {
         // Another step is placed by its frame if the clock cannot tell it from this line.
-        let place = |frame: usize, ms: u64| match clock(ms) {
-            time if time == clock(event.time_ms as u64) => format!("frame {frame}"),
-            time => time,
-        };
+        let place =
+            |frame: usize, ms: u64| if ms as f64 == event.time_ms { format!("frame {frame}") } else { clock(ms) };
         let is_alone = matches!(&line.subject, Subject::Steps(steps) if steps.len() == 1);
         match remark {
             Remark::SentEarlier { kind, from, sent_frame, sent_ms, .. } => {
@@ -188,7 +186,7 @@ impl Writer<'_> {
                         say("@ ~get $0 more $2 messages from $3, until $1", &[count, &until, &kind, &from])
                     }
                     (_, Action::Fire { timer, .. }) => {
-                        let title = Erased::timer_title(timer, self.failure.world.roster());
+                        let title = Erased::timer_title(timer, &self.failure.names);
                         say("the timer “$2” ^run out $0 more times at @, until $1", &[count, &until, &title])
                     }
                     _ => say("@ ~handle this event $0 more times, until $1", &[count, &until]),
@@ -257,7 +255,7 @@ impl Writer<'_> {
         };
         let without = match needs.faults.len() {
             0 if needs.is_lossy => return "No crash or cut, on this lossy network.".to_owned(),
-            0 => return "No crash, cut or lost message. These events are enough.".to_owned(),
+            0 => return "No crash, cut or dropped message. These events are enough.".to_owned(),
             1 => "it",
             2 => "one or the other",
             _ => "any one of them",
@@ -287,13 +285,16 @@ impl Writer<'_> {
             }
         }
         for node in failure.found.nodes.iter().copied().chain(steps.iter().filter_map(|step| step.node())) {
-            let name = failure.world.roster().name(node).to_owned();
+            let name = failure.names.name(node).to_owned();
             if !explanation.nodes.contains(&name) {
                 explanation.nodes.push(name);
             }
         }
         let changed = turn.iter().chain(&steps).flat_map(|step| step.changes()).map(|change| change.column);
-        for column in failure.found.cells.iter().map(|(_, column)| *column).chain(changed) {
+        // The members are hidden by default, so their changes are not among those of the steps.
+        let members = failure.info.columns.iter().position(|column| column.id == "members");
+        let members = if steps.iter().any(|step| step.changes_members()) { members } else { None };
+        for column in failure.found.cells.iter().map(|(_, column)| *column).chain(members).chain(changed) {
             let id = failure.info.columns[column].id;
             if !explanation.columns.contains(&id) {
                 explanation.columns.push(id);
