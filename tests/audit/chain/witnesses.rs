@@ -82,6 +82,11 @@ fn two_leaders(chain: &Chain, report: &mut Report) {
 /// If a third node has voted for both leaders in their term, both votes of one such node need a line.
 fn double_vote(chain: &Chain, first: &Assignment, second: &Assignment) -> Option<Verdict> {
     let mut votes = assignments(chain, &VOTE_COLUMNS)?;
+    // The second leader may itself be the node that has voted twice.
+    let is_own = |vote: &Assignment| vote.node == second.node && vote.value == chain.history.name(first.node);
+    if votes.iter().any(|vote| vote.term == second.term && is_own(vote) && chain.has_line(vote.frame)) {
+        return Some(Ok(()));
+    }
     votes.retain(|vote| vote.term == second.term && vote.node != first.node && vote.node != second.node);
     let elects = |vote: &&Assignment, election: &Assignment| {
         vote.value == chain.history.name(election.node) && vote.frame < election.frame

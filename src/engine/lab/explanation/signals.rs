@@ -164,8 +164,13 @@ fn quorum_overlap(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
     let supporters = |witness: usize| -> Vec<usize> {
         let received = events[..=witness].iter().rev().filter(|event| event.node == events[witness].node);
         let senders = received.filter_map(|event| event.sender).take(QUORUM_MESSAGES);
-        let is_reply = |step: &Event| step.sender.is_some_and(|asking| events[asking].node == events[witness].node);
-        senders.filter(|sender| events[*sender].activity.is_deed() && is_reply(&events[*sender])).collect()
+        let asking = |reply: usize| events[reply].sender.filter(|asking| events[*asking].node == events[witness].node);
+        let mut replies: Vec<usize> =
+            senders.filter(|it| events[*it].activity.is_deed() && asking(*it).is_some()).collect();
+        // The replies to an earlier round, such as a PreVote, are no part of the quorum.
+        let round = replies.first().and_then(|last| asking(*last));
+        replies.retain(|reply| asking(*reply) == round);
+        replies
     };
     let Some([first, second]) = sides(events, witnesses) else { return Vec::new() };
     let of_second = supporters(second);
