@@ -41,7 +41,7 @@ pub fn is_fault(frame: &Frame) -> bool {
         | Action::Delay { .. }
         | Action::Trap { .. }
         | Action::Hold { .. }
-        | Action::Chaos { .. } => true,
+        | Action::Chaos { for_ms: 2.., .. } => true,
         Action::Clock { speed, .. } => *speed != CLOCK_NOMINAL,
         Action::Link { settings, .. } => !settings.is_empty(),
         Action::Disk { node: None, latency_ms } => latency_ms.unwrap_or(0) > 0,

@@ -145,3 +145,20 @@ fn a_change_of_a_cell_is_not_said_to_repeat() {
     let text = out(&super::plugins::with_plugin("ticks", code, &["run", "-"], script));
     assert!(text.contains("runs out 20 more times") && !text.contains("does this"), "{text}");
 }
+
+#[test]
+fn equal_votes_of_two_elections_do_not_share_a_line() {
+    let steps = "force election at c, deliver RequestVote c -> a, deliver Vote a -> c, force election at a, deliver \
+        RequestVote a -> b, write v3 at c, deliver Append c -> b nth 2, deliver Appended b -> c, force election \
+        at c, deliver RequestVote c -> b nth 2, deliver Vote b -> c, deliver Append c -> b nth 2, deliver \
+        Appended b -> c, deliver Append c -> b nth 2, write v1 at c, deliver Appended b -> c, deliver Append c \
+        -> b nth 2, deliver Appended b -> c, force election at b, deliver RequestVote b -> a, deliver Vote a -> \
+        b";
+    let steps: String = steps.split(", ").map(|step| format!("at 0s {step}\n")).collect();
+    let script =
+        format!("protocol myraft\nnodes a b c\nspacing 0s\nrun 0s\n{steps}expect property leader_completeness\n");
+    let code = std::fs::read_to_string("tests/planted/raft.js").expect("the plug-in exists");
+    let code = code.replace("ctx.rules.match_from_reply", "false");
+    let text = out(&super::plugins::with_plugin("two-elections", &code, &["run", "-"], &script));
+    assert!(text.contains("c wins term 3") && !text.contains("a and b vote"), "{text}");
+}

@@ -16,6 +16,7 @@ pub fn check(chain: &Chain, report: &mut Report) {
     for (line, event) in chain.lines() {
         for remark in &line.remarks {
             let check = match remark {
+                Remark::Forced => Check::Step,
                 Remark::SentEarlier { .. } => Check::SentEarlier,
                 Remark::Lost { .. } => Check::Lost,
                 Remark::Ends { .. } => Check::Ends,
@@ -38,6 +39,12 @@ pub fn own_frame<'a>(chain: &Chain<'a>, line: &Line, frame: usize) -> Result<&'a
 
 fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
     match *remark {
+        Remark::Forced => {
+            for step in steps_of(line) {
+                let is_timer = matches!(own_frame(chain, line, step.frame)?.trigger(), Trigger::Timer(_));
+                ensure!(is_timer && chain.run.is_scripted(step.frame), "frame {} is no forced timeout", step.frame);
+            }
+        }
         Remark::SentEarlier { frame, kind, from, sent_frame, sent_ms } => {
             let received = own_frame(chain, line, frame)?.received();
             let found = received.map(|it| (kind_of(it), it.from, it.sent_frame as usize, it.sent_ms));

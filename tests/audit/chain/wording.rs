@@ -117,11 +117,11 @@ fn remark(chain: &Chain, remark: &Remark, event: &ChainEvent, text: &str) -> Ver
         Remark::NeverArrive { from, to, count: lost, first_ms, .. } => {
             names(chain, text, [*from, *to]).and(count(*lost)).and(time(*first_ms))
         }
-        Remark::Awaited { step, .. } => names(chain, text, step.node),
+        Remark::Awaited { step, .. } => names(chain, text, step.node).and(time(step.at_ms)),
         Remark::Warning(warning) => {
             ensure!(text.contains(warning), "the text lacks the warning");
             Ok(())
         }
-        Remark::Instead { .. } => Ok(()),
+        Remark::Forced | Remark::Instead { .. } => Ok(()),
     }
 }

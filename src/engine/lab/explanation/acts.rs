@@ -59,7 +59,8 @@ pub(super) fn fault_noun(action: &Action<Erased>) -> Option<&'static str> {
         Action::Cut { .. } => "cut",
         Action::Partition { .. } => "partition",
         Action::Link { .. } | Action::Network { .. } => "network change",
-        Action::Chaos { .. } => "random fault period",
+        // One that ends at once only repairs all faults, as in the scripts of `swarm`.
+        Action::Chaos { for_ms: 2.., .. } => "random fault period",
         Action::Drop { .. } => treated(Treatment::Drop),
         Action::Duplicate { .. } => treated(Treatment::Duplicate),
         Action::Delay { by_ms, .. } => treated(Treatment::Delay { by_ms: *by_ms }),

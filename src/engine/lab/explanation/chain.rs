@@ -2,7 +2,7 @@
 
 use super::acts::{self, Telling};
 use super::failure::{Failure, Test};
-use super::record::{Kind, Past, index_of};
+use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
 use super::rerun::GoodRun;
 use super::select::{self, Known};
@@ -10,6 +10,7 @@ use super::statement::{Act, Line, Remark, Subject};
 use super::turning::{Point, Turn};
 use super::{liveness, remarks};
 use crate::scenario::{When, config_warnings};
+use crate::world::Action;
 
 /// What the replays have found.
 pub(super) struct Findings {
@@ -39,7 +40,7 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<
         witnesses: findings.witnesses.clone(),
         repeated: if has_cause { None } else { liveness::repeated(past, failure, turn) },
         needed_faults: indices(&findings.faults.needed),
-        spare_faults: findings.faults.needs.as_ref().map_or(Vec::new(), |needs| indices(&needs.spare)),
+        spare_faults: indices(&findings.faults.spare),
         has_extra_line: extra.is_some(),
     };
     let mut groups = select::choose(records, failure, &known);
@@ -93,6 +94,12 @@ impl Builder<'_> {
             }
         }
         let mut remarks = Vec::new();
+        // Where time stands still, every timeout is forced.
+        let is_forced =
+            |it: &Record| it.is_ordered && it.step.at_ms > 0 && matches!(it.step.action, Action::Fire { .. });
+        if group.iter().all(|index| is_forced(&records[*index])) {
+            remarks.push(Remark::Forced);
+        }
         if let [index] = *group {
             if known.cause != Some(index) && records[index].kind != Kind::Repair {
                 remarks.extend(remarks::lost(past, index, failure));

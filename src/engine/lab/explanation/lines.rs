@@ -53,7 +53,15 @@ pub(super) fn is_same_deed(one: &Record, other: &Record) -> bool {
     let is_same_message = || one.received().is_some() && one.received() == other.received() && one.sent == other.sent;
     is_plain(one)
         && is_plain(other)
+        && is_same_round(one, other)
         && one.notes().eq(other.notes())
         && (one.notes().next().is_some()
             || (one.step.notes == other.step.notes && is_same_message() && one.changes == other.changes))
+}
+
+/// Two votes for one candidate may have equal notes in different elections. Without terms, the messages tell them apart.
+fn is_same_round(one: &Record, other: &Record) -> bool {
+    let term = |record: &Record| record.step.key_fields.1.map_or(0, |fields| fields.term);
+    let messages = one.step.envelope.as_ref().zip(other.step.envelope.as_ref());
+    term(one) == term(other) && (term(one) > 0 || messages.is_none_or(|(own, its)| own.content == its.content))
 }

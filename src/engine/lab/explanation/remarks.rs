@@ -3,6 +3,8 @@
 
 use super::failure::Failure;
 use super::record::{Kind, Past, Record};
+use super::select::activity;
+use super::signals::Activity;
 use super::statement::Remark;
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
@@ -15,8 +17,8 @@ use crate::world::Action;
 const LATE_MS: u64 = 150;
 const SAMPLES: usize = 16;
 
-/// When a step's message was sent, if it is old: it took long, a newer one has overtaken it, or its sender has
-/// restarted or changed its term since.
+/// When a step's message was sent, if it is old: it took long, a newer one has overtaken it, its receiver has
+/// timed out and asked again, or its sender has restarted or changed its term.
 pub(super) fn sent_earlier(records: &[Record], index: usize) -> Option<Remark> {
     let record = &records[index];
     let (kind, from) = record.received()?;
@@ -27,7 +29,10 @@ pub(super) fn sent_earlier(records: &[Record], index: usize) -> Option<Remark> {
         let (before, after) = other.step.key_fields;
         let has_new_term = before.zip(after).is_some_and(|(before, after)| before.term != after.term);
         let is_overtaking = other.has_input_of(record) && other.sender_frame() > Some(sent_frame);
-        is_overtaking || (other.step.node == Some(from) && (has_new_term || other.kind == Kind::Repair))
+        let is_timeout = matches!(other.step.action, Action::Fire { .. }) && activity(other) >= Activity::Key;
+        let is_new_round =
+            is_timeout && other.step.node == record.step.node && other.sent.iter().any(|(_, to)| *to == from);
+        is_overtaking || is_new_round || (other.step.node == Some(from) && (has_new_term || other.kind == Kind::Repair))
     };
     let mut since = records[..index].iter().rev().take_while(|other| other.frame > sent_frame);
     let is_old = took_ms(record)? > LATE_MS + 2 * usual_ms || since.any(moves_on);

@@ -41,6 +41,8 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
 pub(super) struct Faults {
     /// The frames of those that are known to be needed, in order.
     pub needed: Vec<usize>,
+    /// The frames of those without all of which the run is known to fail.
+    pub spare: Vec<usize>,
     /// `None` if the replays have not established it.
     pub needs: Option<Needs>,
 }
@@ -61,7 +63,7 @@ pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
                 faults.retain(|other| *other != fault);
                 is_settled &= needed.is_empty();
             }
-            Outcome::Unknown => return Faults { needed, needs: None },
+            Outcome::Unknown => return Faults { needed, spare, needs: None },
         }
         if untried.is_empty() && !is_settled {
             untried = std::mem::take(&mut needed);
@@ -70,10 +72,10 @@ pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
     }
     // An assertion is written for the script's own faults. Without some of them it may well fail for another reason.
     if reruns.failure.is_assertion && spare.iter().any(|frame| *frame <= reruns.failure.frame) {
-        return Faults { needed, needs: None };
+        return Faults { needed, spare, needs: None };
     }
     let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);
     let is_lossy = losses.any(|(_, cause)| *cause == Cause::Chance);
-    let needs = Needs { faults, spare, is_lossy, until_ms: reruns.required_ms };
-    Faults { needed, needs: Some(needs) }
+    let needs = Needs { faults, spare: spare.clone(), is_lossy, until_ms: reruns.required_ms };
+    Faults { needed, spare, needs: Some(needs) }
 }

@@ -109,6 +109,8 @@ pub enum Act {
 #[derive(Clone, Debug, PartialEq)]
 #[expect(missing_docs, reason = "each variant's documentation covers its fields")]
 pub enum Remark {
+    /// Each step of the line is a timeout that the script or the user forces.
+    Forced,
     /// The message that this step handles was sent then.
     SentEarlier { frame: usize, kind: &'static str, from: NodeId, sent_frame: usize, sent_ms: u64 },
     /// Up to the failure, what this step sends of this kind to these nodes is lost, and none of it arrives.

@@ -170,6 +170,8 @@ impl Writer<'_> {
             |frame: usize, ms: u64| if ms as f64 == event.time_ms { format!("frame {frame}") } else { clock(ms) };
         let is_alone = matches!(&line.subject, Subject::Steps(steps) if steps.len() == 1);
         match remark {
+            Remark::Forced if is_alone => "The timeout is forced.".to_owned(),
+            Remark::Forced => "The timeouts are forced.".to_owned(),
             Remark::SentEarlier { kind, from, sent_frame, sent_ms, .. } => {
                 self.sentence(None, say("the $0 from $1 was sent at $2", &[kind, from, &place(*sent_frame, *sent_ms)]))
             }
@@ -202,7 +204,10 @@ impl Writer<'_> {
                 };
                 self.sentence(None, say(template, &[count, kind, from, to, &place(*first_frame, *first_ms)]))
             }
-            Remark::Awaited { step, variation } => self.text(self.phrases(self.good, step), &self.condition(variation)),
+            Remark::Awaited { step, variation } => {
+                let opening = format!("{}at {} ", self.condition(variation), clock(step.at_ms));
+                self.text(self.phrases(self.good, step), &opening)
+            }
             Remark::Warning(warning) => warning.clone(),
             Remark::Instead { frame, difference, variation } => {
                 self.instead(record_at(self.records, *frame), difference, &self.condition(variation), is_alone)
