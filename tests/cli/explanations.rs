@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{call, folder, out};
 
 const VOTE_ONCE: &str = "tests/scenarios/raft/r-vote-once.txt";
-const TURN: &str = "With the rule on, ";
+const TURN: &str = "With the rule on";
 
 /// A lock server without notes. It forgets the holder in a crash.
 const LOCK: &str = r#"

@@ -43,6 +43,9 @@ eachBrowser.short(
     });
     assert.equal((sent?.[1] ?? 0) - (sent?.[0] ?? 0), 500);
     await settle(page);
+    // The read shows the double write, so the panel has turned to Why.
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tool="why"][aria-pressed="true"]'));
+    await press(page, '[data-tool="clients"]');
     await press(page, '.repeating button');
     await until(page, (element) => !element.shadowRoot?.querySelector('.repeating button'));
     const expected = ['every 500ms read x at leader', 'crash follower', 'cancel every 500ms read x at leader'];

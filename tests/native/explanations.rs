@@ -91,7 +91,7 @@ fn an_assertion_that_fails_before_the_violation_is_a_turning_point() {
     assert!(turns.iter().any(|(frame, kind)| *frame == asserted && *kind != "failure"), "{turns:?}");
     assert!(lab.tables().contains(&asserted));
     let awaited = &explanation.chain.last().expect("the chain has an end").text;
-    assert!(awaited.contains("With the rule on, at ") && awaited.contains(" s b yields"), "{awaited}");
+    assert!(awaited.contains("With the rule on") && awaited.contains(" s b yields"), "{awaited}");
 }
 
 #[test]

@@ -1120,6 +1120,10 @@ export type Explanation = {
    */
   frame: number;
   /**
+   * When it is established, in milliseconds. A deadline, or the end of the run, can be later than its frame.
+   */
+  timeMs: number;
+  /**
    * Whether only an assertion of the script fails there, and no invariant.
    */
   isAssertion: boolean;
@@ -1132,11 +1136,11 @@ export type Explanation = {
    */
   requirement: string;
   /**
-   * The events that led to the failure, in the order of time. The last is the failure.
+   * The events that led to the failure, in the order of time: eight at most. The last is the failure.
    */
   chain: Array<ChainEvent>;
   /**
-   * The faults without which the run holds, as a sentence. Empty if that is not known.
+   * The faults that the failure needs, as sentences. Empty if that is not known.
    */
   needs: string;
   /**
@@ -1162,7 +1166,7 @@ export type Explanation = {
  */
 export type ChainEvent = {
   /**
-   * The frame at which it happens.
+   * The frame at which it happens, or begins.
    */
   frame: number;
   /**
@@ -1170,11 +1174,19 @@ export type ChainEvent = {
    */
   timeMs: number;
   /**
+   * The frame of its last step. It is `frame` unless the line tells several steps.
+   */
+  lastFrame: number;
+  /**
+   * The time of its last step, in milliseconds.
+   */
+  lastTimeMs: number;
+  /**
    * What happens, in sentences.
    */
   text: string;
   /**
-   * The message that caused it and the cells that it changed, or what was awaited. It may be empty.
+   * The message that caused it and the cells that it changed, as they are. It may be empty.
    */
   detail: string;
   /**

@@ -120,7 +120,9 @@ pub(super) fn of_step(record: &Record, failure: &Failure, telling: Telling) -> S
     let is_bare = is_bare(record, failure);
     let notes = main_notes(record, telling.notes_max(record.kind));
     let answers = main_answers(record, telling, !notes.is_empty());
-    let mut acts = Vec::from_iter(input(record, is_bare, &answers));
+    // A plug-in's note need not say what set off the step, and at a decisive one that may be the mistake.
+    let has_unsaid_message = failure.info.loaded.is_some() && telling == Telling::Full && record.received().is_some();
+    let mut acts = Vec::from_iter(input(record, is_bare || has_unsaid_message, &answers));
     acts.extend(notes.iter().map(|index| note_act(record, *index)));
     if notes.is_empty() && answers.is_empty() && record.kind != Kind::Repair {
         acts.extend(send_act(&record.sent));
@@ -134,11 +136,11 @@ pub(super) fn of_step(record: &Record, failure: &Failure, telling: Telling) -> S
 }
 
 /// What sets off a step, unless its notes or its answer say so.
-fn input(record: &Record, is_bare: bool, answers: &[usize]) -> Option<Act> {
+fn input(record: &Record, is_needed: bool, answers: &[usize]) -> Option<Act> {
     let step = &record.step;
     match (&step.action, record.received()) {
         _ if step.node.is_none() => Some(Act::Action),
-        _ if record.kind == Kind::Step && !is_bare => None,
+        _ if record.kind == Kind::Step && !is_needed => None,
         (Action::Deliver { .. }, Some((kind, from))) => Some(Act::Receives { kind, from }),
         (Action::Fire { .. }, _) => Some(Act::TimesOut),
         (Action::Request { request, .. }, _) => {

@@ -275,7 +275,10 @@ pub(super) async fn replay(scenario: &Scenario, timeline: &Timeline<Erased>, fai
     for frame in 1..=failure.frame {
         fuel.spend().await;
         let ordered = timeline.entry(frame).filter(|entry| entry.line.is_some());
-        if ordered.is_some_and(|entry| entry.at_ms > 0 || !matches!(entry.action, Action::Spawn { .. })) {
+        let line = ordered.and_then(|entry| scenario.line_of(entry.line.as_ref()?, frame));
+        let is_founding = line == Some(scenario.nodes_line)
+            && ordered.is_some_and(|entry| matches!(entry.action, Action::Spawn { .. }));
+        if ordered.is_some() && !is_founding {
             if forks.len() > FORKS_MAX {
                 forks.remove(1);
             }
@@ -293,8 +296,7 @@ pub(super) async fn replay(scenario: &Scenario, timeline: &Timeline<Erased>, fai
         if key.is_some() || ordered.is_some() || has_answered || frame + RECORDS_MAX > failure.frame {
             let mut record = here.recorder.record(before.as_ref(), &here.cursor, failure);
             record.is_ordered = ordered.is_some();
-            let line = ordered.and_then(|entry| scenario.line_of(entry.line.as_ref()?, frame));
-            if record.kind == Kind::Start && line == Some(scenario.nodes_line) {
+            if is_founding {
                 record.kind = Kind::Silent;
             }
             records.push(record);

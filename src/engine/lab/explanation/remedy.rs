@@ -55,6 +55,7 @@ pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
     let mut needed = Vec::new();
     let mut untried = faults.clone();
     let mut is_settled = true;
+    let mut is_known = true;
     while let Some(fault) = untried.pop() {
         match reruns.outcome(&reruns.without([&spare[..], &[fault]].concat())).await {
             Outcome::Holds { .. } => needed.insert(0, fault),
@@ -63,15 +64,16 @@ pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
                 faults.retain(|other| *other != fault);
                 is_settled &= needed.is_empty();
             }
-            Outcome::Unknown => return Faults { needed, spare, needs: None },
+            Outcome::Unknown => is_known = false,
         }
-        if untried.is_empty() && !is_settled {
+        if untried.is_empty() && is_known && !is_settled {
             untried = std::mem::take(&mut needed);
             is_settled = true;
         }
     }
     // An assertion is written for the script's own faults. Without some of them it may well fail for another reason.
-    if reruns.failure.is_assertion && spare.iter().any(|frame| *frame <= reruns.failure.frame) {
+    let has_spare = spare.iter().any(|frame| *frame <= reruns.failure.frame);
+    if !is_known || (reruns.failure.is_assertion && has_spare) {
         return Faults { needed, spare, needs: None };
     }
     let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);

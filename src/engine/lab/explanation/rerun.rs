@@ -92,6 +92,11 @@ impl<'a> Reruns<'a> {
         let script_end_ms = scenario.run_ms.unwrap_or(margin_ms).max(failure.at_ms());
         let mut end_ms = script_end_ms;
         let mut required_ms = margin_ms;
+        // A shrunk script ends with its violation. If the scheduler caused that, it may only come a little later.
+        let is_scheduled = past.records.last().is_some_and(|last| !last.is_ordered);
+        if matches!(failure.test, Test::Safety(_)) && is_scheduled {
+            end_ms = end_ms.max(margin_ms);
+        }
         if let Test::Assertion(failed) = &failure.test {
             end_ms = failed.last_ms().unwrap_or(scenario.end_ms()).max(failure.at_ms());
             let is_counted = matches!(failed.claim, Claim::Count { .. } | Claim::Notes { .. });

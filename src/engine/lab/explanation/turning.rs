@@ -31,6 +31,15 @@ pub(super) enum Point {
 }
 
 impl Turn {
+    fn is_at(&self, other: &Self) -> bool {
+        match (&self.point, &other.point) {
+            (Point::Missing { step: own, .. }, Point::Missing { step: its, .. }) => {
+                own.at_ms == its.at_ms && own.node == its.node
+            }
+            _ => self.index().is_some() && self.index() == other.index(),
+        }
+    }
+
     /// The frame of the good run's step at this point, if it has one.
     pub fn good_frame(&self) -> Option<usize> {
         match &self.point {
@@ -65,10 +74,11 @@ pub(super) async fn find(reruns: &mut Reruns<'_>, fix: &Variation, witnesses: &[
         return Some(turn);
     }
     let late = compare(reruns, fix, last_frame).await;
-    if last_frame == 0 || (fix.switches.len() > 1 && late.is_some()) {
+    if last_frame == 0 {
         return late;
     }
     match (compare(reruns, fix, 0).await, late) {
+        (Some(early), Some(late)) if early.is_at(&late) => Some(early),
         (Some(early), Some(late)) if is_same_mistake(&early, &late, reruns) => Some(early),
         (early, late) => late.or(early),
     }

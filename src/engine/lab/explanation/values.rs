@@ -56,15 +56,19 @@ pub(super) fn origins(writes: &[Write<'_>], values: &[&str]) -> Vec<usize> {
     steps
 }
 
-/// The last steps that take a cell back to what it was before, in a column that otherwise only moves on.
+/// The steps that take a cell back to what it was before, in a column that otherwise only moves on. Of several nodes that
+/// give up the same value, the first counts.
 pub(super) fn rollbacks(writes: &[Write<'_>]) -> Vec<usize> {
-    let is_rollback = |index: &usize| {
-        let write = writes[*index];
-        write.was != write.now && writes[..*index].iter().any(|it| it.cell == write.cell && it.was == write.now)
-    };
-    let all: Vec<Write<'_>> = (0..writes.len()).rev().filter(is_rollback).map(|index| writes[index]).collect();
+    let mut all: Vec<Write<'_>> = Vec::new();
+    for (index, write) in writes.iter().enumerate() {
+        let is_back = writes[..index].iter().any(|earlier| earlier.cell == write.cell && earlier.was == write.now);
+        let is_echo = |it: &Write<'_>| it.cell.0 != write.cell.0 && it.cell.1 == write.cell.1 && it.was == write.was;
+        if write.was != write.now && is_back && !all.iter().any(is_echo) {
+            all.push(*write);
+        }
+    }
     let is_rare = |write: &&Write<'_>| all.iter().filter(|other| other.cell.1 == write.cell.1).count() <= RARE_MAX;
-    all.iter().filter(is_rare).map(|write| write.step).take(STEPS_MAX).collect()
+    all.iter().rev().filter(is_rare).map(|write| write.step).take(STEPS_MAX).collect()
 }
 
 #[cfg(test)]
@@ -96,6 +100,7 @@ mod tests {
     fn a_rollback_returns_to_an_earlier_value_of_the_same_cell() {
         let steps = [(0, "", "x"), (0, "x", "x y"), (1, "z", "x"), (0, "x y", "x")];
         assert_eq!(with(&steps, rollbacks), [3]);
+        assert_eq!(with(&[(0, "", "x"), (1, "", "x"), (0, "x", ""), (1, "x", "")], rollbacks), [2]);
         assert!(with(&[(0, "", "x"), (0, "x", "")].repeat(2), rollbacks).is_empty());
     }
 }

@@ -156,12 +156,19 @@ impl Writer<'_> {
             return format!("Without the {} at {}, ", fault_noun(&step.action).unwrap_or("action"), clock(step.at_ms));
         }
         let condition = match variation.switches[..] {
-            [(_, true)] => "With the rule on, ",
-            [(_, false)] => "With the rule off, ",
-            _ if variation.switches.iter().all(|(_, on)| *on) => "With the rules on, ",
-            _ => "With the rules switched, ",
+            [(_, true)] => "With the rule on",
+            [(_, false)] => "With the rule off",
+            _ if variation.switches.iter().all(|(_, on)| *on) => "With the rules on",
+            _ => "With the rules switched",
         };
-        condition.to_owned()
+        // A replay from the start takes another course. The switch comes just before the next scripted action.
+        match self.records.iter().find(|record| record.frame > variation.from_frame) {
+            Some(next) if variation.from_frame > 0 && next.step.at_ms > 0 => {
+                format!("{condition} from {}, ", clock(next.step.at_ms))
+            }
+            Some(next) if variation.from_frame > 0 => format!("{condition} from frame {}, ", next.frame),
+            _ => format!("{condition}, "),
+        }
     }
 
     fn remark(&self, remark: &Remark, line: &Line, event: &ChainEvent) -> String {
