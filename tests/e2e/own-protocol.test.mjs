@@ -135,9 +135,14 @@ eachBrowser('the lab page refuses a core from another origin', async ({ open, ur
 eachBrowser('the lab page does not follow a redirect to a core on another origin', async ({ browser, url, asked }) => {
   const proxy = createServer(async (request, response) => {
     if (request.url === '/moved.js') return void response.writeHead(302, { Location: url + CORE }).end();
-    const answer = await fetch(url + request.url);
-    response.writeHead(answer.status, { 'Content-Type': answer.headers.get('Content-Type') ?? '' });
-    response.end(Buffer.from(await answer.arrayBuffer()));
+    try {
+      const answer = await fetch(url + request.url);
+      const body = Buffer.from(await answer.arrayBuffer());
+      response.writeHead(answer.status, { 'Content-Type': answer.headers.get('Content-Type') ?? '' }).end(body);
+    } catch {
+      // The test may end, and close the server, while the page is still downloading.
+      response.destroy();
+    }
   });
   await new Promise((listening) => proxy.listen(0, '127.0.0.1', () => listening(null)));
   const page = await browser.newPage();

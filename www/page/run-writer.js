@@ -3,6 +3,7 @@
  * so that a reload returns to it.
  */
 
+import { BrokenCoreError } from '../engine/engine-error.js';
 import { captureRun } from '../run/capture.js';
 import { ownPlugin } from '../run/plugin-code.js';
 import { aboutOf, hasWork } from './runs.js';
@@ -47,6 +48,16 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
 
   /** @param {Run} run @param {boolean} isCurrent - its tab shows it */
   function save(run, isCurrent) {
+    try {
+      capture(run, isCurrent);
+    } catch (error) {
+      // The element reports a broken core itself, and offers to resume the run. The last saved state stays.
+      if (!(error instanceof BrokenCoreError)) throw error;
+    }
+  }
+
+  /** @param {Run} run @param {boolean} isCurrent */
+  function capture(run, isCurrent) {
     const { element, address } = run;
     const lab = /** @type {import('../run/journal.js').JournalledLab | null} */ (element.lab);
     if (!lab) return;
