@@ -64,6 +64,10 @@ fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
         Remark::Repeats { frame, count, last_frame, last_ms, is_identical } => {
             let found = repeats(chain, own_frame(chain, line, frame)?, is_identical)?;
             ensure!(found.len() == count, "it happens {} more times", found.len());
+            let term = |frame: &Frame| frame.step.key_fields.1.map(|fields| fields.term);
+            let first_term = term(own_frame(chain, line, frame)?);
+            let mut repeated = chain.after(frame).iter().filter(|later| found.contains(&later.number));
+            ensure!(!is_identical || repeated.all(|later| term(later) == first_term), "the repeats are in other terms");
             ensure!(found.last() == Some(&last_frame), "the last is at frame {:?}", found.last());
             has_time(chain, last_frame, last_ms)?;
         }

@@ -61,7 +61,6 @@ pub(super) fn is_same_deed(one: &Record, other: &Record) -> bool {
 
 /// Two votes for one candidate may have equal notes in different elections. Without terms, the messages tell them apart.
 fn is_same_round(one: &Record, other: &Record) -> bool {
-    let term = |record: &Record| record.step.key_fields.1.map_or(0, |fields| fields.term);
     let messages = one.step.envelope.as_ref().zip(other.step.envelope.as_ref());
-    term(one) == term(other) && (term(one) > 0 || messages.is_none_or(|(own, its)| own.content == its.content))
+    one.term() == other.term() && (one.term() > 0 || messages.is_none_or(|(own, its)| own.content == its.content))
 }

@@ -79,6 +79,10 @@ pub(super) fn repeats(past: &Past, index: usize, failure: &Failure) -> Option<Re
     let count = |is_identical: bool, is_counted: fn(&Record, &Record) -> bool| {
         let later: Vec<&Record> = past.records[index + 1..].iter().filter(|other| is_counted(other, record)).collect();
         let last = later.get(REPEATS_MIN - 1..)?.last()?;
+        // A phrase may name the node's term although its note does not.
+        if is_identical && later.iter().any(|other| other.term() != record.term()) {
+            return None;
+        }
         let (last_frame, last_ms) = (last.frame, last.step.at_ms);
         Some(Remark::Repeats { frame: record.frame, count: later.len(), last_frame, last_ms, is_identical })
     };

@@ -76,6 +76,11 @@ impl Record {
         self.step.node == Some(node) && self.changes().iter().any(|change| change.column == column)
     }
 
+    /// The term of its node after it; 0 in a protocol without terms.
+    pub fn term(&self) -> u64 {
+        self.step.key_fields.1.map_or(0, |fields| fields.term)
+    }
+
     pub fn changes_members(&self) -> bool {
         let (before, after) = self.step.key_fields;
         before.zip(after).is_some_and(|(before, after)| before.members != after.members)

@@ -119,7 +119,7 @@ pub enum Remark {
     Ends { frame: usize, end_frame: usize, end_ms: u64, is_partial: bool },
     /// Up to the failure, the node handles this step's timer, or its kind of message from its sender, exactly `count` more
     /// times. With `is_identical`, only the steps with equal notes (apart from trivial ones) and equal kinds and receivers
-    /// of messages are counted.
+    /// of messages are counted, and all of those are in the same term.
     Repeats { frame: usize, count: usize, last_frame: usize, last_ms: u64, is_identical: bool },
     /// Up to the failure, exactly `count` messages of this kind on this link that were sent at `first_frame` or later
     /// are lost for this cause, and none that was sent since then arrives.
