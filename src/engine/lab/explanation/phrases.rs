@@ -21,7 +21,7 @@ pub(super) fn of_acts(record: &Record, acts: &[Act], failure: &Failure) -> Vec<D
     let is_input = |act: &Act| matches!(act, Act::Action | Act::GetsRequest | Act::Receives { .. } | Act::TimesOut);
     sort_by_key(&mut described, |(act, (_, phrase))| (!is_input(act), !phrase.is_trigger));
     // The acts may not list every note, so the repeats of a phrase cannot be counted.
-    let voice = Voice { subjects: &[], tense: Tense::Present, roster: &*failure.names };
+    let voice = Voice { subjects: &[], tense: Tense::Present, roster: &failure.names };
     let event = |phrase: &Phrase| phrase.fill(phrase.parts()[0], voice);
     let mut phrases: Vec<Description> = Vec::new();
     for (_, (node, phrase)) in described {
@@ -69,7 +69,7 @@ fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> 
 /// "a does not vote for b".
 pub(super) fn negated(record: &Record, act: &Act, failure: &Failure) -> Description {
     let node = record.step.node.unwrap_or(NodeId(0));
-    let voice = Voice { subjects: &[node], tense: Tense::Present, roster: &*failure.names };
+    let voice = Voice { subjects: &[node], tense: Tense::Present, roster: &failure.names };
     let negate = |phrase: Phrase| {
         let event = phrase.parts()[0].strip_prefix("@ ~")?.replace(" and ~", " and ");
         match event.split_once(' ') {
