@@ -20,10 +20,10 @@ export function describeCuts(cuts, others = []) {
   for (const [place, { node, lost }] of senders.entries()) {
     const mutual = lost.filter((peer) => keys.has(`${peer}\n${node}`));
     // A link that is cut both ways is described from the end that has lost more peers.
-    const untold = mutual.filter((peer) => order.indexOf(peer) > place);
+    const later = mutual.filter((peer) => order.indexOf(peer) > place);
     const oneWay = lost.filter((peer) => !mutual.includes(peer));
-    for (const peers of [untold, oneWay].filter(({ length }) => length > 0)) {
-      const isMutual = peers === untold;
+    for (const peers of [later, oneWay].filter(({ length }) => length > 0)) {
+      const isMutual = peers === later;
       const key = `${isMutual} ${peers}`;
       groups.set(key, { nodes: [...(groups.get(key)?.nodes ?? []), node], peers, isMutual });
     }

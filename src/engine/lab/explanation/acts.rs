@@ -191,7 +191,7 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
 }
 
 /// Whether `record` does at the same node what would be told of `other`: one of its notes, or else its input.
-pub(super) fn has_deeds_of(record: &Record, other: &Record) -> bool {
+pub(super) fn has_event_of(record: &Record, other: &Record) -> bool {
     let Some(&main) = main_notes(other, 1).first() else { return record.has_input_of(other) };
     record.step.node == other.step.node && record.step.notes.contains(&other.step.notes[main])
 }

@@ -3,7 +3,7 @@
 use super::record::{Kind, Record};
 use crate::world::Action;
 
-/// The same deed at several nodes within this time shares a line.
+/// Steps with the same effect at several nodes within this time share a line.
 pub(super) const BURST_MS: u64 = 250;
 /// A crash and its restart share a line if they are no further apart.
 const REBOOT_MS: u64 = 1_000;
@@ -34,7 +34,7 @@ fn continues(records: &[Record], group: &[usize], index: usize) -> bool {
         next.is_outside() && group.len() < OUTSIDE_MAX && (is_at_once || members.any(|it| is_reboot(it, next)))
     } else {
         next.step.at_ms - first.step.at_ms <= BURST_MS
-            && is_same_deed(first, next)
+            && has_same_effect(first, next)
             && members.all(|member| member.step.node != next.step.node)
     };
     is_alike && !records[previous + 1..index].iter().any(|other| other.is_outside() || other.step.is_cut_short)
@@ -48,7 +48,7 @@ fn is_reboot(down: &Record, up: &Record) -> bool {
 }
 
 /// Whether two steps do the same, at whichever nodes: they have equal notes, or else equal inputs and messages.
-pub(super) fn is_same_deed(one: &Record, other: &Record) -> bool {
+pub(super) fn has_same_effect(one: &Record, other: &Record) -> bool {
     let is_plain = |it: &Record| it.kind == Kind::Step && it.step.replies.is_empty() && !it.step.is_cut_short;
     let is_same_message = || one.received().is_some() && one.received() == other.received() && one.sent == other.sent;
     is_plain(one)

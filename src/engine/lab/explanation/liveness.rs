@@ -1,6 +1,6 @@
 //! Says why nothing happened in time: the exchange that repeats, the messages that never arrive, and what is awaited.
 
-use super::acts::{has_deeds_of, is_bare};
+use super::acts::{has_event_of, is_bare};
 use super::failure::Failure;
 use super::record::{Kind, Past, Record};
 use super::rerun::GoodRun;
@@ -126,6 +126,6 @@ pub(super) fn awaited<'a>(good: &'a GoodRun, records: &[Record], failure: &Failu
         let writer = in_time.iter().rfind(|record| record.writes((node, column)))?;
         let written = &writer.changes().iter().find(|change| change.column == column)?.now;
         let is_shown = showing(&failure.world, node).is_some_and(|view| Erased::cell(&view, column) == *written);
-        (!is_shown && !records.iter().any(|record| has_deeds_of(record, writer))).then_some(writer)
+        (!is_shown && !records.iter().any(|record| has_event_of(record, writer))).then_some(writer)
     })
 }

@@ -3,7 +3,7 @@
 
 use super::acts::{fault_noun, importance_of};
 use super::failure::Failure;
-use super::lines::{self, BURST_MS, Group, is_same_deed};
+use super::lines::{self, BURST_MS, Group, has_same_effect};
 use super::record::{Change, Kind, Record, index_of};
 use super::remarks::sent_earlier;
 use super::signals::{self, Activity, Anchors, DECISIVE, Event};
@@ -42,7 +42,7 @@ const RECONFIGURATIONS_MAX: usize = 4;
 const OLD_MESSAGE: f32 = 0.6;
 const OLD_MESSAGES_MAX: usize = 2;
 /// The share of its score that a step keeps for each chosen step that has said most of it: one at its own node that does
-/// the same or answers its request, an earlier round there of a run that makes no progress, and the same deed at another node.
+/// the same or answers its request, an earlier round there of a run that makes no progress, and an equal one elsewhere.
 const REPEATED: f32 = 0.35;
 const SIMILAR: f32 = 0.6;
 const ECHOED: f32 = 0.7;
@@ -236,8 +236,12 @@ fn reconfigurations(records: &[Record]) -> Vec<usize> {
 
 /// The last steps in which an old message has an effect.
 fn old_messages(records: &[Record]) -> Vec<usize> {
-    let deeds = (0..records.len()).rev().filter(|index| activity(&records[*index]) > Activity::Routine);
-    deeds.take(CANDIDATES_MAX).filter(|index| sent_earlier(records, *index).is_some()).take(OLD_MESSAGES_MAX).collect()
+    let notable = (0..records.len()).rev().filter(|index| activity(&records[*index]) > Activity::Routine);
+    notable
+        .take(CANDIDATES_MAX)
+        .filter(|index| sent_earlier(records, *index).is_some())
+        .take(OLD_MESSAGES_MAX)
+        .collect()
 }
 
 /// A fault reaches no node by a message, so it has a score of its own.
@@ -314,17 +318,17 @@ impl Chain<'_> {
     fn novelty(&self, index: usize) -> f32 {
         let record = &self.records[index];
         let share = |other: &Record| match other.step.node == record.step.node {
-            true if is_same_deed(other, record) || other.answers(record) => REPEATED,
+            true if has_same_effect(other, record) || other.answers(record) => REPEATED,
             true if self.cause.is_none() && other.has_input_of(record) && other.note_kinds() == record.note_kinds() => {
                 SIMILAR
             }
-            false if is_same_deed(other, record) => ECHOED,
+            false if has_same_effect(other, record) => ECHOED,
             _ => 1.0,
         };
         self.chosen.iter().map(|other| &self.records[*other]).chain(self.cause).map(share).product()
     }
 
-    /// Adds the steps that fit into the lines as they are: the same deed at other nodes, the other faults of the same
+    /// Adds the steps that fit into the lines as they are: equal steps at other nodes, the other faults of the same
     /// moment, and a restart.
     fn add_companions(&mut self) {
         let records = self.records;
@@ -334,7 +338,8 @@ impl Chain<'_> {
                 let (own, other) = (&records[own], &records[*other]);
                 let is_near = other.step.at_ms.abs_diff(own.step.at_ms) <= BURST_MS;
 
-                (own.is_outside() && other.is_outside() && !is_staging(other)) || (is_near && is_same_deed(own, other))
+                (own.is_outside() && other.is_outside() && !is_staging(other))
+                    || (is_near && has_same_effect(own, other))
             };
             let later = (own + 1..records.len()).take(CANDIDATES_MAX);
             let earlier = (0..own).rev().take(CANDIDATES_MAX);

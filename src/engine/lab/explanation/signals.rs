@@ -8,11 +8,11 @@ use super::record::Kind;
 
 /// The share of relevance that passes from a step to the one that sent its message, which is a direct cause.
 const ALONG_MESSAGE: f32 = 0.85;
-/// The share that passes a deed of the same node, which may have overwritten what came before.
+/// The share that passes a notable step of the same node, which may have overwritten what came before.
 const ALONG_NODE: f32 = 0.7;
 /// The share that passes a detail such as a vote, which overwrites little.
 const PAST_DETAIL: f32 = 0.9;
-/// The relevance of the last deed of a node that shows the failure, and of any other node.
+/// The relevance of the last notable step of a node that shows the failure, and of any other node.
 const AT_MARKED_NODE: f32 = 0.7;
 const AT_OTHER_NODE: f32 = 0.3;
 /// A step that does little still counts this much if its message directly causes an anchor.
@@ -60,7 +60,7 @@ impl Activity {
         }
     }
 
-    fn is_deed(self) -> bool {
+    fn is_notable(self) -> bool {
         self >= Self::Detail
     }
 }
@@ -108,14 +108,14 @@ pub(super) fn raise(scores: &mut [f32], steps: &[usize], least: f32) {
     }
 }
 
-/// Scores the causes of the anchors: the steps that sent their messages, and the earlier deeds of their nodes.
+/// Scores the causes of the anchors: the steps that sent their messages, and the earlier notable steps of their nodes.
 fn causes(events: &[Event], anchors: &Anchors) -> Vec<f32> {
     let mut relevance = vec![0.0_f32; events.len()];
     for index in anchors.witnesses.iter().chain(&anchors.others).chain(&anchors.turn) {
         relevance[*index] = 1.0;
     }
     let at_end = |is_marked: &bool| if *is_marked { AT_MARKED_NODE } else { AT_OTHER_NODE };
-    // What the next earlier deed of each node inherits.
+    // What the next earlier notable step of each node inherits.
     let mut inherited: Vec<f32> = anchors.is_marked.iter().map(at_end).collect();
     let mut scores = vec![0.0; events.len()];
     for (index, event) in events.iter().enumerate().rev() {
@@ -132,9 +132,9 @@ fn causes(events: &[Event], anchors: &Anchors) -> Vec<f32> {
     scores
 }
 
-/// The relevance of a step that has `own` of itself. Updates what its node's next deed inherits.
+/// The relevance of a step that has `own` of itself. Updates what its node's next notable step inherits.
 fn pass_on(inherited: &mut f32, own: f32, activity: Activity) -> f32 {
-    if !activity.is_deed() {
+    if !activity.is_notable() {
         *inherited = inherited.max(own * ALONG_NODE);
         return own;
     }
@@ -166,7 +166,7 @@ fn quorum_overlap(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
         let senders = received.filter_map(|event| event.sender).take(QUORUM_MESSAGES);
         let asking = |reply: usize| events[reply].sender.filter(|asking| events[*asking].node == events[witness].node);
         let mut replies: Vec<usize> =
-            senders.filter(|it| events[*it].activity.is_deed() && asking(*it).is_some()).collect();
+            senders.filter(|it| events[*it].activity.is_notable() && asking(*it).is_some()).collect();
         // The replies to an earlier round, such as a PreVote, are no part of the quorum.
         let round = replies.first().and_then(|last| asking(*last));
         replies.retain(|reply| asking(*reply) == round);
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sender_outranks_the_nodes_previous_deed_which_outranks_a_bystander() {
+    fn the_sender_outranks_the_nodes_previous_step_which_outranks_a_bystander() {
         let events = [step(1, Key), step(0, Key), step(2, Key), from(0, step(0, Key))];
         let [sender, previous, bystander, _] = causes(&events, &witnesses(&[3]))[..] else { unreachable!() };
         assert!(sender > previous && previous > bystander, "{sender} {previous} {bystander}");

@@ -60,10 +60,10 @@ impl Turn {
 }
 
 /// A rule often acts long before it matters, as in an earlier election. So the rules are switched as late as possible,
-/// but before the last witness: after that, a rule can only repair the harm.
+/// but before the last witness: after that, a rule can only repair what has gone wrong.
 pub(super) async fn find(reruns: &mut Reruns<'_>, fix: &Variation, witnesses: &[usize]) -> Option<Turn> {
-    let harm_frame = witnesses.last().map_or(usize::MAX, |index| reruns.past.records[*index].frame);
-    let last_frame = last_chance(reruns, fix, harm_frame).await;
+    let witness_frame = witnesses.last().map_or(usize::MAX, |index| reruns.past.records[*index].frame);
+    let last_frame = last_chance(reruns, fix, witness_frame).await;
     // Of several rules, one may change the start of the run without bearing on the failure.
     if let Some(&fault) = reruns.faults().first()
         && fix.switches.len() > 1
@@ -85,9 +85,9 @@ pub(super) async fn find(reruns: &mut Reruns<'_>, fix: &Variation, witnesses: &[
 }
 
 /// The last fork at which switching the rules still prevents the failure, by binary search.
-async fn last_chance(reruns: &mut Reruns<'_>, fix: &Variation, harm_frame: usize) -> usize {
+async fn last_chance(reruns: &mut Reruns<'_>, fix: &Variation, witness_frame: usize) -> usize {
     let mut frames: Vec<usize> = reruns.past.forks.iter().map(|fork| fork.cursor.position().frame).collect();
-    frames.retain(|frame| *frame < harm_frame);
+    frames.retain(|frame| *frame < witness_frame);
     let mut in_time = 0;
     let mut too_late = frames.len();
     while in_time + 1 < too_late {
@@ -236,7 +236,7 @@ fn last_shared_frame(records: &[Record], good: &[Record], missing: &Record) -> u
 fn happens_in(run: &[Record], step: &Record) -> bool {
     let apart_ms = if matches!(step.step.action, Action::Fire { .. }) { REORDER_MS } else { DELAY_MS };
     let mut near = run.iter().filter(|other| other.step.at_ms.abs_diff(step.step.at_ms) <= apart_ms);
-    near.any(|other| acts::has_deeds_of(other, step))
+    near.any(|other| acts::has_event_of(other, step))
 }
 
 /// Of the nodes that take a step like this one at this moment, prefers one that shows the failure.
