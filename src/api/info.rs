@@ -6,6 +6,7 @@ use crate::loaded::Loaded;
 use crate::node::{
     ParamError, ParamInfo, ParamSet, Property, Protocol, Requirement, Roster, RuleInfo, RulePreset, RuleSet,
 };
+use crate::system_model::SystemModel;
 use crate::view::{
     Appearance, Column, ColumnInfo, Domain, Exhibit, FactForm, ItemInfo, Proof, RequestForm, RoleInfo, SearchStart,
     Sheet, SheetColumn, SheetInfo, Workload,
@@ -157,6 +158,12 @@ impl ProtocolInfo {
     pub fn check_request(&self, words: &[&str], roster: &Roster) -> Result<String, String> {
         let compiled = || (self.try_request)(words, roster);
         self.loaded.as_ref().map_or_else(compiled, |loaded| loaded.check_request(words, roster))
+    }
+
+    /// What it assumes of faults, links, clocks and nodes.
+    #[doc(hidden)]
+    pub fn system_model(&self) -> &'static SystemModel {
+        self.loaded.as_ref().map_or(SystemModel::DEFAULT, |loaded| loaded.system_model())
     }
 
     /// The index of the rule with this id.

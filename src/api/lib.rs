@@ -17,6 +17,8 @@ pub mod module;
 pub mod node;
 pub mod registry;
 pub mod remote;
+#[doc(hidden)]
+pub mod system_model;
 pub mod view;
 
 /// For [`rule_set!`], whose callers need not depend on serde.

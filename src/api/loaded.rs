@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
+use crate::system_model::SystemModel;
 
 /// The placeholders of a static table that a loaded protocol leaves unused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -111,6 +112,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     #[doc(hidden)]
     fn drift_percent(&self) -> Option<u8> {
         None
+    }
+
+    /// What it assumes of faults, links, clocks and nodes.
+    #[doc(hidden)]
+    fn system_model(&self) -> &'static SystemModel {
+        SystemModel::DEFAULT
     }
 
     /// A request as an operation of the sequential model that it declares.

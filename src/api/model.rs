@@ -15,6 +15,7 @@ use crate::node::{
     ParamError, ParamInfo, ParamSet, Protocol, Requirement, Roster, RuleSet,
 };
 use crate::registry::Registry;
+use crate::system_model::{Part, SystemModel};
 use crate::view::{
     Content, Diagram, Drawing, Exhibit, MessageStyle, NodeView, Pair, Phrase, RoundTrips, RunView, SheetRows, Warning,
 };
@@ -64,6 +65,18 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     #[doc(hidden)]
     fn observes_durable(_rules: &Self::Rules) -> bool {
         false
+    }
+    #[doc(hidden)]
+    fn system_model(_rules: &Self::Rules) -> &'static SystemModel {
+        SystemModel::DEFAULT
+    }
+    #[doc(hidden)]
+    fn part_of(_params: &Self::Params, _name: &str) -> Option<&'static Part> {
+        None
+    }
+    #[doc(hidden)]
+    fn is_for_part(_request: &Self::Request, _roster: &Roster, _part: &Part) -> bool {
+        true
     }
     #[doc(hidden)]
     fn reads_clock(rules: &Self::Rules) -> bool;

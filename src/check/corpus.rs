@@ -3,6 +3,9 @@
 //!
 //! A kind either says, for each field, whether a node is behind the others, level with them, ahead or in conflict, or it
 //! lists the nodes' texts, such as roles and phases. Both ignore absolute numbers, of which there is no end.
+//!
+//! Short walks reach fewer clusters, so their kinds can be finer. They also tell apart the running timers, the requests
+//! that were carried out, and how many are still open.
 
 use super::hash::{FingerprintMap, mix};
 use super::rng::Rng;
@@ -14,38 +17,64 @@ use crate::{model::Model, node::fingerprint_of};
 const KINDS_MAX: usize = 4_096;
 /// A longer walk has too few faults left, and shrinks slowly.
 const STEPS_MAX: usize = 150;
+const SHORT_STEPS_MAX: usize = 50;
 /// The rarest of this many random kinds is continued.
 const CANDIDATES: usize = 8;
 /// From then on a third of the draws are by texts. Relations find most bugs sooner, but a rare phase is lost among them.
 const TEXTS_DELAY_MOVES: u64 = 20_000;
 
+/// What kinds are made of, for one machine.
+struct Outline {
+    /// As [`Model::outline`] gives them.
+    fields: Vec<(u64, Box<str>)>,
+    /// The fingerprints of the fields that are texts, and of the timers.
+    texts: u64,
+    timers: u64,
+}
+
 #[derive(Default)]
 pub(super) struct Corpus {
+    is_for_short_walks: bool,
     indices: FingerprintMap<Id>,
     /// Each walk has the number of times that its kind was reached or continued.
     by_relations: Vec<(Walk, u64)>,
     by_texts: Vec<(Walk, u64)>,
+    /// By the id of the machine. A plug-in has to parse its state for one.
+    outlines: Vec<Option<Outline>>,
 }
 
 impl Corpus {
+    pub fn for_short_walks() -> Self {
+        Self { is_for_short_walks: true, ..Self::default() }
+    }
+
     /// Records the end of a walk as seen from this node.
     pub fn add<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) {
-        let outline =
-            |id: &Id| space.interner.machines[*id as usize].machine.state().map(P::outline).unwrap_or_default();
-        if walk.is_found || walk.steps.len() > STEPS_MAX {
+        if walk.is_found || walk.steps.len() > if self.is_for_short_walks { SHORT_STEPS_MAX } else { STEPS_MAX } {
             return;
         }
-        let all: Vec<_> = space.state(&walk.row).machines().iter().map(outline).collect();
-        let Some(own) = all.get(usize::from(node)).filter(|own| !own.is_empty()) else { return };
-        let relations = all.iter().map(|other| {
-            own.iter().zip(other).fold(1, |hash, ((size, text), (other_size, other_text))| {
-                let is_conflict = !text.starts_with(other_text) && !other_text.starts_with(text);
-                mix(hash ^ ((size.cmp(other_size) as i64 + 2) as u64) << 1 ^ u64::from(is_conflict))
-            })
-        });
-        let texts = all.iter().map(|it| fingerprint_of(&Vec::from_iter(it.iter().filter(|it| it.1.starts_with('"')))));
-        let kinds = [relations.fold(1, u64::wrapping_add), texts.fold(1, u64::wrapping_add)];
-        for (kind, walks) in kinds.into_iter().zip([&mut self.by_relations, &mut self.by_texts]) {
+        let machines = space.state(&walk.row).machines();
+        self.outlines.resize_with(space.interner.machines.len(), || None);
+        for id in machines {
+            self.outlines[*id as usize].get_or_insert_with(|| outline(space, *id));
+        }
+        let all: Vec<&Outline> = machines.iter().filter_map(|id| self.outlines[*id as usize].as_ref()).collect();
+        let Some(own) = all.get(usize::from(node)).filter(|own| !own.fields.is_empty()) else { return };
+        let mut by_relations = 1_u64;
+        let mut by_texts = 1_u64;
+        for other in &all {
+            let relation = relation(own, other);
+            by_relations = by_relations.wrapping_add(if self.is_for_short_walks {
+                mix(relation ^ other.timers)
+            } else {
+                relation
+            });
+            by_texts = by_texts.wrapping_add(other.texts);
+        }
+        if self.is_for_short_walks {
+            by_relations ^= fingerprint_of(&(&walk.verbs, walk.owing.len(), walk.owing.contains(&node)));
+        }
+        for (kind, walks) in [(by_relations, &mut self.by_relations), (by_texts, &mut self.by_texts)] {
             if let Some((shortest, count)) = self.indices.get(kind).and_then(|index| walks.get_mut(index as usize)) {
                 *count += 1;
                 if walk.steps.len() < shortest.steps.len() {
@@ -65,4 +94,22 @@ impl Corpus {
         walks[rarest].1 += 1;
         Some(walks[rarest].0.clone())
     }
+}
+
+fn outline<P: Model>(space: &Space<P>, machine: Id) -> Outline {
+    let interned = &space.interner.machines[machine as usize];
+    let fields = interned.machine.state().map(P::outline).unwrap_or_default();
+    Outline {
+        texts: fingerprint_of(&Vec::from_iter(fields.iter().filter(|(_, text)| text.starts_with('"')))),
+        timers: fingerprint_of(&interned.timers),
+        fields: fields.into_iter().map(|(size, text)| (size, text.into())).collect(),
+    }
+}
+
+/// A fingerprint of how each field of one node compares with that of another.
+fn relation(own: &Outline, other: &Outline) -> u64 {
+    own.fields.iter().zip(&other.fields).fold(1, |hash, ((size, text), (other_size, other_text))| {
+        let is_conflict = !text.starts_with(&**other_text) && !other_text.starts_with(&**text);
+        mix(hash ^ ((size.cmp(other_size) as i64 + 2) as u64) << 1 ^ u64::from(is_conflict))
+    })
 }

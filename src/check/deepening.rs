@@ -8,10 +8,12 @@
 use super::event_search::EventSearch;
 use super::question::Question;
 use super::replay::Witness;
+use super::requests::RequestRows;
 use super::scope::Scope;
 use super::tuning::Tuning;
 use super::{CheckError, SearchEnd, SearchProgress};
 use crate::model::Model;
+use crate::system_model::FaultSet;
 use crate::timeline::Cursor;
 
 /// A stage with fewer budgeted steps than the scope allows is abandoned after this many states.
@@ -93,6 +95,13 @@ impl<P: Model> DeepeningSearch<P> {
         self.search.space.bounds.are_requests_ordered = false;
     }
 
+    /// Like [`allow_any_request_order`](Self::allow_any_request_order), with new values for each request.
+    #[doc(hidden)]
+    pub fn set_request_rows(&mut self, rows: RequestRows) {
+        self.search.space.bounds.requests = rows;
+        self.allow_any_request_order();
+    }
+
     /// Sets the threads and reductions; the default is one thread and no reductions. Call it before the first `advance`.
     pub fn tune(&mut self, tuning: Tuning) {
         self.search.tune(tuning);
@@ -151,6 +160,24 @@ impl<P: Model> DeepeningSearch<P> {
     #[doc(hidden)]
     pub fn has_news(&self) -> bool {
         self.search.space.interner.has_news
+    }
+
+    /// Whether it has seen a running timer that it may fire early.
+    #[doc(hidden)]
+    pub fn has_free_timers(&self) -> bool {
+        self.search.space.interner.has_free_timers
+    }
+
+    /// Whether it has seen a running timer that fires only on time, and so never in this search.
+    #[doc(hidden)]
+    pub fn has_timed_timers(&self) -> bool {
+        self.search.space.interner.has_timed_timers
+    }
+
+    /// The faults that its steps so far stand for.
+    #[doc(hidden)]
+    pub fn tried(&self) -> FaultSet {
+        self.search.space.interner.tried
     }
 
     /// The shortest schedule that this search has found itself.

@@ -3,6 +3,7 @@
 //! Where the tables lack an entry, the result says which. Only the search's own thread adds entries, in breadth-first
 //! order, so it makes no difference which thread expanded a state or how old its copy of the tables was.
 
+use super::requests::RequestRows;
 use super::scope::{Budget, Scope};
 use super::state::{NO_MESSAGE, State, Transition};
 use super::symmetry::Orbit;
@@ -15,8 +16,10 @@ pub(super) struct Bounds {
     pub scope: Scope,
     /// The most budgeted steps of all kinds together.
     pub steps_max: u32,
-    /// The number of requests in the question.
-    pub requests: Id,
+    /// The layout of the question's requests.
+    pub requests: RequestRows,
+    /// The most disks that are lost.
+    pub lost_disks_max: u8,
     /// Whether the n-th request of a schedule is the n-th of the question. Otherwise it is any of them.
     pub are_requests_ordered: bool,
 }
@@ -239,16 +242,22 @@ impl Tables {
             if self.machines[machines[usize::from(info.to)] as usize].moves.status != Status::Paused {
                 enabled.push(Enabled { node: info.to, what: Move::Deliver(*message), taken });
             }
-            if info.channel == 0 && allows(Budget::Duplicates) {
+            if info.may_duplicate && allows(Budget::Duplicates) {
                 enabled.push(Enabled { node: info.to, what: Move::Duplicate(*message), taken });
+            }
+            if info.may_drop {
+                enabled.push(Enabled { node: info.to, what: Move::Drop(*message), taken });
             }
         }
         let next_request = Id::from(used.of(Budget::Requests));
-        let requests = match bounds.are_requests_ordered {
+        let forms = match bounds.are_requests_ordered {
             _ if !allows(Budget::Requests) => 0..0,
-            true => next_request..bounds.requests.min(next_request + 1),
-            false => 0..bounds.requests,
+            true => next_request..bounds.requests.forms().min(next_request + 1),
+            false => 0..bounds.requests.forms(),
         };
+        let lost_disks =
+            || machines.iter().map(|id| u32::from(self.machines[*id as usize].moves.lost_disks)).sum::<u32>();
+        let may_lose_disk = bounds.lost_disks_max > 0 && lost_disks() < bounds.lost_disks_max.into();
         for (node, machine) in (0..).zip(machines) {
             let moves = self.machines[*machine as usize].moves;
             let mut add = |what: Move| enabled.push(Enabled { node, what, taken: NO_MESSAGE });
@@ -260,12 +269,17 @@ impl Tables {
                     if moves.has_pending_writes {
                         add(Move::Flush);
                     }
-                    if allows(Budget::Crashes) {
+                    if moves.may_crash && allows(Budget::Crashes) {
                         add(Move::Crash);
                     }
-                    requests.clone().for_each(|request| add(Move::Request(request)));
+                    if may_lose_disk && moves.may_lose_disk && allows(Budget::Crashes) {
+                        add(Move::Wipe);
+                    }
+                    for form in forms.clone().filter(|form| moves.takes(*form)) {
+                        add(Move::Request(bounds.requests.index(form, next_request)));
+                    }
                 }
-                Status::Crashed if !moves.is_damaged && allows(Budget::Restarts) => add(Move::Restart),
+                Status::Crashed if moves.may_restart && allows(Budget::Restarts) => add(Move::Restart),
                 Status::Crashed | Status::Paused | Status::Left => {}
             }
             if allows(Budget::Links) {

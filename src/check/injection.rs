@@ -8,10 +8,12 @@
 
 use super::CheckError;
 use super::hash::FingerprintSet;
+use super::requests::RequestRows;
 use super::rng::Rng;
 use crate::info::PropertyKind;
 use crate::model::Model;
 use crate::node::{Finding, NodeId, Protocol, Requirement, fingerprint_of};
+use crate::system_model::{FaultKind, FaultSet};
 use crate::timeline::Cursor;
 use crate::world::{Action, CrashCause, Status, World};
 
@@ -105,7 +107,8 @@ pub struct Interventions<P: Model> {
     visited: FingerprintSet,
     progress: InjectionProgress,
     samples: u64,
-    may_pause: bool,
+    rows: RequestRows,
+    injected: FaultSet,
 }
 
 #[derive(Clone)]
@@ -145,6 +148,7 @@ impl<P: Model> Interventions<P> {
         }
         let mut search = Self {
             start: start.clone(),
+            rows: RequestRows::all_fixed(plan.requests.len()),
             plan,
             timeout_ms,
             count: 0,
@@ -153,7 +157,7 @@ impl<P: Model> Interventions<P> {
             visited: FingerprintSet::default(),
             progress: InjectionProgress::default(),
             samples: 0,
-            may_pause: true,
+            injected: FaultSet::NONE,
         };
         search.running = Some(search.new_run(start.clone(), Vec::new()));
         Ok(search)
@@ -264,7 +268,7 @@ impl<P: Model> Interventions<P> {
         while let Some(next_ms) = cursor.next_ms().filter(|next_ms| *next_ms <= last_ms) {
             if next_ms > now_ms.max(branch.at_ms) {
                 branch.at_ms = next_ms;
-                branch.options = self.options(cursor.world());
+                branch.options = self.options(cursor.world(), &branch.run.interventions);
                 return true;
             }
             self.progress.events += 1;
@@ -274,7 +278,7 @@ impl<P: Model> Interventions<P> {
         let is_quiet = branch.at_ms == 0 && now_ms < last_ms;
         if is_quiet {
             branch.at_ms = now_ms + 1;
-            branch.options = self.options(cursor.world());
+            branch.options = self.options(cursor.world(), &branch.run.interventions);
         }
         is_quiet
     }
@@ -283,6 +287,7 @@ impl<P: Model> Interventions<P> {
     fn inject(&mut self, run: &Run<P>, at_ms: u64, action: Action<P>) -> Option<Run<P>> {
         let mut cursor = run.cursor.clone();
         cursor.take(at_ms, action.clone()).ok()?;
+        self.injected.add(run.cursor.world().faults_of(&action));
         let mut interventions = run.interventions.clone();
         interventions.push(Intervention { at_ms, action });
         // The fingerprint does not cover how long a property has been failing.
@@ -293,14 +298,20 @@ impl<P: Model> Interventions<P> {
         is_new.then(|| self.new_run(cursor, interventions))
     }
 
-    /// Injects no pauses. Call it before the first `advance`.
+    /// Gives each request of a run new values. Call it before the first `advance`.
     #[doc(hidden)]
-    pub fn forbid_pauses(&mut self) {
-        self.may_pause = false;
+    pub fn set_request_rows(&mut self, rows: RequestRows) {
+        self.rows = rows;
     }
 
-    /// All interventions that are possible now.
-    fn options(&self, world: &World<P>) -> Vec<Action<P>> {
+    /// The faults that it has injected so far.
+    #[doc(hidden)]
+    pub fn injected(&self) -> FaultSet {
+        self.injected
+    }
+
+    /// All interventions that are possible after the earlier ones, and within the protocol's model.
+    fn options(&self, world: &World<P>, earlier: &[Intervention<P>]) -> Vec<Action<P>> {
         let mut options = Vec::new();
         for (node, machine) in world.machines() {
             match machine.status() {
@@ -308,18 +319,19 @@ impl<P: Model> Interventions<P> {
                     Action::Crash { node, cause: CrashCause::Ordered },
                     Action::Leave { node },
                     Action::Pause { node },
+                    Action::Wipe { node },
                 ]),
                 Status::Paused => options.push(Action::Resume { node }),
                 Status::Crashed => options.push(Action::Restart { node }),
                 Status::Left => continue,
             }
         }
-        options.retain(|action| self.may_pause || !matches!(action, Action::Pause { .. }));
+
         let nodes: Vec<NodeId> = world.roster().ids().collect();
         for (place, one) in nodes.iter().enumerate() {
             options.extend(nodes[place + 1..].iter().map(|other| toggle_links(world, *one, &[*other])));
             if nodes.len() > 2 {
-                options.push(toggle_links(world, *one, &nodes));
+                options.push(toggle_isolation(world, *one, &nodes));
             }
         }
         let mut known = Vec::new();
@@ -339,10 +351,13 @@ impl<P: Model> Interventions<P> {
         }
         let timers = world.timers().filter(|(.., timer)| !P::is_measured(world.rules(), timer));
         options.extend(timers.map(|(_, _, node, timer)| Action::Fire { node, timer }));
-        for request in &self.plan.requests {
+        let asked = earlier.iter().filter(|it| matches!(it.action, Action::Request { .. })).count() as u32;
+        let indices = (0..self.rows.forms()).map(|form| self.rows.index(form, asked) as usize);
+        for request in indices.filter_map(|index| self.plan.requests.get(index)) {
             let running = world.machines().filter(|(_, machine)| machine.status() == Status::Running);
             options.extend(running.map(|(node, _)| Action::Request { node, request: request.clone() }));
         }
+        options.retain(|action| world.tolerates(action));
         // Options are popped from the end.
         options.reverse();
         options
@@ -365,9 +380,10 @@ impl<P: Model> Interventions<P> {
                 self.progress.events += 1;
             }
             let at_ms = start_ms + after_ms + 1;
-            let options = self.options(cursor.world());
+            let options = self.options(cursor.world(), &interventions);
             let Some(action) = options.get(draw(options.len() as u64) as usize).cloned() else { continue };
             if cursor.take(at_ms, action.clone()).is_ok() {
+                self.injected.add(cursor.world().faults_of(&action));
                 interventions.push(Intervention { at_ms, action });
             }
         }
@@ -383,12 +399,24 @@ fn toggle_links<P: Model>(world: &World<P>, one: NodeId, others: &[NodeId]) -> A
     if is_whole { Action::Cut { links } } else { Action::Heal { links } }
 }
 
+/// Cuts a node off from all others, or heals that. Where single links are never cut, it is a partition.
+fn toggle_isolation<P: Model>(world: &World<P>, one: NodeId, nodes: &[NodeId]) -> Action<P> {
+    if !world.system_model().excluded.contains(FaultKind::Cut) {
+        toggle_links(world, one, nodes)
+    } else if world.network().cuts().any(|(from, _)| from == one) {
+        Action::Merge
+    } else {
+        Action::Partition { groups: vec![vec![one], nodes.iter().copied().filter(|node| *node != one).collect()] }
+    }
+}
+
 /// A fingerprint of everything that determines the rest of a timed run.
 fn timed_fingerprint<P: Model>(cursor: &Cursor<P>) -> u64 {
     let world = cursor.world();
     let alarms: Vec<_> = world.timers().map(|(due_ms, _, node, timer)| (due_ms, node, timer)).collect();
     let envelopes: Vec<_> =
         world.network().envelopes().map(|envelope| (envelope.due_ms, envelope.fingerprint())).collect();
-    let moment = (world.now_ms(), world.disturbed_ms(), alarms, envelopes);
+    let generations: Vec<u32> = world.machines().map(|(_, machine)| machine.disk_generation()).collect();
+    let moment = (generations, world.now_ms(), world.disturbed_ms(), alarms, envelopes);
     fingerprint_of(&(world.fingerprint(), world.network().links_fingerprint(), cursor.seen(), moment))
 }

@@ -16,6 +16,7 @@ use super::symmetry::Symmetry;
 use super::tables::{Cause, Effect, Id, LinksInfo, MachineInfo, MachineMoves, MessageInfo, Move, Tables, observer_key};
 use crate::model::Model;
 use crate::node::{Answer, Event, NodeId, fingerprint_of};
+use crate::system_model::{FaultKind, FaultSet, SystemModel};
 use crate::timeline::{Cursor, observe};
 use crate::world::{Action, CrashCause, InFlight, Machine, World};
 
@@ -24,6 +25,10 @@ const PART_BYTES: usize = 1_500;
 /// The estimated size of an effect or a message. `size_of` depends on the width of pointers, and with it a search would
 /// reach its memory limit at another state in WebAssembly than natively.
 const ENTRY_BYTES: usize = 200;
+
+/// The faults that a search covers by delivering a message late, and by never delivering it.
+const LATE: [FaultKind; 2] = [FaultKind::Delay, FaultKind::Pause];
+const LOST: [FaultKind; 3] = [FaultKind::Drop, FaultKind::Cut, FaultKind::Partition];
 
 pub(super) struct InternedMachine<P: Model> {
     pub node: NodeId,
@@ -63,6 +68,12 @@ pub(super) struct Interner<P: Model> {
     pub coverage: Coverage,
     /// Whether any step has changed what the invariants see of a running node, or has carried out a request.
     pub has_news: bool,
+    /// Whether any machine has had a running timer that may be fired, and one that only time fires.
+    pub has_free_timers: bool,
+    pub has_timed_timers: bool,
+    /// The faults that the steps so far stand for.
+    pub tried: FaultSet,
+    model: &'static SystemModel,
     requests: Vec<P::Request>,
     properties: Vec<&'static str>,
     goal: Option<Rc<dyn Goal<P>>>,
@@ -89,6 +100,10 @@ impl<P: Model> Interner<P> {
             observations: Vec::new(),
             coverage: Coverage::default(),
             has_news: false,
+            has_free_timers: false,
+            has_timed_timers: false,
+            tried: FaultSet::NONE,
+            model: P::system_model(rules),
             requests: question.requests.clone(),
             properties: question.properties.clone(),
             goal: question.goal.clone(),
@@ -159,6 +174,8 @@ impl<P: Model> Interner<P> {
         Some(match what {
             Move::Deliver(message) => Action::Deliver { envelope: envelope(message)? },
             Move::Duplicate(message) => Action::Duplicate { envelope: envelope(message)? },
+            Move::Drop(message) => Action::Drop { envelope: envelope(message)? },
+            Move::Wipe => Action::Wipe { node },
             Move::Fire(index) => Action::Fire { node, timer: timers.get(index as usize)?.clone() },
             Move::Flush => Action::Flush { node },
             Move::Crash => Action::Crash { node, cause: CrashCause::Ordered },
@@ -183,15 +200,28 @@ impl<P: Model> Interner<P> {
     fn machine(&mut self, world: &World<P>, node: NodeId) -> Id {
         let machine = world.shared_machine(node).expect("the node is in this world");
         let contact = if self.ignores_contact { None } else { machine.contact() };
-        let fingerprint = fingerprint_of(&("machine", node, machine.fingerprint(), contact));
+        let mut fingerprint = fingerprint_of(&("machine", node, machine.fingerprint(), contact));
+        if machine.disk_generation() > 0 {
+            fingerprint = fingerprint_of(&(fingerprint, machine.disk_generation()));
+        }
         self.ids.get(fingerprint).unwrap_or_else(|| {
+            let may_force = world.may_suffer(node, FaultKind::Force);
             let running = machine.timers().filter(|(_, alarm)| alarm.runs()).map(|(timer, _)| timer);
-            let timers: Box<[P::Timer]> = running.filter(|timer| !P::is_measured(world.rules(), timer)).collect();
+            let (timers, timed): (Vec<_>, Vec<_>) =
+                running.partition(|timer| may_force && !P::is_measured(world.rules(), timer));
+            self.has_free_timers |= !timers.is_empty();
+            self.has_timed_timers |= !timed.is_empty();
+            let timers = timers.into_boxed_slice();
+            let refused = (0..u64::BITS).zip(&self.requests).filter(|(_, request)| !world.takes(node, request));
             let moves = MachineMoves {
                 status: machine.status(),
                 timers: timers.len() as Id,
                 has_pending_writes: machine.flushes().next().is_some(),
-                is_damaged: machine.is_damaged(),
+                may_crash: world.may_suffer(node, FaultKind::Crash),
+                may_restart: !machine.is_damaged() && world.may_suffer(node, FaultKind::Restart),
+                may_lose_disk: world.may_suffer(node, FaultKind::Wipe),
+                lost_disks: machine.disk_generation().try_into().unwrap_or(u8::MAX),
+                refused_forms: refused.fold(0, |bits, (form, _)| bits | 1 << form),
             };
             self.coverage.add(node, moves.status, machine.state().map(P::key_fields));
             let observed = machine.state().and_then(P::observed_fingerprint);
@@ -205,15 +235,36 @@ impl<P: Model> Interner<P> {
     fn message(&mut self, envelope: InFlight<P>) -> Id {
         let fingerprint = fingerprint_of(&("message", envelope.fingerprint()));
         self.ids.get(fingerprint).unwrap_or_else(|| {
-            let channel = envelope.over.map_or(0, |over| {
-                let key = fingerprint_of(&("channel", envelope.from, envelope.to, over));
+            let channel = self.channel_key(&envelope).map_or(0, |key| {
                 self.channels += Id::from(self.ids.insert(key, self.channels + 1));
                 self.ids.get(key).expect("it was just inserted")
             });
-            self.tables.messages.push(MessageInfo { fingerprint, channel, to: envelope.to.0 });
+            let excluded = self.model.excluded;
+            let is_datagram = envelope.over.is_none();
+            if !excluded.contains(FaultKind::Delay) {
+                self.tried.add(FaultSet::of(&LATE));
+            }
+            let may_drop = is_datagram && channel != 0 && !excluded.contains(FaultKind::Drop);
+            if channel == 0 || may_drop {
+                self.tried.add(FaultSet::of(&LOST));
+            }
+            let may_duplicate = is_datagram && !excluded.contains(FaultKind::Duplicate);
+            let (from, to) = (envelope.from.0, envelope.to.0);
+            self.tables.messages.push(MessageInfo { fingerprint, channel, may_duplicate, may_drop, from, to });
             self.envelopes.push(envelope);
             register(&mut self.ids, fingerprint, self.envelopes.len())
         })
+    }
+
+    /// Identifies the messages among which this one keeps its order. If no message may be late, that is all of them.
+    fn channel_key(&self, envelope: &InFlight<P>) -> Option<u64> {
+        if self.model.excluded.contains(FaultKind::Delay) {
+            return Some(fingerprint_of("channel"));
+        }
+        match envelope.over {
+            Some(over) => Some(fingerprint_of(&("channel", envelope.from, envelope.to, over))),
+            None => self.model.has_ordered_links.then(|| fingerprint_of(&("channel", envelope.from, envelope.to))),
+        }
     }
 
     fn links(&mut self, world: &World<P>) -> Id {
@@ -224,9 +275,12 @@ impl<P: Model> Interner<P> {
             if self.may_change_links {
                 for node in world.roster().ids() {
                     for peer in world.roster().ids().filter(|peer| *peer > node) {
+                        let links = vec![(node, peer), (peer, node)];
                         if !network.is_up(node, peer) || !network.is_up(peer, node) {
-                            moves.push((node.0, Move::Heal(peer)));
-                        } else if network.has_connections() {
+                            if world.tolerates(&Action::Heal { links }) {
+                                moves.push((node.0, Move::Heal(peer)));
+                            }
+                        } else if network.has_connections() && world.tolerates(&Action::Cut { links }) {
                             // Only a connection notices a cut: a datagram that is never delivered is as good as lost.
                             moves.push((node.0, Move::Cut(peer)));
                         }
@@ -278,11 +332,12 @@ impl<P: Model> Interner<P> {
         let placeholder = world.shared_machine(node).expect("the node is in this world");
         world.put_machine(node, Arc::clone(machine));
         let mut taken = None;
-        if let Move::Deliver(message) | Move::Duplicate(message) = cause.what {
+        if let Some(message) = cause.what.message() {
             world.put_envelope(&self.envelopes[message as usize]);
             taken = Some(self.tables.messages[message as usize]);
         }
         let action = self.action(&world, cause).expect("the move is enabled");
+        self.tried.add(world.faults_of(&action));
         let step = world.apply(world.now_ms(), action).expect("the move is enabled");
         let is_checked = step.needs_check();
         let measured = self.goal.as_ref().map(|goal| goal.measure(&step, &world)).unwrap_or_default();
@@ -311,7 +366,7 @@ impl<P: Model> Interner<P> {
         // The two fingerprints of a machine differ only if the protocol declares what its observer sees.
         let looks_the_same = before.observed == after.observed && after.observed != after.fingerprint;
         let is_news = !looks_the_same || request.is_some() || has_answer || self.goal.is_some();
-        let is_observed = self.has_history && is_news && (step.node.is_some() || cause.what == Move::Crash);
+        let is_observed = self.has_history && is_news && (step.node.is_some() || cause.what.is_crash());
         let observation =
             is_observed.then(|| self.observation(Observation { machine, request, replies: step.replies, measured }));
         self.coverage.restarts |= cause.what == Move::Restart;

@@ -13,7 +13,7 @@
 
 #![deny(missing_docs)]
 
-use consensus_lab_api::{info, model, node};
+use consensus_lab_api::{info, model, node, system_model};
 use consensus_lab_sim::{timeline, world};
 
 #[cfg(not(without_aliases))]
@@ -34,6 +34,7 @@ mod random_search;
 mod replay;
 #[cfg(not(target_family = "wasm"))]
 mod replica;
+mod requests;
 mod rng;
 mod scope;
 mod shrink;
@@ -41,6 +42,7 @@ mod slice;
 mod space;
 mod state;
 mod store;
+mod style;
 mod symmetry;
 mod tables;
 mod tuning;
@@ -59,6 +61,8 @@ pub use knowledge::{Doubt, Fact, Knowledge};
 pub use question::{BYTES_MAX, Goal, Question};
 pub use random_search::RandomSearch;
 pub use replay::{Witness, fails};
+#[doc(hidden)]
+pub use requests::RequestRows;
 pub use scope::{Budget, STEPS_MAX, Scope};
 pub use shrink::shrink;
 pub use space::enabled_actions;

@@ -3,34 +3,35 @@
 //!
 //! Uniformly random moves hardly ever finish an election. So a walk consists of episodes: an event at one node,
 //! followed by some deliveries of the messages that it causes, among a subset of the nodes. The other messages stay in
-//! flight. Each walk draws its own [`Style`], because a step that is rare among many kinds is common among a few (swarm
-//! testing, Groce et al. 2012).
+//! flight. Each walk draws its own [`Style`]: the probabilities of each kind of episode (a timeout, request, crash or
+//! late message), of finishing one, of copying a message, and of staying at or cutting off the node that began the last
+//! episode. In a plug-in, most walks continue from a rare kind of cluster (`corpus.rs`).
 //!
-//! A style has the probabilities of each kind of episode (a timeout, request, crash or late message), of finishing one,
-//! of copying a message, and of staying at or cutting off the node that began the last episode. In a plug-in, most
-//! walks continue from a rare kind of cluster, as distinguished by the nodes' `watch` fields (`corpus.rs`).
+//! **Short walks.** A plug-in's step costs as much as dozens of moves that are in the cache, so a search of one spends
+//! over half of its time on walks that mostly repeat known steps. They have a few episodes and no crashes, deliver an
+//! episode's messages in order, make no move that has no effect, and are checked only after each episode.
 //!
-//! Walks do not keep a partition over several episodes or change it within one, hold single messages back, or deliver
-//! in order. None of these finds the bugs in `tests/planted` sooner, and neither do PCT and partial-order sampling.
+//! Walks do not keep a partition over several episodes or change it within one, or hold single messages back. None of
+//! these finds the bugs in `tests/planted` sooner, and neither do PCT and partial-order sampling.
 
 use super::CheckError;
 use super::corpus::Corpus;
 use super::expand::Enabled;
 use super::question::Question;
 use super::replay::{Witness, replay};
+use super::requests::RequestRows;
 use super::rng::Rng;
 use super::scope::{Budget, STEPS_MAX};
 use super::space::Space;
-use super::tables::Move;
+use super::style::{Opening, Style};
+use super::tables::{Id, Move};
 use super::walk::Walk;
 use crate::model::Model;
+use crate::system_model::FaultSet;
 use crate::timeline::Cursor;
 
 /// The cache of steps is cleared when it exceeds this size, and the corpus with it.
 const CACHE_BYTES_MAX: usize = 96 << 20;
-/// The episodes of a walk from the start state are drawn from these, and those of one that continues another.
-const EPISODES: [u64; 3] = [12, 24, 48];
-const FURTHER_EPISODES: [u64; 3] = [4, 8, 24];
 /// A walk has at most this many more episodes than its bounds have steps.
 const LATE_EPISODES: u64 = 5;
 /// The share of walks that continue one of the corpus.
@@ -38,71 +39,52 @@ const CONTINUED_PERCENT: u64 = 85;
 /// The deliveries of an episode that is cut short, with three nodes. A request and its response take two.
 const DELIVERIES: [u64; 9] = [0, 0, 1, 2, 2, 2, 3, 4, 6];
 const DELIVERIES_MAX: u64 = 32;
+/// The phases of an episode that ends at one.
+const PHASES: [u64; 3] = [1, 1, 2];
 /// The draws for a step that has an effect, such as a write to the leader.
 const TRIES: usize = 4;
 /// The share of crashed nodes that restart at once.
 const REBOOT_PERCENT: u64 = 90;
 
-/// The kinds of steps that begin an episode, each with the weights that a walk may give it. `None` is a late message.
-const EPISODE_STARTS: [(Option<Budget>, &[usize]); 6] = [
-    (None, &[0, 1, 2, 4]),
-    (Some(Budget::Timers), &[1, 1, 3, 6]),
-    (Some(Budget::Requests), &[1, 3, 6]),
-    (Some(Budget::Crashes), &[0, 0, 1, 3]),
-    (Some(Budget::Restarts), &[4]),
-    (Some(Budget::Links), &[0, 1]),
-];
+/// The probability that the old messages on an ordered link are lost when a new one is sent behind them.
+const OLD_LOST_PERCENT: u64 = 50;
 
-/// The probabilities of one walk, in percent.
-#[derive(Default)]
-struct Style {
-    /// The kinds of first steps, each repeated by its weight.
-    starts: Vec<Option<Budget>>,
-    /// Whether a node gets no request while it owes an answer. Queues hide what the answers would show.
-    is_patient: bool,
-    /// That an episode goes on until its messages are delivered, and that it cuts off no node.
-    completes: u64,
-    is_connected: u64,
-    /// That it begins at the node that began the last one, or else cuts that node off.
-    stays: u64,
-    deposes: u64,
-    /// That a copy of a message stays in flight.
-    copies: u64,
-    /// That a node which has just changed and sent messages gets a message of an earlier episode, or reboots.
-    hears_old: u64,
-    forgets: u64,
-    /// That an episode ends with the reboot of a node that it reached, and with a local read at each node.
-    reboots: u64,
-    probes: u64,
-}
-
-impl Style {
-    /// Within tight bounds, a fault that spoils an episode cannot be made up for, so there are fewer of them.
-    fn draw(rng: &mut Rng, is_tight: bool) -> Self {
-        let loose = |percent| if is_tight { 0 } else { percent };
-        Self {
-            starts: EPISODE_STARTS.iter().flat_map(|(kind, weights)| vec![*kind; rng.one_of(weights)]).collect(),
-            is_patient: rng.chance(loose(60)),
-            completes: rng.one_of(if is_tight { &[15] } else { &[15, 30, 50, 60] }),
-            is_connected: rng.one_of(&[0, 30]),
-            stays: if is_tight { rng.one_of(&[0, 40]) } else { 0 },
-            deposes: rng.one_of(&[0, 90, 90]),
-            copies: rng.one_of(&[0, 0, 0, 20]),
-            hears_old: loose(rng.one_of(&[0, 50])),
-            forgets: loose(rng.one_of(&[0, 0, 0, 0, 20, 80])),
-            reboots: loose(rng.one_of(&[0, 0, 40])),
-            probes: loose(rng.one_of(&[0, 100])),
-        }
-    }
-}
+/// The moves from the cache that take as long as one new step of a plug-in.
+const MOVES_PER_STEP: u64 = 30;
+/// The shares of the work that go to short walks and to the others.
+const SHORT_SHARE: u64 = 3;
+const LONG_SHARE: u64 = 2;
 
 /// A random search that runs in slices and never ends by itself.
 pub struct RandomSearch<P: Model> {
     space: Space<P>,
     root: Walk,
     corpus: Corpus,
+    short: Option<ShortWalks>,
     rng: Rng,
     moves: u64,
+}
+
+struct ShortWalks {
+    corpus: Corpus,
+    /// For each form of request, a number for its verb.
+    verbs: Vec<u8>,
+    /// The work that they and the other walks have taken, in moves.
+    work: u64,
+    other_work: u64,
+}
+
+/// The part of a walk that one event causes.
+struct Episode<'a> {
+    style: &'a Style,
+    /// The index of its first message among those that the walk has sent.
+    first_sent: usize,
+    /// The nodes that get its messages; `None` for all.
+    reached: Option<Vec<u16>>,
+    /// The most deliveries, with three nodes.
+    deliveries: u64,
+    /// A node, and the number of its phases after which the episode ends.
+    phases: Option<(u16, u64)>,
 }
 
 impl<P: Model> RandomSearch<P> {
@@ -112,13 +94,33 @@ impl<P: Model> RandomSearch<P> {
     /// A frame or a question that cannot be searched.
     pub fn new(start: &Cursor<P>, question: Question<P>, seed: u64) -> Result<Self, CheckError> {
         let mut space = Space::new(start, question)?;
-        Ok(Self { root: Walk::start(&mut space), space, corpus: Corpus::default(), rng: Rng::new(seed), moves: 0 })
+        let root = Walk::start(&mut space);
+        Ok(Self { root, space, corpus: Corpus::default(), short: None, rng: Rng::new(seed), moves: 0 })
     }
 
     /// Lets clients send the question's requests in any order and repeatedly. Call it before the first `advance`.
     pub fn allow_any_request_order(&mut self) {
         self.space.bounds.are_requests_ordered = false;
         self.root = Walk::start(&mut self.space);
+    }
+
+    /// Like [`allow_any_request_order`](Self::allow_any_request_order), with new values for each request.
+    #[doc(hidden)]
+    pub fn set_request_rows(&mut self, rows: RequestRows) {
+        self.space.bounds.requests = rows;
+        self.allow_any_request_order();
+    }
+
+    /// Takes short walks too. `verbs` has a number for each form of request, which is equal if their verbs are.
+    #[doc(hidden)]
+    pub fn add_short_walks(&mut self, verbs: Vec<u8>) {
+        self.short = Some(ShortWalks { corpus: Corpus::for_short_walks(), verbs, work: 0, other_work: 0 });
+    }
+
+    /// The faults that its steps so far stand for.
+    #[doc(hidden)]
+    pub fn tried(&self) -> FaultSet {
+        self.space.interner.tried
     }
 
     /// Continues with another seed.
@@ -158,120 +160,252 @@ impl<P: Model> RandomSearch<P> {
             self.space.clear();
             self.root = Walk::start(&mut self.space);
             self.corpus = Corpus::default();
+            if let Some(short) = &mut self.short {
+                short.corpus = Corpus::for_short_walks();
+            }
         }
+        let work_before = self.work();
         let budgeted = u64::from(self.space.bounds.scope.sum());
-        let style = Style::draw(&mut self.rng, budgeted < STEPS_MAX.into());
-        let earlier = self.rng.chance(CONTINUED_PERCENT).then(|| self.corpus.draw(&mut self.rng, self.moves)).flatten();
-        let (mut walk, episodes) = earlier.map_or_else(|| (self.root.clone(), EPISODES), |it| (it, FURTHER_EPISODES));
+        let style = match &self.short {
+            Some(short) if short.work * LONG_SHARE <= short.other_work * SHORT_SHARE => {
+                Style::draw_short(&mut self.rng)
+            }
+            _ => Style::draw(&mut self.rng, budgeted < STEPS_MAX.into()),
+        };
+        let (mut walk, episodes) = match self.earlier_walk(&style) {
+            Some(earlier) => (earlier, style.further_episodes),
+            None => (self.root.clone(), style.episodes),
+        };
+        walk.is_lazy = style.is_short;
         // A slice ends even if no move is enabled.
         self.moves += 1;
         for _ in 0..self.rng.one_of(&episodes).min(budgeted + LATE_EPISODES) {
             self.episode(&mut walk, &style);
         }
+        let work = self.work() - work_before;
+        match &mut self.short {
+            Some(short) if style.is_short => short.work += work,
+            Some(short) => short.other_work += work,
+            None => {}
+        }
         if !walk.is_found {
             return Ok(None);
         }
-        let steps = walk.shrunk(&mut self.space, &self.root, &mut self.moves).steps;
-        replay(&mut self.space, &steps.iter().map(|step| step.cause).collect::<Vec<_>>()).map(Some)
+        let shrunk = walk.shrunk(&mut self.space, &self.root, &mut self.moves);
+        // A short walk is also checked after steps at which the simulator does not check.
+        if style.is_short && !shrunk.is_found {
+            return Ok(None);
+        }
+        replay(&mut self.space, &shrunk.steps.iter().map(|step| step.cause).collect::<Vec<_>>()).map(Some)
+    }
+
+    /// An estimate of the work since the cache was cleared, in moves.
+    fn work(&self) -> u64 {
+        self.moves + MOVES_PER_STEP * self.distinct_steps()
+    }
+
+    /// A walk of the corpus to continue, in most cases.
+    fn earlier_walk(&mut self, style: &Style) -> Option<Walk> {
+        if !self.rng.chance(CONTINUED_PERCENT) {
+            return None;
+        }
+        let short = self.short.as_mut().filter(|_| style.is_short);
+        short.map_or(&mut self.corpus, |short| &mut short.corpus).draw(&mut self.rng, self.moves)
+    }
+
+    fn remember(&mut self, walk: &Walk, style: &Style, node: u16) {
+        let short = self.short.as_mut().filter(|_| style.is_short);
+        short.map_or(&mut self.corpus, |short| &mut short.corpus).add(&self.space, walk, node);
     }
 
     fn episode(&mut self, walk: &mut Walk, style: &Style) {
-        let is_of_kind = |step: &Enabled, kind| {
-            let is_early = style.is_patient && kind == Some(Budget::Requests) && walk.owing.contains(&step.node);
-            step.what.budget() == kind && !is_early
-        };
-        let kinds = style.starts.iter().filter(|kind| walk.enabled.iter().any(|step| is_of_kind(step, **kind)));
-        let kind = self.rng.pick(kinds.copied()).flatten();
-        let stays = self.rng.chance(style.stays);
-        let same = self.draw(walk, &|step| stays && step.node == walk.initiator && is_of_kind(step, kind));
-        let Some(first) = same.or_else(|| self.draw(walk, &|step| is_of_kind(step, kind))) else { return };
-
-        // As many nodes are cut off as a quorum can do without. In an even cluster it may be half of them.
-        let nodes = self.space.nodes as u16;
+        let Some(first) = self.first_move(walk, style) else { return };
         let first_sent = walk.sent.len();
-        let mut reached: Vec<u16> = (0..nodes).filter(|node| *node != first.node).collect();
-        for _ in 0..if self.rng.chance(style.is_connected) { 0 } else { (nodes - self.rng.below(2) as u16) / 2 } {
-            let deposed = reached.iter().position(|node| *node == walk.initiator && self.rng.chance(style.deposes));
-            reached.remove(deposed.unwrap_or(self.rng.below(reached.len() as u64) as usize));
-        }
+        let reached = self.others_reached(walk, style, first);
         if matches!(first.what, Move::Fire(_) | Move::Request(_)) {
             walk.initiator = first.node;
+            walk.initiators_end = walk.initiators_end.max(first.node + 1);
         }
-        let count = if self.rng.chance(style.completes) { DELIVERIES_MAX } else { self.rng.one_of(&DELIVERIES) };
-        self.take_in_style(walk, style, first_sent, first);
-        self.deliver(walk, style, first_sent, count, &|node| node == first.node || reached.contains(&node));
+        let mut episode = Episode { style, first_sent, reached: None, deliveries: DELIVERIES_MAX, phases: None };
+        if !self.rng.chance(style.completes) {
+            if style.ends_at_phase > 0 && self.rng.chance(style.ends_at_phase) {
+                episode.phases = Some((first.node, self.rng.one_of(&PHASES)));
+            } else {
+                episode.deliveries = self.rng.one_of(&DELIVERIES);
+            }
+        }
+        episode.reached = Some([&reached[..], &[first.node]].concat());
+        self.take_in_style(walk, &episode, first);
+        self.deliver(walk, episode);
 
         if let Some(&node) = self.rng.pick(reached.iter())
             && self.rng.chance(style.reboots)
         {
             self.reboot(walk, node);
         }
-        for node in 0..if self.rng.chance(style.probes) { nodes } else { 0 } {
+        if self.rng.chance(style.probes) {
+            self.probe(walk);
+        }
+        if walk.is_lazy && !walk.is_found {
+            walk.check(&mut self.space);
+        }
+        self.remember(walk, style, first.node);
+    }
+
+    fn first_move(&mut self, walk: &Walk, style: &Style) -> Option<Enabled> {
+        let messages = &self.space.interner.tables.messages;
+        let opens = |step: &Enabled, opening: Opening| match (opening, step.what) {
+            (Opening::LateMessage, what) => what.budget().is_none(),
+            (Opening::Resumption, Move::Deliver(id)) => {
+                walk.owing.contains(&step.node) || walk.owing.contains(&messages[id as usize].from)
+            }
+            (Opening::Resumption, _) => false,
+            (Opening::Step(Budget::Requests), _) if style.is_patient && walk.owing.contains(&step.node) => false,
+            (Opening::Step(budget), what) => what.budget() == Some(budget),
+        };
+        let possible = style.openings.iter().filter(|opening| walk.enabled.iter().any(|step| opens(step, **opening)));
+        let opening = self.rng.pick(possible.copied()).unwrap_or(Opening::LateMessage);
+        let all: Vec<Enabled> = walk.enabled.iter().copied().filter(|step| opens(step, opening)).collect();
+        let stays = self.rng.chance(style.stays);
+        let is_by_choice = matches!(opening, Opening::Step(_));
+        let is_preferred = |step: &Enabled| match style.prefers_first_nodes {
+            true => is_by_choice && step.node <= walk.initiators_end,
+            false => stays && step.node == walk.initiator,
+        };
+        let preferred: Vec<Enabled> = all.iter().copied().filter(is_preferred).collect();
+        self.draw(walk, style, &preferred).or_else(|| self.draw(walk, style, &all))
+    }
+
+    /// The nodes besides that of its first move that an episode reaches. As many are cut off as a quorum can do without,
+    /// which in an even cluster may be half of them.
+    fn others_reached(&mut self, walk: &Walk, style: &Style, first: Enabled) -> Vec<u16> {
+        let nodes = self.space.nodes as u16;
+        let sender = first.what.message().map(|id| self.space.interner.tables.messages[id as usize].from);
+        let mut reached: Vec<u16> = (0..nodes).filter(|node| *node != first.node).collect();
+        for _ in 0..if self.rng.chance(style.is_connected) { 0 } else { (nodes - self.rng.below(2) as u16) / 2 } {
+            let deposed = reached.iter().position(|node| *node == walk.initiator && self.rng.chance(style.deposes));
+            let index = deposed.unwrap_or(self.rng.below(reached.len() as u64) as usize);
+            // In a short walk a late message gets its response.
+            if !(style.is_short && Some(reached[index]) == sender) {
+                reached.remove(index);
+            }
+        }
+        reached
+    }
+
+    /// Sends each node a request, if it can answer that by itself.
+    fn probe(&mut self, walk: &mut Walk) {
+        for node in 0..self.space.nodes as u16 {
             let requests = walk.enabled.iter().filter(|it| it.node == node && matches!(it.what, Move::Request(_)));
             if let Some(&probe) = self.rng.pick(requests).filter(|it| walk.is_local_request(&mut self.space, **it)) {
                 self.take(walk, node, probe.what);
             }
         }
-        self.corpus.add(&self.space, walk, first.node);
     }
 
-    /// Delivers messages that were sent from this index on. `count` is for three nodes.
-    fn deliver(&mut self, walk: &mut Walk, style: &Style, first_sent: usize, count: u64, hears: &dyn Fn(u16) -> bool) {
+    /// Delivers the messages of an episode.
+    fn deliver(&mut self, walk: &mut Walk, mut episode: Episode<'_>) {
         let mut copied = Vec::new();
-        for _ in 0..count * (self.space.nodes as u64 / 2).max(1) {
-            // A connection has to deliver its older messages first.
-            let is_queued = |id| self.space.interner.tables.messages[id as usize].channel != 0;
-            let is_due = |step: &&Enabled| match step.what {
-                Move::Deliver(id) => (is_queued(id) || walk.is_sent_since(first_sent, id)) && !copied.contains(&id),
-                other => other == Move::Flush,
-            };
-            let Some(&next) = self.rng.pick(walk.enabled.iter().filter(|it| hears(it.node) && is_due(it))) else {
-                return;
-            };
-            if let Some(id) = next.what.message()
-                && self.rng.chance(style.copies)
-            {
-                self.take(walk, next.node, Move::Duplicate(id));
-                copied.push(id);
+        for _ in 0..episode.deliveries * (self.space.nodes as u64 / 2).max(1) {
+            let Some(next) = self.next_delivery(walk, &episode, &copied) else { return };
+            if let Some(id) = next.what.message() {
+                let may_drop = self.space.interner.tables.messages[id as usize].may_drop;
+                if may_drop && !walk.is_sent_since(episode.first_sent, id) && self.rng.chance(OLD_LOST_PERCENT) {
+                    self.lose_old_messages(walk, episode.first_sent, id);
+                    continue;
+                }
+                if self.rng.chance(episode.style.copies) {
+                    self.take(walk, next.node, Move::Duplicate(id));
+                    copied.push(id);
+                }
             }
-            self.take_in_style(walk, style, first_sent, next);
+            let begins_phase = self.take_in_style(walk, &episode, next);
+            match &mut episode.phases {
+                Some((node, 1)) if begins_phase && *node == next.node => return,
+                Some((node, left)) if begins_phase && *node == next.node => *left -= 1,
+                _ => {}
+            }
         }
     }
 
-    /// One of these steps, preferably one with an effect.
-    fn draw(&mut self, walk: &Walk, is_wanted: &dyn Fn(&Enabled) -> bool) -> Option<Enabled> {
-        let mut steps = std::iter::from_fn(|| self.rng.pick(walk.enabled.iter().copied().filter(is_wanted)));
-        steps.by_ref().take(TRIES).find(|step| !walk.effect(&mut self.space, *step).is_futile).or_else(|| steps.next())
+    fn next_delivery(&mut self, walk: &Walk, episode: &Episode<'_>, copied: &[Id]) -> Option<Enabled> {
+        let is_due = |step: &Enabled| match step.what {
+            _ if episode.reached.as_ref().is_some_and(|reached| !reached.contains(&step.node)) => false,
+            Move::Deliver(id) => self.is_due(walk, episode.first_sent, id) && !copied.contains(&id),
+            other => other == Move::Flush,
+        };
+        let due: Vec<Enabled> = walk.enabled.iter().copied().filter(is_due).collect();
+        if episode.style.is_short {
+            let sent = &walk.sent[episode.first_sent..];
+            due.into_iter().min_by_key(|step| sent.iter().position(|(id, _)| Some(*id) == step.what.message()))
+        } else {
+            self.rng.pick(due.into_iter())
+        }
     }
 
-    /// Makes a move, and what may follow it at the same node.
-    fn take_in_style(
-        &mut self,
-        walk: &mut Walk,
-        style: &Style,
-        first_sent: usize,
-        Enabled { node, what, .. }: Enabled,
-    ) {
+    /// Whether an episode that began at this index of the sent messages delivers this one, which is enabled.
+    fn is_due(&self, walk: &Walk, first_sent: usize, message: Id) -> bool {
+        let channel_of = |id: Id| self.space.interner.tables.messages[id as usize].channel;
+        match channel_of(message) {
+            0 => walk.is_sent_since(first_sent, message),
+            // The episode's messages wait behind the older ones of their link.
+            channel if self.space.start.world().system_model().has_ordered_links => {
+                walk.sent[first_sent..].iter().any(|(id, _)| channel_of(*id) == channel)
+            }
+            _ => true,
+        }
+    }
+
+    /// Drops the messages of earlier episodes from the channel that begins with this one.
+    fn lose_old_messages(&mut self, walk: &mut Walk, first_sent: usize, first: Id) {
+        let channel = self.space.interner.tables.messages[first as usize].channel;
+        loop {
+            let messages = &self.space.interner.tables.messages;
+            let is_old = |id: Id| messages[id as usize].channel == channel && !walk.is_sent_since(first_sent, id);
+            let Some(&drop) = walk.enabled.iter().find(|it| matches!(it.what, Move::Drop(id) if is_old(id))) else {
+                return;
+            };
+            self.take(walk, drop.node, drop.what);
+        }
+    }
+
+    /// One of these steps, preferably one with an effect. A short walk takes no other.
+    fn draw(&mut self, walk: &Walk, style: &Style, steps: &[Enabled]) -> Option<Enabled> {
+        let mut drawn = std::iter::from_fn(|| self.rng.pick(steps.iter().copied()));
+        let useful = drawn.by_ref().take(TRIES).find(|step| !walk.effect(&mut self.space, *step).is_futile);
+        if style.is_short { useful } else { useful.or_else(|| drawn.next()) }
+    }
+
+    /// Makes a move, and what may follow it at the same node. Returns whether the move changed the node and sent
+    /// something, as the first of a phase does.
+    fn take_in_style(&mut self, walk: &mut Walk, episode: &Episode<'_>, Enabled { node, what, .. }: Enabled) -> bool {
+        let style = episode.style;
         let machine = |space: &Space<P>, walk: &Walk| space.state(&walk.row).machines()[usize::from(node)];
         let before = machine(&self.space, walk);
         let sent = walk.sent.len();
         self.take(walk, node, what);
+        if let (Move::Request(index), Some(short)) = (what, &self.short)
+            && let Some(verb) = short.verbs.get(self.space.bounds.requests.form(index) as usize)
+        {
+            walk.add_verb(*verb);
+        }
         let is_telling = machine(&self.space, walk) != before && walk.sent.len() > sent;
         if is_telling {
-            self.corpus.add(&self.space, walk, node);
+            self.remember(walk, style, node);
         }
-        let is_old = |it: &Enabled| matches!(it.what, Move::Deliver(id) if !walk.is_sent_since(first_sent, id));
-        if what == Move::Crash && self.rng.chance(REBOOT_PERCENT) {
+        if what.is_crash() && self.rng.chance(REBOOT_PERCENT) {
             self.take(walk, node, Move::Restart);
         } else if is_telling && !matches!(what, Move::Request(_)) && self.rng.chance(style.forgets) {
             self.reboot(walk, node);
-        } else if is_telling
-            && self.rng.chance(style.hears_old)
-            && let Some(old) = self.draw(walk, &|it| it.node == node && is_old(it))
-            && !walk.effect(&mut self.space, old).is_futile
-        {
-            self.take(walk, node, old.what);
+        } else if is_telling && self.rng.chance(style.hears_old) {
+            let is_old = |id| !walk.is_sent_since(episode.first_sent, id);
+            let at_node = walk.enabled.iter().copied().filter(|it| it.node == node);
+            let old: Vec<Enabled> = at_node.filter(|it| matches!(it.what, Move::Deliver(id) if is_old(id))).collect();
+            if let Some(old) = self.draw(walk, style, &old).filter(|it| !walk.effect(&mut self.space, *it).is_futile) {
+                self.take(walk, node, old.what);
+            }
         }
+        is_telling
     }
 
     /// Crashes a node, and lets it recover before any earlier message arrives.
@@ -279,7 +413,8 @@ impl<P: Model> RandomSearch<P> {
         let first_sent = walk.sent.len();
         self.take(walk, node, Move::Crash);
         self.take(walk, node, Move::Restart);
-        self.deliver(walk, &Style::default(), first_sent, DELIVERIES_MAX, &|_| true);
+        let style = &Style::default();
+        self.deliver(walk, Episode { style, first_sent, reached: None, deliveries: DELIVERIES_MAX, phases: None });
     }
 
     /// Makes a move if it is enabled.

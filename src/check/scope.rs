@@ -49,7 +49,7 @@ impl Budget {
     pub fn of<P: Model>(action: &Action<P>) -> Option<Self> {
         match action {
             Action::Fire { .. } => Some(Budget::Timers),
-            Action::Crash { .. } => Some(Budget::Crashes),
+            Action::Crash { .. } | Action::Wipe { .. } => Some(Budget::Crashes),
             Action::Restart { .. } => Some(Budget::Restarts),
             Action::Request { .. } => Some(Budget::Requests),
             Action::Duplicate { .. } => Some(Budget::Duplicates),

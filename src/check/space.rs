@@ -8,6 +8,7 @@ use super::CheckError;
 use super::expand::{Bounds, Enabled};
 use super::intern::Interner;
 use super::question::Question;
+use super::requests::RequestRows;
 use super::scope::Scope;
 use super::state::{Cluster, State, Transition};
 use super::tables::{Id, Move};
@@ -50,14 +51,21 @@ impl<P: Model> Space<P> {
         let invariants = ids.map(|id| question.properties.contains(&id).then_some(id)).collect();
         let interner = Interner::new(&question, start.world().rules());
         let nodes = start.world().roster().len();
-        let requests = question.requests.len() as Id;
-        let bounds = Bounds { scope: question.scope, steps_max: u32::MAX, requests, are_requests_ordered: true };
+        let bounds = Bounds {
+            scope: question.scope,
+            steps_max: u32::MAX,
+            requests: RequestRows::all_fixed(question.requests.len()),
+            lost_disks_max: start.world().system_model().lost_disks_max,
+            are_requests_ordered: true,
+        };
         Ok(Self { start: start.clone(), question, interner, nodes, bounds, invariants })
     }
 
     /// Drops all interned values, which invalidates all rows.
     pub fn clear(&mut self) {
+        let tried = self.interner.tried;
         self.interner = Interner::new(&self.question, self.start.world().rules());
+        self.interner.tried = tried;
     }
 
     /// Turns symmetry reduction on if it applies. Call it while nothing is interned.

@@ -17,11 +17,15 @@ pub(super) type Id = u32;
 pub(super) enum Move {
     Deliver(Id),
     Duplicate(Id),
+    /// Loses the first message of an ordered link. Any other datagram is lost by never being delivered.
+    Drop(Id),
     /// The machine's oldest pending writes become durable.
     Flush,
     /// Fires the timer with this index among the machine's timers.
     Fire(Id),
     Crash,
+    /// A crash that loses the disk.
+    Wipe,
     Restart,
     /// Sends the request with this index in the question's list.
     Request(Id),
@@ -35,10 +39,10 @@ impl Move {
     #[inline]
     pub fn budget(self) -> Option<Budget> {
         match self {
-            Move::Deliver(_) | Move::Flush => None,
+            Move::Deliver(_) | Move::Drop(_) | Move::Flush => None,
             Move::Duplicate(_) => Some(Budget::Duplicates),
             Move::Fire(_) => Some(Budget::Timers),
-            Move::Crash => Some(Budget::Crashes),
+            Move::Crash | Move::Wipe => Some(Budget::Crashes),
             Move::Restart => Some(Budget::Restarts),
             Move::Request(_) => Some(Budget::Requests),
             Move::Cut(_) | Move::Heal(_) => Some(Budget::Links),
@@ -47,7 +51,15 @@ impl Move {
 
     /// The message that it is about.
     pub fn message(self) -> Option<Id> {
-        if let Move::Deliver(message) | Move::Duplicate(message) = self { Some(message) } else { None }
+        match self {
+            Move::Deliver(message) | Move::Duplicate(message) | Move::Drop(message) => Some(message),
+            _ => None,
+        }
+    }
+
+    /// Whether it stops its node.
+    pub fn is_crash(self) -> bool {
+        matches!(self, Move::Crash | Move::Wipe)
     }
 
     /// A number that identifies it, given fewer than 2^28 distinct messages.
@@ -63,6 +75,8 @@ impl Move {
             Move::Request(request) => request << 4 | 6,
             Move::Cut(peer) => u32::from(peer.0) << 4 | 7,
             Move::Heal(peer) => u32::from(peer.0) << 4 | 8,
+            Move::Drop(message) => message << 4 | 9,
+            Move::Wipe => 10,
         }
     }
 }
@@ -116,15 +130,32 @@ pub(super) struct MachineMoves {
     /// The number of timers that may fire.
     pub timers: Id,
     pub has_pending_writes: bool,
-    pub is_damaged: bool,
+    pub may_crash: bool,
+    pub may_restart: bool,
+    pub may_lose_disk: bool,
+    /// How many disks it has lost.
+    pub lost_disks: u8,
+    /// A bit for each of the first forms of requests that are not sent to it.
+    pub refused_forms: u64,
+}
+
+impl MachineMoves {
+    #[inline]
+    pub fn takes(self, form: Id) -> bool {
+        self.refused_forms.checked_shr(form).is_none_or(|bits| bits & 1 == 0)
+    }
 }
 
 #[derive(Clone, Copy)]
 pub(super) struct MessageInfo {
     pub fingerprint: u64,
-    /// One direction of one connection, whose messages keep their order; 0 for a datagram.
+    /// The messages among which it keeps its order, such as those in one direction of one connection; 0 if it keeps
+    /// none.
     pub channel: Id,
-    /// The index of the receiver.
+    pub may_duplicate: bool,
+    pub may_drop: bool,
+    /// The indices of the sender and the receiver.
+    pub from: u16,
     pub to: u16,
 }
 

@@ -35,6 +35,12 @@ pub(super) struct Walk {
     pub owing: Vec<u16>,
     /// The node whose timeout or request last began an episode.
     pub initiator: u16,
+    /// One more than the highest node that has begun one.
+    pub initiators_end: u16,
+    /// The verbs of the requests that had an effect, sorted. Each is listed at most twice.
+    pub verbs: Vec<u8>,
+    /// Whether the properties are checked only by [`check`](Self::check), and not after each move.
+    pub is_lazy: bool,
     pub is_found: bool,
 }
 
@@ -67,11 +73,15 @@ impl Walk {
             return;
         }
         self.owing.extend(matches!(next.what, Move::Request(_)).then_some(next.node));
-        self.owing.retain(|node| *node != next.node || !(effect.has_answer || next.what == Move::Crash));
+        self.owing.retain(|node| *node != next.node || !(effect.has_answer || next.what.is_crash()));
         let before = std::mem::take(&mut self.row);
         let state = space.state(&before);
         let transition = space.transition(state, next);
-        self.is_found = space.write(state, transition, &mut self.row);
+        if self.is_lazy {
+            space.interner.tables.write_after(state, transition, &mut self.row);
+        } else {
+            self.is_found = space.write(state, transition, &mut self.row);
+        }
         let origin = self.sent.iter().rfind(|(id, _)| Some(*id) == next.what.message()).map(|(_, origin)| *origin);
         self.steps.push(Step { cause: next.cause(state), serial, origin });
         let tables = &space.interner.tables;
@@ -89,8 +99,24 @@ impl Walk {
         }
     }
 
+    /// Checks the properties now.
+    pub fn check<P: Model>(&mut self, space: &mut Space<P>) {
+        let cluster = space.interner.tables.cluster(space.state(&self.row));
+        self.is_found = space.is_target(&self.row, cluster);
+        if self.is_found {
+            self.enabled.clear();
+        }
+    }
+
+    pub fn add_verb(&mut self, verb: u8) {
+        if self.verbs.iter().filter(|known| **known == verb).count() < 2 {
+            self.verbs.insert(self.verbs.partition_point(|known| *known < verb), verb);
+        }
+    }
+
     /// Continues with the steps of another walk, skipping those that are not enabled.
     fn replay<P: Model>(mut self, space: &mut Space<P>, steps: &[Step]) -> Self {
+        let rows = space.bounds.requests;
         for &Step { cause, serial, origin } in steps {
             let machines = &space.interner.machines;
             let was = &machines[cause.machine as usize];
@@ -98,9 +124,10 @@ impl Walk {
             let successor = self.sent.iter().rfind(|(_, it)| Some(*it) == origin).map(|(id, _)| *id);
             let is_same = |next: &&Enabled| match (next.what, cause.what) {
                 (Move::Fire(now), Move::Fire(then)) => is.timers[now as usize] == was.timers[then as usize],
-                (Move::Deliver(now), Move::Deliver(then)) | (Move::Duplicate(now), Move::Duplicate(then)) => {
-                    now == successor.unwrap_or(then)
-                }
+                (Move::Deliver(now), Move::Deliver(then))
+                | (Move::Duplicate(now), Move::Duplicate(then))
+                | (Move::Drop(now), Move::Drop(then)) => now == successor.unwrap_or(then),
+                (Move::Request(now), Move::Request(then)) => rows.form(now) == rows.form(then),
                 (now, then) => now == then,
             };
             if let Some(&next) = self.enabled.iter().filter(|next| next.node == was.node.0).find(is_same) {

@@ -253,17 +253,19 @@ struct Basis<'r> {
     bounds: Option<&'r Bounds>,
     injection: Option<&'r Injection>,
     sampling: Option<&'r Sampling>,
+    untried: &'r [&'static str],
     stopped: Option<Stop>,
 }
 
 impl<'r> Basis<'r> {
     fn new(report: &'r Report, stopped: Option<Stop>) -> Self {
-        let Report { other_rules, bounds, injection, sampling, .. } = report;
+        let Report { other_rules, bounds, injection, sampling, untried, .. } = report;
         Self {
             other_rules,
             bounds: bounds.as_ref(),
             injection: injection.as_ref(),
             sampling: sampling.as_ref(),
+            untried,
             stopped,
         }
     }

@@ -6,7 +6,7 @@
 
 #![deny(missing_docs)]
 
-use consensus_lab_api::{collections, erased, info, model, module, node, registry, remote, view};
+use consensus_lab_api::{collections, erased, info, model, module, node, registry, remote, system_model, view};
 use consensus_lab_check as check;
 use consensus_lab_history as history;
 use consensus_lab_sim::{network, schedule, timeline, world};

@@ -7,10 +7,12 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use consensus_lab_api::node::{fingerprint_of, write_duration_ms};
+use consensus_lab_api::system_model::SystemModel;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::failure::Failure;
 use crate::limits::{COLUMNS_MAX, DESCRIPTIONS_BYTES_MAX, LIST_LEN_MAX, PROPERTIES_MAX};
+use crate::system_model::{self, NODES_MAX};
 use crate::text::{check_id, plain, script};
 use crate::wire;
 
@@ -56,10 +58,10 @@ impl Text {
 
 /// Declares a part of a description, all of whose fields may be left out.
 macro_rules! parts {
-    ($($name:ident { $($field:ident: $type:ty),* $(,)? })*) => {$(
+    ($($name:ident { $($(#[$option:meta])? $field:ident: $type:ty),* $(,)? })*) => {$(
         #[derive(Debug, Default, Deserialize)]
         #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-        pub struct $name { $(pub $field: $type),* }
+        pub struct $name { $($(#[$option])? pub $field: $type),* }
     )*};
 }
 
@@ -70,13 +72,14 @@ parts! {
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
         observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
-        wasi: bool,
+        wasi: bool, links: Links, parts: Vec<Part>, #[serde(skip)] model: SystemModel,
     }
+    Part { id: String, count: Option<u8>, requests: Vec<Text>, excluded_faults: Vec<Text> }
     Linearizable {
         id: Option<String>, model: Model, initial: Option<Text>, read: Option<String>, write: Option<String>,
         cas: Option<String>,
     }
-    Timing { drift_percent: u8, timers: Option<Vec<String>> }
+    Timing { drift_percent: u8, timers: Option<Vec<String>>, clock: bool }
     Rule { id: String, title: Text, source: Text, breaks_without: Text, default: Option<bool> }
     Param {
         id: String, title: Text, help: Text, unit: Text, default: ParamValue, min: u32, max: Option<u32>,
@@ -86,7 +89,7 @@ parts! {
     Role { id: String, unique: bool }
     Message { id: String, shape: Shape }
     Timer { id: String, title: Text, routine: bool }
-    Request { line: Text, title: Text, help: Text, example: Text }
+    Request { line: Text, title: Text, help: Text, example: Text, sent: bool }
     Property { id: String, title: Text, help: Text, within_ms: Option<u32>, claimed: bool }
     Start {
         id: String, title: Text, script: String, requests: Vec<Text>, steps: BTreeMap<String, u8>,
@@ -95,7 +98,7 @@ parts! {
     Workload {
         nodes: Option<(u8, u8)>, params: Text, actions: Vec<(u16, Text)>, recovery: Vec<Text>,
         optional_rules: Vec<Text>, excluded_faults: Vec<Text>, excluded_properties: Vec<Text>, settle_ms: Option<u32>,
-        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>,
+        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>, lost_disks: u8,
     }
     Variant { params: Text, network: Text, faults: Option<Vec<Text>> }
     Proof { request: Text, expect: Text, nodes_min: Option<u8> }
@@ -111,6 +114,16 @@ pub enum Model {
     Kv,
     /// The plug-in answers `apply`.
     Custom,
+}
+
+/// What a link does to the order of its messages.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Links {
+    /// A message may overtake another, or arrive twice.
+    #[default]
+    Unordered,
+    Ordered,
 }
 
 /// Which nodes take part.
@@ -253,6 +266,11 @@ impl Description {
             this.timers = vec![Timer { id: WAKE_TIMER.to_owned(), title: Text::default(), routine: true }];
         }
         this.check()?;
+        this.model = system_model::of(&this)?;
+        this.workload.nodes = system_model::cluster_sizes(&this)?;
+        if !this.parts.is_empty() {
+            this.members = Members::Fixed;
+        }
         crate::linearizability::check_declaration(&this)?;
         Ok(this)
     }
@@ -273,6 +291,7 @@ impl Description {
         check_ids("parameter", LIST_LEN_MAX, self.params.iter().map(|it| &it.id))?;
         check_ids("column", COLUMNS_MAX, self.columns.iter().map(|it| &it.id))?;
         check_ids("role", LIST_LEN_MAX, self.roles.iter().map(|it| &it.id))?;
+        check_ids("part", NODES_MAX.into(), self.parts.iter().map(|it| &it.id))?;
         check_ids("message", LIST_LEN_MAX, self.messages.iter().map(|it| &it.id))?;
         check_ids("timer", LIST_LEN_MAX, self.timers.iter().map(|it| &it.id))?;
         check_ids("note kind", LIST_LEN_MAX, self.notes.iter())?;
@@ -303,7 +322,7 @@ impl Description {
             (!self.wasi && self.properties.iter().any(|it| it.claimed), "only a WASI program can make claims"),
             (self.requests.len() > LIST_LEN_MAX, "too many requests"),
             (self.workload.variants.len() > LIST_LEN_MAX, "too many variants of the workload"),
-            (!(1 <= min && min <= max && max <= 7), "workload.nodes must be a range within 1 to 7"),
+            (!(1 <= min && min <= max && max <= NODES_MAX), "workload.nodes must be a range within 1 to 7"),
             (self.proof.nodes_min.is_some_and(|min| !(1..=5).contains(&min)), "proof.nodesMin must be 1 to 5"),
             (self.workload.actions.iter().any(|(weight, _)| *weight == 0), "an action's weight must be at least 1"),
         ];

@@ -143,11 +143,11 @@ impl Exhibit for Plugged {
     }
 
     fn timer_word(timer: &Timer, _: &Roster) -> String {
-        timer.id.0.to_owned()
+        timer.word()
     }
 
     fn timer_title(timer: &Timer, _: &Roster) -> String {
-        timer.title.0.to_owned()
+        timer.key.0.as_ref().map_or_else(|| timer.title.0.to_owned(), |key| format!("{} ({key})", timer.title.0))
     }
 
     /// The registration has checked the words against the plug-in's forms.

@@ -18,6 +18,8 @@ pub const ANSWER_BYTES_MAX: usize = 256 << 10;
 pub const DISK_BYTES_MAX: usize = 1 << 20;
 /// The effects of one step.
 pub const EFFECTS_MAX: usize = 2_000;
+/// The running timers of one node that have a key.
+pub const KEYED_TIMERS_MAX: usize = 1_000;
 /// The characters of a text. A longer one ends in an ellipsis.
 pub const TEXT_CHARS_MAX: usize = 500;
 /// The characters of an id.

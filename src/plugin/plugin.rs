@@ -144,6 +144,7 @@ impl Plugin {
             wasi,
         });
         plugin.calls().guest = Some(guest);
+        crate::system_model::warnings(description).for_each(|warning| plugin.warn(warning));
         let mut live = LIVE.lock().unwrap_or_else(PoisonError::into_inner);
         live.retain(|other| other.strong_count() > 0);
         live.push(Arc::downgrade(&plugin));

@@ -133,7 +133,12 @@
     /** The messages that the node has told itself and not handled yet. */
     #own = [];
 
-    constructor(fields, effects, replacer) {
+    constructor(fields, effects, replacer, now) {
+      if (now !== undefined) this.now = now;
+      if (fields.parts) {
+        this.parts = fields.parts;
+        this.part = keys(fields.parts).find((part) => fields.parts[part].includes(fields.me));
+      }
       this.me = fields.me;
       this.nodes = fields.nodes;
       this.rules = fields.rules;
@@ -141,6 +146,14 @@
       this.diskGeneration = fields.diskGeneration;
       this.#effects = effects;
       this.#replacer = replacer;
+    }
+    /** Only a protocol that declares no clock reaches this: the others' contexts have a field of their own. */
+    get now() {
+      warn('ctx.now is undefined: declare timing: { clock: true }', lineOf(new Error()));
+      return undefined;
+    }
+    set now(value) {
+      Object.defineProperty(this, 'now', { value, writable: true });
     }
     get peers() {
       return this.nodes.filter((node) => node !== this.me);
@@ -185,11 +198,16 @@
       this.#post(this.nodes, kind, body, true);
     }
     setTimer(id, minMs, maxMs = minMs) {
-      if (!hasOwn(plugin.timers ?? {}, id)) throw new Error(`there is no handler timers.${id}`);
+      const name = String(id).split(':', 1)[0];
+      if (!hasOwn(plugin.timers ?? {}, name)) {
+        const known = keys(plugin.timers ?? {}).find((timer) => name.startsWith(timer));
+        const advice = known ? `. For one timer with each key, write '${known}:' + key` : '';
+        throw new Error(`there is no handler timers.${name}${advice}`);
+      }
       if (!(Number.isInteger(minMs) && Number.isInteger(maxMs) && minMs > 0 && maxMs > 0)) {
         throw new RangeError(`a timer runs for a whole number of milliseconds, at least 1, not ${minMs} to ${maxMs}`);
       }
-      this.#add(`{"setTimer":{"id":"${id}","minMs":${minMs},"maxMs":${maxMs}}}`);
+      this.#add(`{"setTimer":{"id":${stringify(String(id))},"minMs":${minMs},"maxMs":${maxMs}}}`);
     }
     cancelTimer(id) {
       this.#add(`{"cancelTimer":{"id":${stringify(id)}}}`);
@@ -343,7 +361,7 @@
       timers: list(plugin.timers, 'run', (id, { run, ...rest }) => ({ id, ...rest })),
       requests: list(plugin.requests, 'run', (line, { run, ...rest }) => {
         const example = line.includes('{node}') ? '' : line.replaceAll(/\{\w+\}/g, 'x');
-        return { line, title: titled(line.split(' ')[0]), example, ...rest };
+        return { line, title: titled(line.split(' ')[0]), example, sent: rest.example === undefined, ...rest };
       }),
       properties: [
         ...list(plugin.invariants, 'check', property),
@@ -356,6 +374,8 @@
       observesDurable: plugin.observesDurable,
       linearizable: describeModel(),
       timing: plugin.timing,
+      links: plugin.links,
+      parts: list(plugin.parts, 'count', (id, part) => ({ id, ...part })),
       warns: plugin.warnings !== undefined,
       starts: list(plugin.starts, 'script', (id, start) => ({ id, ...start })),
     };
@@ -363,7 +383,16 @@
 
   const FIELDS = `name title summary source welcome state view rules params init on shapes termOf timers requests watch
     history observe observesDurable invariants liveness columns roles notes starts workload proof convergenceMs members
-    warnings linearizable timing`.split(/\s+/);
+    warnings linearizable timing links parts`.split(/\s+/);
+
+  /** A cluster in which a fresh state is made to see its fields. */
+  function sampleCluster() {
+    if (!plugin.parts) return { nodes: ['a', 'b', 'c'] };
+    const names = [...'abcdefghijklmnopqrstuvwxyz'];
+    const parts = {};
+    for (const [id, part] of entries(plugin.parts)) parts[id] = names.splice(0, full(part, 'count').count || 3);
+    return { nodes: Object.values(parts).flat(), parts };
+  }
 
   function load(module) {
     plugin = module?.default;
@@ -381,22 +410,33 @@
     const defaults = (table, make) => Object.fromEntries(entries(table ?? {}).map(([id, entry]) => [id, make(entry)]));
     const rules = defaults(plugin.rules, (rule) => rule.default ?? true);
     const params = defaults(plugin.params, (param) => full(param, 'default').default);
-    const ctx = new Context({ me: 'a', nodes: ['a', 'b', 'c'], rules, params, diskGeneration: 0 }, []);
-    const fresh = view(init(ctx, {}));
+    const { nodes, parts } = sampleCluster();
+    // Each part may have a state of its own.
+    const fresh = {};
+    for (const me of parts ? Object.values(parts).map((names) => names[0]) : ['a']) {
+      const fields = { me, nodes, parts, rules, params, diskGeneration: 0 };
+      Object.assign(fresh, view(init(new Context(fields, [], undefined, plugin.timing?.clock ? 0 : undefined), {})));
+    }
     const ids = keys(fresh).filter((id) => /^\w+$/.test(id));
     vectors = ids.filter((id) => Array.isArray(fresh[id]) && fresh[id].length > 1 && fresh[id].every(Number.isFinite));
     const kinds = { role: 'role', term: 'term', leader: 'node' };
     columns = ids.slice(0, COLUMNS_MAX).map((id) => [id, { kind: kinds[id] }]);
   }
 
+  function fire(ctx, state, id) {
+    const colon = id.indexOf(':');
+    if (colon < 0) return handlerOf(plugin.timers[id])(ctx, state);
+    return handlerOf(plugin.timers[id.slice(0, colon)])(ctx, state, id.slice(colon + 1));
+  }
+
   function step(request, replacer) {
     const { event } = request;
     const effects = [];
-    const ctx = new Context(request.ctx, effects, replacer);
+    const ctx = new Context(request.ctx, effects, replacer, request.now);
     const state = request.slot === undefined ? request.state : slots[request.slot];
     let result;
     if (event.type === 'message') result = handlerOf(plugin.on[event.kind])(ctx, state, event.body, event.from);
-    else if (event.type === 'timer') result = handlerOf(plugin.timers[event.id])(ctx, state);
+    else if (event.type === 'timer') result = fire(ctx, state, event.id);
     else result = handlerOf(forms[event.form])(ctx, state, event.args, event.request);
     checkResult(result, state, event.kind ?? event.id ?? event.request.split(' ')[0]);
     Context.handleOwn(ctx, state);
@@ -427,7 +467,8 @@
         return step(request, replacer);
       case 'start': {
         const effects = [];
-        return stepped(init(new Context(request.ctx, effects, replacer), request.disk), effects, request, replacer);
+        const ctx = new Context(request.ctx, effects, replacer, request.now);
+        return stepped(init(ctx, request.disk), effects, request, replacer);
       }
       case 'judge':
         return stringify(judge(request));

@@ -7,10 +7,13 @@ use consensus_lab_api::node::{
     Observation, Property, Protocol, Requirement, Roster, fingerprint_of,
 };
 
+use consensus_lab_api::system_model::Part;
+
 use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind, WAKE_TIMER};
 use crate::failure::{Failure, FailureKind};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::Plugin;
+use crate::timers;
 use crate::values::{Disk, Extra, Message, Name, Note, Observer, Params, Rules, State, Timer};
 use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, quoted};
 
@@ -35,7 +38,21 @@ pub fn members(params: &Params, roster: &Roster, nodes: impl Iterator<Item = Nod
 
 /// The field `ctx` of a request. `more` are further fields of it, each with a comma after it.
 pub fn context_field(more: &str, nodes: &str, rules: &Rules, params: &Params) -> String {
-    format!(r#""ctx":{{{more}"nodes":{nodes},"rules":{},"params":{}}}"#, rules.json(), params.json())
+    let parts = parts_field(params);
+    format!(r#""ctx":{{{more}{parts}"nodes":{nodes},"rules":{},"params":{}}}"#, rules.json(), params.json())
+}
+
+/// The field `parts` of `ctx` with a comma after it; empty if the protocol has none.
+fn parts_field(params: &Params) -> String {
+    let parts = &params.code.description().model.parts;
+    if parts.is_empty() {
+        return String::new();
+    }
+    let entry = |part: &Part| {
+        let plays = |name: &&String| params.part_of(name).is_some_and(|own| own.id == part.id);
+        format!(r#""{}":{}"#, part.id, joined(ARRAY, params.founders.iter().filter(plays).map(|name| quoted(name))))
+    };
+    format!(r#""parts":{},"#, joined(OBJECT, parts.iter().map(entry)))
 }
 
 pub fn node_context(ctx: &Context<Plugged>) -> String {
@@ -68,7 +85,8 @@ fn step(
     if let Some(host) = &plugin.wasi {
         return host.step(plugin, ctx, state, (op, rest), out);
     }
-    let fields = format!(r#""op":"{op}",{},{rest}"#, node_context(ctx));
+    let now = ctx.clock.map(|(now_ms, _)| format!(r#""now":{},"#, ctx.local_clock.read_ms(now_ms))).unwrap_or_default();
+    let fields = format!(r#""op":"{op}",{},{now}{rest}"#, node_context(ctx));
     let (stepped, inputs) = match plugin.state_kind() {
         StateKind::Value => (plugin.step_value(&fields)?, state.inputs.clone()),
         StateKind::Memory => {
@@ -76,7 +94,9 @@ fn step(
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
-    for effect in effects(plugin, ctx, &stepped.effects)? {
+    let effects = effects(plugin, ctx, &stepped.effects)?;
+    state.keyed_timers = timers::keyed_after(&state.keyed_timers, &effects)?;
+    for effect in effects {
         out.push(effect);
     }
     state.json = Arc::clone(&stepped.state.0);
@@ -101,14 +121,7 @@ pub fn unknown(what: &str, id: &str) -> Failure {
 
 fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Effect<Plugged>, Failure> {
     let description = plugin.description;
-    let timer = |id: &str| {
-        let timer = description.timers.iter().find(|timer| timer.id == id).ok_or_else(|| unknown("timer", id))?;
-        Ok::<_, Failure>(Timer {
-            id: Name(&timer.id),
-            title: Name(timer.title.or(&timer.id)),
-            is_routine: timer.routine,
-        })
-    };
+    let timer = |word: &str| timers::read(description, word);
     // A program's debug output is plentiful, and would crowd out its notes.
     let importance = description.wasi.then_some(wire::Importance::Trivial);
     let log_note = |text| Note { kind: Name(LOG_KIND), text, has_subject: true, importance };
@@ -165,7 +178,8 @@ fn event_json(plugin: &Plugin, roster: &Roster, event: &Event<Plugged>) -> Optio
             let json = format!(r#"{{"type":"message","from":{},"kind":"{kind}","body":{body}}}"#, quoted(from));
             (json, format!("handles {kind} from {from}"))
         }
-        Event::Timer(Timer { id: Name(id), .. }) => {
+        Event::Timer(timer) => {
+            let id = timer.word();
             (format!(r#"{{"type":"timer","id":"{id}"}}"#), format!("handles the timer {id}"))
         }
         Event::Request(request) => (request_json(plugin.description, request)?, format!("handles “{request}”")),
@@ -324,6 +338,14 @@ impl Protocol for Plugged {
             }
             return;
         }
+        if let Event::Request(request) = &event
+            && let Some(part) = ctx.params.part_of(&state.name).filter(|part| !part.takes(request))
+        {
+            return out.refuse(request.clone(), format!("not for the part {}", part.id));
+        }
+        if let Event::Timer(timer) = &event {
+            timers::forget(&mut state.keyed_timers, timer);
+        }
         let op = if plugin.wasi.is_some() && matches!(event, Event::Timer(_)) { WAKE_TIMER } else { "step" };
         let Some((event, during)) = event_json(plugin, &ctx.roster, &event) else { return };
         let mut fields = format!(r#""event":{event}"#);
@@ -361,6 +383,10 @@ impl Protocol for Plugged {
 
     fn outline(state: &State) -> Vec<(u64, &str)> {
         wire::outline(&state.watched).or_else(|| wire::outline(&state.json)).unwrap_or_default()
+    }
+
+    fn part_of(params: &Params, name: &str) -> Option<&'static Part> {
+        params.part_of(name)
     }
 
     fn reads_clock(rules: &Rules) -> bool {

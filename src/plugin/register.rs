@@ -10,6 +10,7 @@ use consensus_lab_api::loaded::{ClientOperation, Deferred, Loaded, WorkloadVaria
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
 use consensus_lab_api::registry::{Registration, Registry};
+use consensus_lab_api::system_model::SystemModel;
 use consensus_lab_api::view::{
     CellKind, ColumnInfo, ColumnStyle, Domain, Proof, RequestForm, RoleInfo, SearchStart, Workload,
 };
@@ -74,8 +75,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     if !it.welcome.is_empty() {
         info.welcome = &it.welcome;
     }
-    info.proof =
-        Proof { ask: &it.proof.request.0, shows: &it.proof.expect.0, nodes_min: it.proof.nodes_min.unwrap_or(3) };
+    let nodes_min = crate::system_model::nearest_size(it, it.proof.nodes_min);
+    info.proof = Proof { ask: &it.proof.request.0, shows: &it.proof.expect.0, nodes_min };
     info.patience_ms = base.patience_ms - DIRECT.patience_ms + it.convergence_ms.map_or(DIRECT.patience_ms, u64::from);
     info.column_domain = |_| Domain::Any;
     info.group_of = |_| "";
@@ -135,7 +136,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     info.note_kinds = keep(it.notes.iter().map(String::as_str).chain(base.note_kinds.iter().copied()));
 
     let asks = keep(defaults::requests(it).into_iter().map(|request| &*request.leak()));
-    let fresh = SearchStart { asks, steps: if asks.is_empty() { &[] } else { defaults::STEPS }, ..base.openings[0] };
+    let steps = if asks.is_empty() { &[] } else { defaults::STEPS };
+    let fresh = SearchStart { asks, steps, script: defaults::script(it).leak(), ..base.openings[0] };
     // Over sockets there is no message to deliver by hand before a socket has opened.
     let starts = it.starts.iter().filter(|start| base.kinds.is_empty() || !start.script.contains(" deliver "));
     let starts = keep(starts.map(|start| SearchStart {
@@ -247,6 +249,10 @@ impl Loaded for Registered {
 
     fn set_hypothetical(&self, is_hypothetical: bool) -> bool {
         self.code.0.as_ref().is_some_and(|plugin| plugin.set_hypothetical(is_hypothetical))
+    }
+
+    fn system_model(&self) -> &'static SystemModel {
+        &self.code.description().model
     }
 
     fn drift_percent(&self) -> Option<u8> {

@@ -4,12 +4,13 @@ use std::borrow::Cow;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, LazyLock, OnceLock};
 
-use consensus_lab_api::collections::SortedMap;
+use consensus_lab_api::collections::{SortedMap, SortedSet};
 use consensus_lab_api::loaded::{FOUNDERS_PARAM, Gap};
 use consensus_lab_api::node::{
     self, ParamError, ParamInfo, ParamSet, Roster, RuleInfo, RuleSet, fingerprint_of, read_choice, read_number,
     read_time_ms,
 };
+use consensus_lab_api::system_model::Part;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -18,6 +19,7 @@ use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::register::tables;
+use crate::timers::TimerKey;
 use crate::wasi::{Ledger, ProgramState};
 use crate::wire::{Importance, OBJECT, joined, quoted};
 
@@ -146,8 +148,14 @@ impl<'de> Deserialize<'de> for Inputs {
 }
 
 /// An optional part of a value, which adds nothing to its fingerprint while it is absent.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Extra<T>(pub Option<T>);
+
+impl<T> Default for Extra<T> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
 
 impl<T: Hash> Hash for Extra<T> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
@@ -178,6 +186,8 @@ data! {
         /// Empty for the value kind.
         pub inputs: Inputs,
         pub program: Extra<ProgramState>,
+        /// Its running timers that have a key, unless there are none. Their number is limited.
+        pub keyed_timers: Extra<SortedSet<Timer>>,
         /// Set once a step has failed. The node takes no more steps then.
         pub failure: Option<Arc<str>>,
     }
@@ -200,6 +210,8 @@ data! {
     #[derive(Copy, PartialOrd, Ord)]
     pub struct Timer {
         pub id: Name,
+        /// Tells apart the timers with one id, such as one for each lease.
+        pub key: Extra<TimerKey>,
         pub title: Name,
         pub is_routine: bool,
     }
@@ -241,6 +253,13 @@ data! {
         pub values: Arc<[u32]>,
         /// The names of the script's first nodes.
         pub founders: Arc<[String]>,
+    }
+}
+
+impl Timer {
+    /// Its word in scripts and events: `election`, or with a key `lease:b`.
+    pub fn word(&self) -> String {
+        self.key.0.as_ref().map_or_else(|| self.id.0.to_owned(), |key| format!("{}:{key}", self.id.0))
     }
 }
 
@@ -317,6 +336,12 @@ impl Params {
     /// The names of the members, if they are fixed.
     pub fn fixed_members(&self) -> Option<&[String]> {
         (self.code.description().members == Members::Fixed && !self.founders.is_empty()).then_some(&self.founders)
+    }
+
+    /// The part that a node of the script's `nodes` line plays.
+    pub fn part_of(&self, name: &str) -> Option<&'static Part> {
+        let position = self.founders.iter().position(|founder| founder == name)?;
+        self.code.description().model.part_at(position, self.founders.len())
     }
 
     pub fn is_outsider(&self, name: &str) -> bool {

@@ -56,6 +56,7 @@ pub struct Settings<'a> {
     pub nodes: Vec<String>,
     /// How often this node's disk was wiped. Only a start and a step are told.
     pub disk_generation: u32,
+    parts: std::collections::BTreeMap<String, Vec<String>>,
     #[serde(borrow)]
     rules: Json<'a>,
     #[serde(borrow)]
@@ -66,6 +67,16 @@ impl<'a> Settings<'a> {
     /// The size of a majority.
     pub fn majority(&self) -> usize {
         self.nodes.len() / 2 + 1
+    }
+
+    /// The part that this node plays, if the description has `parts`.
+    pub fn part(&self) -> Option<&str> {
+        self.parts.iter().find(|(_, names)| names.contains(&self.me)).map(|(id, _)| id.as_str())
+    }
+
+    /// The names of the nodes that play a part.
+    pub fn nodes_of(&self, part: &str) -> &[String] {
+        self.parts.get(part).map_or(&[], Vec::as_slice)
     }
 
     /// A node's number, counted from 1, for libraries that identify nodes by numbers.
@@ -162,6 +173,7 @@ pub(crate) fn write_json(out: &mut Vec<u8>, value: &impl Serialize) {
 #[derive(Debug)]
 pub struct Context<'a> {
     settings: Settings<'a>,
+    now_ms: Option<u64>,
     /// JSON values with commas between them.
     pub(crate) effects: Vec<u8>,
 }
@@ -175,8 +187,17 @@ impl<'a> Deref for Context<'a> {
 }
 
 impl<'a> Context<'a> {
-    pub(crate) fn new(settings: Settings<'a>) -> Self {
-        Self { settings, effects: Vec::with_capacity(1024) }
+    pub(crate) fn new(settings: Settings<'a>, now_ms: Option<u64>) -> Self {
+        Self { settings, now_ms, effects: Vec::with_capacity(1024) }
+    }
+
+    /// What this node's clock shows, in milliseconds.
+    ///
+    /// # Panics
+    /// The description does not have `"timing": { "clock": true }`.
+    #[track_caller]
+    pub fn now_ms(&self) -> u64 {
+        self.now_ms.expect(r#"reading the clock needs "timing": { "clock": true } in the description"#)
     }
 
     fn add<T: Serialize>(&mut self, effect: &Effect<T>) {

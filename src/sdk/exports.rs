@@ -132,6 +132,7 @@ impl<P: MemoryState> Store for Slots<P> {
 struct Request<'a> {
     op: &'a str,
     slot: u32,
+    now: Option<u64>,
     ctx: Settings<'a>,
     event: AnyEvent<'a>,
     state: Json<'a>,
@@ -195,7 +196,7 @@ fn answer<P: Protocol, S: Store<Node = P>>(store: &mut S, request: Request, out:
             write_json(out, &description);
         }
         "start" | "step" => {
-            let mut ctx = Context::new(settings);
+            let mut ctx = Context::new(settings, request.now);
             let node = if op == "start" {
                 Box::new(P::start(&mut ctx, &request.disk.parse()))
             } else {

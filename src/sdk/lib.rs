@@ -81,7 +81,7 @@ pub enum Event<'a> {
         /// What was given to [`Context::send`].
         body: Json<'a>,
     },
-    /// The timer with this id fires.
+    /// The timer with this id fires. If it was set with a key, as in `lease:b`, the id includes that.
     Timer(&'a str),
     /// A client sends a request.
     Request {

@@ -5,7 +5,7 @@
 
 #![deny(missing_docs)]
 
-use consensus_lab_api::{collections, info, model, node};
+use consensus_lab_api::{collections, info, model, node, system_model};
 
 pub mod network;
 pub mod schedule;

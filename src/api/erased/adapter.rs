@@ -13,6 +13,7 @@ use crate::node::{
     ClusterView, Context, Disk, Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation,
     ParamError, ParamInfo, ParamSet, Roster, RuleSet,
 };
+use crate::system_model::Part;
 use crate::view::{
     Content, Diagram, Drawing, Exhibit, MessageStyle, NodeView, Pair, Phrase, RoundTrips, RunView, SheetRows, Warning,
 };
@@ -70,6 +71,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn is_added_rule(&self, switches: &Rules, index: usize) -> bool {
         rules::<P>(switches).is_added_here(index)
+    }
+    fn part_of(&self, params: &Value, name: &str) -> Option<&'static Part> {
+        P::part_of(params.get::<P, _>(), name)
     }
     fn reads_clock(&self, switches: &Rules) -> bool {
         P::reads_clock(rules::<P>(switches))

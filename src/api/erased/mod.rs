@@ -20,6 +20,7 @@ use crate::node::{
     ParamInfo, Roster,
 };
 use crate::registry::Registry;
+use crate::system_model::{Part, SystemModel};
 use crate::view::{
     Content, Diagram, Drawing, Exhibit, MessageStyle, NodeView, Pair, Phrase, RoundTrips, RunView, SheetRows, Warning,
 };
@@ -52,6 +53,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn write(&self, disk: &mut Memory, write: Value);
     fn is_added_rule(&self, rules: &Rules, index: usize) -> bool;
     fn reads_clock(&self, rules: &Rules) -> bool;
+    fn part_of(&self, params: &Value, name: &str) -> Option<&'static Part>;
     fn quiet_ms(&self, state: &Memory, extensions: u32) -> Option<u32>;
     fn observes_durable(&self, rules: &Rules) -> bool;
     fn is_on(&self, rules: &Rules, index: usize) -> bool;
@@ -139,6 +141,15 @@ impl Model for Erased {
     }
     fn is_added_rule(rules: &Rules, index: usize) -> bool {
         rules.switches.protocol().is_added_rule(rules, index)
+    }
+    fn system_model(rules: &Rules) -> &'static SystemModel {
+        rules.info.system_model()
+    }
+    fn part_of(params: &Value, name: &str) -> Option<&'static Part> {
+        params.protocol().part_of(params, name)
+    }
+    fn is_for_part(request: &Value, roster: &Roster, part: &Part) -> bool {
+        part.takes(&Self::write_request(request, roster))
     }
     fn reads_clock(rules: &Rules) -> bool {
         rules.switches.protocol().reads_clock(rules)

@@ -49,6 +49,39 @@ pub struct Context<P: Model> {
     /// The time of the step in milliseconds and the seed of the run, if the protocol `reads_clock`.
     #[doc(hidden)]
     pub clock: Option<(u64, u64)>,
+    /// What the node's own clock shows at that time.
+    #[doc(hidden)]
+    pub local_clock: LocalClock,
+}
+
+/// A node's own clock. It starts at 0 with the run, keeps going through a crash, and may be fast or slow.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LocalClock {
+    /// The virtual time at which its rate last changed, and its reading then in nanoseconds.
+    since_ms: u64,
+    reading_ns: u64,
+    /// Its nanoseconds in a millisecond of virtual time.
+    rate: u32,
+}
+
+impl LocalClock {
+    const NS_PER_MS: u32 = 1_000_000;
+    pub const EXACT: Self = Self { since_ms: 0, reading_ns: 0, rate: Self::NS_PER_MS };
+
+    /// What it shows at a virtual time, in milliseconds.
+    pub fn read_ms(self, now_ms: u64) -> u64 {
+        self.read_ns(now_ms) / u64::from(Self::NS_PER_MS)
+    }
+
+    /// Changes its rate, which is in parts per million.
+    pub fn set_rate(&mut self, now_ms: u64, rate: u32) {
+        *self = Self { since_ms: now_ms, reading_ns: self.read_ns(now_ms), rate };
+    }
+
+    fn read_ns(self, now_ms: u64) -> u64 {
+        self.reading_ns.saturating_add(now_ms.saturating_sub(self.since_ms).saturating_mul(self.rate.into()))
+    }
 }
 
 impl<P: Protocol> Context<P> {
@@ -80,14 +113,27 @@ impl<P: Model> Context<P> {
             buggify,
             disk_generation: 0,
             clock: None,
+            local_clock: LocalClock::EXACT,
         }
     }
 
     /// The same node's context for another protocol, such as one that this protocol wraps.
     pub fn for_protocol<Q: Model>(&self, rules: Q::Rules, params: Q::Params) -> Context<Q> {
-        let Self { me, contact, is_disk_slow, buggify, disk_generation, clock, .. } = *self;
+        let Self { me, contact, is_disk_slow, buggify, disk_generation, clock, local_clock, .. } = *self;
         let (roster, cluster) = (Arc::clone(&self.roster), Arc::clone(&self.cluster));
-        Context { me, roster, cluster, contact, rules, params, is_disk_slow, buggify, disk_generation, clock }
+        Context {
+            me,
+            roster,
+            cluster,
+            contact,
+            rules,
+            params,
+            is_disk_slow,
+            buggify,
+            disk_generation,
+            clock,
+            local_clock,
+        }
     }
 
     /// Sets the time, if the protocol reads it.

@@ -66,6 +66,7 @@ impl<P: Protocol> Driver<P> {
         for (me, disk) in cluster.iter().copied().zip(disks) {
             let ctx = Context {
                 clock: None,
+                local_clock: super::LocalClock::EXACT,
                 me,
                 roster: Arc::clone(&roster),
                 cluster: Arc::clone(&cluster),

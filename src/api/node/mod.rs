@@ -28,6 +28,8 @@ use serde::{Deserialize, Serialize};
 use crate::model::Model;
 
 pub use buggify::Buggify;
+#[doc(hidden)]
+pub use context::LocalClock;
 pub use context::{Context, NAME_CHARS_MAX, NODES_MAX, Roster, RosterError};
 pub use driver::Driver;
 pub use effect::{Answer, AnswerKind, Delay, Effect, Effects};
@@ -173,6 +175,12 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     #[doc(hidden)]
     fn reads_clock(_rules: &Self::Rules) -> bool {
         false
+    }
+
+    /// The part that the node with this name plays, if the protocol has parts.
+    #[doc(hidden)]
+    fn part_of(_params: &Self::Params, _name: &str) -> Option<&'static crate::system_model::Part> {
+        None
     }
 
     /// For a node that reads the clock: by how much its timer is extended instead of firing, after this many extensions.

@@ -10,6 +10,7 @@ mod connections;
 mod envelope;
 mod links;
 mod options;
+mod ordered;
 mod overrides;
 mod rng;
 mod sending;
@@ -59,6 +60,8 @@ pub struct Network<M> {
     envelopes_hash: u64,
     /// [`ENVELOPES_MAX`], or less in a test.
     pub(crate) envelopes_max: usize,
+    /// Whether datagrams keep their order on each link, and are never duplicated.
+    pub(crate) has_ordered_links: bool,
     /// Messages lost to the capacity limit or to a trap since the last step.
     lost: Vec<(Envelope<M>, Cause)>,
 }
@@ -128,6 +131,7 @@ impl<M: Clone + Hash> Network<M> {
             next_number: 0,
             envelopes_hash: 0,
             envelopes_max: ENVELOPES_MAX,
+            has_ordered_links: false,
             lost: Vec::new(),
         }
     }

@@ -30,7 +30,8 @@ impl<M: Clone + Hash> Network<M> {
             let envelope = self.envelope_of(posting, (from, to), over, content, due_ms);
             return Posted::Lost(envelope, cause);
         }
-        let is_double = rng.happens(options.duplication);
+        let is_ordered = self.has_ordered_links && over.is_none();
+        let is_double = rng.happens(options.duplication) && !is_ordered;
         let copy = is_double.then(|| content.clone());
         match self.post(posting, (from, to), over, content, rng) {
             Queued::UnderWay(id) => {
@@ -67,7 +68,8 @@ impl<M: Clone + Hash> Network<M> {
         };
         let delay_ms = least_ms + rng.between(0, options.jitter_ms);
         let due_ms = posting.now_ms.saturating_add(delay_ms);
-        let may_be_overtaken = matches!(content, Payload::Message(_)) && rng.happens(options.reordering);
+        let is_ordered = self.has_ordered_links && over.is_none();
+        let may_be_overtaken = matches!(content, Payload::Message(_)) && rng.happens(options.reordering) && !is_ordered;
         let due_ms = if may_be_overtaken {
             let extra_ms = 2 * options.latency_ms + options.jitter_ms;
             due_ms.saturating_add(rng.between(0, extra_ms))
@@ -104,6 +106,10 @@ impl<M: Clone + Hash> Network<M> {
                 Treatment::Duplicate => copies += 1,
                 Treatment::Drop => {}
             }
+        }
+        if self.keeps_order(&envelope) {
+            envelope.due_ms = self.in_order((envelope.from, envelope.to), envelope.due_ms, posting.now_ms);
+            copies = 0;
         }
         let Some(id) = self.enqueue(envelope) else { return Queued::Full };
         for _ in 0..copies {

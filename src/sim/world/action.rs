@@ -354,6 +354,14 @@ pub enum ActionError {
     /// The timer measures real elapsed time, so it cannot be held.
     #[error("This timer of {0} measures real time that other nodes rely on, so it cannot be held.")]
     Measured(String),
+    /// The protocol has ordered links, and an earlier message from the first node to the second is in flight.
+    #[doc(hidden)]
+    #[error("The protocol’s links are ordered: deliver or drop the earlier message from {0} to {1} first.")]
+    OutOfOrder(String, String),
+    /// The protocol has ordered links.
+    #[doc(hidden)]
+    #[error("The protocol’s links are ordered, so they deliver no message twice.")]
+    NoDuplicates,
     /// Both ends of a link, or a node and its contact, are the same node.
     #[error("A link needs two different nodes.")]
     OneEnd,

@@ -13,7 +13,7 @@ impl<P: Model> World<P> {
     pub(super) fn apply_external(&mut self, action: Action<P>, step: &mut Step<P>) -> Option<NodeId> {
         match action {
             Action::Drop { envelope } => {
-                let envelope = self.network.take(envelope)?;
+                let envelope = self.take_envelope(envelope)?;
                 let lost = Arrival::Lost(Cause::ByHand);
                 self.network.settle(self.posting(), &envelope, &lost, &mut self.rng);
                 step.envelope = Some(envelope.clone());
@@ -27,6 +27,7 @@ impl<P: Model> World<P> {
                 step.envelope = self.network.envelope(envelope).cloned();
                 let due_ms = step.envelope.as_ref()?.due_ms.max(self.now_ms).saturating_add(by_ms);
                 self.network.delay(envelope, due_ms);
+                self.network.hold_up_behind(envelope);
             }
             Action::Hold { node, timer } => {
                 let now_ms = self.now_ms;

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use super::disk::{Flush, Journal};
 use crate::collections::SortedMap;
 use crate::model::Model;
-use crate::node::{KeyFields, NodeId, ParamError, fingerprint_of};
+use crate::node::{KeyFields, LocalClock, NodeId, ParamError, fingerprint_of};
 
 /// The nominal clock rate, in parts per million.
 pub const CLOCK_NOMINAL: u32 = 1_000_000;
@@ -47,6 +47,7 @@ pub struct Machine<P: Model> {
     /// The message count of a pending [`CrashAfter`](super::Action::CrashAfter).
     pub(super) crash_after: Option<u32>,
     pub(super) own: Overrides,
+    pub(super) local_clock: LocalClock,
     pub(super) hash: OnceLock<u64>,
 }
 
@@ -170,6 +171,7 @@ impl<P: Model> Machine<P> {
             intact: None,
             crash_after: None,
             own: Overrides::default(),
+            local_clock: LocalClock::EXACT,
             hash: OnceLock::new(),
         }
     }
@@ -187,6 +189,12 @@ impl<P: Model> Machine<P> {
     /// The node's durable state.
     pub fn disk(&self) -> &P::Durable {
         &self.disk
+    }
+
+    /// How often the disk was replaced or lost durable writes.
+    #[doc(hidden)]
+    pub fn disk_generation(&self) -> u32 {
+        self.disk_generation
     }
 
     /// Whether the disk is corrupt, which a checksum will detect at the next start.

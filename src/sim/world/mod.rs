@@ -9,6 +9,7 @@ mod action;
 mod compat;
 mod disk;
 mod effects;
+mod fault_model;
 mod fault_weights;
 mod interventions;
 mod machine;
@@ -213,18 +214,21 @@ pub struct Begun<P: Model> {
 impl<P: Model> World<P> {
     /// A world without nodes.
     pub fn new(beginning: WorldConfig<P>) -> Self {
+        let model = P::system_model(&beginning.rules);
+        let mut network = Network::new(beginning.network);
+        network.has_ordered_links = model.has_ordered_links;
         Self {
             now_ms: 0,
             frame: 0,
             disturbed_ms: 0,
             rng: SimRng::new(beginning.seed),
-            clock_seed: P::reads_clock(&beginning.rules).then_some(beginning.seed),
+            clock_seed: (P::reads_clock(&beginning.rules) || model.has_local_clock).then_some(beginning.seed),
             horizon_ms: u64::MAX,
             roster: Arc::default(),
             machines: Vec::new(),
             timers: SortedMap::new(),
             flushes: SortedMap::new(),
-            network: Network::new(beginning.network),
+            network,
             rules: beginning.rules,
             params: beginning.params,
             disk_ms: 0,
@@ -350,6 +354,7 @@ impl<P: Model> World<P> {
         let mut ctx = Context::from_settings(node, cluster, Arc::clone(roster), self.rules.clone(), params);
         ctx.contact = machine.contact;
         ctx.clock = self.clock_seed.map(|seed| (self.now_ms, seed));
+        ctx.local_clock = machine.local_clock;
         ctx.disk_generation = machine.disk_generation;
         ctx.is_disk_slow = machine.own.disk_ms.unwrap_or(self.disk_ms) > 0 || !machine.flushes.is_empty();
         ctx.buggify = self.injector.as_ref().map(|injector| injector.buggify()).unwrap_or_default();
@@ -481,8 +486,17 @@ impl<P: Model> World<P> {
         machine
     }
 
+    /// Removes a message from the network. If it was not due yet, it no longer holds up an ordered link.
+    fn take_envelope(&mut self, id: EnvelopeId) -> Option<Envelope<P::Message>> {
+        let envelope = self.network.take(id)?;
+        if self.network.keeps_order(&envelope) && envelope.due_ms > self.now_ms {
+            self.network.update_last_due((envelope.from, envelope.to));
+        }
+        Some(envelope)
+    }
+
     fn deliver(&mut self, envelope: EnvelopeId, step: &mut Step<P>) -> Option<(NodeId, Event<P>)> {
-        let envelope = self.network.take(envelope).expect("the action was checked: its message is in flight");
+        let envelope = self.take_envelope(envelope).expect("the action was checked: its message is in flight");
         let envelope = step.envelope.insert(envelope);
         let arrival = self.network.arrival(envelope, self.is_running(envelope.to));
         self.network.settle(self.posting(), envelope, &arrival, &mut self.rng);

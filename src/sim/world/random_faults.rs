@@ -282,7 +282,7 @@ impl FaultInjector {
         self.faults.next_ms = now_ms.saturating_add(self.faults.rng.between(least_ms, most_ms).max(1));
         let drawn = (0..DRAWS_MAX).find_map(|_| {
             let fault = self.faults.draw()?;
-            self.faults.action_of(world, fault).filter(|action| world.check(action).is_ok())
+            self.faults.action_of(world, fault).filter(|action| world.check(action).is_ok() && !world.spares(action))
         });
         if let Some(Action::Switch { rule, on }) = drawn {
             match self.switched.iter_mut().find(|known| known.rule == rule) {

@@ -1,13 +1,16 @@
 //! The nodes' timers: setting and cancelling them, clock rates, and timers that the rules leave idle.
 
-use super::{Action, TimerState, World};
+use super::{Action, CLOCK_NOMINAL, TimerState, World};
 use crate::model::Model;
 use crate::node::{Delay, NodeId};
 
 impl<P: Model> World<P> {
     pub(super) fn set_timer(&mut self, node: NodeId, timer: P::Timer, after: Delay) {
         let drawn_ms = self.rng.between(after.min_ms.into(), after.max_ms.into());
-        let total_ms = self.machine(node).map_or(drawn_ms, |machine| machine.own.on_clock(drawn_ms));
+        let mut total_ms = self.machine(node).map_or(drawn_ms, |machine| machine.own.on_clock(drawn_ms));
+        if self.clock_seed.is_some() && self.machine(node).is_some_and(|machine| machine.own.clock != CLOCK_NOMINAL) {
+            total_ms += self.rounding_ms();
+        }
         let due_ms = self.now_ms.saturating_add(total_ms);
         let number = self.network.number();
         let idle_ms = P::rests(&self.rules, &timer).then_some(total_ms);
@@ -18,6 +21,12 @@ impl<P: Model> World<P> {
         if idle_ms.is_none() {
             self.timers.insert((due_ms, number), (node, timer));
         }
+    }
+
+    /// What is added to a duration that was rounded down for a clock's rate. A node that can read its clock must not
+    /// see a timer fire before its time.
+    fn rounding_ms(&self) -> u64 {
+        self.system_model().has_local_clock.into()
     }
 
     pub(super) fn cancel_timer(&mut self, node: NodeId, timer: &P::Timer) {
@@ -54,12 +63,15 @@ impl<P: Model> World<P> {
 
     pub(super) fn set_clock(&mut self, node: NodeId, speed: u32) {
         let (now_ms, is_running) = (self.now_ms, self.is_running(node));
+        let rounding_ms = self.rounding_ms();
         let machine = self.machine_mut(node);
         let before = std::mem::replace(&mut machine.own.clock, speed);
+        machine.local_clock.set_rate(now_ms, speed);
         let mut moved = Vec::new();
         for (timer, timer_state) in machine.timers.iter_mut() {
             let was = (timer_state.due_ms, timer_state.number);
             timer_state.rescale(now_ms, before, speed);
+            timer_state.due_ms = timer_state.due_ms.saturating_add(rounding_ms);
             if is_running && timer_state.runs() {
                 moved.push((was, (timer_state.due_ms, timer_state.number), timer.clone()));
             }

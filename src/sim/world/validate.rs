@@ -31,6 +31,10 @@ impl<P: Model> World<P> {
                     Action::Deliver { .. } if self.network.waits(envelope) => {
                         Err(ActionError::Paused(name_of(envelope.to)))
                     }
+                    Action::Deliver { .. } if self.network.is_held_up(envelope) => {
+                        Err(ActionError::OutOfOrder(name_of(envelope.from), name_of(envelope.to)))
+                    }
+                    Action::Duplicate { .. } if self.network.keeps_order(envelope) => Err(ActionError::NoDuplicates),
                     Action::Drop { .. } if matches!(envelope.content, Payload::Refuse) => {
                         Err(ActionError::OwnWait(name_of(envelope.to)))
                     }
@@ -140,6 +144,7 @@ impl<P: Model> World<P> {
                 [trap.from, trap.to].into_iter().flatten().try_for_each(|node| machine_of(node).map(drop))?;
                 match trap.what {
                     _ if trap.nth.is_some_and(|nth| !(1..=COUNTED_MAX).contains(&nth)) => Err(ActionError::BadCount),
+                    Treatment::Duplicate if self.network.has_ordered_links => Err(ActionError::NoDuplicates),
                     Treatment::Delay { by_ms } if by_ms > DELAY_MS_MAX => Err(ActionError::TooLate(DELAY_MS_MAX)),
                     _ if self.network.traps().len() >= TRAPS_MAX => Err(ActionError::TooManyTraps),
                     _ => Ok(()),

@@ -111,7 +111,7 @@ impl Alternatives {
 /// Everything that can happen next, and the requests that clients may send.
 fn list(Start { scenario, seed, config, .. }: &Start) -> Result<(Vec<Alternative>, Vec<String>), Diagnostic> {
     let point = StartPoint::<Erased>::new(scenario, *seed, config)?;
-    let question = point.question(config, true)?;
+    let (question, _) = point.question(config, true)?;
     let roster = point.timeline.world().roster();
     let requests = question.requests.iter().map(|request| Erased::write_request(request, roster)).collect();
     let actions = enabled_actions(point.timeline.here(), question).map_err(plain)?;

@@ -10,6 +10,7 @@ use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario};
+use crate::system_model::FaultSet;
 
 /// A search that injects faults and requests into a timed run.
 pub trait FaultInjector {
@@ -24,6 +25,12 @@ pub trait FaultInjector {
 
     /// What it has found so far.
     fn finds(&self) -> &Findings;
+
+    /// The faults that it has injected so far.
+    #[doc(hidden)]
+    fn injected(&self) -> FaultSet {
+        FaultSet::NONE
+    }
 }
 
 /// Plays a scenario, and injects faults during the `window_ms` after its end.
@@ -47,18 +54,19 @@ pub(super) fn inject_faults_from(
     window_ms: u64,
 ) -> Result<(Box<dyn FaultInjector>, Injection), Diagnostic> {
     let properties = point.properties(config, |kind| kind != PropertyKind::Availability)?;
-    let requests = point.requests(&config.requests)?;
-    let roster = point.timeline.world().roster();
+    let mut plan = Plan { window_ms, ..Plan::new(properties.clone()) };
+    let list = point.request_list(&config.requests, plan.sampled_max as u64)?;
+    let world = point.timeline.world();
     let injection = Injection {
         window_ms,
-        requests: requests.iter().map(|request| Erased::write_request(request, roster)).collect(),
-        properties: properties.clone(),
+        requests: list.all.iter().map(|request| Erased::write_request(request, world.roster())).collect(),
+        request_forms: list.forms,
+        properties,
+        is_restricted: world.system_model().excluded != FaultSet::NONE || !world.system_model().parts.is_empty(),
     };
-    let plan = Plan { requests, window_ms, ..Plan::new(properties) };
+    plan.requests = list.all;
     let mut interventions = Interventions::new(point.timeline.here(), plan).map_err(plain)?;
-    if !crate::lab::fault_kinds::is_timely(point.scenario.info()?, "pause") {
-        interventions.forbid_pauses();
-    }
+    interventions.set_request_rows(list.rows);
     Ok((Box::new(Injector { point, interventions, finds: Findings::default() }), injection))
 }
 
@@ -89,6 +97,10 @@ impl<P: Presentation> FaultInjector for Injector<P> {
 
     fn finds(&self) -> &Findings {
         &self.finds
+    }
+
+    fn injected(&self) -> FaultSet {
+        self.interventions.injected()
     }
 }
 

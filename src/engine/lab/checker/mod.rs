@@ -16,6 +16,7 @@ mod knowledge;
 mod lanes;
 mod query;
 mod report;
+mod requests;
 mod search;
 mod searcher;
 mod shares;

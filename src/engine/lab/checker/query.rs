@@ -3,6 +3,7 @@
 use serde::Deserialize;
 
 use super::config::SearchConfig;
+use super::requests::{FRESH, NODE};
 use crate::check::{BYTES_MAX, Budget, Scope};
 use crate::erased::Erased;
 use crate::model::Model;
@@ -159,7 +160,11 @@ impl Query {
         let info = scenario.info()?;
         let roster = scenario.cast(&Roster::default());
         let source = if *opening == USER_SCRIPT { info.openings.first() } else { None };
-        let is_valid = |words: &&&str| info.check_request(&words.split(' ').collect::<Vec<_>>(), &roster).is_ok();
+        let any_node = roster.ids().next().map_or("", |node| roster.name(node));
+        let is_valid = |words: &&&str| {
+            let words = words.replace(NODE, any_node).replace(FRESH, "1");
+            info.check_request(&words.split(' ').collect::<Vec<_>>(), &roster).is_ok()
+        };
         let asks = source.unwrap_or(opening).asks.iter().filter(|words| source.is_none() || is_valid(words));
         let asks = asks.map(|words| (*words).to_owned());
         let config = SearchConfig {

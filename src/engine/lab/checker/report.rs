@@ -8,6 +8,7 @@ use super::status::{Ending, SearchStatus};
 use crate::check::{STEPS_MAX, Scope};
 use crate::node::write_duration_ms;
 use crate::scenario::Fix;
+use crate::system_model::{FaultKind, FaultSet};
 
 /// The singular and plural name of each budget, in the order of `Budget::ALL`.
 const BUDGET_NAMES: [(&str, &str); 6] = [
@@ -39,6 +40,8 @@ pub struct Report {
     pub injection: Option<Injection>,
     /// The random timed runs, if the result rests on them.
     pub sampling: Option<Sampling>,
+    /// Without a counterexample, the kinds of faults that no strategy has tried, by their words in scripts.
+    pub untried: Vec<&'static str>,
     /// The random walks beyond the bounds, if the result rests on them.
     #[doc(hidden)]
     #[serde(skip)]
@@ -83,6 +86,8 @@ pub struct StartState {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntBounds"))]
 #[non_exhaustive]
 pub struct Bounds {
+    /// The size of the cluster.
+    pub nodes: usize,
     /// The most steps of each kind. Deliveries are not limited.
     pub budgets: Vec<(String, u8)>,
     /// The only requests that clients send.
@@ -96,6 +101,13 @@ pub struct Bounds {
     /// For a plug-in, a sentence that says how states are told apart.
     #[serde(skip)]
     pub state_identity: Option<&'static str>,
+    #[serde(skip)]
+    pub(super) deliveries: &'static str,
+    #[serde(skip)]
+    pub(super) lost_disks_max: u8,
+    /// The requests with `{n}` for their values, if those never repeat.
+    #[serde(skip)]
+    pub(super) request_forms: Vec<String>,
 }
 
 /// What systematic fault injection covers.
@@ -110,6 +122,23 @@ pub struct Injection {
     pub requests: Vec<String>,
     /// The properties that are checked.
     pub properties: Vec<&'static str>,
+    /// The requests with `{n}` for their values, if those never repeat.
+    #[serde(skip)]
+    pub(super) request_forms: Vec<String>,
+    /// Whether the protocol's model rules out some steps.
+    #[serde(skip)]
+    pub(super) is_restricted: bool,
+}
+
+/// What a report says besides the status of a search.
+#[derive(Default)]
+pub(super) struct Caveats<'a> {
+    /// Why there was no exhaustive search.
+    pub skipped: Option<&'a str>,
+    /// Why a complete one proves nothing.
+    pub vacuity: Option<&'a str>,
+    pub tried: FaultSet,
+    pub excluded: FaultSet,
 }
 
 /// What random timed runs have covered.
@@ -131,11 +160,14 @@ pub struct Sampling {
 impl Report {
     /// The report of an exhaustive search from the end of a script.
     pub fn of(searcher: &dyn Searcher, scope: Scope) -> Self {
-        Self { bounds: searcher.bounds(), ..Self::default() }.describe(
-            &SearchStatus::of(searcher, scope),
-            &Fix::default(),
-            None,
-        )
+        let caveats = Caveats {
+            skipped: None,
+            vacuity: searcher.vacuity(),
+            tried: searcher.tried(),
+            excluded: searcher.excluded(),
+        };
+        let report = Self { bounds: searcher.bounds(), ..Self::default() };
+        report.describe(&SearchStatus::of(searcher, scope), &Fix::default(), &caveats)
     }
 
     /// The summary and the details as one line.
@@ -143,8 +175,8 @@ impl Report {
         format!("{} {}", self.summary, self.details.join(" "))
     }
 
-    /// Fills in the text. `skipped` says why there was no exhaustive search.
-    pub(super) fn describe(mut self, known: &SearchStatus, fix: &Fix, skipped: Option<&str>) -> Self {
+    /// Fills in the text.
+    pub(super) fn describe(mut self, known: &SearchStatus, fix: &Fix, caveats: &Caveats<'_>) -> Self {
         let is_reach = self.bounds.as_ref().is_some_and(|bounds| !bounds.reach.is_empty());
         let mut details = vec![self.start.describe(known.found.is_some())];
         if !self.other_rules.is_empty() {
@@ -154,7 +186,7 @@ impl Report {
             details.extend(bounds.describe());
             details.push(coverage(known, known.moves - self.wide_walks.map_or(0, |wide| wide.moves)));
         }
-        details.extend(skipped.map(|reason| format!("Exhaustive search: not run. {reason}")));
+        details.extend(caveats.skipped.map(|reason| format!("Exhaustive search: not run. {reason}")));
         details.extend(self.wide_walks.map(|WideWalks { moves, nodes_max }| {
             let moves = count(moves, "move", "moves");
             let nodes = count(nodes_max as u64, "node", "nodes");
@@ -166,6 +198,11 @@ impl Report {
         if known.found.is_none() && known.later_openings > 0 {
             let states = count(known.later_openings as u64, "more start state", "more start states");
             details.push(format!("Also tried: {states} of the protocol. Nothing is proved about those."));
+        }
+        if known.found.is_none() {
+            let untried = FaultSet::ALL.without(caveats.tried.without(caveats.excluded));
+            self.untried = untried.iter().map(FaultKind::word).collect();
+            details.extend(describe_untried(untried, caveats.excluded));
         }
         let restored = if fix.len() == 1 { "the rule restored" } else { "the rules restored" };
         if known.found.as_ref().is_some_and(|found| !found.script.contains("broken, fixed "))
@@ -183,7 +220,12 @@ impl Report {
             details
                 .push(format!("Unrelated violation: {property} fails after {length} even with {restored} ({runs})."));
         }
-        self.summary = summary(known, is_reach);
+        self.summary = match caveats.vacuity {
+            Some(why) if matches!(known.ending, Ending::None | Ending::NothingToSee) => {
+                format!("No counterexample found, but nothing is proved: {why}.")
+            }
+            _ => summary(known, is_reach, self.bounds.as_ref().map(|bounds| bounds.nodes)),
+        };
         self.details = details;
         self
     }
@@ -215,12 +257,21 @@ impl Bounds {
     fn describe(&self) -> Vec<String> {
         let budgets = self.budgets.iter().zip(BUDGET_NAMES);
         let budgets: Vec<String> = budgets.map(|((_, most), (one, many))| count((*most).into(), one, many)).collect();
+        let disks = match self.lost_disks_max {
+            0 => String::new(),
+            most => format!(" The crashes may lose {}.", count(most.into(), "disk", "disks")),
+        };
         let mut lines = vec![format!(
-            "Bounds: at most {}; any deliveries. Time stands still, so no other timer fires.",
-            budgets.join(", ")
+            "Bounds: at most {}; {}.{disks} Time stands still, so no other timer fires.",
+            budgets.join(", "),
+            self.deliveries
         )];
         match (self.requests.as_slice(), self.is_ordered) {
             ([], _) => {}
+            _ if !self.request_forms.is_empty() => {
+                let forms = quoted(&self.request_forms, " or ");
+                lines.push(format!("Requests: only {forms}, in any order and repeatedly, each time with a new {{n}}."));
+            }
             ([request], _) => lines.push(format!("Requests: only “{request}”.")),
             (all, true) => lines.push(format!("Requests: only {}, in this order.", quoted(all, ", then "))),
             (all, false) => lines.push(format!("Requests: only {}, in any order and repeatedly.", quoted(all, " or "))),
@@ -241,13 +292,15 @@ impl Injection {
             0 => String::new(),
             most => format!(", including all with up to {}", steps(most)),
         };
-        let requests = match self.requests.as_slice() {
+        let within = if self.is_restricted { ", unless the protocol excludes it" } else { "" };
+        let requests = if self.request_forms.is_empty() { &self.requests } else { &self.request_forms };
+        let requests = match requests.as_slice() {
             [] => String::new(),
             all => format!(", or the request {}", quoted(all, " or ")),
         };
         format!(
             "Fault injection: {runs}{complete}. A step comes in the first {} and is a crash, restart, leave, pause, \
-             resume, two-way cut or heal, a dropped, delayed or duplicated message, an early timeout{requests}. \
+             resume, two-way cut or heal, a dropped, delayed or duplicated message, an early timeout{requests}{within}. \
              Checked: {}.",
             write_duration_ms(self.window_ms),
             self.properties.join(", ")
@@ -269,7 +322,7 @@ impl Sampling {
 impl SearchStatus {
     /// The result with its scope, requests and start state, as one line. A [`Report`] says more.
     pub fn summary(&self) -> String {
-        let mut line = format!("{} Bounds: {}.", summary(self, false), self.scope);
+        let mut line = format!("{} Bounds: {}.", summary(self, false, None), self.scope);
         if !self.requests.is_empty() {
             line += &format!(" Requests: only {}.", quoted(&self.requests, ", "));
         }
@@ -280,7 +333,16 @@ impl SearchStatus {
     }
 }
 
-fn summary(known: &SearchStatus, is_reach: bool) -> String {
+/// Says which of the faults that were never tried the protocol excludes.
+fn describe_untried(untried: FaultSet, excluded: FaultSet) -> Vec<String> {
+    let list = |kinds: FaultSet| kinds.iter().map(FaultKind::plural).collect::<Vec<_>>().join(", ");
+    let groups = [("Never tried", untried.without(excluded)), ("Excluded by the protocol", excluded)];
+    let groups = groups.into_iter().filter(|(_, kinds)| *kinds != FaultSet::NONE);
+    groups.map(|(label, kinds)| format!("{label}: {}.", list(kinds))).collect()
+}
+
+/// `nodes` is the size of the cluster that the exhaustive search had.
+fn summary(known: &SearchStatus, is_reach: bool, nodes: Option<usize>) -> String {
     let length = known.found.as_ref().map_or(0, |found| found.lines.len() as u64);
     let (what, noun) = match known.found.as_ref().and_then(|found| found.property) {
         Some(property) => (format!("{property} is violated"), "counterexample"),
@@ -293,7 +355,12 @@ fn summary(known: &SearchStatus, is_reach: bool) -> String {
         Ending::Shortest => format!("{found} This is the shortest {noun} within the bounds."),
         Ending::Fewest => format!("{found} No counterexample has fewer injected steps."),
         Ending::Short => format!("{found} A shorter {noun} may exist."),
-        Ending::None => format!("{none} within the bounds."),
+        Ending::None => match nodes {
+            Some(nodes) => {
+                format!("{none} within the bounds, on a cluster of {}.", count(nodes as u64, "node", "nodes"))
+            }
+            None => format!("{none} within the bounds."),
+        },
         Ending::NothingToSee => {
             format!("{none} within the bounds, but they are too tight for the cluster to do any work.")
         }

@@ -14,7 +14,7 @@ use std::rc::Rc;
 use super::explorer::{Explorer, Found};
 use super::lanes::{self, Lanes};
 use super::query::{Query, Relevance, Start};
-use super::report::{Report, describe_limits};
+use super::report::{Caveats, Report, describe_limits};
 use super::shares::{Shares, Strategy};
 use super::start_point::StartPoint;
 use super::start_search::{Effort, StartSearch, merges_states, narrow, step_cost};
@@ -22,9 +22,11 @@ use super::status::{Ending, SearchStatus};
 use super::wide::Wide;
 use crate::check::Tuning;
 use crate::info::{PropertyKind, ProtocolInfo};
+use crate::lab::fault_kinds::depends_on_time;
 use crate::lab::timing_note;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
+use crate::system_model::FaultSet;
 
 /// The events that the explorer plays in a slice: few while the systematic strategies are likely to succeed, and many
 /// after `SYSTEMATIC_SLICES`. They find nearly all of their counterexamples for the built-in protocols by then.
@@ -45,8 +47,9 @@ const FIRST_TURN: u32 = 30;
 const SLICES_MIN: u32 = 40;
 /// The default limit on states for a plug-in, before it is divided by the cost of its steps.
 const PLUGIN_STATES_MAX: u64 = 20_000_000;
-/// The default limit on the moves of wide walks.
+/// The default limit on the moves of wide walks; and that for a protocol that depends on time, of which they see little.
 const WIDE_MOVES_MAX: u64 = 1_000_000;
+const TIMELESS_MOVES_MAX: u64 = 50_000;
 /// A plug-in's shares of time; then those where only timed runs can judge a property, where only they fire its timers,
 /// and where its states do not merge.
 const WEIGHTS: [u64; 3] = [2, 12, 2];
@@ -59,6 +62,9 @@ const GRACE_US: u64 = 200_000;
 const PROOF_US: u64 = 600_000;
 /// The least that a slice counts, even if it calls no plug-in.
 const SLICE_US_MIN: u64 = 200;
+/// What the simulator takes for an event of a timed run, and a walk for a move, besides the calls of the plug-in.
+const EVENT_US: u64 = 5;
+const MOVE_US: u64 = 2;
 /// Lanes count after this much work, so that a short search has the same result with any number of them.
 const LANES_DELAY_US: u64 = 1_500_000;
 
@@ -142,18 +148,25 @@ impl Search {
         if explorer.is_none() && searches[0].searcher.is_none() && searches[0].injector.is_none() {
             return Err(Diagnostic::plain("Only timed runs can check these properties, and they are switched off."));
         }
+        let needs_time = depends_on_time(first.scenario.info()?);
+        let moves_max = query.moves.unwrap_or(if needs_time { TIMELESS_MOVES_MAX } else { WIDE_MOVES_MAX });
         let wide = if loaded.is_some() && is_unbounded(query) && effort.moves > 0 {
             narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
-                .and_then(|config| Wide::new(query, starts(), &config, query.moves.unwrap_or(WIDE_MOVES_MAX)))
+                .and_then(|config| Wide::new(query, starts(), &config, moves_max))
         } else {
             None
         };
         let has_liveness = first.scenario.info()?.properties.iter().any(|it| it.kind != PropertyKind::Safety);
-        let shares = loaded.map(|loaded| match loaded.drift_percent() {
-            _ if !merges_states(&first.scenario) => Shares::new(UNMERGED_WEIGHTS),
-            Some(_) => Shares::new(TIMING_WEIGHTS),
-            None if has_liveness => Shares::new(LIVENESS_WEIGHTS),
-            None => Shares::new(WEIGHTS),
+        let shares = loaded.map(|_| {
+            Shares::new(if !merges_states(&first.scenario) {
+                UNMERGED_WEIGHTS
+            } else if needs_time {
+                TIMING_WEIGHTS
+            } else if has_liveness {
+                LIVENESS_WEIGHTS
+            } else {
+                WEIGHTS
+            })
         });
         let protocol = first.scenario.module.protocol;
         let turn = (0, FIRST_TURN);
@@ -272,7 +285,7 @@ impl Search {
     fn advance_by_share(&mut self, strategy: Strategy) {
         let plugin = self.info().loaded.clone().expect("only a plug-in has shares");
         let was_sampling = plugin.set_sampling(strategy != Strategy::Systematic);
-        let before_us = plugin.work_us();
+        let before_us = plugin.work_us() + self.own_work_us();
         let is_refining = self.sampled().is_some() || self.searches[0].has_result();
         let progress = match (strategy, &mut self.wide, &mut self.explorer) {
             (Strategy::Wide, Some(wide), _) => {
@@ -290,7 +303,8 @@ impl Search {
             }
         };
         plugin.set_sampling(was_sampling);
-        let spent_us = plugin.work_us() - before_us + SLICE_US_MIN;
+        // Strategies that are dropped after a counterexample take their counts with them.
+        let spent_us = (plugin.work_us() + self.own_work_us()).saturating_sub(before_us) + SLICE_US_MIN;
         if let Some(shares) = &mut self.shares {
             shares.charge(strategy, spent_us, progress);
         }
@@ -305,6 +319,22 @@ impl Search {
                 self.sample_only();
             }
         }
+    }
+
+    /// An estimate of the time that the strategies have spent outside the plug-in.
+    fn own_work_us(&self) -> u64 {
+        let injected: u64 = self.searches.iter().map(StartSearch::events).sum();
+        let events = injected + self.explorer.as_ref().map_or(0, Explorer::events);
+        EVENT_US * events + MOVE_US * self.wide.as_ref().map_or(0, Wide::moves)
+    }
+
+    /// The faults that any strategy has tried.
+    fn tried(&self) -> FaultSet {
+        let mut tried = FaultSet::NONE;
+        self.searches.iter().for_each(|search| tried.add(search.tried()));
+        self.wide.iter().for_each(|wide| tried.add(wide.tried()));
+        self.explorer.iter().for_each(|explorer| tried.add(explorer.tried));
+        tried
     }
 
     /// Returns the number of slices of all start states.
@@ -406,13 +436,13 @@ impl Search {
             report.start = found.start.clone();
             report.other_rules = found.altered.iter().flat_map(|cluster| cluster.switches(self.info())).collect();
         }
-        let skipped = if is_found { None } else { search.skipped.as_deref() };
-        let mut report = report.describe(&known, &search.point.fix, skipped);
-        if let Some(why) = search.vacuity()
-            && known.ending == Ending::NothingToSee
-        {
-            report.summary = format!("No counterexample found, but nothing is proved: within the bounds {why}.");
-        }
+        let caveats = Caveats {
+            skipped: if is_found { None } else { search.skipped.as_deref() },
+            vacuity: search.vacuity(),
+            tried: self.tried(),
+            excluded: self.info().system_model().excluded,
+        };
+        let mut report = report.describe(&known, &search.point.fix, &caveats);
         report.details.extend(match &known.found {
             Some(found) => found.property.and_then(|_| {
                 timing_note::of_steps(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())

@@ -5,11 +5,14 @@ use std::rc::Rc;
 
 use super::config::{Findings, SearchConfig};
 use super::report::Bounds;
+use super::requests::sent_in;
 use super::start_point::{StartPoint, TimedStep, Violation, plain};
 use crate::check::{Budget, Conclusion, DeepeningSearch, RandomSearch, Reduction, Scope, SearchProgress, Tuning};
 use crate::erased::Erased;
+use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario};
+use crate::system_model::{FaultKind, FaultSet};
 
 /// A walk that is up to this many steps longer than the best counterexample may still shrink below it.
 const SPARE_LINES: usize = 2;
@@ -45,10 +48,22 @@ pub trait Searcher {
         None
     }
 
-    /// Whether any step within the bounds has given the invariants something new to judge.
+    /// Why a complete search within the bounds proves nothing, if that is so.
     #[doc(hidden)]
-    fn has_news(&self) -> bool {
-        true
+    fn vacuity(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// The faults that its steps so far stand for.
+    #[doc(hidden)]
+    fn tried(&self) -> FaultSet {
+        FaultSet::NONE
+    }
+
+    /// The faults that the protocol's model excludes.
+    #[doc(hidden)]
+    fn excluded(&self) -> FaultSet {
+        FaultSet::NONE
     }
 
     /// Sets the threads and reductions of the exhaustive search; the default is [`Tuning::default`]. Call it before the
@@ -70,20 +85,22 @@ pub(super) fn search_from(
     config: &SearchConfig,
     is_ordered: bool,
 ) -> Result<Box<dyn Searcher>, Diagnostic> {
-    let question = point.question(config, is_ordered)?;
+    let (question, list) = point.question(config, is_ordered)?;
+    let config = SearchConfig { scope: question.scope, ..config.clone() };
     let roster = point.timeline.world().roster();
     let requests = question.requests.iter().map(|request| Erased::write_request(request, roster)).collect();
     let properties = question.properties.clone();
     let mut exhaustive = DeepeningSearch::new(point.timeline.here(), question.clone()).map_err(plain)?;
     let mut walks = RandomSearch::new(point.timeline.here(), question, 1).map_err(plain)?;
     if !is_ordered {
-        exhaustive.allow_any_request_order();
-        walks.allow_any_request_order();
+        exhaustive.set_request_rows(list.rows);
+        walks.set_request_rows(list.rows);
     }
     let mut searcher = Box::new(Untimed {
         point,
-        config: config.clone(),
+        config,
         requests,
+        request_forms: list.forms,
         properties,
         is_ordered,
         exhaustive,
@@ -101,6 +118,7 @@ struct Untimed<P: Presentation> {
     config: SearchConfig,
     /// The question's requests, as in a script.
     requests: Vec<String>,
+    request_forms: Vec<String>,
     properties: Vec<&'static str>,
     is_ordered: bool,
     exhaustive: DeepeningSearch<P>,
@@ -157,8 +175,40 @@ impl<P: Presentation> Searcher for Untimed<P> {
         &self.finds
     }
 
-    fn has_news(&self) -> bool {
-        self.exhaustive.has_news()
+    fn vacuity(&self) -> Option<&'static str> {
+        let info = self.point.scenario.info().ok().filter(|_| self.config.reach.is_empty())?;
+        let model = info.system_model();
+        let is_own = |id| !info.workload.robust_properties.contains(id);
+        let has_invariant = info.properties.iter().any(|it| it.kind == PropertyKind::Safety && is_own(&it.id));
+        let takes_values = info.requests.iter().any(|form| form.line.replace("{node}", "").contains('{'));
+        let requests = self.requests.len().min(self.config.scope.of(Budget::Requests).into());
+        let is_plugin = info.loaded.is_some();
+        if is_plugin && !has_invariant {
+            Some("the protocol has no invariant, so the search could only have found a step that fails")
+        } else if is_plugin && !self.exhaustive.has_news() && !self.exhaustive.has_timed_timers() {
+            Some("within the bounds no step changes what the invariants see. Raise --timers or --requests")
+        } else if is_plugin && takes_values && requests < 2 && sent_in(&self.point.timeline).next().is_none() {
+            Some(
+                "within the bounds there are no two different requests that could conflict. Raise --requests, or add \
+                 a --request",
+            )
+        } else if self.exhaustive.has_timed_timers() || model.has_timing {
+            Some("the protocol depends on time, which stands still in the exhaustive search")
+        } else if is_plugin && self.exhaustive.has_free_timers() && self.config.scope.of(Budget::Timers) == 0 {
+            Some("within the bounds none of the protocol's timers can fire. Raise --timers")
+        } else {
+            None
+        }
+    }
+
+    fn tried(&self) -> FaultSet {
+        let mut tried = self.exhaustive.tried();
+        tried.add(self.walks.tried());
+        tried
+    }
+
+    fn excluded(&self) -> FaultSet {
+        self.point.timeline.world().system_model().excluded
     }
 
     fn tune(&mut self, mut tuning: Tuning) {
@@ -179,7 +229,16 @@ impl<P: Presentation> Searcher for Untimed<P> {
             requests_max = requests.len() as u8;
         }
         let steps = |budget| if budget == Budget::Requests { requests_max } else { scope.of(budget) };
+        let model = self.point.timeline.world().system_model();
         Some(Bounds {
+            nodes: self.point.timeline.world().roster().len(),
+            deliveries: match (model.excluded.contains(FaultKind::Delay), model.has_ordered_links) {
+                (true, _) => "any deliveries, in the order in which the messages were sent",
+                (_, true) => "any deliveries that keep the order of each link",
+                _ => "any deliveries",
+            },
+            lost_disks_max: model.lost_disks_max,
+            request_forms: if requests_max == 0 { Vec::new() } else { self.request_forms.clone() },
             budgets: Budget::ALL.map(|budget| (budget.word().to_owned(), steps(budget))).into(),
             requests,
             is_ordered: self.is_ordered,
@@ -220,6 +279,8 @@ impl<P: Presentation> Untimed<P> {
         let Some(mut lines) = lines else { return };
         let violation = property.map(|property| Violation { property, end_ms: None });
         match violation {
+            // The script may have to begin a millisecond later, which a node that reads its clock can tell.
+            Some(violation) if !self.point.violates(&lines, violation) => return,
             Some(violation) if !self.point.blames_rules(&lines, violation, &mut self.finds) => return,
             // A script identifies a message by its kind and not by its contents, so its lines shrink further than the
             // moves did.

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use super::config::{BranchPoint, Counterexample, Findings, ScheduleLine, SearchConfig};
 use super::goal::Reach;
 use super::report::StartState;
+use super::requests::{RequestList, used_value_max};
 use crate::check::{Budget, CheckError, Goal, Question, Scope, fails, shrink};
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::lab::words::explain;
@@ -16,6 +17,7 @@ use crate::node::{Finding, write_duration_ms};
 use crate::scenario::{
     Diagnostic, Fix, Scenario, ScriptCursor, measure, play, play_up_to, read_with, write_action, write_script,
 };
+use crate::system_model::FaultKind;
 use crate::timeline::{Cursor, Timeline};
 use crate::world::Action;
 
@@ -32,6 +34,8 @@ pub(super) struct StartPoint<P: Presentation> {
     pub fixed: Option<Cursor<P>>,
     /// Whether a counterexample counts only if, with the fix, all its steps are possible and the property is checked.
     pub must_replay_with_fix: bool,
+    /// The largest number in the requests that lead here.
+    pub used_value_max: u64,
 }
 
 /// A step's time in milliseconds, and its script line.
@@ -52,7 +56,9 @@ impl<P: Presentation> StartPoint<P> {
             Some(frame) => play_up_to(scenario, seed, frame)?,
             None => (play(scenario, seed)?.timeline, scenario.clone()),
         };
-        let mut point = Self { scenario, seed, timeline, fix, fixed: None, must_replay_with_fix: false };
+        let used_value_max = used_value_max(&timeline);
+        let mut point =
+            Self { scenario, seed, timeline, fix, fixed: None, must_replay_with_fix: false, used_value_max };
         point.fixed = (!point.fix.is_empty()).then(|| point.apply_fix(config.frame)).transpose()?;
         Ok(point)
     }
@@ -91,9 +97,30 @@ impl<P: Presentation> StartPoint<P> {
         Ok(run)
     }
 
-    /// The question for the untimed searches.
-    pub fn question(&self, config: &SearchConfig, is_ordered: bool) -> Result<Question<P>, Diagnostic> {
-        let SearchConfig { scope, first, lines_max, bytes_max, .. } = *config;
+    /// The scope without the kinds of steps that the protocol's model excludes.
+    pub fn within_model(&self, mut scope: Scope) -> Scope {
+        let model = self.timeline.world().system_model();
+        let kinds = [
+            (Budget::Timers, FaultKind::Force),
+            (Budget::Crashes, if model.lost_disks_max > 0 { FaultKind::Wipe } else { FaultKind::Crash }),
+            (Budget::Restarts, FaultKind::Restart),
+            (Budget::Duplicates, FaultKind::Duplicate),
+            (Budget::Links, FaultKind::Cut),
+        ];
+        for (budget, _) in kinds.into_iter().filter(|(_, kind)| model.excluded.contains(*kind)) {
+            scope = scope.with(budget, 0).expect("no scope is too small");
+        }
+        scope
+    }
+
+    /// The question for the untimed searches, and its requests.
+    pub fn question(
+        &self,
+        config: &SearchConfig,
+        is_ordered: bool,
+    ) -> Result<(Question<P>, RequestList<P>), Diagnostic> {
+        let SearchConfig { first, lines_max, bytes_max, .. } = *config;
+        let scope = self.within_model(config.scope);
         let reach = (!config.reach.is_empty()).then(|| Reach::read(&self.timeline, &config.reach)).transpose()?;
         let properties = match &reach {
             Some(reach) => reach.properties(self.timeline.world()),
@@ -113,9 +140,13 @@ impl<P: Presentation> StartPoint<P> {
         }
         wanted.extend(missing);
         let goal = reach.map(|reach| Rc::new(reach) as Rc<dyn Goal<P>>);
-        let mut requests = self.requests(&wanted)?;
-        requests.truncate(requests_max);
-        Ok(Question { scope, goal, requests, first, lines_max, bytes_max, ..Question::new(properties) })
+        let list = if is_ordered || budget == 0 {
+            RequestList::fixed(self.requests(&wanted)?.into_iter().take(requests_max).collect())
+        } else {
+            self.request_list(&wanted, budget as u64)?
+        };
+        let requests = list.all.clone();
+        Ok((Question { scope, goal, requests, first, lines_max, bytes_max, ..Question::new(properties) }, list))
     }
 
     /// The properties that the configuration names, or else all of an accepted kind that still hold.
@@ -153,22 +184,6 @@ impl<P: Presentation> StartPoint<P> {
         Ok(all)
     }
 
-    /// Parses requests. An empty list gives the protocol's examples.
-    pub fn requests(&self, wanted: &[String]) -> Result<Vec<P::Request>, Diagnostic> {
-        let read = |words: &str| {
-            let words: Vec<&str> = words.split_whitespace().collect();
-            P::read_request(self.timeline.world().rules(), &words, self.timeline.world().roster())
-                .map_err(Diagnostic::plain)
-        };
-        if wanted.is_empty() {
-            // An example may name a node that does not exist.
-            let examples =
-                self.scenario.info()?.requests.iter().map(|form| form.example).filter(|example| !example.is_empty());
-            return Ok(examples.filter_map(|example| read(example).ok()).collect());
-        }
-        wanted.iter().map(|words| read(words)).collect()
-    }
-
     // ---- lines ----
 
     /// The script lines for timed actions.
@@ -197,10 +212,10 @@ impl<P: Presentation> StartPoint<P> {
         entries.take_while(|entry| entry.at_ms == at_ms).any(|entry| entry.line.is_none())
     }
 
-    /// Takes a step, if it is possible.
+    /// Takes a step, if it is possible and within the protocol's model. Shrinking therefore stays within it too.
     pub fn take(&self, run: &mut Cursor<P>, (at_ms, words): &TimedStep) -> Option<Action<P>> {
         run_until(run, *at_ms);
-        let action = self.scenario.read_line(run.world(), words).ok()?;
+        let action = self.scenario.read_line(run.world(), words).ok().filter(|it| run.world().tolerates(it))?;
         run.take(*at_ms, action.clone()).ok().map(|()| action)
     }
 

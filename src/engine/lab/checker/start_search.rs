@@ -10,10 +10,11 @@ use super::report::{Injection, Limit, StartState};
 use super::searcher::{Searcher, search_from};
 use super::start_point::StartPoint;
 use super::status::{Ending, SearchStatus};
-use crate::check::{Budget, Conclusion, Scope, slice_size};
+use crate::check::{Conclusion, Scope, slice_size};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::scenario::{Diagnostic, Scenario};
+use crate::system_model::FaultSet;
 
 /// The work of one slice.
 const SLICE: Effort = Effort { states: 500, moves: 3_000, events: 1_000 };
@@ -183,22 +184,22 @@ impl StartSearch {
         u64::from(known.proved_lines) + known.interventions as u64
     }
 
-    /// Why a complete search within the bounds says little about a plug-in.
     pub fn vacuity(&self) -> Option<&'static str> {
-        let info = self.point.scenario.info().ok()?;
-        let searcher = self.searcher.as_ref()?;
-        let loaded = info.loaded.as_ref()?;
-        let bounds = searcher.bounds().filter(|it| it.reach.is_empty())?;
-        let takes_values = info.requests.iter().any(|form| form.line.replace("{node}", "").contains('{'));
-        let is_asked = |line: &str| info.requests.iter().any(|form| line.split_whitespace().nth(2) == Some(form.verb));
-        let allowed = bounds.requests.len().min(self.scope.of(Budget::Requests).into());
-        if !searcher.has_news() {
-            Some("no step changes what the invariants see. Raise --timers or --requests")
-        } else if takes_values && allowed < 2 && !self.start.script.lines().any(is_asked) {
-            Some("there are no two different requests that could conflict. Raise --requests, or add a --request")
-        } else {
-            loaded.drift_percent().map(|_| "time stands still, so the timers of the timing assumption never fire")
+        self.searcher.as_ref()?.vacuity()
+    }
+
+    /// The faults that its strategies have tried.
+    pub fn tried(&self) -> FaultSet {
+        let mut tried = self.searcher.as_ref().map_or(FaultSet::NONE, |searcher| searcher.tried());
+        if let Some((injector, _)) = &self.injector {
+            tried.add(injector.injected());
         }
+        tried
+    }
+
+    /// The events that fault injection has played.
+    pub fn events(&self) -> u64 {
+        self.injector.as_ref().map_or(0, |(injector, _)| injector.tried().events)
     }
 
     /// The limits that have ended its strategies, each with the flag that raises it.

@@ -1,4 +1,4 @@
-//! Random walks beyond the bounds of the exhaustive search: as many faults as the protocol tolerates, more values, and
+//! Random walks beyond the bounds of the exhaustive search: as many faults as the protocol tolerates, more requests, and
 //! larger clusters as the search goes on. They need no prepared start state, so a plug-in's search relies on them.
 //!
 //! Three quarters of the walks begin in a fresh cluster. The others begin at the declared start states and, after
@@ -15,22 +15,25 @@ use super::config::{Findings, SearchConfig};
 use super::explorer::{Cluster, Found};
 use super::query::Query;
 use super::report::{StartState, WideWalks};
+use super::requests::{FRESH, RequestList};
 use super::start_point::{StartPoint, Violation};
-use crate::check::{Budget, RandomSearch, STEPS_MAX};
+use crate::check::{RandomSearch, Scope};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::lab::fault_kinds;
 use crate::lab::swarm::draw_request;
+use crate::model::Presentation;
 use crate::network::SimRng;
+use crate::node::Roster;
+use crate::system_model::FaultSet;
 
 const SLICE_MOVES: u64 = 200;
 /// One slice in this many goes to the start states after the first.
 const OTHER_STARTS_PERIOD: u64 = 4;
 /// Larger clusters begin after this many moves: their counterexamples are longer.
 const LARGER_DELAY_MOVES: u64 = 20_000;
-/// The requests that are drawn from the workload, and how many distinct values they have.
+/// The forms of requests that are drawn from the workload.
 const DRAWN_REQUESTS: usize = 24;
-const VALUES: usize = 3;
 
 type Point = Rc<StartPoint<Erased>>;
 
@@ -75,24 +78,24 @@ impl Wide {
             let is_promised = |id: &&str| !(first.fix.is_empty() && info.workload.excluded_properties.contains(id));
             config.properties = promised.filter(is_promised).map(str::to_owned).collect();
         }
-        for budget in Budget::ALL.into_iter().filter(|budget| fault_kinds::tolerates_budget(info, *budget)) {
-            config.scope = config.scope.with(budget, STEPS_MAX).ok()?;
-        }
+        // The question leaves out what the protocol's model excludes.
+        config.scope = Scope::EVERYTHING;
         let start = |(state, point): (StartState, Point)| {
             let roster = point.timeline.world().roster();
             let mut rng = SimRng::new(1);
             let names: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
             let count = if query.requests.is_empty() && !names.is_empty() { DRAWN_REQUESTS } else { 0 };
-            let lines = (0..count).filter_map(|index| draw_request(info, &names, 1 + index % VALUES, &mut rng));
+            let lines = (0..count).filter_map(|_| draw_request(info, &names, FRESH, &mut rng));
             let drawn = lines.filter_map(|line| Some(line.rsplitn(3, ' ').nth(2)?.to_owned()));
             let mut config = config.clone();
             config.requests.extend(drawn);
             config.requests.retain(|request| point.requests(std::slice::from_ref(request)).is_ok());
-            let question = point.question(&config, !query.requests.is_empty()).ok()?;
+            let (question, list) = point.question(&config, !query.requests.is_empty()).ok()?;
             let mut search = RandomSearch::new(point.timeline.here(), question, 1).ok()?;
             if query.requests.is_empty() {
-                search.allow_any_request_order();
+                search.set_request_rows(list.rows);
             }
+            search.add_short_walks(verbs(&list, roster));
             Some(Start { nodes: names.len(), state, point, search })
         };
         let starts: Vec<Start> = starts.into_iter().filter_map(start).collect();
@@ -115,6 +118,13 @@ impl Wide {
         self.starts.iter().map(|start| start.search.distinct_steps()).sum()
     }
 
+    /// The faults that its steps so far stand for.
+    pub fn tried(&self) -> FaultSet {
+        let mut tried = FaultSet::NONE;
+        self.starts.iter().for_each(|start| tried.add(start.search.tried()));
+        tried
+    }
+
     pub fn is_over(&self) -> bool {
         self.found.is_some() || self.differs || self.moves() >= self.moves_max
     }
@@ -132,7 +142,7 @@ impl Wide {
         let Ok(Some(witness)) = search.advance(SLICE_MOVES).inspect_err(|_| self.differs = true) else { return };
         let Some((property, lines)) = witness.property.zip(point.words_at_once(&witness.lines)) else { return };
         let violation = Violation { property, end_ms: None };
-        if point.blames_rules(&lines, violation, &mut self.finds) {
+        if point.violates(&lines, violation) && point.blames_rules(&lines, violation, &mut self.finds) {
             let lines = point.shrink_steps(lines, violation, &|_| true);
             self.found = Some(Found::new(point, state.clone(), lines, violation));
         }
@@ -142,4 +152,12 @@ impl Wide {
         let sizes = self.starts.iter().filter(|start| start.search.moves() > 0).map(|start| start.nodes);
         WideWalks { moves: self.moves(), nodes_max: sizes.max().unwrap_or(0) }
     }
+}
+
+/// For each form of request, a number that stands for its verb.
+fn verbs(list: &RequestList<Erased>, roster: &Roster) -> Vec<u8> {
+    let forms = list.all.iter().take(list.rows.forms() as usize).map(|request| Erased::write_request(request, roster));
+    let verbs: Vec<String> = forms.map(|words| words.split(' ').next().unwrap_or_default().to_owned()).collect();
+    let number = |verb: &String| verbs.iter().position(|first| first == verb).and_then(|it| it.try_into().ok());
+    verbs.iter().map(|verb| number(verb).unwrap_or(u8::MAX)).collect()
 }

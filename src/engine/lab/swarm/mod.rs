@@ -8,6 +8,7 @@ mod play;
 mod profile;
 mod searched;
 mod shrink;
+pub(super) mod targets;
 pub(super) mod template;
 mod variation;
 
@@ -19,6 +20,7 @@ use crate::module::{Module, Transport};
 use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
+use crate::system_model::FaultKind;
 use crate::view::Workload;
 
 #[doc(hidden)]
@@ -39,6 +41,8 @@ const STEP_MS_MAX: u64 = 200;
 /// is replaced after a while.
 const FIRST_REQUEST_TRIES: usize = 4;
 const REQUESTS_PER_CLIENT: u64 = 30;
+/// The probability that a run loses each of the disks that it may.
+const LOST_DISK_PERCENT: u32 = 60;
 /// One seed in this many is a burst.
 const BURST_PERIOD: u64 = 4;
 
@@ -103,11 +107,12 @@ impl Swarm {
         plan.extend(clocks.into_iter().map(|action| (READY_MS, action)));
         let is_tolerated = |kind: &str| match &variant.faults {
             Some(only) if !profile.is_beyond_fault_model => only.contains(&kind) && fault_kinds::is_timely(info, kind),
-            _ => fault_kinds::tolerates(info, kind),
+            _ => fault_kinds::tolerates_in_chaos(info, kind),
         };
         if let Some(chaos) = profile.chaos_line(rng, &sizes, &is_tolerated, end_ms - profile.start_ms) {
             plan.push((profile.start_ms, chaos));
         }
+        plan.extend(self.lost_disks(rng, &names, profile.start_ms, end_ms));
         let mut rules = Vec::new();
         for rule in workload.optional_rules {
             let (is_off, is_switched, at_ms) = (chance(rng, 25), chance(rng, 20), rng.between(READY_MS, end_ms));
@@ -121,12 +126,16 @@ impl Swarm {
         plan.sort_by_key(|(at_ms, _)| *at_ms);
 
         let or = |own: &'static str, usual| if own.is_empty() { usual } else { own };
+        // A variant's own network is part of what it declares.
+        let network = |options: String| {
+            if variant.network.is_empty() { fault_kinds::tolerated_network(info, &options) } else { options }
+        };
         let title = format!("{}, profile {}, seed {seed}", self.module.words(), profile.name);
         let mut script = head(&title, &self.module, &[("nodes", &names[..size].join(" "))])
             + &line("spacing", &format!("{spacing_ms}ms"))
             + &line("params", &expand(or(variant.params, workload.params), &sizes, rng))
             + &line("rules", &rules.join(" "))
-            + &line("network", &expand(or(variant.network, profile.network), &sizes, rng))
+            + &line("network", &network(expand(or(variant.network, profile.network), &sizes, rng)))
             + &line("seed", &seed.to_string());
         script.extend(self.lines.iter().map(|text| format!("{text}\n")));
         script.extend(plan.iter().map(|(at_ms, action)| line(&format!("at {at_ms}ms"), action)));
@@ -179,12 +188,28 @@ impl Swarm {
             for _ in 0..if is_numbered && client.serial == 1 { FIRST_REQUEST_TRIES } else { 1 } {
                 values.splice(4.., draw_nodes(rng, names));
                 for step in expand(action, &values, rng).split("; ").filter(|step| !step.contains("{other}")) {
-                    plan.push((at_ms, step.to_owned()));
+                    plan.push((at_ms, targets::redirected(&self.info, names, step, rng)));
                     at_ms = end_ms.min(at_ms + rng.between(1, STEP_MS_MAX));
                 }
             }
             if is_numbered {
                 client.busy_until_ms = at_ms;
+            }
+        }
+        plan
+    }
+
+    /// Up to as many lost disks as the protocol asks for, each with a restart.
+    fn lost_disks(&self, rng: &mut SimRng, names: &[String], start_ms: u64, end_ms: u64) -> Plan {
+        let victims = targets::victims(&self.info, names, FaultKind::Wipe);
+        let mut plan = Vec::new();
+        for _ in 0..self.info.system_model().lost_disks_max {
+            if let Some(node) = pick(rng, &victims).filter(|_| chance(rng, LOST_DISK_PERCENT)) {
+                let at_ms = rng.between(start_ms, end_ms);
+                plan.push((at_ms, format!("wipe {node}")));
+                if fault_kinds::tolerates(&self.info, "restart") {
+                    plan.push((end_ms.min(at_ms + rng.between(1, STEP_MS_MAX)), format!("restart {node}{RECOVERY}")));
+                }
             }
         }
         plan
@@ -203,7 +228,8 @@ impl Swarm {
         }
         plan.extend(lines.into_iter().map(|text| (end_ms + 1, text + RECOVERY)));
 
-        let node = pick(rng, names).expect("a cluster has a node");
+        let receivers = targets::receivers(&self.info, names, self.info.proof.ask);
+        let node = *pick(rng, &receivers).expect("some part takes each request, and has a node");
         let settle_ms = self.workload.settle_ms.unwrap_or(2 * self.info.patience_ms).max(READY_MS);
         let settled_ms = end_ms + settle_ms;
         if self.profile.is_beyond_fault_model && chance(rng, 50) {
@@ -243,18 +269,24 @@ pub(super) fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<String
 }
 
 /// The values for a request of a new client. `number` makes them distinct.
-pub(super) fn request_values(number: usize) -> Vec<(&'static str, String)> {
+pub(super) fn request_values(number: impl std::fmt::Display) -> Vec<(&'static str, String)> {
     vec![("key", "x".into()), ("n", number.to_string()), ("client", format!("c{number}")), ("serial", "1".into())]
 }
 
 /// One request of a protocol's workload, as a line. `number` makes its values distinct.
-pub(crate) fn draw_request(info: &ProtocolInfo, names: &[&str], number: usize, rng: &mut SimRng) -> Option<String> {
+pub(crate) fn draw_request(
+    info: &ProtocolInfo,
+    names: &[&str],
+    number: impl std::fmt::Display,
+    rng: &mut SimRng,
+) -> Option<String> {
     let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
     let values = [request_values(number), draw_nodes(rng, &names)].concat();
     let is_request = |step: &String| info.requests.iter().any(|form| step.split(' ').next() == Some(form.verb));
     let lines: Vec<String> = actions_of(&info.workload, info).iter().map(|it| expand(it, &values, rng)).collect();
     let steps = lines.iter().filter_map(|line| line.split("; ").map(str::to_owned).find(is_request));
-    pick(rng, &steps.collect::<Vec<_>>()).cloned()
+    let step = pick(rng, &steps.collect::<Vec<_>>())?.clone();
+    Some(targets::redirected(info, &names, &step, rng))
 }
 
 /// The values of `{node}`, `{nodes}` and, unless there is only one node, `{other}`.

@@ -359,6 +359,10 @@ impl<P: Protocol> Protocol for Socketed<P> {
         P::observes_durable(&rules.inner)
     }
 
+    fn part_of(params: &ParamsOf<P>, name: &str) -> Option<&'static consensus_lab_api::system_model::Part> {
+        P::part_of(&params.inner, name)
+    }
+
     fn is_measured(rules: &RulesOf<P>, timer: &Timer<P>) -> bool {
         match timer {
             Timer::Inner(timer) => P::is_measured(&rules.inner, timer),

@@ -12,6 +12,7 @@ use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::Fix;
+use crate::system_model::FaultKind;
 
 pub const NAMES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The largest generated cluster. It leaves one name out, so that a newcomer can have the smallest.
@@ -32,7 +33,8 @@ pub struct Cluster {
 impl Cluster {
     /// The smallest cluster in which the protocol works.
     pub fn plain(info: &ProtocolInfo) -> Self {
-        Self::of_size(info.proof.nodes_min.clamp(2, NODES_MAX).into())
+        let declared_max = info.workload.nodes.map_or(NODES_MAX, |(_, most)| most.clamp(1, NODES_MAX));
+        Self::of_size(info.proof.nodes_min.max(2).min(declared_max).into())
     }
 
     pub fn of_size(nodes: usize) -> Self {
@@ -65,10 +67,11 @@ impl Cluster {
     /// Any cluster, including tiny, slow and oddly configured ones. Only a comparison with the fix can judge those.
     pub fn any(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
         let mut cluster = Self { skips_first_name: chance(rng, 25), ..Self::supported(info, rng) };
-        if chance(rng, 15) {
+        let has_declared_sizes = info.loaded.is_some() && info.workload.nodes.is_some();
+        if chance(rng, 15) && !has_declared_sizes {
             cluster.nodes = rng.between(1, 3) as usize;
         }
-        if chance(rng, 10) {
+        if chance(rng, 10) && !info.system_model().excluded.contains(FaultKind::Delay) {
             cluster.network = if chance(rng, 50) { "latency=150ms" } else { "latency=400ms" };
         }
         if let Some(param) = pick(rng, &info.params)

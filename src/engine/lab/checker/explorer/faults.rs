@@ -1,10 +1,12 @@
 //! Fills in the template of a fault or a request, looking at the cluster as it is at that moment.
 
+use super::super::requests::NODE;
 use super::player::Player;
 use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::lab::fault_kinds::{self, COMMAND, Kind, REQUEST};
+use crate::lab::swarm::targets::redirected;
 use crate::lab::swarm::template::{chance, expand, pick};
 use crate::lab::swarm::{actions_of, request_values};
 use crate::model::{Model, Presentation};
@@ -31,13 +33,13 @@ pub struct Faults {
 impl Faults {
     /// If `query` has requests, no others are sent.
     pub fn new(info: &ProtocolInfo, query: &[String], has_fix: bool) -> Self {
-        let at_node = |request: &str| format!("{request} at {{node}}");
+        let at_node = |request: &str| format!("{} at {{node}}", request.replace(NODE, "{other}"));
         let faults = Self { allowed: fault_kinds::allowed(info, has_fix), has_fix, ..Self::default() };
         if !query.is_empty() {
             return Self { requests: query.iter().map(|request| at_node(request)).collect(), ..faults };
         }
         let forms = info.requests.iter().filter(|form| !form.line.replace("{node}", "").contains('{'));
-        let mut commands: Vec<String> = forms.map(|form| at_node(&form.line.replace("{node}", "{other}"))).collect();
+        let mut commands: Vec<String> = forms.map(|form| at_node(form.line)).collect();
         for opening in info.openings {
             let nodes = opening.script.lines().find_map(|line| line.strip_prefix("nodes ")).unwrap_or_default();
             let general = |word| if nodes.split(' ').any(|node| node == word) { "{other}" } else { word };
@@ -49,12 +51,18 @@ impl Faults {
         Self { requests: actions_of(&info.workload, info), commands, ..faults }
     }
 
+    /// Updates [`timer_ms_max`](Self::timer_ms_max).
+    pub fn note_timers(&mut self, player: &Player<'_>) {
+        let world = player.world();
+        let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
+        self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
+    }
+
     /// The lines of one fault.
     pub fn lines(&mut self, fault: &str, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
         let world = player.world();
         let roster = player.world().roster();
-        let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
-        self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
+        self.note_timers(player);
         let leader_of = |node| Erased::key_fields(world.machine(node)?.state()?).leader;
         let leaders: Vec<NodeId> = roster.ids().filter(|node| leader_of(*node) == Some(*node)).collect();
         let all = Vec::from_iter(roster.ids());
@@ -77,9 +85,13 @@ impl Faults {
             Some(1) => others.iter().map(|other| (node, *other)).collect(),
             _ => vec![(node, other)],
         };
+        let info = Erased::info(world.rules());
+        let cluster: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
+        // A plug-in's values are consecutive, so that a request which names an earlier one, such as a CAS, may succeed.
+        let first_value = if info.loaded.is_some() { player.fresh_value() } else { player.lines.len() as u64 + 1 };
         let mut lines = Vec::new();
         for (node, other) in pairs {
-            let mut values = request_values(player.lines.len() + lines.len() + 1);
+            let mut values = request_values(first_value + lines.len() as u64);
             let names = [("node", node), ("nodes", node), ("other", other)];
             values.extend(names.map(|(placeholder, node)| (placeholder, roster.name(node).to_owned())));
             for step in expand(&template, &values, rng).split("; ") {
@@ -88,7 +100,7 @@ impl Faults {
                         let targets = self.targets(target, node, player, rng).unwrap_or_default();
                         lines.extend(targets.iter().map(|target| format!("{before}{target}{after}")));
                     }
-                    _ => lines.push(step.to_owned()),
+                    _ => lines.push(redirected(&info, &cluster, step, rng)),
                 }
             }
         }

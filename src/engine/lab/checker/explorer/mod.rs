@@ -12,13 +12,15 @@
 //! strategies finish.
 //!
 //! For a plug-in, three runs in four consist of epochs (`scheduler.rs`), and check only invariants. They begin at once
-//! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs.
+//! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs. If it depends on time, most runs are
+//! timed walks (`timed_walk.rs`) instead, which are much shorter.
 
 mod cluster;
 mod faults;
 mod player;
 mod scheduler;
 pub(crate) mod sweep;
+mod timed_walk;
 mod verifier;
 
 use std::cell::Cell;
@@ -29,14 +31,16 @@ use super::report::{Sampling, StartState};
 use super::start_point::{StartPoint, TimedStep};
 use crate::erased::Erased;
 use crate::info::{PropertyKind, ProtocolInfo};
-use crate::lab::fault_kinds::drifting_clocks;
+use crate::lab::fault_kinds::{depends_on_time, drifting_clocks};
 use crate::lab::swarm::template::{chance, pick};
 use crate::network::SimRng;
 use crate::scenario::Diagnostic;
+use crate::system_model::FaultSet;
 pub(super) use cluster::Cluster;
 use faults::Faults;
 use player::Player;
 use scheduler::Scheduler;
+use timed_walk::TimedWalk;
 pub(super) use verifier::Found;
 use verifier::Suspect;
 
@@ -51,6 +55,18 @@ const EPOCHS_DELAY_RUNS: u64 = 100;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
 const EVENTS_PER_RUN_MIN: u64 = 250;
 const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
+
+/// For a protocol that depends on time, all runs but the first of each of these many are timed walks.
+const TIMED_WALKS_PERIOD: u64 = 5;
+
+/// How a run gets its faults and requests.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Schedule {
+    /// The only kind that also checks liveness: in the others, a late message excuses any delay.
+    SingleFaults,
+    Epochs,
+    TimedWalk,
+}
 
 /// A run as data. It begins in its cluster, or else at the start state with this index.
 #[derive(Clone, Default)]
@@ -76,6 +92,8 @@ pub(super) struct Explorer {
     runs_max: u64,
     events: Cell<u64>,
     events_max: u64,
+    /// The faults of all runs.
+    pub tried: FaultSet,
     pub found: Option<Found>,
 }
 
@@ -107,6 +125,7 @@ impl Explorer {
             runs_max: events_max.div_ceil(events_min),
             events: Cell::new(0),
             events_max,
+            tried: FaultSet::NONE,
             found: None,
             starts,
             info,
@@ -138,6 +157,10 @@ impl Explorer {
         }
     }
 
+    pub fn events(&self) -> u64 {
+        self.events.get()
+    }
+
     pub fn is_over(&self) -> bool {
         self.runs >= self.runs_max || self.events.get() >= self.events_max
     }
@@ -148,17 +171,25 @@ impl Explorer {
         Sampling { runs, start_states: self.corpus.len(), varies_cluster: self.may_generate, properties }
     }
 
+    fn next_schedule(&self) -> Schedule {
+        let Some(plugin) = &self.info.loaded else { return Schedule::SingleFaults };
+        if depends_on_time(&self.info) && self.runs % TIMED_WALKS_PERIOD != 1 {
+            Schedule::TimedWalk
+        } else if self.runs % 4 != 1 && (!plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS) {
+            Schedule::Epochs
+        } else {
+            Schedule::SingleFaults
+        }
+    }
+
     fn try_run(&mut self) -> Option<Found> {
-        // Three of a plug-in's runs in four have epochs. They check only invariants: a late message excuses any delay.
-        let info = &self.info;
-        let invariants = info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
+        let invariants = self.info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
         let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
-        let may_have_epochs = self.runs % 4 != 1 && !invariants.is_empty();
-        let has_epochs = may_have_epochs
-            && info.loaded.as_ref().is_some_and(|plugin| !plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS);
-        let properties = if has_epochs { invariants } else { self.properties.clone() };
-        let may_switch = self.has_fix && !has_epochs && self.runs > PLAIN_RUNS && self.found.is_none();
-        let (Run { start, cluster, mut lines }, is_fresh) = self.draw_start(has_epochs, may_switch);
+        let schedule = if invariants.is_empty() { Schedule::SingleFaults } else { self.next_schedule() };
+        let is_dense = schedule != Schedule::SingleFaults;
+        let properties = if is_dense { invariants } else { self.properties.clone() };
+        let may_switch = self.has_fix && !is_dense && self.runs > PLAIN_RUNS && self.found.is_none();
+        let (Run { start, cluster, mut lines }, is_fresh) = self.draw_start(is_dense, may_switch);
         let (given, point) = &self.starts[start];
         let point = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point))?;
         let mut player = Player::new(&point, false, properties, &self.events);
@@ -169,14 +200,18 @@ impl Explorer {
             lines.extend(clocks.into_iter().map(|words| (player.next_line_ms(), words)));
         }
         player.take_all(&lines);
-        if has_epochs {
-            self.scheduler.play_epochs(&mut player);
-        } else if self.runs > 1 {
+        match schedule {
+            Schedule::TimedWalk => TimedWalk::play(&mut player, &mut self.scheduler.faults, &mut self.scheduler.rng),
+            Schedule::Epochs => self.scheduler.play_epochs(&mut player),
             // The first run has no faults.
-            let is_untouched = is_fresh || player.lines.is_empty();
-            self.scheduler.play_single_faults(&mut player, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
+            Schedule::SingleFaults if self.runs == 1 => {}
+            Schedule::SingleFaults => {
+                let is_untouched = is_fresh || player.lines.is_empty();
+                self.scheduler.play_single_faults(&mut player, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
+            }
         }
-        let violation = if has_epochs { player.violation } else { player.play(&[]) };
+        self.tried.add(player.faults);
+        let violation = if is_dense { player.violation } else { player.play(&[]) };
         let has_room = may_switch && is_fresh && self.corpus.len() < CORPUS_MAX;
         if has_room && !player.is_stopped() && player.differs_with_fix() {
             self.corpus.push(Run { start, cluster: cluster.clone(), lines: player.lines.clone() });
@@ -191,7 +226,7 @@ impl Explorer {
     }
 
     /// Also returns whether the run is a new one.
-    fn draw_start(&mut self, has_epochs: bool, may_switch: bool) -> (Run, bool) {
+    fn draw_start(&mut self, is_dense: bool, may_switch: bool) -> (Run, bool) {
         let rng = &mut self.scheduler.rng;
         let info = &self.info;
         let mut run = Run::default();
@@ -202,7 +237,7 @@ impl Explorer {
             run = if makes_room { self.corpus.swap_remove(index) } else { self.corpus[index].clone() };
         } else if !self.may_generate || self.runs == 1 {
             run.cluster = self.may_generate.then(|| Cluster::plain(info));
-        } else if !self.has_fix || has_epochs || self.runs < SUPPORTED_RUNS {
+        } else if !self.has_fix || is_dense || self.runs < SUPPORTED_RUNS {
             run.cluster = Some(Cluster::supported(info, rng));
         } else if let Some(index) = pick(rng, &self.specific)
             && chance(rng, 25)

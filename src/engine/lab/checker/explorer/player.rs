@@ -11,8 +11,10 @@ use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Model;
 use crate::node::Finding;
+use crate::scenario::write_action;
+use crate::system_model::FaultSet;
 use crate::timeline::Cursor;
-use crate::world::{Status, World};
+use crate::world::{Action, Status, World};
 
 /// A run with more events is abandoned without a verdict: without some rules, messages multiply.
 const EVENTS_MAX: u64 = 10_000;
@@ -27,6 +29,9 @@ pub struct Player<'a> {
     pub timeout_ms: u64,
     /// The lines that were possible.
     pub lines: Vec<TimedStep>,
+    /// The faults among them, and the number of requests.
+    pub faults: FaultSet,
+    requests: u64,
     is_after_line: bool,
     /// Counts the events of a search's runs. This one is abandoned when the count exceeds `events_max`.
     events: &'a Cell<u64>,
@@ -51,6 +56,8 @@ impl<'a> Player<'a> {
             run: start.clone(),
             timeout_ms: timeout_ms.unwrap_or(TIMEOUT_MS_DEFAULT),
             lines: Vec::new(),
+            faults: FaultSet::NONE,
+            requests: 0,
             is_after_line: false,
             events,
             events_max: events.get() + EVENTS_MAX,
@@ -90,10 +97,40 @@ impl<'a> Player<'a> {
     /// Plays up to a line's time and then the line, unless it is impossible.
     pub fn take(&mut self, line: TimedStep) {
         self.run_until(line.0.saturating_sub(1));
-        if !self.is_stopped() && self.point.take(&mut self.run, &line).is_some() {
-            self.lines.push(line);
-            self.check(true);
+        if !self.is_stopped()
+            && let Some(action) = self.point.take(&mut self.run, &line)
+        {
+            self.record(line, &action);
         }
+    }
+
+    /// The same for an action on the present world, which saves reading its line.
+    pub fn apply(&mut self, at_ms: u64, action: Action<Erased>) {
+        self.run_until(at_ms.saturating_sub(1));
+        if self.is_stopped() || !self.world().tolerates(&action) {
+            return;
+        }
+        let words = write_action(self.world(), &action);
+        if self.run.take(at_ms, action.clone()).is_ok() {
+            self.record((at_ms, words), &action);
+        }
+    }
+
+    fn record(&mut self, line: TimedStep, action: &Action<Erased>) {
+        self.faults.add(self.run.world().faults_of(action));
+        self.requests += u64::from(matches!(action, Action::Request { .. }));
+        self.lines.push(line);
+        self.check(true);
+    }
+
+    /// A number that no request of the run has had.
+    pub fn fresh_value(&self) -> u64 {
+        self.point.used_value_max + self.requests + 1
+    }
+
+    /// Abandons the run after this many more events.
+    pub fn limit_events(&mut self, events: u64) {
+        self.events_max = self.events.get() + events;
     }
 
     pub fn take_all(&mut self, lines: &[TimedStep]) {

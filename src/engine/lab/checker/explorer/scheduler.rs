@@ -24,7 +24,7 @@ use crate::lab::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
 use crate::lab::swarm::template::{chance, pick};
 use crate::network::{EnvelopeId, SimRng};
 use crate::node::NodeId;
-use crate::scenario::write_action;
+
 use crate::world::Action;
 
 const SINGLE_FAULTS_MAX: u64 = 8;
@@ -46,7 +46,7 @@ struct Epoch {
 }
 
 pub struct Scheduler {
-    faults: Faults,
+    pub faults: Faults,
     pub rng: SimRng,
     epoch: Epoch,
     /// The newest message for which it is decided whether it is late.
@@ -200,7 +200,7 @@ impl Scheduler {
                 }
                 let copy = epoch.is_copy.then_some(Action::Duplicate { envelope });
                 for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]) {
-                    player.take((at_ms, write_action(player.world(), &action)));
+                    player.apply(at_ms, action);
                 }
             }
             *newest = player.world().network().envelopes().map(|it| it.id).max().max(*newest);

@@ -1,0 +1,217 @@
+//! Random walks in which time passes, for a protocol that the other walks cannot explore: its timers fire only on time,
+//! it reads its clock, or its messages are never late.
+//!
+//! A walk is a short sequence of moves. One move lets time pass, so timers fire in the order of their deadlines. Others
+//! send a request, inject a fault, hold back the messages on some links, or deliver a message that was held back. After
+//! each move a few messages arrive, or all of them. Each walk draws its own weights for the moves, because a move that
+//! is rare among many kinds is common among a few (swarm testing, Groce et al. 2012).
+
+use super::faults::Faults;
+use super::player::Player;
+use crate::lab::fault_kinds::{HEAL, REBOOT, REQUEST, TIMEOUT, WIPE};
+use crate::lab::swarm::template::{chance, pick};
+use crate::network::{DELAY_MS_MAX, EnvelopeId, SimRng};
+use crate::node::NodeId;
+use crate::world::Action;
+
+/// The lengths of walks, in moves, and the events after which one ends early. Many short walks find more than a few
+/// long ones, and shrink faster.
+const LENGTHS: [u64; 3] = [8, 16, 32];
+const EVENTS_MAX: u64 = 600;
+/// A message that is held back is delayed for longer than any walk lasts.
+const HELD_MS: u64 = DELAY_MS_MAX;
+/// The events that may follow a move while messages are on their way. A request and its response take two.
+const EVENTS_AFTER_MOVE: [u64; 6] = [0, 1, 2, 4, 64, 64];
+/// A wait lasts for up to 2 to this power times the longest timer. A protocol may count many ticks for one timeout.
+const WAIT_DOUBLINGS_MAX: u64 = 4;
+
+#[derive(Clone, Copy)]
+enum Move {
+    /// The lines of this template.
+    Inject(&'static str),
+    /// A crash, cut or partition, which lasts until a heal.
+    Fault,
+    Wait,
+    /// From now on, the messages on some links of a node are held back.
+    SlowLinks,
+    /// One message that was held back arrives, or all do and the links are fast again.
+    Release,
+}
+
+/// Each move with the weights that a walk may give it.
+const MOVES: [(Move, &[usize]); 9] = [
+    (Move::Inject(REQUEST), &[3, 6]),
+    (Move::Wait, &[2, 4]),
+    (Move::Fault, &[0, 0, 1, 2]),
+    (Move::Inject(HEAL), &[1]),
+    (Move::Inject(REBOOT), &[0, 0, 1]),
+    (Move::Inject(WIPE), &[0, 1]),
+    (Move::Inject(TIMEOUT), &[0, 1, 3]),
+    (Move::SlowLinks, &[0, 1, 2]),
+    (Move::Release, &[1, 3]),
+];
+
+pub struct TimedWalk<'a, 'p> {
+    player: &'a mut Player<'p>,
+    faults: &'a mut Faults,
+    rng: &'a mut SimRng,
+    /// The shares of all messages that are held back, and lost.
+    held_percent: u32,
+    lost_percent: u32,
+    slow_links: Vec<(NodeId, NodeId)>,
+    /// The newest message whose fate is decided.
+    newest: Option<EnvelopeId>,
+    /// The end of the last wait, which may lie after the last event.
+    waited_ms: u64,
+}
+
+impl<'a, 'p> TimedWalk<'a, 'p> {
+    pub fn play(player: &'a mut Player<'p>, faults: &'a mut Faults, rng: &'a mut SimRng) {
+        player.limit_events(EVENTS_MAX);
+        let moves: Vec<Move> = MOVES.iter().flat_map(|(it, weights)| vec![*it; one_of(rng, weights)]).collect();
+        let held_percent = one_of(rng, &[0, 0, 5, 20]);
+        let lost_percent = one_of(rng, &[0, 0, 0, 5, 20]);
+        let length = one_of(rng, &LENGTHS);
+        let mut walk = Self {
+            player,
+            faults,
+            rng,
+            held_percent,
+            lost_percent,
+            slow_links: Vec::new(),
+            newest: None,
+            waited_ms: 0,
+        };
+        for _ in 0..length {
+            if walk.player.is_stopped() {
+                return;
+            }
+            let next = one_of(walk.rng, &moves);
+            walk.make(next);
+            walk.let_messages_arrive();
+        }
+    }
+
+    fn make(&mut self, next: Move) {
+        match next {
+            Move::Inject(template) => self.inject(template),
+            Move::Fault => {
+                let lasting = self.faults.allowed.iter().filter(|kind| kind.lasting > 0 && kind.lines != HEAL);
+                if let Some(template) = pick(self.rng, &Vec::from_iter(lasting.map(|kind| kind.lines))) {
+                    self.inject(template);
+                }
+            }
+            Move::Wait => self.wait(),
+            Move::SlowLinks => self.slow_links(),
+            Move::Release => self.release(),
+        }
+    }
+
+    /// The time of the next line, after all events before it.
+    fn line_ms(&mut self) -> u64 {
+        let at_ms = self.player.next_line_ms().max(self.waited_ms);
+        self.player.run_until(at_ms - 1);
+        at_ms
+    }
+
+    fn inject(&mut self, template: &str) {
+        if self.faults.allowed.iter().all(|kind| kind.lines != template) {
+            return;
+        }
+        let at_ms = self.line_ms();
+        for words in self.faults.lines(template, self.player, self.rng) {
+            self.player.take((at_ms, words));
+        }
+    }
+
+    /// Waits for a random time, or until something happens that the properties can see.
+    fn wait(&mut self) {
+        self.faults.note_timers(self.player);
+        // A node that reads its clock needs no timer for a deadline.
+        let is_unknown = self.faults.timer_ms_max == 0
+            || (self.player.world().system_model().has_local_clock && chance(self.rng, 50));
+        let unit_ms = if is_unknown { self.player.timeout_ms / 8 } else { self.faults.timer_ms_max };
+        let ends_at_change = chance(self.rng, 40);
+        let doublings = if ends_at_change { WAIT_DOUBLINGS_MAX } else { self.rng.between(0, WAIT_DOUBLINGS_MAX) };
+        let longest_ms = unit_ms.saturating_mul(1 << doublings).min(HELD_MS / 8);
+        let end_ms = self.line_ms() + self.rng.between(longest_ms / 2, longest_ms);
+        while self.step(end_ms - 1) {
+            if ends_at_change && self.player.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1) {
+                return;
+            }
+        }
+        self.waited_ms = end_ms;
+    }
+
+    fn slow_links(&mut self) {
+        let nodes = Vec::from_iter(self.player.world().roster().ids());
+        let Some(&node) = pick(self.rng, &nodes) else { return };
+        let peers = if chance(self.rng, 50) { vec![one_of(self.rng, &nodes)] } else { nodes };
+        let (is_outward, is_inward) = one_of(self.rng, &[(true, false), (false, true), (true, true)]);
+        self.slow_links.clear();
+        for peer in peers {
+            self.slow_links.extend(is_outward.then_some((node, peer)));
+            self.slow_links.extend(is_inward.then_some((peer, node)));
+        }
+    }
+
+    fn release(&mut self) {
+        let at_ms = self.line_ms();
+        let world = self.player.world();
+        let held = world.network().envelopes().filter(|it| is_held(it.due_ms, at_ms));
+        let mut deliveries = Vec::from_iter(held.map(|it| Action::Deliver { envelope: it.id }));
+        if chance(self.rng, 50) {
+            self.slow_links.clear();
+        } else {
+            deliveries.retain(|delivery| world.check(delivery).is_ok());
+            deliveries = Vec::from_iter(pick(self.rng, &deliveries).cloned());
+        }
+        for delivery in deliveries {
+            self.player.apply(at_ms, delivery);
+        }
+    }
+
+    fn let_messages_arrive(&mut self) {
+        for _ in 0..one_of(self.rng, &EVENTS_AFTER_MOVE) {
+            self.decide_fates();
+            let world = self.player.world();
+            let first_ms = world.network().due().next().map(|(due_ms, _)| due_ms);
+            let Some(due_ms) = first_ms.filter(|due_ms| !is_held(*due_ms, world.now_ms())) else { return };
+            self.player.step(due_ms);
+        }
+    }
+
+    fn step(&mut self, until_ms: u64) -> bool {
+        self.decide_fates();
+        self.player.step(until_ms)
+    }
+
+    /// Decides for each new message whether it is held back or lost.
+    fn decide_fates(&mut self) {
+        if self.player.world().network().envelopes().all(|it| Some(it.id) <= self.newest) {
+            return;
+        }
+        let at_ms = self.line_ms();
+        let newest = self.newest;
+        let sent = self.player.world().network().envelopes().filter(|it| Some(it.id) > newest);
+        for (envelope, link, due_ms) in Vec::from_iter(sent.map(|it| (it.id, (it.from, it.to), it.due_ms))) {
+            self.newest = Some(envelope);
+            if self.slow_links.contains(&link) || chance(self.rng, self.held_percent) {
+                // On an ordered link it may be waiting behind another already.
+                if !is_held(due_ms, at_ms) {
+                    self.player.apply(at_ms, Action::Delay { envelope, by_ms: HELD_MS });
+                }
+            } else if chance(self.rng, self.lost_percent) {
+                self.player.apply(at_ms, Action::Drop { envelope });
+            }
+        }
+    }
+}
+
+fn is_held(due_ms: u64, now_ms: u64) -> bool {
+    due_ms > now_ms + HELD_MS / 4
+}
+
+fn one_of<T: Copy>(rng: &mut SimRng, items: &[T]) -> T {
+    *pick(rng, items).expect("the list is not empty")
+}
