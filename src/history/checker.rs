@@ -245,16 +245,23 @@ impl<O: Transition, C> Checker<O, C> {
         };
         let steps_max = if self.is_exhaustive { limits.steps_max } else { limits.steps_after_cut_max };
         let len_max = list.len().saturating_add(steps_max);
+        // For each candidate, how many of the equal reads could have had the response in the one that it extends.
+        let mut fitted_before = vec![0; list.len()];
         let mut queue = CandidateSet { list, index: SortedMap::new() };
         let mut explained = Vec::new();
         let mut next = 0;
         while let Some(candidate) = queue.list.get(next) {
-            next += 1;
+            let mut fitting = 0;
             let mut is_decided = true;
             if operation.is_read() {
-                // The oldest of equal reads could have had every output that the others could.
-                is_decided = candidate.reads.iter().any(|(id, outputs)| *id == ids[0] && outputs.iter().any(accepts));
-                explained.extend(is_decided.then(|| candidate.clone().completed(last, last)));
+                // An older read could have had every output that a newer one could. So the response goes to the newest
+                // that accepts it, and the search goes on for as long as an update might make a newer one accept it.
+                let fits = |id: &&u64| candidate.reads.iter().any(|(read, all)| read == *id && all.iter().any(accepts));
+                fitting = ids.iter().take_while(fits).count();
+                is_decided = fitting == ids.len();
+                if fitting > fitted_before[next] {
+                    explained.push(candidate.clone().without_read(&ids[fitting - 1..]));
+                }
             } else {
                 for &id in ids {
                     let found = if let Some(output) = candidate.output(id) {
@@ -267,6 +274,7 @@ impl<O: Transition, C> Checker<O, C> {
                     explained.extend(found.map(|found| found.completed(id, last)));
                 }
             }
+            next += 1;
             if is_decided || (queue.list.len() >= len_max && !self.is_exhaustive) {
                 continue;
             }
@@ -277,6 +285,7 @@ impl<O: Transition, C> Checker<O, C> {
                     break;
                 }
             }
+            fitted_before.resize(queue.list.len(), fitting);
         }
         self.pending.retain(|pending| pending.id != last);
         explained
@@ -378,6 +387,17 @@ impl<S, R: Ord, T> Candidate<S, R, T> {
             let (_, output) = self.done.remove(index);
             self.insert_done(id, output);
         }
+        self
+    }
+
+    /// The candidate after the response to the first of these equal reads. Each of the others takes over the id before
+    /// its own, so that the last id stops being pending in all candidates.
+    fn without_read(mut self, ids: &[u64]) -> Self {
+        let mut newer_outputs = Vec::new();
+        for (_, outputs) in self.reads.iter_mut().rev().filter(|(id, _)| ids.contains(id)) {
+            std::mem::swap(outputs, &mut newer_outputs);
+        }
+        self.reads.retain(|(id, _)| Some(id) != ids.last());
         self
     }
 

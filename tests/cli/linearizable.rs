@@ -59,6 +59,15 @@ fn a_stale_read_is_found_among_many_open_requests() {
 }
 
 #[test]
+fn each_of_several_equal_reads_explains_one_answer() {
+    let reads = "write 1 at a, say done ok at a, read at b, write 2 at a, \
+                 read at a, say unknown no at a, say done 2 at a, read at b";
+    let answers = |first, second| format!("{reads}, say done {first} at b, say done {second} at b");
+    let histories = [("broken", &*answers(1, 1)), ("holds", &*answers(1, 2)), ("holds", &*answers(2, 1))];
+    assert_verdicts("equal-reads", &puppet("read, write {value}", "'register'"), &histories);
+}
+
+#[test]
 fn the_chain_of_a_stale_read_has_the_operations_that_it_contradicts() {
     let noise = |count| "put y 7 at a, say done ok at a, ".repeat(count);
     let (before, after) = (noise(2), noise(4));
