@@ -19,6 +19,8 @@ use crate::wire;
 const POLLS_MAX: u32 = 300;
 /// Values and pointers are twice as large as in wasm.
 const HEAP_BYTES_MAX: usize = 2 * MEMORY_BYTES_MAX as usize;
+/// A call that fills the heap with small values takes more polls than this, unless built-in functions do nearly all of it.
+const SHORT_CALL_POLLS: u32 = 2;
 const STACK_BYTES_MAX: usize = 512 << 10;
 /// Removes what the wasm build lacks, and lets the methods that never poll run out of fuel on a huge sparse array.
 const ADAPTER: &str = "
@@ -72,6 +74,8 @@ pub struct NativeScript {
     /// Its user data is the prelude's function.
     context: Context,
     meter: Arc<Meter>,
+    /// Whether the source may throw something other than a new object.
+    may_throw_null: bool,
 }
 
 impl NativeScript {
@@ -91,7 +95,9 @@ impl NativeScript {
         if source.contains('\0') {
             return Err(Failure::invalid(r"the source has a NUL character: write it as \0"));
         }
-        let script = Self { context: Context::full(&runtime).map_err(engine_failure)?, meter };
+        let may_throw_null =
+            source.contains("reject") || source.split("throw").skip(1).any(|rest| !rest.starts_with(" new "));
+        let script = Self { context: Context::full(&runtime).map_err(engine_failure)?, meter, may_throw_null };
         wire::parse::<wire::Loaded>(&script.metered(|ctx| Self::load(ctx, source))?)?;
         Ok(script)
     }
@@ -120,28 +126,43 @@ impl NativeScript {
     /// Makes a call, and reports an exceeded limit as the wasm build does.
     fn metered(&self, call: impl FnOnce(&Ctx<'_>) -> rquickjs::Result<String>) -> Result<String, Failure> {
         self.meter.call.store(NEXT_CALL.fetch_add(1, Relaxed), Relaxed);
+        let polls_before = self.meter.polls.load(Relaxed);
         // The prelude catches everything, unless it has no memory left to describe it with.
-        let answer = self.context.with(|ctx| call(&ctx).map_err(|_| is_out_of_memory(&ctx.catch())));
+        let answer = self.context.with(|ctx| call(&ctx).map_err(|_| failure_of(&ctx.catch())));
         self.meter.call.store(0, Relaxed);
-        if self.meter.polls.load(Relaxed) > POLLS_MAX {
+        let polls = self.meter.polls.load(Relaxed);
+        if polls > POLLS_MAX {
             return Err(Failure::out_of_fuel());
         }
-        let answer =
-            answer.map_err(|is_full| if is_full { Failure::out_of_memory() } else { Failure::unshowable() })?;
+        let null_failure = || self.null_failure(polls - polls_before);
+        let answer = answer.map_err(|failure| failure.or_else(null_failure).unwrap_or_else(Failure::unshowable))?;
         match answer.strip_prefix(r#"{"error":{"message":""#).unwrap_or_default() {
-            error if error.starts_with("InternalError: out of memory") || error.starts_with("null\"") => {
-                Err(Failure::out_of_memory())
+            error if error.starts_with("InternalError: out of memory") => Err(Failure::out_of_memory()),
+            error if error.starts_with("null\"") || error.starts_with("null, after logging") => {
+                null_failure().map_or(Ok(answer), Err)
             }
             error if error.starts_with("RangeError: Maximum call stack size") => Err(Failure::out_of_stack()),
             _ if answer.len() > ANSWER_BYTES_MAX => Err(Failure::oversized(answer.len())),
             _ => Ok(answer),
         }
     }
+
+    /// QuickJS throws `null` if it has no memory for an error, and keeps no record of that. Returns `None` if the `null`
+    /// of a call that took so many polls is the plug-in's own.
+    fn null_failure(&self, polls: u32) -> Option<Failure> {
+        let is_heap_full = self.context.runtime().memory_usage().malloc_size > (HEAP_BYTES_MAX / 2) as i64;
+        if is_heap_full || !self.may_throw_null {
+            return Some(Failure::out_of_memory());
+        }
+        let message = format!("threw null, or ran {}", Failure::out_of_memory().message);
+        (polls > SHORT_CALL_POLLS).then(|| Failure::new(FailureKind::Memory, message))
+    }
 }
 
-/// QuickJS throws `null` if it has no memory for an error.
-fn is_out_of_memory(thrown: &Value<'_>) -> bool {
-    thrown.is_null() || thrown.as_exception().and_then(|error| error.message()).is_some_and(|it| it == "out of memory")
+/// The failure for what the prelude itself has thrown; `None` for `null`.
+fn failure_of(thrown: &Value<'_>) -> Option<Failure> {
+    let is_full = thrown.as_exception().and_then(|error| error.message()).is_some_and(|it| it == "out of memory");
+    (!thrown.is_null()).then(|| if is_full { Failure::out_of_memory() } else { Failure::unshowable() })
 }
 
 impl Guest for NativeScript {

@@ -185,6 +185,18 @@ fn memory_and_stack_are_bounded() {
 }
 
 #[test]
+fn a_thrown_null_is_not_taken_for_a_lack_of_memory() {
+    assert_step_fails("null", "", "throw null", "toy.js: null (when");
+    assert_step_fails("null-text", "", "throw 'null'", "toy.js: null (when");
+    assert_step_fails("null-inside", "", "throw { toString() { throw null; } }", "cannot be shown");
+    // Small values leave QuickJS no room for an error, so it throws null itself.
+    let fill = "const all = [new ArrayBuffer(120 << 20)]; for (let last = null; ; ) last = { last };";
+    assert_step_fails("full", "", fill, "toy.js: out of memory");
+    assert_step_fails("full-logged", "", &format!("console.log(1); {fill}"), "toy.js: out of memory");
+    assert_step_fails("full-or-null", "", &format!("if (s.n) throw null; {fill}"), "out of memory");
+}
+
+#[test]
 fn answers_are_checked() {
     assert_step_fails("large", "", "s.n = 'x'.repeat(300000)", "oversized answer");
     assert_step_fails("node", "", "ctx.send('z', 'Ping')", "there is no node “z”");

@@ -3,18 +3,44 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use consensus_lab::plugin::limits::MEMORY_BYTES_MAX;
 use consensus_lab::plugin::{Compiled, Instance, Runtime};
-use wasmtime::{Config, Engine, Memory, Module, Store, Val};
+use wasmtime::{Config, Engine, Memory, Module, Store, Trap, Val};
 
 /// The module's own limit on its stack is reached first.
 const STACK_BYTES_MAX: usize = 1 << 20;
+/// Room for the largest memory, which is that of a WASI program.
+const SMALL_RESERVATION_BYTES: u64 = 2 * MEMORY_BYTES_MAX;
+const SMALL_GUARD_BYTES: u64 = 64 << 10;
 
 pub struct Compiler;
+
+/// Whether the process has a limit on its address space, as after `ulimit -v`. Only Linux says so.
+fn is_address_space_limited() -> bool {
+    let limits = std::fs::read_to_string("/proc/self/limits").unwrap_or_default();
+    let limit = limits.lines().find_map(|line| line.strip_prefix("Max address space"));
+    limit.is_some_and(|values| !values.trim_start().starts_with("unlimited"))
+}
+
+/// Why an instance could not be created. Unless the module trapped, the system has refused its memory.
+fn instantiation_error(error: &wasmtime::Error) -> String {
+    if error.is::<Trap>() {
+        return error.to_string();
+    }
+    format!(
+        "the system refused the lab memory, which is no fault of the code. Raise ulimit -v, or lower --threads ({error:#})"
+    )
+}
 
 impl Runtime for Compiler {
     fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, String> {
         let mut config = Config::new();
         config.cranelift_nan_canonicalization(true).wasm_backtrace(false).max_wasm_stack(STACK_BYTES_MAX);
+        // By default each instance reserves over 4 GiB of addresses, which saves it the bounds checks.
+        if is_address_space_limited() {
+            config.memory_reservation(SMALL_RESERVATION_BYTES).memory_reservation_for_growth(SMALL_RESERVATION_BYTES);
+            config.memory_guard_size(SMALL_GUARD_BYTES);
+        }
         let module = Engine::new(&config).and_then(|engine| Module::new(&engine, module));
         Ok(Arc::new(Code(module.map_err(|error| format!("{error:#}"))?)))
     }
@@ -25,7 +51,8 @@ struct Code(Module);
 impl Compiled for Code {
     fn instantiate(&self) -> Result<Box<dyn Instance>, String> {
         let mut store = Store::new(self.0.engine(), ());
-        let instance = wasmtime::Instance::new(&mut store, &self.0, &[]).map_err(|error| error.to_string())?;
+        let instance =
+            wasmtime::Instance::new(&mut store, &self.0, &[]).map_err(|error| instantiation_error(&error))?;
         let memory = instance.get_memory(&mut store, "memory").ok_or("the module exports no memory")?;
         Ok(Box::new(Running { store: RefCell::new(store), instance, memory }))
     }
