@@ -1,13 +1,15 @@
 //! Recognises a file that was given to the wrong command, so that the error can name the right one.
 
 use consensus_lab_history::is_history;
-use consensus_lab_trace::is_trace;
+use consensus_lab_trace::{fenced_history, is_trace, read};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum FileKind {
     Script,
     History,
     Trace,
+    /// It starts like a trace, as any JSON does, but cannot be read as one.
+    UnreadableTrace,
     Plugin,
     Document,
 }
@@ -22,10 +24,10 @@ impl FileKind {
             Some(Self::Plugin)
         } else if has_line(&["protocol"]) {
             Some(if has_fence { Self::Document } else { Self::Script })
-        } else if is_history(text) {
+        } else if is_history(text) || fenced_history(text).is_some() {
             Some(Self::History)
         } else {
-            is_trace(text).then_some(Self::Trace)
+            is_trace(text).then(|| if read(text).is_ok() { Self::Trace } else { Self::UnreadableTrace })
         }
     }
 
@@ -35,6 +37,9 @@ impl FileKind {
             Self::Script => "This is a scenario: play it with “consensus-lab run FILE”.",
             Self::History => "This is a client history: check it with “consensus-lab linearizability FILE”.",
             Self::Trace => "This is a trace: print it with “consensus-lab trace FILE”.",
+            Self::UnreadableTrace => {
+                "This is not a scenario. If it is meant as a trace, “consensus-lab trace FILE” says what is wrong with it."
+            }
             Self::Plugin => "This is a plug-in: load it with “--plugin FILE”, and name its protocol in a scenario.",
             Self::Document => {
                 "This is a Markdown document: render its scripts with “consensus-lab render --blocks FILE”."

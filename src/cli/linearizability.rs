@@ -3,18 +3,22 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use consensus_lab_history::{EntryKind, History, Judgement, Linearization};
+use consensus_lab_history::{EntryKind, History, Judgement, Linearization, is_history};
+use consensus_lab_trace::fenced_history;
 
 use super::file_kind::FileKind;
 use super::files::{find_by_extension, read_log};
+use super::output::fitted;
 use super::{CallError, Status};
+
+const JSON_EXTENSIONS: [&str; 3] = ["json", "jsonl", "ndjson"];
 
 /// Check whether client histories are linearizable
 ///
 /// Supports a register (read, write, cas) and a string store (get, put, append), also with independent keys.
 #[derive(clap::Args)]
 pub struct Linearizability {
-    /// Jepsen, Maelstrom or Knossos histories (history.edn, history.txt, jepsen.log), or folders; - is standard input
+    /// Jepsen, Maelstrom or Knossos histories (history.edn, history.txt, jepsen.log, JSON), or folders; - is standard input
     #[arg(required = true, value_name = "FILE")]
     paths: Vec<PathBuf>,
     /// The initial value of every key, as EDN [default: nil]
@@ -46,7 +50,7 @@ impl Linearizability {
                 Err(message) => (Status::Invalid, message),
             };
             done = done.max(status);
-            writeln!(out, "{}: {report}", path.display())?;
+            write!(out, "{}", fitted(&format!("{}: {report}\n", path.display())))?;
             out.flush()?;
         }
         match files.len() - good - bad {
@@ -58,7 +62,9 @@ impl Linearizability {
 
     fn read(&self, path: &Path) -> Result<History, String> {
         let text = read_log(path).map_err(|error| error.to_string())?;
-        let advice = || FileKind::of(&text).filter(|kind| *kind != FileKind::History).map(FileKind::advice);
+        let text = fenced_history(&text).unwrap_or(text);
+        let is_other = |kind: &FileKind| !matches!(kind, FileKind::History | FileKind::UnreadableTrace);
+        let advice = || FileKind::of(&text).filter(is_other).map(FileKind::advice);
         let mut history =
             History::read(&text).map_err(|error| advice().map_or_else(|| error.to_string(), str::to_owned))?;
         if let Some(value) = &self.initial {
@@ -72,15 +78,27 @@ impl Linearizability {
 /// Jepsen's store has each history in three forms, next to other logs, so there only `history.edn` is taken.
 fn find_histories(path: &Path) -> Result<Vec<PathBuf>, CallError> {
     let mut files = Vec::new();
-    find_by_extension(path, &["edn", "log", "txt"], &mut files)?;
+    find_by_extension(path, &[["edn", "log", "txt"], JSON_EXTENSIONS].concat(), &mut files)?;
+    files.retain(|file| file == path || !is_other_json(file));
     let is_edn = |file: &PathBuf| file.ends_with("history.edn");
     if files.iter().any(is_edn) && files.iter().any(|file| file.ends_with("jepsen.log")) {
         files.retain(is_edn);
     }
     if files.is_empty() {
-        return Err(CallError::Usage(format!("There is no .edn, .log or .txt file in {}.", path.display())));
+        return Err(CallError::Usage(format!(
+            "There is no .edn, .log or .txt file in {}, and no history as JSON.",
+            path.display()
+        )));
     }
     Ok(files)
+}
+
+/// Whether a file is JSON, but no history. Results and settings are kept beside histories in that format. A file that may
+/// be a damaged history stays, so that its error is reported.
+fn is_other_json(file: &Path) -> bool {
+    let extension = file.extension().unwrap_or_default();
+    JSON_EXTENSIONS.iter().any(|json| extension.eq_ignore_ascii_case(json))
+        && read_log(file).is_ok_and(|text| !is_history(&text) && !text.contains("\"invoke\""))
 }
 
 /// A line for each operation, in the order in which they take effect.
@@ -104,7 +122,8 @@ fn describe(history: &History, judgement: Judgement) -> (Status, String) {
             let count = history.calls.len() - failed;
             let plural = if count == 1 { "" } else { "s" };
             let note = if failed == 0 { String::new() } else { format!(" ({failed} more failed)") };
-            (Status::Passed, format!("linearizable, {count} operation{plural}{note}"))
+            let warning = history.vacuity_warning().map(|why| format!("\n  warning: {why}")).unwrap_or_default();
+            (Status::Passed, format!("linearizable, {count} operation{plural}{note}{warning}"))
         }
         Judgement::Broken(event) => {
             let event = &history.events[event];

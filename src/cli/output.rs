@@ -7,6 +7,8 @@
 use std::fmt::Write as _;
 use std::io::{self, Write};
 
+use unicode_width::UnicodeWidthStr;
+
 /// A writer that escapes control characters other than line ends and tabs.
 pub struct Escaping<W>(pub W);
 
@@ -66,7 +68,7 @@ pub fn wrapped(text: &str, first: &str, indent: &str, columns: usize) -> String 
     let mut lines = String::new();
     let mut line = [first, words.next().unwrap_or_default()].concat();
     for word in words {
-        if line.chars().count() + word.chars().count() >= columns {
+        if line.width() + word.width() >= columns {
             lines.extend([&line, "\n"]);
             line = [indent, word].concat();
         } else {
@@ -74,6 +76,20 @@ pub fn wrapped(text: &str, first: &str, indent: &str, columns: usize) -> String 
         }
     }
     lines + &line + "\n"
+}
+
+/// In a terminal, wraps each line of a text that is too long, and indents its rest. A pipe gets the text as it is.
+pub fn fitted(text: &str) -> String {
+    super::system::terminal_width().map_or_else(|| text.to_owned(), |columns| fitted_within(text, columns))
+}
+
+fn fitted_within(text: &str, columns: usize) -> String {
+    let fit = |line: &str| {
+        let words = line.trim_start_matches(' ');
+        let margin = &line[..line.len() - words.len()];
+        wrapped(words, margin, &format!("{margin}  "), columns)
+    };
+    text.lines().map(fit).collect()
 }
 
 fn escape(text: &str, allowed: &str) -> String {
@@ -88,4 +104,15 @@ fn escape(text: &str, allowed: &str) -> String {
         }
     }
     escaped
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_long_lines_wrap_and_wide_characters_count_twice() {
+        let text = "a  b\n\n  one two three\n東京 東京 東京\n";
+        assert_eq!(fitted_within(text, 11), "a  b\n\n  one two\n    three\n東京 東京\n  東京\n");
+    }
 }

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 
 use consensus_lab_api::view::{Cell, Row};
 use consensus_lab_engine::lab::Lab;
-use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, is_trace};
+use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, first_state_number, is_trace};
 
 use super::file_kind::FileKind;
 use super::files::{as_script, read_log, read_text, refused};
-use super::output::{one_line, write_styled};
+use super::output::{fitted, write_styled};
 use super::system::{cannot_write, portable};
 use super::table_layout::{Candidate, Layout};
 use super::tables::{TABLES_MAX, name_width, state_table, text_width};
@@ -74,14 +74,16 @@ impl Trace {
             let text =
                 read_log(path).and_then(|text| saved_run::parse(&text).map_or(Ok(text), |saved| Ok(saved?.script)));
             let opened = match text {
-                Ok(text) if is_trace(&text) => cx.open(&text, None).map_err(|error| error.to_string()),
+                Ok(text) if is_trace(&text) => {
+                    cx.open(&text, None).map(|lab| (lab, first_state_number(&text))).map_err(|error| error.to_string())
+                }
                 Ok(text) => Err(FileKind::of(&text).map_or(NONE, FileKind::advice).to_owned()),
                 Err(error) => Err(error.to_string()),
             };
             match opened {
-                Ok(mut lab) => done = done.max(print(lab.as_mut(), path, self, out)?),
+                Ok((mut lab, first)) => done = done.max(print(lab.as_mut(), first, path, self, out)?),
                 Err(why) => {
-                    writeln!(out, "{}: {why}", path.display())?;
+                    write!(out, "{}", fitted(&format!("{}: {why}\n", path.display())))?;
                     done = Status::Invalid;
                 }
             }
@@ -94,8 +96,14 @@ impl Trace {
 const NONE: &str = "This is not a trace: it is not JSON or a Jepsen history, and no line has a state of TLC \
                     (“State 1: <Initial predicate>”) or an event of etcd's raft.";
 
-/// Prints the table of each state in which something changes, and then the verdicts.
-fn print(lab: &mut dyn Lab, path: &Path, command: &Trace, out: &mut dyn Write) -> Result<Status, CallError> {
+/// Prints the table of each state in which something changes, and then the verdicts. States count from `first`.
+fn print(
+    lab: &mut dyn Lab,
+    first: usize,
+    path: &Path,
+    command: &Trace,
+    out: &mut dyn Write,
+) -> Result<Status, CallError> {
     let is_one_of_several = command.paths.len() > 1;
     let screen = command.layout.screen();
     let setup = lab.setup();
@@ -107,9 +115,9 @@ fn print(lab: &mut dyn Lab, path: &Path, command: &Trace, out: &mut dyn Write) -
         Some(name) if !is_stdin && setup.title == UNTITLED => name.to_string_lossy().into_owned(),
         _ => setup.title.clone(),
     };
-    writeln!(out, "{}\n", one_line(&title))?;
+    writeln!(out, "{}", screen.paragraph(&title))?;
     for notice in &status.notices {
-        writeln!(out, "{notice}\n")?;
+        writeln!(out, "{}", screen.paragraph(notice))?;
     }
     let mut since = 0;
     let mut tables = Vec::new();
@@ -123,7 +131,7 @@ fn print(lab: &mut dyn Lab, path: &Path, command: &Trace, out: &mut dyn Write) -
             frame.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(omit_unchanged);
         }
         let caption = screen.paragraph(&lab.caption(since, at).paragraph());
-        tables.push((format!("state {at}  {}\n{caption}", frame.mark), frame.rows));
+        tables.push((format!("state {}  {}\n{caption}", first + at, frame.mark), frame.rows));
         since = at;
     }
     let rows: Vec<&Row> = tables.iter().flat_map(|(_, rows)| rows).collect();
@@ -150,7 +158,7 @@ fn print(lab: &mut dyn Lab, path: &Path, command: &Trace, out: &mut dyn Write) -
         let sign = if standing.standing == "broken" { "✗" } else { "✓" };
         let _ = writeln!(verdict, "{}", format!("{sign} {}  {}", property.title, standing.words).trim_end());
     }
-    write!(out, "{verdict}")?;
+    write!(out, "{}", fitted(&verdict))?;
     let is_broken = standings.iter().any(|standing| standing.standing == "broken");
     Ok(if is_broken { Status::Failed } else { Status::Passed })
 }

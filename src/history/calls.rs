@@ -86,7 +86,7 @@ impl Call {
 }
 
 impl History {
-    /// Reads a `history.edn`, `history.txt` or `jepsen.log`.
+    /// Reads a `history.edn`, `history.txt` or `jepsen.log`, or a history as JSON.
     ///
     /// # Errors
     /// The text is malformed, or has an operation of an unsupported model.
@@ -132,7 +132,8 @@ impl History {
             history.events.push(Event { line, call });
         }
         if history.calls.is_empty() {
-            return Err(FormError::Empty);
+            let why = "this history has only faults, and no operation of a client to check";
+            return Err(history.events.first().map_or(FormError::Empty, |fault| FormError::invalid(fault.line, why)));
         }
         history.check_strings()?;
         Ok(history)

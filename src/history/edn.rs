@@ -7,7 +7,7 @@
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::Code;
 
-const DEPTH_MAX: usize = 128;
+pub const DEPTH_MAX: usize = 128;
 /// Tags nest without brackets, so they have a bound of their own.
 const TAGS_MAX: usize = 1_000;
 const CUT_OFF: &str = "the text ends in the middle of this form";

@@ -17,7 +17,7 @@ pub enum FormError {
     #[error("The history is larger than {} MiB.", HISTORY_BYTES_MAX >> 20)]
     TooLong,
     /// No client invokes anything.
-    #[error("No operation found: expected Jepsen's history.edn, history.txt or jepsen.log.")]
+    #[error("No operation found: expected Jepsen's history.edn, history.txt or jepsen.log, or a history as JSON.")]
     Empty,
     /// The form at this line is not an operation.
     #[error("Line {0}: expected an operation, a map with :process, :type and :f.")]

@@ -1,7 +1,8 @@
-//! The syntax of the histories that Jepsen, Maelstrom and Knossos write. Both forms become a list of [`Entry`]:
+//! The syntax of the histories that Jepsen, Maelstrom and Knossos write. Each form becomes a list of [`Entry`]:
 //!
 //! - EDN maps with `:process`, `:type`, `:f` and `:value`, bare or in a vector or list (`history.edn`)
 //! - the same four as columns, at the start of a line (`history.txt`) or after a logger's prefix (`jepsen.log`)
+//! - JSON objects, which `json` reads
 //!
 //! Other lines of a log are skipped. Whatever starts like an operation is either read or refused.
 
@@ -9,8 +10,8 @@ use std::sync::Arc;
 
 use clojure_reader::edn::Edn;
 
-use super::FormError;
 use super::edn::{parse, skip_blanks, skip_line, split_form, untagged};
+use super::{FormError, json};
 
 pub const NIL: &str = "nil";
 pub const NEMESIS: &str = ":nemesis";
@@ -30,7 +31,7 @@ pub enum EntryKind {
 }
 
 impl EntryKind {
-    fn find(keyword: &str) -> Option<Self> {
+    pub(crate) fn find(keyword: &str) -> Option<Self> {
         match keyword {
             ":invoke" => Some(Self::Invoke),
             ":ok" => Some(Self::Ok),
@@ -85,13 +86,22 @@ pub struct Entry {
     pub error: String,
 }
 
-/// Whether a text is meant as a history, and not as a script or a JSON trace. `www/engine/cores.js` has the same test.
+/// Whether a text is meant as a history, and not as a script or a trace. `www/engine/cores.js` has the same test for
+/// texts that are not JSON.
 pub fn is_history(text: &str) -> bool {
+    if let Some(object) = json::first_object(text) {
+        return json::starts_with_entry(object);
+    }
     let is_blank = |c: char| c.is_whitespace() || c == '\u{feff}';
-    let object = text.trim_start_matches(|c| is_blank(c) || c == '[').strip_prefix('{');
-    let is_json = object.is_some_and(|rest| rest.trim_start().starts_with('"'));
+    let starts_word = |at: usize| text[..at].chars().next_back().is_none_or(|c| is_blank(c) || c == '{');
+    let has = |keyword| text.match_indices(keyword).any(|(at, _)| starts_word(at));
     let is_script = || lines(text).any(|line| line.split(is_blank).find(|word| !word.is_empty()) == Some("protocol"));
-    !is_json && text.match_indices(":invoke").any(|(at, _)| text[..at].ends_with(is_blank)) && !is_script()
+    [":invoke", NEMESIS, ":process"].into_iter().any(has) && !is_script()
+}
+
+/// The number of line ends: LF, CRLF or CR.
+pub fn line_breaks(text: &str) -> usize {
+    text.matches(['\n', '\r']).count() - text.matches("\r\n").count()
 }
 
 /// Lines that end in LF, CRLF or CR.
@@ -102,11 +112,8 @@ fn lines(text: &str) -> impl Iterator<Item = &str> {
 pub fn entries(text: &str) -> Result<Vec<Entry>, FormError> {
     let start = skip_blanks(text);
     let start = start.strip_prefix(['[', '(']).map_or(start, skip_blanks);
-    if let Some(fields) = start.strip_prefix('{') {
-        if fields.trim_start().starts_with('"') {
-            return Err(FormError::invalid(1, "this is JSON, but a history is EDN or a Jepsen log"));
-        }
-        return maps(text);
+    if start.starts_with('{') {
+        return if json::first_object(text).is_some() { json::entries(text) } else { maps(text) };
     }
     let entries = columns(text)?;
     // A log also prints maps, such as the operations in its analysis, so they only count if there are no columns.
@@ -129,8 +136,7 @@ fn maps(text: &str) -> Result<Vec<Entry>, FormError> {
     loop {
         rest = skip_blanks(rest);
         let offset = text.len() - rest.len();
-        let passed = &text[counted..offset];
-        line += passed.matches(['\n', '\r']).count() - passed.matches("\r\n").count();
+        line += line_breaks(&text[counted..offset]);
         counted = offset;
         let invalid = |why: &str| FormError::invalid(line, format!("invalid EDN: {why}"));
         let is_tag = rest.strip_prefix('#').is_some_and(|tag| tag.starts_with(|c: char| c.is_alphabetic() || c == '_'));
@@ -186,7 +192,7 @@ fn map_entry(line: usize, form: &Edn<'_>) -> Result<Entry, FormError> {
     })
 }
 
-fn has_value(process: &str, kind: EntryKind) -> bool {
+pub fn has_value(process: &str, kind: EntryKind) -> bool {
     process != NEMESIS && matches!(kind, EntryKind::Invoke | EntryKind::Ok)
 }
 

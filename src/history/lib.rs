@@ -10,7 +10,7 @@
 //! - `checker`: the incremental search and its limits
 //! - `recorded`: checking a whole history
 //! - `model`: sequential specifications of a register and a key-value store
-//! - `edn`, `jepsen`, `calls`, `verdict`: a history file, from its syntax to its verdict
+//! - `edn`, `jepsen`, `json`, `calls`, `verdict`: a history file, from its syntax to its verdict
 
 #![deny(missing_docs)]
 
@@ -21,6 +21,7 @@ mod checker;
 mod edn;
 mod error;
 mod jepsen;
+mod json;
 mod model;
 mod recorded;
 mod verdict;

@@ -62,7 +62,7 @@ fn every_layout_gives_the_same_verdict_with_every_line_ending() {
 }
 
 #[test]
-fn scripts_and_json_are_not_histories() {
+fn scripts_and_other_json_are_not_histories() {
     assert!(!is_history("# like :invoke\n protocol raft") && !is_history("[{\"a\": \" :invoke\"}]"));
 }
 
@@ -166,7 +166,7 @@ fn a_malformed_history_is_refused_with_its_line_and_cause() {
         let message = refusal(&text);
         assert!(message.starts_with("Line 2: ") && message.contains(cause), "{message}");
     }
-    assert!(refusal("[{\"process\": 0}]").contains("this is JSON"));
+    assert!(refusal("[{\"process\": 0}]").contains("an object with “process”, “type” and “f”"));
     assert!(!refusal("0 :invoke :\u{1b}c nil").contains('\u{1b}'));
 }
 

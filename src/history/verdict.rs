@@ -51,6 +51,22 @@ impl History {
         self.calls.iter().filter(|call| call.outcome == EntryKind::Fail).count()
     }
 
+    /// Why it would mean little that this history is linearizable, as a sentence.
+    #[doc(hidden)]
+    pub fn vacuity_warning(&self) -> Option<&'static str> {
+        let succeeded = || self.calls.iter().filter(|call| call.outcome == EntryKind::Ok);
+        let mut updates = self.calls.iter().filter(|call| !matches!(call.action, Action::Read(_)));
+        if succeeded().next().is_none() {
+            Some("No operation succeeded, so nothing was checked.")
+        } else if !succeeded().any(|call| matches!(call.action, Action::Read(_) | Action::Cas(..))) {
+            Some("No read or compare-and-set succeeded, so nothing was checked: writes alone fit any order.")
+        } else if updates.all(|call| call.outcome == EntryKind::Fail) {
+            Some("No update took effect, so the reads were only compared with the initial value.")
+        } else {
+            None
+        }
+    }
+
     /// Checks the history. The verdict's position is an index into [`events`](Self::events), and the order has indices
     /// into [`calls`](Self::calls). Of several keys, the earliest violation is reported.
     pub fn linearize(&self) -> Linearization {

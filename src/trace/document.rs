@@ -29,6 +29,12 @@ pub struct Document {
     /// The states are written in TLA+, not in JSON.
     pub is_tla: bool,
     pub notices: Vec<String>,
+    /// The number that the tool gives to the first state.
+    pub first_number: usize,
+    /// The behaviour ends with a step of its own that changes nothing, for ever.
+    pub ends_stuttering: bool,
+    /// The title of what the tool has found violated, and its report as a sentence, if the file has those.
+    pub cause: Option<(&'static str, String)>,
 }
 
 #[derive(Debug, Default)]

@@ -116,7 +116,10 @@ fn client_call(call: &Call) -> ClientCall {
 fn judge(history: &History, trace: &mut Trace) {
     let found = history.linearize();
     let breach = match found.judgement {
-        Judgement::Linearizable => None,
+        Judgement::Linearizable => {
+            trace.notices.extend(history.vacuity_warning().map(str::to_owned));
+            None
+        }
         Judgement::Unchecked(event) => {
             let line = history.events[event].line;
             trace.notices.push(format!("Linearizability is undecided: too many concurrent operations at line {line}."));

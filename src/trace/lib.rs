@@ -102,8 +102,24 @@ fn fenced_json(text: &str) -> Option<String> {
     }
 }
 
+/// The history in a document's first fenced block of JSON, with the document's line numbers.
+#[doc(hidden)]
+pub fn fenced_history(text: &str) -> Option<String> {
+    fenced_json(text).filter(|block| !is_history(text) && is_history(block))
+}
+
 fn starts_like_json(text: &str) -> bool {
     text.trim_start_matches(['\u{feff}', ' ', '\t', '\n', '\r']).starts_with(['{', '['])
+}
+
+/// The number that a trace's own tool gives to its first state: TLC counts from 1.
+#[doc(hidden)]
+pub fn first_state_number(text: &str) -> usize {
+    if tlc_text::has_states(text) && !is_history(text) {
+        return tlc::FIRST_NUMBER;
+    }
+    let fenced = if starts_like_json(text) { None } else { fenced_json(text) };
+    document::read(fenced.as_deref().unwrap_or(text)).map_or(0, |document| document.first_number)
 }
 
 /// Reads a trace in any of the formats.
@@ -132,6 +148,9 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     }
     let fenced = if starts_like_json(text) || log_lines::has_event(text) { None } else { fenced_json(text) };
     let text = fenced.as_deref().unwrap_or(text);
+    if fenced.is_some() && is_history(text) {
+        return history::read(text);
+    }
     let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);
     let document = match starts_like_json(text).then(|| document::read(text)) {
         // A specification may have variables that look like a log's event.

@@ -52,11 +52,12 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
         fill(&mut trace, &layout, &state).map_err(error)?;
         let taken = action.and_then(|action| value_of(&state, action)).map(ToString::to_string);
         let reasons = indexed.parameters.iter().cloned().chain(picks(&state)).collect();
-        trace.moments[number] = describe_step(&trace, indexed.action.clone().or(taken), reasons);
+        trace.moments[number] = describe_step(&trace, document, indexed.action.clone().or(taken), reasons);
     }
-    if is_stuck {
-        let sentence = "The next step is not possible.".to_owned();
-        trace.moments.push(TraceState { sentence, mark: "news", ..TraceState::default() });
+    if is_stuck || document.ends_stuttering {
+        let sentence =
+            if is_stuck { "The next step is not possible." } else { "Stuttering: nothing changes any more." };
+        trace.moments.push(TraceState { sentence: sentence.to_owned(), mark: "news", ..TraceState::default() });
     }
     add_verdict(&mut trace, document);
     Ok(trace)
@@ -64,7 +65,7 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
 
 fn parse<'t>(text: &'t str, document: &Document, indexed: &IndexedState) -> Result<State<'t>, TraceError> {
     if document.is_tla {
-        return super::tla::read_state(text, indexed.at);
+        return super::tla::read_state(text, indexed.at).map(|(state, _)| state);
     }
     let mut reader = Reader::starting_at(text, indexed.at);
     let Value::Record(fields) = reader.value()?.value else {
@@ -139,12 +140,13 @@ fn fill(trace: &mut Trace, layout: &Layout, state: &State<'_>) -> Result<(), Str
 }
 
 /// Describes the step to the table's last state by its action, or else by its changes.
-fn describe_step(trace: &Trace, action: Option<String>, reasons: Vec<String>) -> TraceState {
+fn describe_step(trace: &Trace, document: &Document, action: Option<String>, reasons: Vec<String>) -> TraceState {
     let number = trace.moments.len() - 1;
     let changed = trace.changed(number);
     let sentence = match action.filter(|action| !action.is_empty()) {
         Some(action) => format!("{}.", action.trim_end_matches('.')),
-        None if number == 0 => "The trace begins here.".to_owned(),
+        None if number == 0 && document.first_number == 0 => "The trace begins here.".to_owned(),
+        None if number == 0 => format!("The trace begins in state {}.", document.first_number),
         None if changed.is_empty() => "Nothing changes.".to_owned(),
         None => describe_changes(trace, number, &changed),
     };
@@ -221,8 +223,13 @@ fn picks(state: &State<'_>) -> Vec<String> {
 /// The lab cannot evaluate a specification's properties, so it reports what the recording tool says.
 fn add_verdict(trace: &mut Trace, document: &Document) {
     trace.notices.extend(document.notices.iter().cloned());
-    if let Some(state) = document.loops_to {
-        trace.notices.push(format!("After its last state, this trace repeats from state {state} for ever."));
+    if let Some(index) = document.loops_to {
+        let state = index.saturating_add(document.first_number);
+        trace.notices.push(if document.ends_stuttering {
+            format!("This trace ends in stuttering: it stays in state {state} for ever.")
+        } else {
+            format!("After its last state, this trace repeats from state {state} for ever.")
+        });
     }
     if document.others > 0 {
         trace.notices.push(format!("The file has {} traces. Only the first was read.", document.others + 1));
@@ -238,6 +245,7 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
         Status::Violation => ("Invariant", "The tool reports a violation in this state."),
         Status::Failed => ("Test", "The tool reports that the run fails here."),
     };
+    let (title, words) = document.cause.as_ref().map_or((title, words), |(title, words)| (title, words));
     let moment = trace.moments.len() - 1;
     trace.moments[moment].mark = "failure";
     let breach = Some(Violation { moment, words: words.to_owned(), cells: Vec::new() });

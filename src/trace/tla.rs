@@ -10,8 +10,9 @@ const FIELDS_MAX: usize = 1_000;
 
 type Fields<'t> = Vec<(Cow<'t, str>, Expression<'t>)>;
 
-/// Reads the state that starts at a byte offset: `/\ x = 1 /\ y = 2`, or `x = 1` alone.
-pub fn read_state(text: &str, at: usize) -> Result<Fields<'_>, TraceError> {
+/// Reads the state that starts at a byte offset: `/\ x = 1 /\ y = 2`, or `x = 1` alone. Also returns the offset after its
+/// last value.
+pub fn read_state(text: &str, at: usize) -> Result<(Fields<'_>, usize), TraceError> {
     let mut parser = Parser { text, at, values: 0 };
     let mut variables = Vec::new();
     while parser.take("/\\") || variables.is_empty() {
@@ -24,7 +25,8 @@ pub fn read_state(text: &str, at: usize) -> Result<Fields<'_>, TraceError> {
     }
     // `take` has skipped the blanks after the last value.
     let is_line_end = text[..parser.at].trim_end_matches([' ', '\t']).ends_with('\n') || parser.at == text.len();
-    if is_line_end { Ok(variables) } else { Err(parser.error("Expected the end of the line after a value.")) }
+    let end = text[..parser.at].trim_end().len();
+    if is_line_end { Ok((variables, end)) } else { Err(parser.error("Expected the end of the line after a value.")) }
 }
 
 struct Parser<'t> {

@@ -12,12 +12,20 @@ use super::expression::Expression;
 use super::json::{Json, Reader, Value};
 use super::layout::RowSource;
 
+/// TLC numbers the states of a behaviour from 1.
+pub const FIRST_NUMBER: usize = 1;
+
 /// Reads either form of the graph.
 pub fn read(outer: &Object<'_>) -> Result<Document, TraceError> {
     let inner = outer.get("counterexample").map(|mut reader| Object::read(&mut reader)).transpose()?;
     let (graph, text) = (inner.as_ref().unwrap_or(outer), outer.text);
     let missing = || TraceError::at(text, graph.at, "This counterexample of TLC has no field “state”.");
-    let mut document = Document { variables: outer.variables()?, status: Status::Violation, ..recorded_by_tlc() };
+    let mut document = Document {
+        variables: outer.variables()?,
+        status: Status::Violation,
+        first_number: FIRST_NUMBER,
+        ..recorded_by_tlc()
+    };
 
     // The states are a set, so only their numbers give their order.
     let nodes = index_states(&mut graph.get("state").ok_or_else(missing)?)?;
@@ -70,6 +78,7 @@ fn read_edge(text: &str, at: usize, document: &mut Document) -> Result<(), Trace
     let ((from, _), (to, _)) = (read_node(text, from.at, count)?, read_node(text, to.at, count)?);
     if to <= from {
         document.loops_to = Some(to);
+        document.ends_stuttering = to + 1 == count;
         return Ok(());
     }
     let mut reader = Reader::starting_at(text, action.at);

@@ -107,5 +107,7 @@ test('a log with text before its events opens as a trace, and a comment in a scr
   assert.equal((await openLab(log)).status().frames, 2);
   assert.equal(isTrace(`protocol raft\n# ${log.split('\n')[0]}\n`), false);
   assert.equal(isTrace('TLC2\nState 1: <Initial predicate>\n/\\ n = 0\n'), true);
+  assert.equal(isTrace('State 1: <Initial\npredicate>\n/\\ n = 0\n'), true);
+  assert.equal(isTrace(':nemesis\t:info\t:start\tnil\n'), true);
   assert.equal(isTrace('See:\n```json\n{"states": []}\n```\n'), true);
 });

@@ -35,7 +35,7 @@ const TRACE_SIGNS = [
   /^[\ufeff\s]*[{[]/,
   /^[ \t\ufeff]*(```|~~~).*\s+[{[]/m,
   /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
-  /^[ \t\ufeff]*((State )?\d+: <.*>|(Error: )?Invariant .* is violated by the initial state:)[ \t]*$/m,
+  /^[ \t\ufeff]*((State )?\d+: +<|(Error: )?(Invariant|Property) .* is violated by the initial state:[ \t]*$)/m,
 ];
 
 /**
@@ -46,9 +46,9 @@ export function isTrace(script) {
   return TRACE_SIGNS.some((sign) => sign.test(script)) || isHistory(script);
 }
 
-/** Whether a text is one of Jepsen's histories, like `is_history` in Rust. @param {string} text */
+/** Whether a text that is not JSON is one of Jepsen's histories, like `is_history` in Rust. @param {string} text */
 function isHistory(text) {
-  return /\s:invoke/.test(text) && !/^[ \t\ufeff]*protocol(?!\S)/m.test(text);
+  return /(^|[\s{]):(invoke|nemesis|process)/.test(text) && !/^[ \t\ufeff]*protocol(?!\S)/m.test(text);
 }
 
 /** @type {Map<string, Promise<LoadedCore>>} */

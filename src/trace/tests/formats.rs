@@ -28,7 +28,13 @@ fn a_tlc_lasso_names_the_state_that_it_returns_to() {
     let states = format!("[[1, {FIRST}], [2, {SECOND}]]");
     let trace =
         read(&format!(r#"{{"action": [[[2, {SECOND}], {{"name": "Reset"}}, [1, {FIRST}]]], "state": {states}}}"#));
-    assert!(trace.expect("it is a dump").notices[0].contains("repeats from state 0"));
+    assert!(trace.expect("it is a dump").notices[0].contains("repeats from state 1"));
+}
+
+#[test]
+fn an_edge_from_the_last_state_of_a_tlc_dump_to_itself_is_stuttering() {
+    let trace = read(&format!(r#"{{"action": [[[1, {FIRST}], {{}}, [1, {FIRST}]]], "state": [[1, {FIRST}]]}}"#));
+    assert!(trace.expect("it is a dump").moments[1].sentence.starts_with("Stuttering"));
 }
 
 #[test]

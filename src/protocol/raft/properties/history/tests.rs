@@ -67,6 +67,14 @@ fn a_read_sees_the_last_write_that_was_answered() {
 }
 
 #[test]
+fn each_of_two_equal_reads_explains_one_answer() {
+    let reads = ["a: write x=1 => x=1", "b: read x", "a: write x=2", "a: read x => 2", "b: read x"];
+    assert!(!is_linearizable(&[&reads[..], &["b: read x -> 1", "b: read x -> 1"]].concat()));
+    assert!(is_linearizable(&[&reads[..], &["b: read x -> 1", "b: read x -> 2"]].concat()));
+    assert!(is_linearizable(&[&reads[..], &["b: read x -> 2", "b: read x -> 1"]].concat()));
+}
+
+#[test]
 fn concurrent_writes_take_effect_in_any_single_order() {
     let both = ["a: write x=1", "b: write x=2", "b: read x", "b: read x -> 1", "a: write x=1 -> x=1"];
     assert!(is_linearizable(&[&both[..], &["a: read x", "a: read x -> 2"]].concat()));
