@@ -157,7 +157,8 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
 /// Writes text in lines that start with `prefix`. Lines after the first are indented.
 fn write_wrapped(out: &mut dyn Write, prefix: &str, text: &str) -> Result<(), CallError> {
     let words: Vec<&str> = text.split_whitespace().collect();
-    Ok(write!(out, "{}", super::output::wrapped(&words.join(" "), prefix, &format!("{prefix}  "), COLUMNS))?)
+    let columns = super::system::terminal_width().map_or(COLUMNS, |width| width.min(COLUMNS));
+    Ok(write!(out, "{}", super::output::wrapped(&words.join(" "), prefix, &format!("{prefix}  "), columns))?)
 }
 
 /// Runs each script's search and compares the result with the script's expectation.

@@ -4,6 +4,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use super::files::{find_files, read_script};
+use super::output::fitted;
 use super::{CallError, Context, Status};
 
 /// List the lines of scenarios that have no effect on the verdict
@@ -33,7 +34,7 @@ impl Lint {
             done = done.max(of);
             lines += diagnostics.len();
             for diagnostic in diagnostics {
-                writeln!(out, "{}: {diagnostic}", path.display())?;
+                write!(out, "{}", fitted(&format!("{}: {diagnostic}\n", path.display())))?;
             }
             out.flush()?;
         }

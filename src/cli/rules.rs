@@ -4,6 +4,7 @@ use std::io::Write;
 
 use consensus_lab_api::module::Transport;
 
+use super::output::fitted;
 use super::{CallError, Context, Status};
 
 /// List the rules of one protocol, or of all
@@ -18,13 +19,13 @@ impl Rules {
         for module in cx.select(self.protocol.as_deref(), Some(Transport::Direct))? {
             let setup = cx.setup(module)?;
             let dash = if setup.protocol.summary.is_empty() { "" } else { " – " };
-            writeln!(out, "{}{dash}{}", module.protocol, setup.protocol.summary)?;
+            let mut text = format!("{}{dash}{}\n", module.protocol, setup.protocol.summary);
             for rule in &setup.rules {
                 let state = if rule.default { "on" } else { "off" };
-                writeln!(out, "\n  {} ({state})  {}", rule.id, rule.title)?;
-                writeln!(out, "    {}\n    Without it: {}", rule.source, rule.breaks_without)?;
+                text += &format!("\n  {} ({state})  {}\n", rule.id, rule.title);
+                text += &format!("    {}\n    Without it: {}\n", rule.source, rule.breaks_without);
             }
-            writeln!(out)?;
+            writeln!(out, "{}", fitted(&text))?;
         }
         Ok(Status::Passed)
     }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use consensus_lab_api::module::Transport;
 
 use super::files::{find_files, read_text};
-use super::output::write_styled;
+use super::output::{fitted, write_styled};
 use super::system::cannot_write;
 use super::table_layout::Layout;
 use super::{CallError, Context, Plugins, Status, args, report, trace};
@@ -95,9 +95,9 @@ impl Run {
                 (_, true) => writeln!(out, "{}", report.json())?,
                 (Some(tables), false) => {
                     write_styled(out, tables)?;
-                    write!(out, "{}", report.line())?;
+                    write!(out, "{}", fitted(&report.line()))?;
                 }
-                (None, false) => write!(out, "{}", report.line())?,
+                (None, false) => write!(out, "{}", fitted(&report.line()))?,
             }
             out.flush()?;
             reports.push(report);

@@ -164,8 +164,36 @@ impl Screen {
         lines + "\n"
     }
 
-    /// Pads cells to the width of their column. If the table is too wide, the widest columns give way.
-    pub fn aligned(self, table: &[Vec<TextCell>]) -> String {
+    /// A table whose first row has the headings. Columns that do not fit with their headings go on in another table
+    /// below, which repeats the first `keys` columns.
+    pub fn headed(self, table: &[Vec<TextCell>], keys: usize) -> String {
+        let Some(headings) = table.first() else { return String::new() };
+        let claim = |column: usize| {
+            let widest = table.iter().filter_map(|row| row.get(column)).map(|cell| cell.text.width()).max();
+            GAP.len() + widest.unwrap_or(0).min(CLAIM_MAX).max(headings[column].text.width())
+        };
+        let keys = keys.min(headings.len());
+        let mut parts: Vec<Vec<usize>> = vec![(0..keys).collect()];
+        for column in keys..headings.len() {
+            let part = parts.last_mut().expect("there is a first part");
+            let claimed: usize = part.iter().copied().map(claim).sum();
+            if part.len() == keys || self.width.is_none_or(|width| claimed + claim(column) <= width) {
+                part.push(column);
+            } else {
+                parts.push((0..keys).chain([column]).collect());
+            }
+        }
+        let text = |part: &Vec<usize>| {
+            let cells = |row: &Vec<TextCell>| part.iter().filter_map(|column| row.get(*column).cloned()).collect();
+            let floors: Vec<usize> = part.iter().map(|column| headings[*column].text.width()).collect();
+            self.aligned(&table.iter().map(cells).collect::<Vec<_>>(), &floors)
+        };
+        parts.iter().map(text).collect::<Vec<_>>().join("\n")
+    }
+
+    /// Pads cells to the width of their column. If the table is too wide, the widest columns give way, but none below its
+    /// entry in `floors`, unless those alone are too wide.
+    pub fn aligned(self, table: &[Vec<TextCell>], floors: &[usize]) -> String {
         let count = table.iter().map(Vec::len).max().unwrap_or_default();
         let widths = |has_was: bool| -> Vec<usize> {
             let cells = |column| table.iter().filter_map(move |row| row.get(column));
@@ -183,13 +211,17 @@ impl Screen {
         {
             fitted[column] = least[column];
         }
-        let mut cap = fitted.iter().copied().max().unwrap_or(0).min(room.max(CELL_MIN));
-        while cap > CELL_MIN && fitted.iter().map(|width| cap.min(*width)).sum::<usize>() > room {
-            cap -= 1;
-        }
+        let capped = |cap: usize, floors: &[usize]| -> Vec<usize> {
+            (0..count).map(|column| fitted[column].min(cap.max(floors.get(column).copied().unwrap_or(0)))).collect()
+        };
+        let fits = |widths: &Vec<usize>| widths.iter().sum::<usize>() <= room;
+        let floors = if fits(&capped(CELL_MIN, floors)) { floors } else { &[] };
+        let widest = fitted.iter().copied().max().unwrap_or(0).min(room);
+        let widths = (CELL_MIN..=widest).rev().map(|cap| capped(cap, floors)).find(fits);
+        let widths = widths.unwrap_or_else(|| capped(CELL_MIN, floors));
         let mut text = String::new();
         for row in table {
-            let cells = row.iter().zip(&fitted).map(|(cell, width)| self.padded(cell, cap.min(*width)));
+            let cells = row.iter().zip(&widths).map(|(cell, width)| self.padded(cell, *width));
             text += &format!("{GAP}{}\n", cells.collect::<Vec<_>>().join(GAP).trim_end());
         }
         text
@@ -219,22 +251,38 @@ mod tests {
     #[test]
     fn columns_line_up_with_wide_and_combining_characters() {
         let table = [["東京", "1"], ["e\u{301}", "2"], ["abc", "3"]].map(|row| row.map(TextCell::from).to_vec());
-        assert_eq!(Screen::default().aligned(&table), "  東京  1\n  e\u{301}     2\n  abc   3\n");
+        assert_eq!(Screen::default().aligned(&table, &[]), "  東京  1\n  e\u{301}     2\n  abc   3\n");
     }
 
     #[test]
     fn a_narrow_table_drops_old_values_and_then_the_middle_of_long_cells() {
         let table = [vec!["a".into(), changed("1", "2"), changed("x=1 y=2 z=3", "x=1 y=2 z=3 w=4")]];
-        let at = |width| Screen { width, has_colour: false }.aligned(&table);
+        let at = |width| Screen { width, has_colour: false }.aligned(&table, &[]);
         assert_eq!(at(None), "  a  1 → 2  x=1 y=2 z=3 → x=1 y=2 z=3 w=4\n");
         assert_eq!(at(Some(30)), "  a  1 → 2  x=1 y=2 z=3 w=4*\n");
         assert_eq!(at(Some(20)), "  a  2*  x=1…=3 w=4*\n");
     }
 
     #[test]
+    fn headings_stay_whole_and_columns_that_do_not_fit_go_on_below() {
+        let headings =
+            ["", "Socket", "Kind", "State", "Opener", "Peer id", "Queued", "Unread", "Bytes written", "Error"];
+        let long = "x".repeat(90);
+        let cells = ["node", "17", "outbound", &long, "me", "b", "0", "0", "1", &long];
+        let table = [headings, cells].map(|row| row.map(TextCell::from).to_vec());
+        for width in 40..=240 {
+            let text = Screen { width: Some(width), has_colour: false }.headed(&table, 2);
+            assert!(text.lines().all(|line| line.width() <= width), "{width}:\n{text}");
+            assert!(headings.iter().all(|heading| text.contains(heading)), "{width}:\n{text}");
+            assert_eq!(text.matches("  node  17  ").count(), text.split("\n\n").count(), "{width}:\n{text}");
+        }
+        assert_eq!(Screen::default().headed(&table, 2).lines().count(), 2);
+    }
+
+    #[test]
     fn colour_takes_no_width() {
         let table = [vec![changed("1", "2"), "b".into()], vec!["longer one".into(), "c".into()]];
-        let text = Screen { width: None, has_colour: true }.aligned(&table);
+        let text = Screen { width: None, has_colour: true }.aligned(&table, &[]);
         assert_eq!(text, "  \x1b[33m1 → 2\x1b[0m       b\n  longer one  c\n");
     }
 }

@@ -80,19 +80,25 @@ pub fn notes(scenario: &Scenario, seed: u64) -> Result<String, Diagnostic> {
     if let Some(line) = lines.get_mut(NOTES_MAX) {
         *line = vec!["… and so on".into()];
     }
-    Ok(Screen::default().aligned(&lines))
+    Ok(Screen::default().aligned(&lines, &[]))
 }
 
 /// One row per node.
 pub fn state_table(rows: &[Row], columns: &[&Candidate<'_>], screen: Screen) -> String {
     let heading = std::iter::once("").chain(columns.iter().map(|column| column.title)).map(TextCell::from);
     let table = std::iter::once(heading.collect()).chain(rows.iter().map(|row| row_of(row, columns, screen)));
-    screen.aligned(&table.collect::<Vec<_>>())
+    screen.headed(&table.collect::<Vec<_>>(), 1)
 }
 
 /// The rows of a sheet that are new (+), gone (-) or changed, below the sheet's title.
 fn changed_rows(SheetChange { title, columns, listing }: &SheetChange, screen: Screen) -> String {
-    let heading = [format!("{title}:"), String::new()].into_iter().chain(columns.iter().cloned());
+    /// The node, the sign and the sheet's first column identify a row.
+    const KEYS: usize = 3;
+    // In a terminal the title has its own line, so that it takes no room from the columns.
+    let title = format!("{title}:");
+    let (above, corner) =
+        if screen.width.is_some() { (screen.paragraph(&title), String::new()) } else { (String::new(), title) };
+    let heading = [corner, String::new()].into_iter().chain(columns.iter().cloned());
     let mut table = vec![heading.map(TextCell::from).collect::<Vec<_>>()];
     for (node, row) in listing.nodes.iter().flat_map(|node| node.rows.iter().map(move |row| (node, row))) {
         let sign = match row.turn {
@@ -103,7 +109,7 @@ fn changed_rows(SheetChange { title, columns, listing }: &SheetChange, screen: S
         };
         table.push([(&node.name).into(), sign.into()].into_iter().chain(row.cells.iter().map(TextCell::of)).collect());
     }
-    screen.aligned(&table)
+    above + &screen.headed(&table, KEYS)
 }
 
 /// A node's row: its name, its status unless it is running, and its cells.
