@@ -6,13 +6,17 @@ use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
 use super::files::as_script;
-use super::output::one_line;
+use super::output::{fitted, one_line};
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
 use super::{Context, NAME, SEED, Status, explanation, tables};
+use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::scenario::{Diagnostic, Fix, Measured, Scenario, Verdict, measure};
+use consensus_lab_engine::scenario::{
+    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play,
+    without_impossible_actions,
+};
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
 pub const JSON_VERSION: u32 = 1;
@@ -37,7 +41,28 @@ struct Played {
     /// `", seed 1"` where the script itself names none.
     seed_label: String,
     measured: Measured,
+    remarks: Remarks,
     explanation: Option<Explanation>,
+}
+
+impl Played {
+    /// A warning for each violation that a result with a tick would hide.
+    fn unasserted_violations(&self) -> Vec<String> {
+        let Self { scenario, measured, remarks, .. } = self;
+        let is_unasserted = |violated: &&Violated| {
+            !scenario.expectations.iter().any(|line| line.is_negated && line.claim == Claim::Property(violated.index))
+        };
+        let holds = |outcome: &Outcome| outcome.standing != "broken";
+        let (run, violated) = match &measured.mended {
+            None if holds(&measured.given) => ("The run", &remarks.violated),
+            Some(mended) if holds(mended) => ("With the fix, the run", &remarks.violated_with_fix),
+            _ => return Vec::new(),
+        };
+        let warning = |Violated { property, frame, words, .. }: &Violated| {
+            format!("{run} violates {property} at frame {frame}, which the script does not check: {}.", one_line(words))
+        };
+        violated.iter().filter(is_unasserted).map(warning).collect()
+    }
 }
 
 /// Plays one file: a script or a saved run.
@@ -66,14 +91,19 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
 }
 
 fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
-    let outcome = prepare(cx, run, text).and_then(|(scenario, seed, seed_label)| {
-        let measured = measure(&scenario, seed)?;
+    let mut skipped = Vec::new();
+    let outcome = prepare(cx, run, text).and_then(|(mut scenario, seed, seed_label)| {
+        let mut measured = measure_fully(&scenario, seed);
+        if measured.is_err() && run.rules.is_some() && play::<Erased>(&cx.read(text, run.transport)?, seed).is_ok() {
+            (scenario, skipped) = without_impossible_actions(&scenario, seed)?;
+            measured = measure_fully(&scenario, seed);
+        }
+        let (measured, remarks) = measured?;
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
-        let may_fail = measured.given.standing == "broken" || scenario.expectations.is_empty();
-        let is_wanted = run.is_explained || (may_fail && (!measured.is_as_declared || run.explains_declared()));
-        let explanation = is_wanted.then(|| Explanation::of(&scenario, seed)).flatten();
-        Ok(Played { scenario, seed, seed_label, measured, explanation })
+        let explanation =
+            needs_explanation(run, &measured, &remarks).then(|| Explanation::of(&scenario, seed)).flatten();
+        Ok(Played { scenario, seed, seed_label, measured, remarks, explanation })
     });
     let done = match &outcome {
         Ok(played) if played.measured.is_as_declared => Status::Passed,
@@ -86,12 +116,24 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
         let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed, &run.layout)));
         let notes = run.has_notes.then(|| text(tables::notes(scenario, *seed)));
-        format!("{}\n\n{}{}\n", one_line(&scenario.title), tables.unwrap_or_default(), notes.unwrap_or_default())
+        let title = fitted(&format!("{}\n", one_line(&scenario.title)));
+        format!("{title}\n{}{}\n", tables.unwrap_or_default(), fitted(&notes.unwrap_or_default()))
     });
     let mut others = cx.diagnose(text, run.transport);
     others
         .retain(|diagnostic| diagnostic.is_warning || outcome.as_ref().err().is_some_and(|first| first != diagnostic));
+    others.extend(skipped.into_iter().map(|why| Diagnostic {
+        message: format!("Skipped, because --rules makes it impossible: {}", why.message),
+        is_warning: true,
+        ..why
+    }));
     Report { file: path.display().to_string(), done, tables, outcome, others, saved: None }
+}
+
+/// An explanation plays the run again, so it is only sought where there is a failure.
+fn needs_explanation(run: &Run, measured: &Measured, remarks: &Remarks) -> bool {
+    let has_failure = measured.given.standing == "broken" || !remarks.violated.is_empty();
+    has_failure && (run.is_explained || !measured.is_as_declared || run.explains_declared())
 }
 
 /// Applies the options. Returns the scenario, its seed, and a label for the seed unless it is the script's own.
@@ -147,6 +189,11 @@ struct RunOf<'r> {
     given: &'r Outcome,
     #[serde(skip_serializing_if = "Option::is_none")]
     mended: Option<&'r Outcome>,
+    violated: &'r [Violated],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    violated_with_fix: &'r [Violated],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    skipped_with_fix: &'r [Diagnostic],
     #[serde(skip_serializing_if = "Option::is_none")]
     explanation: Option<&'r Explanation>,
 }
@@ -182,6 +229,7 @@ impl Report {
             Err(_) => String::new(),
         };
         let warnings = self.outcome.as_ref().map(|played| played.scenario.config_warnings()).unwrap_or_default();
+        let warnings = [self.unasserted_violations(), warnings].concat();
         let warnings: String = warnings.iter().map(|words| format!("warning: {words}\n")).collect();
         let other = |diagnostic: &Diagnostic| {
             let sign = if diagnostic.is_warning { "warning: " } else { "" };
@@ -196,21 +244,25 @@ impl Report {
 
     /// The report as JSON, without a trailing newline.
     pub fn json(&self) -> String {
-        let run = self.outcome.as_ref().ok().map(|Played { scenario, seed, measured, explanation, .. }| RunOf {
-            title: &scenario.title,
-            protocol: scenario.module.protocol,
-            transport: scenario.module.transport.word(),
-            seed: seed.to_string(),
-            declared: scenario.verdict.as_ref().map(|verdict| verdict.declared_word()),
-            fixed_by: fix_of(scenario).map_or(&[], |fix| &fix.by),
-            fixed_without: fix_of(scenario).map_or(&[], |fix| &fix.without),
-            warnings: scenario.config_warnings(),
-            frames: measured.frames,
-            disturbances: measured.disturbances,
-            given: &measured.given,
-            mended: measured.mended.as_ref(),
-            explanation: explanation.as_ref(),
-        });
+        let run =
+            self.outcome.as_ref().ok().map(|Played { scenario, seed, measured, remarks, explanation, .. }| RunOf {
+                title: &scenario.title,
+                protocol: scenario.module.protocol,
+                transport: scenario.module.transport.word(),
+                seed: seed.to_string(),
+                declared: scenario.verdict.as_ref().map(|verdict| verdict.declared_word()),
+                fixed_by: fix_of(scenario).map_or(&[], |fix| &fix.by),
+                fixed_without: fix_of(scenario).map_or(&[], |fix| &fix.without),
+                warnings: scenario.config_warnings(),
+                frames: measured.frames,
+                disturbances: measured.disturbances,
+                given: &measured.given,
+                mended: measured.mended.as_ref(),
+                violated: &remarks.violated,
+                violated_with_fix: &remarks.violated_with_fix,
+                skipped_with_fix: &remarks.skipped_with_fix,
+                explanation: explanation.as_ref(),
+            });
         to_json(&Line {
             version: JSON_VERSION,
             kind: "scenario",
@@ -222,6 +274,10 @@ impl Report {
             saved: self.saved.as_ref(),
             run,
         })
+    }
+
+    fn unasserted_violations(&self) -> Vec<String> {
+        self.outcome.as_ref().map(Played::unasserted_violations).unwrap_or_default()
     }
 
     fn words(&self) -> String {
@@ -264,10 +320,46 @@ pub fn junit(reports: &[Report]) -> String {
         status.set_message(valid(&report.words()));
         let mut case = TestCase::new(valid(&report.file), status);
         case.set_classname(report.outcome.as_ref().map_or("script", |played| played.scenario.module.protocol));
-        if !report.others.is_empty() {
+        if !report.others.is_empty() || !report.unasserted_violations().is_empty() {
             case.set_system_err(valid(&report.line()));
         }
         suite.add_test_case(case);
     }
     quick_junit::Report::new(NAME).add_test_suite(suite).to_string().expect("writing to a string cannot fail")
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct Command {
+        #[command(flatten)]
+        run: Run,
+    }
+
+    #[test]
+    fn a_run_without_a_failure_is_not_played_again() {
+        for args in [&["run", "a.txt"][..], &["run", "--json", "a.txt"], &["run", "--explain", "a.txt"]] {
+            for (standing, is_played_again) in [("open", false), ("holds", false), ("broken", true)] {
+                let given = Outcome { standing, words: String::new(), frame: None, expectations: Vec::new() };
+                let measured = Measured {
+                    is_as_declared: true,
+                    words: String::new(),
+                    given,
+                    mended: None,
+                    frames: 1,
+                    disturbances: 0,
+                };
+                let run = Command::parse_from(args).run;
+                assert_eq!(
+                    needs_explanation(&run, &measured, &Remarks::default()),
+                    is_played_again,
+                    "{args:?} {standing}"
+                );
+            }
+        }
+    }
 }

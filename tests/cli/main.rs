@@ -4,6 +4,7 @@
 mod aliases;
 mod authoring;
 mod explanations;
+mod histories;
 mod inputs;
 mod invariants;
 mod language;
@@ -11,8 +12,11 @@ mod linearizable;
 mod other_files;
 mod planted;
 mod plugins;
+mod random_histories;
 mod saved_runs;
+mod tlc;
 mod traces;
+mod verdicts;
 
 use std::fs;
 use std::io::Write;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::{Appearance, Card, ColumnInfo, EnvelopeInfo, Frame, RowDrawings, Setup, StoryLine};
 use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit};
-use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure};
+use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure_fully};
 use serde::Serialize;
 
 use super::super::report::to_json;
@@ -90,7 +90,7 @@ impl Figure {
     pub fn of(cx: &Context, text: &str, moments: &[Moment], seed: u64) -> Result<Self, FigureError> {
         let scenario = cx.read(text, None)?;
         let seed = scenario.seed.unwrap_or(seed);
-        let measured = measure(&scenario, seed)?;
+        let (measured, remarks) = measure_fully(&scenario, seed)?;
         if !measured.is_as_declared {
             return Err(FigureError::Mismatch(measured.words));
         }
@@ -116,7 +116,10 @@ impl Figure {
             });
         }
         // Few text fonts have the emoji that the terminal output uses.
-        let verdict = measured.words.replace('✅', "✓").replace('❌', "✗");
+        let mut verdict = measured.words.replace('✅', "✓").replace('❌', "✗");
+        if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && measured.given.standing != "broken") {
+            verdict += &format!(", but “{}” is violated at frame {}", violated.title, violated.frame);
+        }
         let claim = claim_of(&scenario, &measured);
         Ok(Self {
             setup: lab.setup(),

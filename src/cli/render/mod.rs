@@ -152,7 +152,8 @@ fn draw(cx: &Context, script: &str, options: &FigureOptions, prose: &str) -> Res
         return Err(Diagnostic::plain(words).into());
     }
     let script = &composed(&script.replace("\r\n", "\n"));
-    let switched = options.rules.as_deref().map(|rules| switched::script(cx, script, rules)).transpose()?;
+    let switched =
+        options.rules.as_deref().map(|rules| switched::script(cx, script, rules, options.seed)).transpose()?;
     let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &options.moments, options.seed)?;
     claim::check(prose, &figure)?;
     match options.form {

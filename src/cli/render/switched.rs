@@ -2,21 +2,32 @@
 //!
 //! As with `run --rules`, the script's verdict is then ignored and all its expectations must hold.
 
-use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_engine::scenario::{Diagnostic, play, without_impossible_actions};
 
 use super::Context;
 
-/// Returns the script with `rules` appended to its own rule switches. Line numbers are preserved.
+/// Returns the script with `rules` appended to its own rule switches. Lines that those make impossible become
+/// comments, and line numbers are preserved. `seed` applies if the script has none.
 ///
 /// # Errors
 /// The script is invalid, or its protocol has no such rule.
-pub fn script(cx: &Context, text: &str, rules: &str) -> Result<String, Diagnostic> {
-    cx.read(text, None)?.switch_rules(rules).map_err(|wrong| Diagnostic { column: None, ..wrong })?;
+pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String, Diagnostic> {
+    let given = cx.read(text, None)?;
+    let seed = given.seed.unwrap_or(seed);
+    let mut switched = given.clone();
+    switched.switch_rules(rules).map_err(|wrong| Diagnostic { column: None, ..wrong })?;
+    let (_, mut impossible) = without_impossible_actions(&switched, seed)?;
+    // A line that is impossible as the script is written stays, and is reported as its error.
+    if !impossible.is_empty() && play::<Erased>(&given, seed).is_err() {
+        impossible.clear();
+    }
     let mut has_rules = false;
     let mut out = String::new();
-    for line in text.trim_start_matches('\u{feff}').lines() {
+    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
         let mut words = line.split_whitespace();
         out += &match (words.next(), words.next()) {
+            (Some("at"), _) if impossible.iter().any(|why| why.line == Some(number)) => format!("# skipped: {line}"),
             (Some("rules"), _) => {
                 has_rules = true;
                 format!("{} {rules}", line.split('#').next().unwrap_or_default().trim_end())

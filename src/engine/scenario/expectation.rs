@@ -3,7 +3,7 @@
 use super::aliases::renamed_column;
 use super::completion::List;
 use super::diagnostic::{Diagnostic, choices, quoted};
-use super::lexer::{Reader, Word};
+use super::lexer::{Reader, Word, after_else};
 use super::parsed_action::{Known, RESERVED, time_ms};
 
 /// The maximum number of expectations in a script.
@@ -340,12 +340,28 @@ fn compared(words: &mut Reader<'_, '_>) -> Result<(Operator, Vec<String>), Diagn
     if matches!(relation, Operator::Above | Operator::Below) {
         return Ok((relation, vec![number(words)?.to_string()]));
     }
+    if let Some(keyword) = stray_else(words.rest()).filter(|_| !words.line.may_compare_else) {
+        let message =
+            "“else” would be compared as a value. Only an “expect” line has a sentence, in quotes: else \"…\"";
+        return Err(words.line.diagnose(Some(keyword), message));
+    }
     let value = |word: Word<'_>| if word.text == "->" { ARROW } else { word.text }.to_owned();
     let values = match words.word("at least one value")? {
         nothing if nothing.text == "nothing" && words.peek().is_none() => Vec::new(),
         first => [first].into_iter().chain(words.all()).map(value).collect(),
     };
     Ok((relation, values))
+}
+
+/// An `else` after a value that starts a sentence. That of “ask someone else” is a part of an answer.
+fn stray_else<'a>(values: &[Word<'a>]) -> Option<Word<'a>> {
+    let takes_else = |word: &str| {
+        let word = word.to_ascii_lowercase();
+        let rest = ["some", "any", "every"].iter().find_map(|start| word.strip_prefix(start));
+        rest.is_some_and(|rest| ["one", "body", "thing", "where"].contains(&rest))
+            || ["nobody", "nowhere", "or"].contains(&&*word)
+    };
+    values.windows(2).find(|pair| after_else(pair[1].text).is_some() && !takes_else(pair[0].text)).map(|pair| pair[1])
 }
 
 fn number(words: &mut Reader<'_, '_>) -> Result<u64, Diagnostic> {

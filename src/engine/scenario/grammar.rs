@@ -2,7 +2,7 @@
 
 use super::diagnostic::{Diagnostic, Errors, quoted};
 use super::expectation::{BROKEN_MARK, EXPECTATIONS_MAX, Expectation};
-use super::lexer::{Line, Reader, Word};
+use super::lexer::{Line, Reader, Word, after_else};
 use super::module_choice::{absent, select_module};
 use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, settings, time_ms};
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
@@ -99,6 +99,9 @@ impl<'a> Draft<'a> {
                 draft.add(line, errors);
             }
         }
+        let mut words = draft.plan.iter().chain(draft.heads.get("nodes")).flat_map(|line| &line.words);
+        let uses_else = words.any(|word| word.text.split('=').any(|part| after_else(part).is_some()));
+        draft.expects.iter_mut().for_each(|line| line.may_compare_else = uses_else);
         Some(draft)
     }
 
@@ -117,7 +120,8 @@ impl<'a> Draft<'a> {
         match (head, self.heads.get(head)) {
             ("at" | "every", _) => self.plan.push(line),
             ("expect", _) => {
-                self.sentences.extend(line.number.zip(line.take_sentence().map(str::to_owned)));
+                let sentence = errors.note(line.take_sentence()).flatten();
+                self.sentences.extend(line.number.zip(sentence.map(str::to_owned)));
                 self.expects.push(line);
             }
             (_, Some(first)) => {

@@ -5,6 +5,11 @@ use std::cell::RefCell;
 use super::completion::{CARET, Candidates, List};
 use super::diagnostic::{Diagnostic, nearest_word, quoted, retyped};
 
+/// The quotation marks that people type, or that their editors put in.
+pub(super) const QUOTES: [char; 13] = ['"', '“', '”', '„', '«', '»', '\'', '‘', '’', '‚', '`', '‹', '›'];
+/// How many of them, from the first, are double ones.
+const DOUBLE_QUOTES_LEN: usize = 6;
+
 /// A word of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Word<'a> {
@@ -27,6 +32,8 @@ pub(super) struct Line<'a> {
     warnings: RefCell<Vec<Diagnostic>>,
     /// The columns of the words that were read as roles in place of nodes.
     pub roles: RefCell<Vec<u32>>,
+    /// Whether `else` may be one of its values, because its script sends that word or has a node of that name.
+    pub may_compare_else: bool,
 }
 
 impl<'a> Word<'a> {
@@ -64,24 +71,47 @@ impl<'a> Line<'a> {
         }
         let text = text.trim();
         let (candidates, warnings, roles) = Default::default();
-        (!words.is_empty()).then_some(Self { number, text, words, candidates, warnings, roles })
+        (!words.is_empty()).then_some(Self {
+            number,
+            text,
+            words,
+            candidates,
+            warnings,
+            roles,
+            may_compare_else: false,
+        })
     }
 
-    /// Removes a final `else "…"` from the line, and returns what is between the quotes.
-    pub fn take_sentence(&mut self) -> Option<&'a str> {
-        let opens = |pair: &[Word<'_>]| pair[0].text == "else" && pair[1].text.starts_with(['"', '“']);
-        let at = self.words.windows(2).position(opens)?;
-        let rest = Reader { line: self, next: at, end: self.words.len() }.text();
-        let mut signs = rest["else".len()..].trim_start().chars();
-        signs.next();
-        let Some(sentence) = signs.as_str().strip_suffix(['"', '”']) else {
-            let message = "This sentence has no closing quote, so its words count as values. A “#” starts a comment.";
-            self.warn(self.words[at + 1], message.to_owned(), None);
-            return None;
+    /// Removes a final `else "…"` from the line, and returns what is between the quotes, which may be of any kind.
+    ///
+    /// # Errors
+    /// Text follows the closing quote.
+    pub fn take_sentence(&mut self) -> Result<Option<&'a str>, Diagnostic> {
+        let opens = |at: &usize| match after_else(self.words[*at].text) {
+            Some("") => self.words.get(at + 1).is_some_and(|next| next.text.starts_with(QUOTES)),
+            rest => rest.is_some(),
         };
+        let Some(at) = (1..self.words.len()).find(opens) else { return Ok(None) };
+        let keyword = self.words[at];
+        let rest = Reader { line: self, next: at, end: self.words.len() }.text();
         self.text = self.text[..self.text.len() - rest.len()].trim_end();
         self.words.truncate(at);
-        Some(sentence.trim().trim_end_matches('.')).filter(|sentence| !sentence.is_empty())
+
+        let quoted = rest.trim_start_matches(|c| !QUOTES.contains(&c));
+        let (double, single) = QUOTES.split_at(DOUBLE_QUOTES_LEN);
+        let closing = if quoted.starts_with(double) { double } else { single };
+        let inner = quoted.strip_prefix(QUOTES).unwrap_or(quoted);
+        let sentence = if let Some(sentence) = inner.trim_end_matches(['.', ',', ';']).strip_suffix(QUOTES) {
+            sentence
+        } else if inner.contains(closing) {
+            return Err(
+                self.diagnose(Some(keyword), "The sentence after “else” must end the line with its closing quote.")
+            );
+        } else {
+            self.warn(keyword, "This sentence has no closing quote. A “#” starts a comment.".to_owned(), None);
+            inner
+        };
+        Ok(Some(sentence.trim().trim_end_matches('.')).filter(|sentence| !sentence.is_empty()))
     }
 
     /// An error at the given word or, without one, at the last word.
@@ -155,6 +185,14 @@ impl<'a> Line<'a> {
     pub fn reader(&self) -> Reader<'_, 'a> {
         Reader { line: self, next: 0, end: self.words.len() }
     }
+}
+
+/// If a word is the keyword `else`, in any case and perhaps with a colon: the quotation that is joined to it, or nothing.
+pub(super) fn after_else(word: &str) -> Option<&str> {
+    let (keyword, rest) = word.split_at_checked("else".len())?;
+    let rest = rest.trim_start_matches([':', ',']);
+    let is_quotation = rest.strip_prefix(QUOTES).is_some_and(|inner| inner != "s");
+    (keyword.eq_ignore_ascii_case("else") && (rest.is_empty() || is_quotation)).then_some(rest)
 }
 
 /// Strips the comment, which begins with a `#` at the start of a word.

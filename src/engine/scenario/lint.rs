@@ -4,9 +4,9 @@
 //! like that. These checks are not part of parsing a script, so the protocols' wasm modules do not contain them.
 
 use super::diagnostic::{Diagnostic, choices, nearest, quoted};
-use super::expectation::{Claim, Expectation, Operator};
+use super::expectation::{Claim, Expectation, Operator, Who};
 use super::grammar::Draft;
-use super::lexer::{Line, Word};
+use super::lexer::{Line, QUOTES, Word};
 use super::plan::Scenario;
 use crate::info::ProtocolInfo;
 use crate::node::Roster;
@@ -30,7 +30,9 @@ pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
         }
         if let Some(expected) = scenario.expectations.iter().find(|expected| Some(expected.line) == line.number) {
             warnings.extend(
-                impossible_value(info, &roster, line, expected).or_else(|| misspelled_value(&known, line, expected)),
+                impossible_value(info, &roster, line, expected)
+                    .or_else(|| misspelled_value(&known, line, expected))
+                    .or_else(|| prose_among_values(&known, line, expected)),
             );
         }
     }
@@ -114,6 +116,26 @@ pub(super) fn impossible_value(
         _ => None,
     });
     outlier.or_else(|| Some(line.diagnose(Some(second?), format!("The column {id} shows only one value."))))
+}
+
+/// Finds a remark, a second condition or punctuation among the values, where a mismatch makes the script pass.
+fn prose_among_values(known: &[&str], line: &Line<'_>, expected: &Expectation) -> Option<Diagnostic> {
+    const REMARK_STARTS: [&str; 6] = ["//", "/*", "--", ";", "—", "otherwise"];
+    const CONNECTIVES: [&str; 6] = ["and", "or", "but", "because", "&&", "||"];
+    let (operator, values) = comparison(line, expected)?;
+    let is_nobody = matches!(expected.claim, Claim::Cell { who: Who::Nobody(_), .. });
+    let is_negative = expected.is_negated ^ is_nobody ^ (operator == Operator::Lacks);
+    // An answer may be a sentence of the protocol.
+    let is_cell = matches!(expected.claim, Claim::Cell { .. });
+    let is_prose = |word: &&Word<'_>| {
+        let text = word.text;
+        let is_remark = text.starts_with(QUOTES) || REMARK_STARTS.iter().any(|start| text.starts_with(start));
+        let is_joined = CONNECTIVES.contains(&text) || text.ends_with([',', ';', '.']);
+        (is_remark || (is_cell && is_joined)) && !known.contains(&text)
+    };
+    let word = values.iter().find(is_prose).filter(|_| is_negative || expected.is_to_break)?;
+    let advice = "A line has one condition, values take no quotes or commas, and a comment starts with “#”.";
+    Some(line.diagnose(Some(*word), format!("{} is compared as a value. {advice}", quoted(word.text))))
 }
 
 /// Dashes, arrows and dingbats.

@@ -78,6 +78,7 @@ mod script_cursor;
 pub mod stepper;
 mod stored;
 mod switches;
+mod violations;
 mod vocabulary;
 mod watch;
 mod write_script;
@@ -103,9 +104,14 @@ pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
 pub use redundancy::redundant_lines_with;
+pub(crate) use run::measure_strictly;
 pub use run::{Measured, Played, measure, play, play_up_to};
+#[doc(hidden)]
+pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
+#[doc(hidden)]
+pub use violations::Violated;
 pub use watch::Watch;
 pub use write_script::write_script;
 

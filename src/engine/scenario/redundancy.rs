@@ -11,7 +11,7 @@ use super::grammar::read_with;
 use super::judge::Judge;
 use super::lexer::without_comment;
 use super::plan::Scenario;
-use super::run::Run;
+use super::run::{Run, without_impossible_actions};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::registry::Registry;
@@ -118,9 +118,10 @@ impl Analysis {
     fn of<P: Presentation>(scenario: &Scenario, seed: u64, settings: &BTreeSet<u32>) -> Result<Self, Diagnostic> {
         let mut variants = vec![Variant::of::<P>(scenario.clone(), Ending::AsGiven, seed)?];
         if let Some(fix) = scenario.fix() {
-            variants.push(Variant::of::<P>(scenario.with_fix(fix), Ending::Holds, seed)?);
+            let with = |fix| without_impossible_actions(&scenario.with_fix(&fix), seed).map(|(possible, _)| possible);
+            variants.push(Variant::of::<P>(with(fix.clone())?, Ending::Holds, seed)?);
             for place in (0..fix.len()).filter(|_| fix.len() > 1) {
-                variants.push(Variant::of::<P>(scenario.with_fix(&fix.but(place)), Ending::Breaks, seed)?);
+                variants.push(Variant::of::<P>(with(fix.but(place))?, Ending::Breaks, seed)?);
             }
         }
         let plan = scenario.timed.iter().chain(&scenario.framed).map(|planned| planned.line);

@@ -3,8 +3,9 @@
 use super::diagnostic::Diagnostic;
 use super::expectation::BROKEN_MARK;
 use super::judge::Judge;
-use super::plan::{At, Fix, Scenario, Verdict};
+use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
 use super::script_cursor::{Next, ScriptCursor};
+use super::violations::{Violated, violations};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::timeline::{Cursor, Timeline};
@@ -29,15 +30,36 @@ pub struct Played<P: Presentation> {
 pub fn play<P: Presentation>(scenario: &Scenario, seed: u64) -> Result<Played<P>, Diagnostic> {
     let mut run = Run::new(scenario, seed)?;
     while run.advance()? {}
-    for planned in run.plan.left(scenario, &run.timeline) {
-        if let At::Frame(frame) = planned.at {
-            let last = run.timeline.position().frame;
-            let message = format!("Frame {frame} was never reached: the run ended at frame {last}.");
-            return Err(Diagnostic::at_line(planned.line, message));
-        }
+    if let Some((_, error)) = run.unreached().next() {
+        return Err(error);
     }
     let outcome = run.end().outcome();
     Ok(Played { timeline: run.timeline, outcome, disturbances: run.disturbances })
+}
+
+/// The scenario without the planned actions that are impossible in its run, and why each of them is. It is for a script
+/// whose rules were switched: a rule may prevent the very message that a line delivers.
+///
+/// # Errors
+/// The history is full.
+#[doc(hidden)]
+pub fn without_impossible_actions(scenario: &Scenario, seed: u64) -> Result<(Scenario, Vec<Diagnostic>), Diagnostic> {
+    let mut run = Run::<Erased>::new(scenario, seed)?;
+    let mut impossible = Vec::new();
+    loop {
+        if let Err(error) = run.next() {
+            impossible.extend(run.plan.offered(scenario).map(|planned| (planned, error)));
+            run.plan.skip();
+        } else if !run.advance()? {
+            break;
+        }
+    }
+    impossible.extend(run.unreached());
+    let is_possible = |planned: &&PlannedAction| impossible.iter().all(|(other, _)| !std::ptr::eq(*other, *planned));
+    let possible = |plan: &[PlannedAction]| plan.iter().filter(is_possible).cloned().collect();
+    let (timed, framed) = (possible(&scenario.timed), possible(&scenario.framed));
+    let rest = Scenario { timed, framed, run_ms: Some(scenario.end_ms()), ..scenario.clone() };
+    Ok((rest, impossible.into_iter().map(|(_, error)| error).collect()))
 }
 
 /// Plays a scenario up to `frame`, or to its end if that comes first, skipping impossible actions. Returns the timeline
@@ -81,6 +103,16 @@ impl<'s, P: Presentation> Run<'s, P> {
         Ok(Some(next).filter(|_| is_within))
     }
 
+    /// The actions whose frame lies beyond the end of the run, each with its error.
+    fn unreached(&self) -> impl Iterator<Item = (&'s PlannedAction, Diagnostic)> {
+        let last = self.timeline.position().frame;
+        self.plan.left(self.scenario, &self.timeline).filter_map(move |planned| {
+            let At::Frame(frame) = planned.at else { return None };
+            let message = format!("Frame {frame} was never reached: the run ended at frame {last}.");
+            Some((planned, Diagnostic::at_line(planned.line, message)))
+        })
+    }
+
     /// Advances one frame. Returns `false` if the run is over.
     pub fn advance(&mut self) -> Result<bool, Diagnostic> {
         let pushed = match self.next()? {
@@ -105,7 +137,7 @@ impl<'s, P: Presentation> Run<'s, P> {
 
     /// The line of the next action: `Some(None)` if it is not a planned one, and `None` if the run is over.
     pub fn next_line(&mut self) -> Result<Option<Option<u32>>, Diagnostic> {
-        Ok(self.next()?.map(|_| self.plan.offered_line(self.scenario)))
+        Ok(self.next()?.map(|_| self.plan.offered(self.scenario).map(|planned| planned.line)))
     }
 
     /// Skips the next planned action.
@@ -148,21 +180,52 @@ pub struct Measured {
 }
 
 /// Plays a scenario to its end and compares the outcome with its verdict. If the verdict names a fix, the run has to
-/// hold with all of its rules, and is also played without each of them to find those that are not needed.
+/// hold with all of its rules, and is also played without each of them to find those that are not needed. Actions that
+/// those rules make impossible are skipped.
 ///
 /// # Errors
 /// As [`play`].
 pub fn measure(scenario: &Scenario, seed: u64) -> Result<Measured, Diagnostic> {
-    measure_as::<Erased>(scenario, seed)
+    measure_fully(scenario, seed).map(|(measured, _)| measured)
 }
 
-pub(super) fn measure_as<P: Presentation>(scenario: &Scenario, seed: u64) -> Result<Measured, Diagnostic> {
-    let played = play::<P>(scenario, seed)?;
-    let frames = played.timeline.position().frame;
-    let disturbances = played.disturbances;
-    let given = played.outcome;
+/// As [`measure`], but an action that the fix makes impossible is an error. A generated script has to replay as written.
+pub(crate) fn measure_strictly(scenario: &Scenario, seed: u64) -> Result<Measured, Diagnostic> {
+    let (measured, mut remarks) = measure_fully(scenario, seed)?;
+    remarks.skipped_with_fix.pop().map_or(Ok(measured), Err)
+}
+
+/// What the runs of a scenario show besides its verdict.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Remarks {
+    /// The properties that the run as written violates, whether the script asserts them or not.
+    pub violated: Vec<Violated>,
+    /// Those that the run with the fix violates.
+    pub violated_with_fix: Vec<Violated>,
+    /// Why each action was skipped in that run.
+    pub skipped_with_fix: Vec<Diagnostic>,
+}
+
+/// As [`measure`], with the remarks.
+///
+/// # Errors
+/// As [`play`].
+#[doc(hidden)]
+pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remarks), Diagnostic> {
+    let Played { timeline, outcome: given, disturbances } = play::<Erased>(scenario, seed)?;
+    let frames = timeline.position().frame;
+    let mut remarks = Remarks { violated: violations(&timeline), ..Remarks::default() };
+    drop(timeline);
     let fix = scenario.fix().filter(|_| given.standing == "broken");
-    let mended = fix.map(|fix| played_with::<P>(scenario, fix, seed)).transpose()?;
+    let mut mended = None;
+    if let Some(fix) = fix {
+        let (played, skipped) = played_with(scenario, fix, seed)?;
+        remarks.violated_with_fix = violations(&played.timeline);
+        remarks.skipped_with_fix = skipped;
+        mended = Some(played.outcome);
+    }
     let broken = |why: String| (false, why);
     let (is_as_declared, words) = match (&scenario.verdict, fix.zip(mended.as_ref())) {
         (Some(Verdict::Broken(_)), _) if given.standing != "broken" => {
@@ -175,10 +238,11 @@ pub(super) fn measure_as<P: Presentation>(scenario: &Scenario, seed: u64) -> Res
                 broken(format!("broken with {}, too: {}", fix.standing(), why(mended)))
             }
             (None, Some((fix, _))) => {
-                let words = format!("❌ broken, as declared; ✅ with {}", fix.standing());
+                let skipped = skipped_words(&remarks.skipped_with_fix);
+                let words = format!("❌ broken, as declared; ✅ with {}{skipped}", fix.standing());
                 // Released scripts without marks and `without` were never required to name a minimal fix.
                 let must_be_minimal = !scenario.marked_lines().is_empty() || !fix.without.is_empty();
-                match redundant_rule::<P>(scenario, fix, seed)? {
+                match redundant_rule(scenario, fix, seed)? {
                     Some(why) if must_be_minimal => broken(why),
                     Some(why) => (true, format!("{words} ({why})")),
                     None => (true, words),
@@ -190,16 +254,31 @@ pub(super) fn measure_as<P: Presentation>(scenario: &Scenario, seed: u64) -> Res
         (None, _) if given.expectations.is_empty() => (true, "ran to completion".to_owned()),
         (None, _) => (true, "✅ holds (without a verdict)".to_owned()),
     };
-    Ok(Measured { is_as_declared, words, given, mended, frames, disturbances })
+    Ok((Measured { is_as_declared, words, given, mended, frames, disturbances }, remarks))
 }
 
-/// Plays the scenario with a fix applied. Errors name the fix, since it may be what made an action impossible.
-fn played_with<P: Presentation>(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<Outcome, Diagnostic> {
+/// Plays the scenario with a fix applied, and says why each action that the fix makes impossible was skipped.
+fn played_with(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<(Played<Erased>, Vec<Diagnostic>), Diagnostic> {
     let with = |diagnostic: Diagnostic| Diagnostic {
         message: format!("With {}: {}", fix.standing(), diagnostic.message),
         ..diagnostic
     };
-    Ok(play::<P>(&scenario.with_fix(fix), seed).map_err(with)?.outcome)
+    let fixed = scenario.with_fix(fix);
+    if let Ok(played) = play(&fixed, seed) {
+        return Ok((played, Vec::new()));
+    }
+    let (possible, skipped) = without_impossible_actions(&fixed, seed).map_err(with)?;
+    Ok((play(&possible, seed).map_err(with)?, skipped))
+}
+
+/// What follows the fix in the summary if it has made actions impossible.
+fn skipped_words(skipped: &[Diagnostic]) -> String {
+    let lines: Vec<String> = skipped.iter().filter_map(|why| Some(why.line?.to_string())).collect();
+    match &lines[..] {
+        [] => String::new(),
+        [line] => format!(", where line {line} is impossible and skipped"),
+        _ => format!(", where lines {} are impossible and skipped", lines.join(", ")),
+    }
 }
 
 /// Describes the first mismatch between failed and marked expectations; `None` if they agree or none is marked.
@@ -218,11 +297,11 @@ fn mark_mismatch(scenario: &Scenario, given: &Outcome) -> Option<String> {
 }
 
 /// Describes the first rule of the fix that the run does not need in order to hold.
-fn redundant_rule<P: Presentation>(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<Option<String>, Diagnostic> {
+fn redundant_rule(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<Option<String>, Diagnostic> {
     // Without its only rule it is the run as given, which is broken.
     for (place, (id, _)) in fix.switches().enumerate().filter(|_| fix.len() > 1) {
         let fewer = fix.but(place);
-        if played_with::<P>(scenario, &fewer, seed)?.standing != "broken" {
+        if played_with(scenario, &fewer, seed)?.0.outcome.standing != "broken" {
             let message = format!("{id} is not needed: the run holds with {} alone", fewer.standing());
             return Ok(Some(message));
         }

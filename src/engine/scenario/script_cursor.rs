@@ -86,13 +86,12 @@ impl ScriptCursor {
         }
     }
 
-    /// The line of the planned action that [`next`](Self::next) returned or failed on.
-    pub(super) fn offered_line(&self, scenario: &Scenario) -> Option<u32> {
-        let planned = match self.offered? {
+    /// The planned action that [`next`](Self::next) returned or failed on.
+    pub(super) fn offered<'s>(&self, scenario: &'s Scenario) -> Option<&'s PlannedAction> {
+        match self.offered? {
             Offer::Timed(place) => scenario.timed.get(place),
             Offer::Framed(frame) => scenario.framed.iter().find(|planned| planned.frame() == frame),
-        };
-        planned.map(|planned| planned.line)
+        }
     }
 
     /// The time of the next action that is scheduled by time.

@@ -231,7 +231,9 @@ impl Names {
     }
 
     fn allow_expectation(&self, words: &str) -> bool {
-        let Some(line) = text::Line::cut(None, words) else { return false };
+        let Some(mut line) = text::Line::cut(None, words) else { return false };
+        // Its script has accepted it already.
+        line.may_compare_else = true;
         let known = Known { vocabulary: &self.vocabulary, roster: &self.roster };
         known.expectation(&mut line.reader()).is_ok()
     }

@@ -15,7 +15,7 @@ use crate::model::Model;
 use crate::model::Presentation;
 use crate::node::{Finding, write_duration_ms};
 use crate::scenario::{
-    Diagnostic, Fix, Scenario, ScriptCursor, measure, play, play_up_to, read_with, write_action, write_script,
+    Diagnostic, Fix, Scenario, ScriptCursor, measure_strictly, play, play_up_to, read_with, write_action, write_script,
 };
 use crate::system_model::FaultKind;
 use crate::timeline::{Cursor, Timeline};
@@ -372,7 +372,7 @@ impl<P: Presentation> StartPoint<P> {
         let fixes = singles.filter(|fix| *fix != self.fix).chain([self.fix.clone()]).filter(|fix| !fix.is_empty());
         let is_confirmed = |text: &String| {
             read_with(self.scenario.registry(), text, None)
-                .and_then(|scenario| measure(&scenario, self.seed))
+                .and_then(|scenario| measure_strictly(&scenario, self.seed))
                 .is_ok_and(|measured| measured.is_as_declared)
         };
         let script = fixes

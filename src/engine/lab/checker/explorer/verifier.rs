@@ -17,7 +17,7 @@ use crate::check::shrink;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
-use crate::scenario::{measure, read_with};
+use crate::scenario::{measure_strictly, read_with};
 
 /// The most replays in one pass of shrinking. A run in epochs has hundreds of lines.
 const SHRINK_TRIES_MAX: usize = 750;
@@ -90,7 +90,7 @@ impl Suspect<'_> {
         let found = Found { altered, ..Found::new(&self.point, start, lines, violation) };
         let scenario = read_with(self.point.scenario.registry(), &found.counterexample.script, None).ok()?;
         let names_fix = self.point.fix.is_empty() || scenario.fix().is_some();
-        let is_sound = names_fix && measure(&scenario, self.point.seed).ok()?.is_as_declared;
+        let is_sound = names_fix && measure_strictly(&scenario, self.point.seed).ok()?.is_as_declared;
         (is_sound && (found.altered.is_none() || self.is_fix_decisive(scheduler))).then_some(found)
     }
 
