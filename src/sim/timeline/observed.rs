@@ -8,7 +8,7 @@ use super::observation_log::{LoggedObservation, report};
 use crate::info::PropertyKind;
 use crate::model::Model;
 use crate::node::{Answer, ClusterView, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation};
-use crate::world::{Action, CLOCK_NOMINAL, Status, Step, World};
+use crate::world::{Action, Intervention, Status, Step, World};
 
 /// The status of a property at a frame.
 #[derive(Clone, Debug)]
@@ -228,39 +228,14 @@ impl<P: Model> ObservedWorld<P> {
         if let Some(property) = turns.violated {
             return Some(KeyKind::Failure(property));
         }
-        let outside = match &step.action {
+        let outside = match (step.action.intervention(self.world.disk_ms()), &step.action) {
             _ if step.is_cut_short => Some(KeyKind::Fault),
-            Action::Crash { .. }
-            | Action::CrashAfter { .. }
-            | Action::Corrupt { .. }
-            | Action::Trap { .. }
-            | Action::Chaos { .. }
-            | Action::Wipe { .. }
-            | Action::Pause { .. }
-            | Action::Leave { .. }
-            | Action::Cut { .. }
-            | Action::Partition { .. }
-            | Action::Drop { .. }
-            | Action::Duplicate { .. }
-            | Action::Delay { .. }
-            | Action::Hold { .. } => Some(KeyKind::Fault),
-            Action::Disk { node, latency_ms } => {
-                let is_slow = latency_ms.is_some_and(|ms| ms > if node.is_some() { self.world.disk_ms() } else { 0 });
-                Some(if is_slow { KeyKind::Fault } else { KeyKind::Repair })
+            (Some(Intervention::Fault), _) => Some(KeyKind::Fault),
+            (Some(Intervention::Repair), _) => Some(KeyKind::Repair),
+            (_, Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. }) => {
+                is_manual.then_some(KeyKind::Action)
             }
-            Action::Clock { speed, .. } => Some(if *speed == CLOCK_NOMINAL { KeyKind::Repair } else { KeyKind::Fault }),
-            Action::Link { settings, .. } => Some(if settings.is_empty() { KeyKind::Repair } else { KeyKind::Fault }),
-            Action::Restart { .. }
-            | Action::Start { .. }
-            | Action::Untrap { .. }
-            | Action::Spare { .. }
-            | Action::Calm
-            | Action::Resume { .. }
-            | Action::Heal { .. }
-            | Action::Merge
-            | Action::Release { .. } => Some(KeyKind::Repair),
-            Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => is_manual.then_some(KeyKind::Action),
-            Action::Befall | Action::Skip { .. } => None,
+            (_, Action::Befall | Action::Skip { .. }) => None,
             _ => Some(KeyKind::Action),
         };
         if outside.is_some() {

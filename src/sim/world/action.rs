@@ -7,6 +7,7 @@ use thiserror::Error;
 
 use super::disk::LOST_WRITES_MAX;
 use super::fault_weights::Chaos;
+use super::machine::CLOCK_NOMINAL;
 use super::repeat::{REPEATS_MAX, Repeat};
 use crate::model::Model;
 use crate::network::{EnvelopeId, MessageKind, NodeFilter, TRAPS_MAX, Trap};
@@ -255,6 +256,70 @@ pub enum Action<P: Model> {
     /// Several settings in one step: all `Switch`, all `Param`, all `Network`, or all `ParamAt` of one node.
     #[doc(hidden)]
     Settings { settings: Vec<Action<P>> },
+}
+
+/// What an action does to the conditions of a run.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Intervention {
+    Fault,
+    Repair,
+    /// It changes rules, parameters or options, for better or worse.
+    Setting,
+}
+
+impl<P: Model> Action<P> {
+    /// `None` for what is part of an ordinary run: a node's event, a request or a new node. `disk_ms` is the latency of
+    /// the disks that have none of their own.
+    #[doc(hidden)]
+    pub fn intervention(&self, disk_ms: u64) -> Option<Intervention> {
+        let fault_if = |is_fault| if is_fault { Intervention::Fault } else { Intervention::Repair };
+        Some(match self {
+            Self::Crash { .. }
+            | Self::CrashAfter { .. }
+            | Self::Corrupt { .. }
+            | Self::Trap { .. }
+            | Self::Chaos { for_ms: 2.., .. }
+            | Self::Wipe { .. }
+            | Self::Pause { .. }
+            | Self::Leave { .. }
+            | Self::Cut { .. }
+            | Self::Partition { .. }
+            | Self::Drop { .. }
+            | Self::Duplicate { .. }
+            | Self::Delay { .. }
+            | Self::Hold { .. } => Intervention::Fault,
+            Self::Restart { .. }
+            | Self::Start { .. }
+            | Self::Untrap { .. }
+            | Self::Spare { .. }
+            | Self::Calm
+            | Self::Resume { .. }
+            | Self::Heal { .. }
+            | Self::Merge
+            | Self::Release { .. } => Intervention::Repair,
+            // One node's disk is slow only if it is slower than the others.
+            Self::Disk { node, latency_ms } => fault_if(latency_ms.unwrap_or(0) > node.map_or(0, |_| disk_ms)),
+            Self::Clock { speed, .. } => fault_if(*speed != CLOCK_NOMINAL),
+            Self::Link { settings, .. } => fault_if(!settings.is_empty()),
+            // Random faults that end at once inject none. `swarm` uses them to have all others repaired.
+            Self::Chaos { .. }
+            | Self::Switch { .. }
+            | Self::Param { .. }
+            | Self::ParamAt { .. }
+            | Self::Network { .. }
+            | Self::Settings { .. } => Intervention::Setting,
+            Self::Deliver { .. }
+            | Self::Fire { .. }
+            | Self::Flush { .. }
+            | Self::Request { .. }
+            | Self::Spawn { .. }
+            | Self::Befall
+            | Self::Repeat { .. }
+            | Self::Cancel { .. }
+            | Self::Skip { .. } => return None,
+        })
+    }
 }
 
 /// Why a node crashed, and what the crash did to its disk.

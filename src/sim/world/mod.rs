@@ -32,6 +32,8 @@ use crate::node::{
 use random_faults::FaultInjector;
 use repeat::Repeating;
 
+#[doc(hidden)]
+pub use action::Intervention;
 pub use action::{Action, ActionError, COUNTED_MAX, CrashCause};
 pub use disk::{Flush, LOST_WRITES_MAX};
 pub use fault_weights::{Chaos, Weights};

@@ -36,7 +36,7 @@ fn predicate(interval: &Interval, event: &Event, tense: Tense) -> String {
 /// Finds a clause in a text. It may leave out the words that it begins with if the clause before it has them too:
 /// "reached a quorum of Prevotes and PreCommits".
 fn find(interval: &Interval, event: &Event, text: &str) -> Option<usize> {
-    [Tense::Past, Tense::Present].into_iter().find_map(|tense| {
+    let places = [Tense::Past, Tense::Present].into_iter().filter_map(|tense| {
         let own = predicate(interval, event, tense);
         text.find(&own).or_else(|| {
             let before = interval.events().take_while(|other| *other != event).last()?;
@@ -44,7 +44,9 @@ fn find(interval: &Interval, event: &Event, text: &str) -> Option<usize> {
             let shared = own.split(' ').zip(before.split(' ')).take_while(|(own, theirs)| own == theirs).count();
             text.find(own.splitn(shared + 1, ' ').last()?)
         })
-    })
+    });
+    // A later clause may have the same words in the other tense.
+    places.min()
 }
 
 fn order(interval: &Interval) -> Verdict {

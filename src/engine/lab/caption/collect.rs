@@ -11,7 +11,7 @@ use crate::network::{Cause, Payload};
 use crate::node::{Answer, AnswerKind, Finding, Importance, NodeId, Roster};
 use crate::timeline::{Key, KeyKind, Timeline};
 use crate::view::{MessageShape, Phrase, say};
-use crate::world::{Action, Machine, Step};
+use crate::world::{Action, Intervention, Machine, Step};
 
 /// The maximum number of key frames to report from the range that is not replayed. The latest ones are used.
 const EARLY_KEYS_MAX: usize = 200;
@@ -96,8 +96,12 @@ fn importance_of(action: &Action<Erased>) -> Option<Importance> {
 
 /// What an external action changes; `None` for requests and new nodes, which are part of the ordinary run.
 fn topic_of(action: &Action<Erased>) -> Option<Topic> {
-    match action {
-        Action::Cut { .. } | Action::Heal { .. } | Action::Partition { .. } | Action::Merge => Some(Topic::Links),
+    // Faults and repairs share their topics, so the usual latency of a disk does not matter.
+    if action.intervention(0)? == Intervention::Setting {
+        return Some(Topic::Settings);
+    }
+    Some(match action {
+        Action::Cut { .. } | Action::Heal { .. } | Action::Partition { .. } | Action::Merge => Topic::Links,
         Action::Crash { node, .. }
         | Action::CrashAfter { node, .. }
         | Action::Spare { node }
@@ -107,26 +111,9 @@ fn topic_of(action: &Action<Erased>) -> Option<Topic> {
         | Action::Resume { node }
         | Action::Wipe { node }
         | Action::Corrupt { node, .. }
-        | Action::Leave { node } => Some(Topic::Machine(*node)),
-        Action::Drop { .. }
-        | Action::Duplicate { .. }
-        | Action::Delay { .. }
-        | Action::Trap { .. }
-        | Action::Untrap { .. }
-        | Action::Link { .. }
-        | Action::Hold { .. }
-        | Action::Release { .. }
-        | Action::Clock { .. }
-        | Action::Disk { .. }
-        | Action::Chaos { .. }
-        | Action::Calm => Some(Topic::Conditions),
-        Action::Switch { .. }
-        | Action::Param { .. }
-        | Action::ParamAt { .. }
-        | Action::Network { .. }
-        | Action::Settings { .. } => Some(Topic::Settings),
-        _ => None,
-    }
+        | Action::Leave { node } => Topic::Machine(*node),
+        _ => Topic::Conditions,
+    })
 }
 
 /// The index and phrase of a minor note that has a label, which therefore stands for the request that caused it.
