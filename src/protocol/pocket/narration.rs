@@ -144,7 +144,8 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
             }
         }
         NetNote::HearsAnswer { from, nonce, text } => {
-            say("@ ~receive $0’s response to request $1. it ^say “$2”", &[from, nonce, text]).label("response arrives")
+            say("@ ~take a packet from $0 as the response to request $1. it ^say “$2”", &[from, nonce, text])
+                .label("request answered")
         }
         NetNote::BadDomainMessage(from) => say("@ ~ignore an unreadable message from $0", &[from]),
         NetNote::Broadcast(note) => broadcast_note(note, roster),
@@ -255,7 +256,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             say("@ ~discard $1 queued for $0", &[peer, &size(bytes)]).label("bytes discarded")
         }
         SocketNote::Asks { nonce } => say("@ ~send $0 a request. its nonce ^be $1", &[peer, nonce]).label("@ ~ask $0"),
-        SocketNote::HasAnswer { nonce } => say("@ ~match $0’s response to request $1", &[peer, nonce]),
+        SocketNote::HasAnswer { nonce } => say("@ ~match a packet from $0 to request $1", &[peer, nonce]),
         SocketNote::TimesOut { nonce } => {
             say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce]).label("request times out")
         }
