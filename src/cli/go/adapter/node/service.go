@@ -116,7 +116,7 @@ func apply(index int, command, place string) {
 	if len(applied) > len(everApplied) {
 		everApplied, hasAppliedMore = append(everApplied, applied[len(everApplied):]...), true
 	}
-	untold = append(untold, index)
+	newlyApplied = append(newlyApplied, index)
 	if every := ctx.Params.SnapshotEvery; every > 0 && (index+1)%every == 0 && solution.Methods["Snapshot"] != nil {
 		hasSnapshotted = index
 		invoke("Snapshot", index, writeSnapshot())

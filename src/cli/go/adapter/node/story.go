@@ -22,8 +22,8 @@ type variables struct {
 var (
 	// seen is as of the last frame.
 	seen = variables{role: "starting", vote: -1, log: raftLog{first: 1}}
-	// untold are the indices that were applied since then, and hasSnapshotted is the index of a new snapshot.
-	untold         []int
+	// newlyApplied are the indices that were applied since then, and hasSnapshotted is the index of a new snapshot.
+	newlyApplied   []int
 	hasSnapshotted int
 )
 
@@ -208,9 +208,9 @@ func span(firstCommand, lastCommand string, first, last int) string {
 }
 
 func narrateApplied() {
-	if count := len(untold); count > 0 {
-		first, last := untold[0], untold[count-1]
+	if count := len(newlyApplied); count > 0 {
+		first, last := newlyApplied[0], newlyApplied[count-1]
 		note("Applies", "applies %s%s", span(applied[first-1], applied[last-1], first, last), bracketed(applyPlace))
 	}
-	untold = untold[:0]
+	newlyApplied = newlyApplied[:0]
 }
