@@ -244,6 +244,7 @@ macro_rules! value_functions {
             fn message_style(message: &Message) -> MessageStyle;
             fn is_timeout(timer: &Timer) -> bool;
             fn describe(message: &Message, roster: &Roster) -> String;
+            fn fields_json(message: &Message) -> String;
             fn timer_word(timer: &Timer, roster: &Roster) -> String;
             fn timer_title(timer: &Timer, roster: &Roster) -> String;
             fn takes_effect_once(request: &Request) -> bool;

@@ -142,6 +142,10 @@ impl Exhibit for Plugged {
         plain(&fields.replace("\":", "\": ").replace(",\"", ", \"").replace('"', ""))
     }
 
+    fn fields_json(message: &Message) -> String {
+        if message.text.0.is_some() { String::new() } else { plain(&message.body) }
+    }
+
     fn timer_word(timer: &Timer, _: &Roster) -> String {
         timer.word()
     }

@@ -45,12 +45,16 @@ impl Frame {
         self.step.envelope.as_ref().filter(|_| self.step.event.is_some())
     }
 
-    /// The kinds and receivers of what the node sends, including what is lost at once. Sorted, and each once.
-    pub fn sent(&self) -> Vec<(&'static str, NodeId)> {
+    /// What the node sends, including what is lost at once.
+    pub fn envelopes(&self) -> impl Iterator<Item = &Envelope<Value>> {
         let lost = self.step.lost.iter().map(|(envelope, _)| envelope);
         let all = self.step.posted.iter().filter_map(|id| self.world.network().envelope(*id)).chain(lost);
-        let own = all.filter(|it| it.sent_frame == self.step.frame && Some(it.from) == self.step.node);
-        let mut sent: Vec<_> = own.map(|envelope| (kind_of(envelope), envelope.to)).collect();
+        all.filter(|it| it.sent_frame == self.step.frame && Some(it.from) == self.step.node)
+    }
+
+    /// The kinds and receivers of that. Sorted, and each once.
+    pub fn sent(&self) -> Vec<(&'static str, NodeId)> {
+        let mut sent: Vec<_> = self.envelopes().map(|envelope| (kind_of(envelope), envelope.to)).collect();
         sent.sort_unstable();
         sent.dedup();
         sent

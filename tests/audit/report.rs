@@ -25,6 +25,7 @@ pub enum Check {
     Repeats,
     NeverArrive,
     Awaited,
+    Cells,
     Warning,
     Instead,
     Highlight,

@@ -11,6 +11,7 @@ use consensus_lab::world::Action;
 
 use crate::faults::{is_fault, is_repair};
 use crate::history::Frame;
+use crate::inputs::registry_of;
 use crate::report::{Check, Report};
 use crate::run::Run;
 use crate::sample::Sample;
@@ -29,6 +30,10 @@ const LOST_CREDIT: &str = include_str!("../scenarios/pocket/u-credit-lost.txt");
 const WRITTEN_TWICE: &str = include_str!("cases/same-value-written-twice.txt");
 const VIEW_CHANGE: &str = include_str!("cases/commits-around-a-view-change.txt");
 const TWO_DIALS: &str = include_str!("cases/dial-in-both-runs.txt");
+const RECURRING: &str = include_str!("cases/failure-that-comes-and-goes.txt");
+const PLANTED_RAFT: &str = include_str!("../planted/raft.js");
+const OLD_VOTE: &str = include_str!("witnesses/vote_term_check.txt");
+const SHORT_LOG: &str = include_str!("witnesses/compare_last_term.txt");
 
 /// Expects that these checks pass before the change and fail after it.
 fn assert_catches(checks: &[Check], before: &Report, after: &Report) {
@@ -40,7 +45,22 @@ fn assert_catches(checks: &[Check], before: &Report, after: &Report) {
 }
 
 fn tamper_with_chain(script: &str, checks: &[Check], tamper: impl FnOnce(&Run, &mut Explanation)) {
-    let sample = Sample::play(registry(), script);
+    tamper_with_sample(&Sample::play(registry(), script), checks, tamper);
+}
+
+/// Tampers with each act of the chain of a bug in the planted Raft.
+fn tamper_with_acts(witness: &str, tamper: impl Fn(&mut Act)) {
+    let sample = Sample::play(&registry_of(PLANTED_RAFT.as_bytes()), witness);
+    tamper_with_sample(&sample, &[Check::Step], |_, explanation| {
+        for line in &mut explanation.statements.lines {
+            if let Subject::Steps(steps) = &mut line.subject {
+                steps.iter_mut().flat_map(|step| &mut step.acts).for_each(&tamper);
+            }
+        }
+    });
+}
+
+fn tamper_with_sample(sample: &Sample, checks: &[Check], tamper: impl FnOnce(&Run, &mut Explanation)) {
     let mut explanation = sample.explain(sample.lab.main_failure().expect("the run fails"));
     let (mut before, mut after) = (Report::default(), Report::default());
     chain::check(&sample.run, &explanation, &mut before);
@@ -172,6 +192,62 @@ fn one_crash_that_alone_breaks_nothing() {
 fn a_needed_fault_that_can_be_dropped() {
     let script = DOUBLE_VOTE.replace("\nrun ", "\nat 0ms clock Michel 101%\nrun ");
     tamper_with_chain(&script, &[Check::Needs], |run, explanation| claim_needs(run, explanation, usize::MAX));
+}
+
+#[test]
+fn a_needed_fault_that_only_shifts_the_failure() {
+    tamper_with_chain(RECURRING, &[Check::Needs], |run, explanation| {
+        let (faults, until_ms) = (frames(run, is_fault), explanation.time_ms as u64);
+        explanation.statements.needs = Some(Needs { faults, spare: Vec::new(), is_lossy: false, until_ms });
+    });
+}
+
+#[test]
+fn a_field_with_another_value() {
+    tamper_with_acts(OLD_VOTE, |act| {
+        if let Act::Receives { fields, .. } = act {
+            fields.iter_mut().for_each(|field| field.value.push('0'));
+        }
+    });
+}
+
+#[test]
+fn a_kept_cell_with_another_value() {
+    tamper_with_acts(OLD_VOTE, |act| {
+        if let Act::Keeps { text, .. } = act {
+            text.push('0');
+        }
+    });
+}
+
+#[test]
+fn an_entry_that_changes_the_other_way() {
+    tamper_with_acts(SHORT_LOG, |act| {
+        if let Act::ChangesEntry { was, now, .. } = act {
+            std::mem::swap(was, now);
+        }
+    });
+}
+
+#[test]
+fn a_comparison_that_leaves_out_a_node() {
+    let sample = Sample::play(&registry_of(PLANTED_RAFT.as_bytes()), SHORT_LOG);
+    tamper_with_sample(&sample, &[Check::Cells], |_, explanation| {
+        for remark in explanation.statements.lines.iter_mut().flat_map(|line| &mut line.remarks) {
+            if let Remark::Cells { groups, .. } = remark {
+                groups.pop();
+            }
+        }
+    });
+}
+
+#[test]
+fn details_of_a_restart_at_the_frame_of_its_crash() {
+    let sample = Sample::play(&registry_of(PLANTED_RAFT.as_bytes()), include_str!("witnesses/persist_vote.txt"));
+    tamper_with_sample(&sample, &[Check::Wording], |_, explanation| {
+        let reboot = explanation.chain.iter_mut().find(|event| event.text.contains("restarts"));
+        reboot.expect("a node restarts").detail = "Vote: a → none".to_owned();
+    });
 }
 
 #[test]

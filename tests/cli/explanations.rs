@@ -131,7 +131,10 @@ fn chain_of_planted(plugin: &str, rule: &str) -> String {
 #[test]
 fn a_chain_has_the_old_message_that_undoes_a_write() {
     let text = chain_of_planted("tests/planted/abd.js", "newer_only");
-    assert!(text.contains("a stores none.") && text.contains("was sent at frame"), "{text}");
+    assert!(
+        text.contains("a stores none and changes its “Tag” from (1,a) to (0,).") && text.contains("was sent at frame"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
+use consensus_lab::Registry;
 use consensus_lab::lab::{Explanation, Lab, diagnose_with};
+use consensus_lab::plugin::{Interpreter, Loader};
+use consensus_lab::scenario::read_with;
 
 use crate::captions::played;
 use crate::runs::{in_parallel, scripts};
@@ -176,4 +179,47 @@ fn a_stale_read_has_each_write_of_its_value_and_the_one_that_replaced_them() {
         at 22s write x=3 to b\nat 23s read x at a\nrun 30s\nexpect property linearizability\n";
     let chain = chain_of(script);
     assert!(chain.contains("“write x=3”") && chain.matches("confirms “write x=1”").count() == 2, "{chain}");
+}
+
+#[test]
+fn a_fault_that_only_shifts_a_recurring_failure_is_not_called_needed() {
+    let explanation = explain(&*played(include_str!("../audit/cases/failure-that-comes-and-goes.txt")));
+    assert_eq!((&*explanation.headline, &*explanation.needs), ("a and b are both hosts", ""));
+}
+
+#[test]
+fn a_liveness_failure_names_the_nodes_that_are_left_in_an_old_term() {
+    let chain = chain_of(include_str!("../audit/cases/left-in-an-old-term.txt"));
+    assert!(chain.contains("“Term” is now 1 at a, c and f, 21 at b, e and g"), "{chain}");
+}
+
+/// The chain of a planted bug's witness. The bug is hard-coded, so no rule gives the turning point away.
+fn chain_of_planted(code: &str, rule: &str) -> String {
+    let code = code.replace(&format!("ctx.rules.{rule}"), "false");
+    let plugin = Loader::with_linked_engine(Interpreter).load(code.as_bytes());
+    let registry = plugin.and_then(|it| it.register(Registry::new())).unwrap_or_else(|failure| panic!("{failure}"));
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/audit/witnesses/{rule}.txt"));
+    let script = std::fs::read_to_string(path).expect("the bug has a witness");
+    let scenario = read_with(&registry, &script, None).expect("the script is valid");
+    texts(&Explanation::of(&scenario, 1).expect("the run fails")).join("\n")
+}
+
+#[test]
+fn a_plug_ins_chain_gives_the_fields_and_cells_that_decide() {
+    let (raft, abd) = (include_str!("../planted/raft.js"), include_str!("../planted/abd.js"));
+    let (twochain, lwt) = (include_str!("../audit/plugins/twochain.js"), include_str!("../audit/plugins/lwt.js"));
+    let cases: [(&str, &str, &[&str]); 6] = [
+        (raft, "commit_to_last_new", &["no entries and commit 1"]),
+        (raft, "commit_own_term", &["c wins term 7", "“Log” is now (3,y) at b and c, and (5,x) at a"]),
+        (raft, "vote_term_check", &["with term 11 and wins term 12", "keeps its “Term” at 12"]),
+        (abd, "write_back", &["“Value” is now x at a and b, and y at c"]),
+        (twochain, "consecutive_views", &["block 3 on block 0", "block 5 on block 1", "block 8 on block 3"]),
+        (lwt, "no_blind_retry", &["proposes 1 in ballot 50"]),
+    ];
+    for (code, rule, parts) in cases {
+        let chain = chain_of_planted(code, rule);
+        for part in parts {
+            assert!(chain.contains(part), "{rule} lacks “{part}”:\n{chain}");
+        }
+    }
 }

@@ -437,6 +437,12 @@ pub trait Exhibit: Protocol {
         debug_text(message)
     }
 
+    /// A plug-in's message as compact JSON, from which an explanation quotes fields. Empty if they mean nothing to a reader.
+    #[doc(hidden)]
+    fn fields_json(_message: &Self::Message) -> String {
+        String::new()
+    }
+
     /// A timer's identifier in scripts: `"tick"`, `"silent:c"`. It must not contain spaces.
     fn timer_word(timer: &Self::Timer, _roster: &Roster) -> String {
         let text = format!("{timer:?}").to_ascii_lowercase();

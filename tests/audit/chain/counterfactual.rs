@@ -6,6 +6,8 @@ use std::rc::Rc;
 use consensus_lab::lab::ChainEvent;
 use consensus_lab::lab::chain_statement::{Act, Difference, Line, Needs, Remark, StepFacts, Subject, Variation};
 use consensus_lab::network::Cause;
+use consensus_lab::node::Finding;
+use consensus_lab::scenario::{Claim, When};
 
 use super::remarks::own_frame;
 use super::steps::{Taken, find_like, verify};
@@ -13,7 +15,7 @@ use super::{Chain, steps_of};
 use crate::faults::is_fault;
 use crate::history::{Frame, History};
 use crate::report::{Check, Report, Verdict};
-use crate::variation::{Replay, has_failure};
+use crate::variation::{Failure, Replay, has_failure};
 
 /// Requests with these verbs make a node misbehave. The simulator cannot tell them from a client's.
 const BYZANTINE_VERBS: [&str; 3] = ["forge", "equivocate", "tamper"];
@@ -102,6 +104,9 @@ fn needs(chain: &Chain, needs: &Needs) -> Verdict {
     ensure!(spare.is_empty() || fails_without(&[], end_ms), "with these faults alone, nothing fails");
     for fault in faults {
         ensure!(!fails_without(&[*fault], *until_ms), "it fails without the fault at frame {fault} too");
+        let variation =
+            Variation { omitted: [&spare[..], &[*fault]].concat(), until_ms: *until_ms, ..Variation::default() };
+        does_not_move(chain, &variation).map_err(|why| format!("without the fault at frame {fault}, {why}"))?;
     }
     let is_unlisted_lie = |frame: &usize| is_byzantine(chain, *frame) && !spare.contains(frame);
     let lies: Vec<usize> = (1..=chain.explanation.frame).filter(is_unlisted_lie).collect();
@@ -109,6 +114,27 @@ fn needs(chain: &Chain, needs: &Needs) -> Verdict {
         ensure!(!chain.explanation.needs.starts_with("None"), "it needs the forgeries at the frames {lies:?}");
         ensure!(lies.iter().any(|frame| chain.has_line(*frame)), "no forgery has a line: {lies:?}");
     }
+    Ok(())
+}
+
+/// If a property is asserted at one moment, checks that a variation does not lose it by itself some time before.
+fn does_not_move(chain: &Chain, variation: &Variation) -> Verdict {
+    let Failure::Assertion(index) = chain.failure else { return Ok(()) };
+    let assertion = &chain.run.scenario.expectations[index];
+    let (Claim::Property(property), When::At(_) | When::End, false) =
+        (&assertion.claim, assertion.when, assertion.is_negated)
+    else {
+        return Ok(());
+    };
+    let replay = chain.replay(variation);
+    let frames = replay.history.all();
+    let disturbed_ms = frames.iter().rfind(|it| it.step.is_from_outside()).map_or(0, |it| it.step.at_ms);
+    // Up to the first fault that is left out, it is the failing run.
+    let parted_ms = variation.omitted.iter().map(|frame| chain.history.time_ms(*frame)).min().unwrap_or(0);
+    let from_ms = parted_ms.max(disturbed_ms.midpoint(chain.explanation.time_ms as u64));
+    let holds = |frame: &Frame| matches!(frame.properties[*property].reported(), Finding::Holds);
+    let lost = frames.windows(2).find(|pair| pair[1].step.at_ms > from_ms && holds(&pair[0]) && !holds(&pair[1]));
+    ensure!(lost.is_none(), "the property fails at {:?} ms instead", lost.map(|pair| pair[1].step.at_ms));
     Ok(())
 }
 
@@ -194,7 +220,9 @@ fn otherwise(failing: Taken, other: Taken, adds: &[Act], omits: &[Act]) -> Verdi
 /// Splits an act by its receivers, as the two runs have to differ for each of them.
 fn one_by_one(act: &Act) -> Vec<Act> {
     match act {
-        Act::Sends { kind, to } => to.iter().map(|to| Act::Sends { kind, to: vec![*to] }).collect(),
+        Act::Sends { kind, to, fields } => {
+            to.iter().map(|to| Act::Sends { kind, to: vec![*to], fields: fields.clone() }).collect()
+        }
         _ => vec![act.clone()],
     }
 }

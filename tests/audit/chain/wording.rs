@@ -2,7 +2,7 @@
 //! has no count or section without a statement.
 
 use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Act, Line, Remark, StepFacts, Subject};
+use consensus_lab::lab::chain_statement::{Act, Field, Line, Remark, StepFacts, Subject};
 use consensus_lab::node::NodeId;
 
 use super::{Chain, steps_of};
@@ -20,6 +20,7 @@ pub fn check(chain: &Chain, report: &mut Report) {
         let sentences = format!("{} {}", event.text, event.instead);
         report.add(Check::Placeholders, &sentences, has_no_placeholder(&sentences));
         report.add(Check::Wording, &text, subject(chain, line, event).and_then(|()| counts(chain, line, event)));
+        report.add(Check::Wording, &text, detail(line, event));
         for one in &line.remarks {
             report.add(Check::Wording, &text, remark(chain, one, event, &text));
         }
@@ -46,14 +47,48 @@ fn names_steps(chain: &Chain, text: &str, steps: &[StepFacts]) -> Verdict {
     names(chain, text, steps.iter().filter_map(|step| step.node))?;
     for act in steps.iter().flat_map(|step| &step.acts) {
         match act {
-            Act::Receives { from, .. } => names(chain, text, [*from])?,
-            Act::Sends { kind, to } => {
+            Act::Receives { from, fields, .. } => {
+                names(chain, text, [*from])?;
+                gives_fields(text, fields)?;
+            }
+            Act::Sends { kind, to, fields } => {
                 ensure!(has_word(text, kind), "the text does not name the message {kind}");
                 names(chain, text, to.iter().copied())?;
+                gives_fields(text, fields)?;
             }
+            Act::ChangesEntry { column, key, was, now } => {
+                gives_cell(chain, text, *column, [key, &was.replace(':', ","), &now.replace(':', ",")])?;
+            }
+            Act::Keeps { column, text: kept } => gives_cell(chain, text, *column, [kept])?,
             _ => {}
         }
     }
+    Ok(())
+}
+
+fn gives_fields(text: &str, fields: &[Field]) -> Verdict {
+    for Field { name, value } in fields {
+        let words = if value.is_empty() { format!("no {name}") } else { format!("{name} {value}") };
+        ensure!(has_word(text, &words), "the text does not say “{words}”");
+    }
+    Ok(())
+}
+
+fn gives_cell<'a>(chain: &Chain, text: &str, column: usize, values: impl IntoIterator<Item = &'a String>) -> Verdict {
+    let title = chain.run.info().columns[column].title;
+    ensure!(has_word(text, title), "the text does not name the column {title}");
+    for value in values {
+        ensure!(text.contains(value), "the text does not give the value {value}");
+    }
+    Ok(())
+}
+
+/// The details of a line with several steps say which of them they belong to.
+fn detail(line: &Line, event: &ChainEvent) -> Verdict {
+    let steps = steps_of(line);
+    let own = steps.iter().find(|step| step.node.is_some()).filter(|_| steps.len() > 1 && !event.detail.is_empty());
+    let (place, _) = event.detail.split_once(": ").unwrap_or_default();
+    ensure!(own.is_none_or(|step| has_word(place, &step.frame.to_string())), "the details do not give their frame");
     Ok(())
 }
 
@@ -118,6 +153,10 @@ fn remark(chain: &Chain, remark: &Remark, event: &ChainEvent, text: &str) -> Ver
             names(chain, text, [*from, *to]).and(count(*lost)).and(time(*first_ms))
         }
         Remark::Awaited { step, .. } => names(chain, text, step.node).and(time(step.at_ms)),
+        Remark::Cells { column, groups, .. } => {
+            gives_cell(chain, text, *column, groups.iter().map(|(value, _)| value))?;
+            groups.iter().try_for_each(|(_, nodes)| names(chain, text, nodes.iter().copied()))
+        }
         Remark::Warning(warning) => {
             ensure!(text.contains(warning), "the text lacks the warning");
             Ok(())

@@ -97,9 +97,13 @@ fn note_act(record: &Record, index: usize) -> Act {
     Act::Note { index, kind: Erased::note_kind(&record.step.notes[index]) }
 }
 
-fn change_act(change: &Change) -> Act {
-    let text = |cell: &Content| if cell.values.is_empty() { String::new() } else { cell.text.clone() };
-    Act::Changes { column: change.column, was: text(&change.was), now: text(&change.now) }
+/// The text of a cell in a statement.
+pub(super) fn shown_cell(cell: &Content) -> String {
+    if cell.values.is_empty() { String::new() } else { cell.text.clone() }
+}
+
+pub(super) fn change_act(change: &Change) -> Act {
+    Act::Changes { column: change.column, was: shown_cell(&change.was), now: shown_cell(&change.now) }
 }
 
 /// The first of these kinds of message, with its receivers.
@@ -107,7 +111,7 @@ fn send_act(sent: &[(&'static str, NodeId)]) -> Option<Act> {
     let (kind, _) = *sent.first()?;
     let mut to: Vec<NodeId> = sent.iter().filter(|(its, _)| *its == kind).map(|(_, to)| *to).collect();
     to.dedup();
-    Some(Act::Sends { kind, to })
+    Some(Act::Sends { kind, to, fields: Vec::new() })
 }
 
 fn facts(record: &Record, acts: Vec<Act>) -> StepFacts {
@@ -141,7 +145,7 @@ fn input(record: &Record, is_needed: bool, answers: &[usize]) -> Option<Act> {
     match (&step.action, record.received()) {
         _ if step.node.is_none() => Some(Act::Action),
         _ if record.kind == Kind::Step && !is_needed => None,
-        (Action::Deliver { .. }, Some((kind, from))) => Some(Act::Receives { kind, from }),
+        (Action::Deliver { .. }, Some((kind, from))) => Some(Act::Receives { kind, from, fields: Vec::new() }),
         (Action::Fire { .. }, _) => Some(Act::TimesOut),
         (Action::Request { request, .. }, _) => {
             let is_answered = answers.iter().any(|index| step.replies[*index].0 == *request);

@@ -1,14 +1,15 @@
 //! Turns what the replays have found into the [`Line`]s of the chain.
 
 use super::acts::{self, Telling};
+use super::dataflow::Dataflow;
 use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
 use super::rerun::GoodRun;
 use super::select::{self, Known};
-use super::statement::{Act, Line, Remark, Subject};
+use super::statement::{Act, Line, Remark, StepFacts, Subject};
 use super::turning::{Point, Turn};
-use super::{liveness, remarks};
+use super::{comparison, liveness, remarks, specifics};
 use crate::scenario::{When, config_warnings};
 use crate::world::Action;
 
@@ -43,11 +44,15 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<
         spare_faults: indices(&findings.faults.spare),
         has_extra_line: extra.is_some(),
     };
-    let mut groups = select::choose(records, failure, &known);
+    let flow = Dataflow::new(records, failure);
+    let mut groups = select::choose(&flow, &known);
     let earlier_len = groups.len();
     groups.extend(known.cause.map(|cause| vec![cause]));
     let listed = groups.concat();
-    let builder = Builder { past, failure, findings, known: &known, listed: &listed };
+    let is_witness = |index: &usize| has_cause && (known.cause == Some(*index) || known.witnesses.contains(index));
+    let alone = groups.iter().filter(|group| group.len() == 1).map(|group| group[0]);
+    let comparisons = comparison::at_witnesses(&flow, &alone.filter(is_witness).collect::<Vec<_>>());
+    let builder = Builder { past, failure, findings, flow: &flow, known: &known, listed: &listed, comparisons };
     let mut lines: Vec<Line> = groups.iter().map(|group| builder.line(group)).collect();
     if let Some((after_frame, line)) = extra {
         let place = groups[..earlier_len].partition_point(|group| records[group[0]].frame <= after_frame);
@@ -74,25 +79,55 @@ struct Builder<'a> {
     past: &'a Past,
     failure: &'a Failure,
     findings: &'a Findings,
+    flow: &'a Dataflow<'a>,
     known: &'a Known,
     /// The indices of all records that have a line.
     listed: &'a [usize],
+    /// How the nodes differ after the records with these indices.
+    comparisons: Vec<(usize, Remark)>,
 }
 
 impl Builder<'_> {
     fn line(&self, group: &[usize]) -> Line {
+        let repeated = self.known.repeated.filter(|index| group.contains(index));
+        let repeats = repeated.and_then(|index| liveness::repeats(self.past, index, self.failure));
+        // The fields and cells of a step need not be those of its repeats.
+        let is_specific = !matches!(repeats, Some(Remark::Repeats { is_identical: true, .. }));
+        let mut remarks = self.circumstances(group);
+        remarks.extend(repeats);
+        remarks.extend(self.comparisons.iter().filter(|(index, _)| group == [*index]).map(|(_, it)| it.clone()));
+        remarks.extend(self.instead(group));
+        Line { subject: Subject::Steps(self.steps(group, is_specific)), remarks }
+    }
+
+    fn steps(&self, group: &[usize], is_specific: bool) -> Vec<StepFacts> {
         let Self { past, failure, known, .. } = *self;
-        let records = &past.records;
         let is_decisive =
             |index: &usize| [known.cause, known.turn].contains(&Some(*index)) || known.witnesses.contains(index);
         let telling = if group.iter().any(is_decisive) { Telling::Full } else { Telling::Brief };
-        let mut steps: Vec<_> = group.iter().map(|index| acts::of_step(&records[*index], failure, telling)).collect();
+        let records = || group.iter().map(|index| &past.records[*index]);
+        let mut steps: Vec<StepFacts> = records().map(|record| acts::of_step(record, failure, telling)).collect();
+        if is_specific && failure.info.loaded.is_some() {
+            let mut specific = steps.clone();
+            for (step, record) in specific.iter_mut().zip(records()) {
+                specifics::add(step, record, self.flow, telling);
+            }
+            if specific.iter().all(|step| step.acts == specific[0].acts) {
+                return specific;
+            }
+        }
         // The cells of several nodes would bury what they all do.
         if steps.iter().filter(|step| step.node.is_some()).count() > 1 {
             for step in &mut steps {
                 step.acts.retain(|act| !matches!(act, Act::Changes { .. }));
             }
         }
+        steps
+    }
+
+    /// That timeouts are forced, that messages are lost or old, and when faults end.
+    fn circumstances(&self, group: &[usize]) -> Vec<Remark> {
+        let records = &self.past.records;
         let mut remarks = Vec::new();
         // Where time stands still, every timeout is forced.
         let is_forced =
@@ -101,30 +136,32 @@ impl Builder<'_> {
             remarks.push(Remark::Forced);
         }
         if let [index] = *group {
-            if known.cause != Some(index) && records[index].kind != Kind::Repair {
-                remarks.extend(remarks::lost(past, index, failure));
+            if self.known.cause != Some(index) && records[index].kind != Kind::Repair {
+                remarks.extend(remarks::lost(self.past, index, self.failure));
             }
             remarks.extend(remarks::sent_earlier(records, index));
         }
         for &index in group {
             remarks.extend(remarks::ends_of_fault(records, index, self.listed));
         }
-        if let Some(index) = known.repeated.filter(|index| group.contains(index)) {
-            remarks.extend(liveness::repeats(past, index, failure));
-        }
-        if let Some(Turn { point: Point::Step { index, difference }, good }) = &self.findings.turn
-            && group.contains(index)
-        {
-            let (difference, variation) = (difference.clone(), good.variation.clone());
-            remarks.push(Remark::Instead { frame: records[*index].frame, difference, variation });
-        }
-        Line { subject: Subject::Steps(steps), remarks }
+        remarks
+    }
+
+    /// What the good run does instead, if the turning point is among these steps.
+    fn instead(&self, group: &[usize]) -> Option<Remark> {
+        let Turn { point: Point::Step { index, difference }, good } = self.findings.turn.as_ref()? else { return None };
+        let frame = self.past.records[*index].frame;
+        let remark = || Remark::Instead { frame, difference: difference.clone(), variation: good.variation.clone() };
+        group.contains(index).then(remark)
     }
 
     /// The last line of a failure that no step causes.
     fn deadline(&self, at_ms: u64) -> Line {
         let Self { past, failure, .. } = *self;
-        let mut remarks = Vec::from_iter(liveness::never_arriving(past, failure));
+        // An assertion about a cell or a count says itself what it has found.
+        let is_of_cluster = failure.found.property.is_some();
+        let mut remarks = if is_of_cluster { comparison::at_deadline(self.flow) } else { Vec::new() };
+        remarks.extend(liveness::never_arriving(past, failure));
         let good = self.findings.good_run();
         // A warning that a run without the failure has too is about something else.
         let is_relevant = |warning: &String| good.is_none_or(|good| !good.warnings.contains(warning));

@@ -10,6 +10,7 @@ use crate::model::Presentation;
 use crate::node::{Finding, NodeId, Roster};
 use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};
 use crate::timeline::{Cursor, KeyKind, Position};
+use crate::view::{CellKind, Content};
 use crate::world::{Step, World};
 
 /// What another run has to satisfy in order not to have the failure.
@@ -174,6 +175,18 @@ impl Failure {
     pub fn is_lasting(&self, column: usize) -> bool {
         let columns = &self.info.columns;
         self.is_about(column) || columns[column].is_durable || !columns.iter().any(|other| other.is_durable)
+    }
+
+    /// The first column that is drawn as this kind.
+    pub fn column_of(&self, kind: CellKind) -> Option<usize> {
+        let style = self.info.appearance.columns.iter().find(|style| style.kind == kind)?;
+        self.info.columns.iter().position(|column| column.id == style.id)
+    }
+
+    /// Whether a cell names nodes, or has an entry for each.
+    pub fn is_of_nodes(&self, cell: &Content) -> bool {
+        let first = cell.values.first().and_then(|value| value.split(':').next());
+        first.is_some_and(|name| self.world.roster().find(name).is_some())
     }
 
     /// Whether a column shows the failure at some node.

@@ -2,14 +2,14 @@
 
 use super::acts::{has_event_of, is_bare};
 use super::failure::Failure;
-use super::record::{Kind, Past, Record};
+use super::record::{Kind, Past, Record, WITH_CELLS_MAX};
 use super::rerun::GoodRun;
 use super::select::activity;
 use super::signals::Activity;
 use super::statement::Remark;
 use crate::erased::Erased;
 use crate::model::Presentation;
-use crate::network::{Cause, Envelope};
+use crate::network::{Cause, Envelope, Payload};
 use crate::scenario::{envelope_kind, showing};
 
 /// A step repeats if it happens at least this many more times.
@@ -90,6 +90,20 @@ pub(super) fn repeats(past: &Past, index: usize, failure: &Failure) -> Option<Re
     let may_tell_more = !record.step.replies.is_empty() || (is_bare(record, failure) && !record.changes().is_empty());
     let identical = if may_tell_more { None } else { count(true, is_identical) };
     identical.or_else(|| count(false, Record::has_input_of))
+}
+
+/// The last step with a note in which a node hears of a much later term, and stays in its own to the end. A message for
+/// the very next term may be only a poll, as a PreVote is.
+pub(super) fn left_behind(records: &[Record]) -> Option<usize> {
+    let is_left_behind = |index: &usize| {
+        let record = &records[*index];
+        let Some(Payload::Message(message)) = record.step.envelope.as_ref().map(|it| &it.content) else { return false };
+        let mut later = records[*index..].iter().filter(|other| other.step.node == record.step.node);
+        record.notes().next().is_some()
+            && Erased::message_style(message).term.is_some_and(|term| term > record.term().saturating_add(1))
+            && later.all(|other| other.term() == record.term())
+    };
+    (0..records.len()).rev().take(WITH_CELLS_MAX).filter(|index| records[*index].term() > 0).find(is_left_behind)
 }
 
 /// The last kind of message that a fault keeps from a node that shows the failure, since the last repair.

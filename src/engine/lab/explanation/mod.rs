@@ -6,15 +6,19 @@
 //! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`) and where the run goes wrong
 //!    (`turning`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
 //!    out.
-//! 3. `select` chooses the steps, with the scores of `signals` and `values`, and `lines` groups them.
-//! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
+//! 3. `select` chooses the steps, with the scores of `signals`, `values` and `dataflow`, and `lines` groups them.
+//! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks`, `comparison` and
+//!    `liveness`. For a plug-in, `specifics` adds cells and the `fields` of messages.
 //! 5. `wording` and `phrases` write the English.
 //!
 //! Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and natively.
 
 mod acts;
 mod chain;
+mod comparison;
+mod dataflow;
 mod failure;
+mod fields;
 mod lines;
 mod liveness;
 mod phrases;
@@ -24,6 +28,7 @@ mod remedy;
 mod rerun;
 mod select;
 mod signals;
+mod specifics;
 pub mod statement;
 mod turning;
 mod values;
@@ -221,8 +226,8 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     {
         faultless = reruns.good_run(reruns.without(vec![*last])).await;
     }
+    let needs = faults.needs(&reruns);
     let findings = Findings { turn, faultless, witnesses, faults };
-    let needs = findings.faults.needs.clone();
     let statements = Statements { lines: chain::lines(&past, &failure, &findings), fix, needs };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {
         failure.names = Arc::clone(&good.roster);

@@ -4,12 +4,12 @@ use super::super::actions::{Description, describe_step, request_text};
 use super::super::caption::{phrase_of, reply_phrase};
 use super::failure::Failure;
 use super::record::Record;
-use super::statement::Act;
+use super::statement::{Act, Field};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::node::NodeId;
-use crate::view::{Content, Phrase, Tense, Voice, say};
+use crate::view::{Content, Phrase, Tense, Voice, list_of, say};
 use crate::world::Action;
 
 /// A longer cell is abbreviated.
@@ -34,6 +34,7 @@ pub(super) fn of_acts(record: &Record, acts: &[Act], failure: &Failure) -> Vec<D
 
 fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> {
     let (step, roster) = (&record.step, &*failure.names);
+    let title = |column: &usize| failure.info.columns[*column].title;
     let phrase = match (act, &step.action) {
         (Act::Action, Action::Partition { groups })
             if groups.len() == 2 && groups.concat().len() == failure.world.roster().len() =>
@@ -45,25 +46,45 @@ fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> 
         }
         (Act::TimesOut, Action::Fire { timer, .. }) => say("@ ~time out ($0)", &[&Erased::timer_title(timer, roster)]),
         (Act::Action | Act::GetsRequest | Act::TimesOut, _) => return Some(describe_step(step, &failure.world)),
-        (Act::Receives { kind, from }, _) => say("@ ~get $0 from $1", &[kind, from]),
+        (Act::Receives { kind, from, fields }, _) if fields.is_empty() => say("@ ~get $0 from $1", &[kind, from]),
+        (Act::Receives { kind, from, fields }, _) => say("@ ~get $0 from $1 with $2", &[kind, from, &listed(fields)]),
         (Act::Note { index, .. }, _) => phrase_of(&step.notes[*index], step.node?, record.state.as_ref(), roster),
-        (Act::Sends { kind, to }, _) => say("@ ~send $0 to $1", &[kind, to]),
+        (Act::Sends { kind, to, fields }, _) if fields.is_empty() => say("@ ~send $0 to $1", &[kind, to]),
+        (Act::Sends { kind, to, fields }, _) => say("@ ~send $0 with $2 to $1", &[kind, to, &listed(fields)]),
         (Act::Answers { index }, _) => {
             let (request, answer) = &step.replies[*index];
             reply_phrase(request, answer, false, roster)?
         }
         (Act::Changes { column, was, now }, _) => {
-            let template = match (was.is_empty(), now.is_empty()) {
-                _ if was.chars().count().max(now.chars().count()) > CELL_CHARS_MAX => "@ ~change ~its “$0”",
-                (true, _) => "@ ~set ~its “$0” to $2",
-                (false, true) => "@ ~lose ~its “$0”, which was $1",
-                (false, false) => "@ ~change ~its “$0” from $1 to $2",
-            };
-            say(template, &[&failure.info.columns[*column].title, was, now])
+            let title = title(column);
+            // With one argument, several changes share their verb.
+            match (was.is_empty(), now.is_empty()) {
+                _ if was.chars().count().max(now.chars().count()) > CELL_CHARS_MAX => {
+                    say("@ ~change ~its “$0”", &[&title])
+                }
+                (true, _) => say("@ ~set ~its $0", &[&format!("“{title}” to {now}")]),
+                (false, true) => say("@ ~lose ~its “$0”, which was $1", &[&title, was]),
+                (false, false) => say("@ ~change ~its $0", &[&format!("“{title}” from {was} to {now}")]),
+            }
         }
+        (Act::ChangesEntry { column, key, was, now }, _) => {
+            let entry = if roster.find(key).is_some() { format!("for {key}") } else { format!("entry “{key}”") };
+            let [was, now] = [was, now].map(|it| if it.is_empty() { "none".to_owned() } else { it.replace(':', ",") });
+            say("@ ~change ~its $0", &[&format!("“{}” {entry} from {was} to {now}", title(column))])
+        }
+        (Act::Keeps { column, text }, _) => say("@ ~keep ~its “$0” at $1", &[&title(column), text]),
         (Act::IsCutShort, _) => say("@ ~crash in the middle of this step", &[]),
     };
     Some((step.node, phrase))
+}
+
+/// "term 2, no entries and commit 3".
+fn listed(fields: &[Field]) -> String {
+    let words = |Field { name, value }: &Field| match &**value {
+        "" => format!("no {name}"),
+        _ => format!("{name} {value}"),
+    };
+    list_of(&fields.iter().map(words).collect::<Vec<_>>())
 }
 
 /// "a does not vote for b".

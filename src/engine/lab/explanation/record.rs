@@ -2,16 +2,17 @@
 
 use super::Fuel;
 use super::failure::{Failure, Test};
+use super::fields::{self, Field};
 use super::witness::Observations;
 use crate::collections::{SortedMap, sort_by_key};
 use crate::erased::{Erased, Memory, Value};
 use crate::model::{Model, Presentation};
-use crate::network::{Payload, Trap};
+use crate::network::{Envelope, Payload, Trap};
 use crate::node::{Importance, NodeId};
 use crate::scenario::{Judge, Scenario, envelope_kind, showing};
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::Content;
-use crate::world::{Action, CLOCK_NOMINAL, Step, World};
+use crate::world::{Action, Intervention, Step, World};
 
 /// Of the frames before the last this many, only key frames, external actions and answers are kept.
 pub(super) const RECORDS_MAX: usize = 20_000;
@@ -42,6 +43,13 @@ pub(super) struct Change {
     pub now: Content,
 }
 
+impl Change {
+    /// Whether it lowers a number, or something that starts with one.
+    pub fn goes_back(&self) -> bool {
+        fields::is_lower(&fields::cell_parts(&self.now), &fields::cell_parts(&self.was))
+    }
+}
+
 /// The faults of the network that are in force.
 #[derive(Clone, Default)]
 pub(super) struct NetworkFaults {
@@ -64,6 +72,12 @@ pub(super) struct Record {
     pub state: Option<Memory>,
     /// After a fault or a repair; otherwise empty.
     pub network: NetworkFaults,
+    /// The column that shows its node's members, if it changes them. It may be hidden, and so not be among `changes`.
+    pub members_column: Option<usize>,
+    /// The world after it, if it is a plug-in's step whose cells were compared.
+    pub world: Option<Box<World<Erased>>>,
+    /// The fields of the message that such a step handled.
+    pub fields: Vec<Field>,
 }
 
 impl Record {
@@ -71,9 +85,31 @@ impl Record {
         self.changes.as_deref().unwrap_or_default()
     }
 
+    pub fn change_of(&self, column: usize) -> Option<&Change> {
+        self.changes().iter().find(|change| change.column == column)
+    }
+
+    /// A cell of its node after it, if it has its world. Changes of a hidden column are not known, so it has none.
+    pub fn cell(&self, column: usize) -> Option<Content> {
+        let world = self.world.as_ref()?;
+        let view =
+            showing(world, self.step.node?).filter(|_| !Erased::info(world.rules()).columns[column].is_detail)?;
+        Some(Erased::cell(&view, column))
+    }
+
+    pub fn cell_before(&self, column: usize) -> Option<Content> {
+        self.change_of(column).map(|change| change.was.clone()).or_else(|| self.cell(column))
+    }
+
+    /// What it sent of one kind, if it has its world.
+    pub fn envelopes(&self, kind: &str) -> Vec<&Envelope<Value>> {
+        let sent = self.world.iter().flat_map(|world| sent_in(&self.step, world));
+        sent.filter(|envelope| envelope_kind::<Erased>(envelope) == kind).collect()
+    }
+
     /// Whether it changes this cell.
     pub fn writes(&self, (node, column): (NodeId, usize)) -> bool {
-        self.step.node == Some(node) && self.changes().iter().any(|change| change.column == column)
+        self.step.node == Some(node) && self.change_of(column).is_some()
     }
 
     /// The term of its node after it; 0 in a protocol without terms.
@@ -145,27 +181,14 @@ impl Record {
 }
 
 pub(super) fn kind_of(action: &Action<Erased>, world: &World<Erased>) -> Kind {
-    match action {
-        Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } => Kind::Step,
-        Action::Request { .. } => Kind::Request,
-        Action::Spawn { .. } => Kind::Start,
-        Action::Befall | Action::Skip { .. } | Action::Repeat { .. } | Action::Cancel { .. } => Kind::Silent,
-        Action::Restart { .. }
-        | Action::Start { .. }
-        | Action::Untrap { .. }
-        | Action::Spare { .. }
-        | Action::Calm
-        | Action::Resume { .. }
-        | Action::Heal { .. }
-        | Action::Merge
-        | Action::Release { .. }
-        | Action::Clock { speed: CLOCK_NOMINAL, .. } => Kind::Repair,
-        // As on the timeline, one node's disk is slow only if it is slower than the others.
-        Action::Disk { node, latency_ms } if latency_ms.unwrap_or(0) <= node.map_or(0, |_| world.disk_ms()) => {
-            Kind::Repair
-        }
-        Action::Link { settings, .. } if settings.is_empty() => Kind::Repair,
-        _ => Kind::Fault,
+    match (action.intervention(world.disk_ms()), action) {
+        // A setting may be what breaks a run.
+        (Some(Intervention::Fault | Intervention::Setting), _) => Kind::Fault,
+        (Some(Intervention::Repair), _) => Kind::Repair,
+        (None, Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. }) => Kind::Step,
+        (None, Action::Request { .. }) => Kind::Request,
+        (None, Action::Spawn { .. }) => Kind::Start,
+        (None, _) => Kind::Silent,
     }
 }
 
@@ -189,6 +212,9 @@ impl Recorder {
             changes: None,
             state: None,
             network: NetworkFaults::default(),
+            members_column: None,
+            world: None,
+            fields: Vec::new(),
         };
         if record.notes().any(|note| Erased::importance(note) != Some(Importance::Routine)) {
             record.state = step.node.and_then(|node| world.machine(node)?.state().cloned());
@@ -211,17 +237,37 @@ impl Recorder {
             }
         }
         record.changes = Some(changes);
+        if let Some(node) = step.node.filter(|_| record.changes_members()) {
+            record.members_column = members_column(before, world, node, failure);
+        }
+        if failure.info.loaded.is_some() && step.node.is_some() {
+            record.world = Some(Box::new(world.clone()));
+            record.fields = step.envelope.as_ref().map(fields::of).unwrap_or_default();
+        }
         record
     }
 }
 
-fn sent_by(step: &Step<Erased>, world: &World<Erased>) -> Vec<(&'static str, NodeId)> {
+/// What a step sent, whether it was lost or not.
+fn sent_in<'a>(step: &'a Step<Erased>, world: &'a World<Erased>) -> impl Iterator<Item = &'a Envelope<Value>> {
     let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
     let lost = step.lost.iter().map(|(envelope, _)| envelope).filter(|envelope| envelope.sent_frame == step.frame);
-    let own = posted.chain(lost).filter(|it| Some(it.from) == step.node && !matches!(it.content, Payload::Accept));
-    let mut sent: Vec<_> = own.map(|envelope| (envelope_kind::<Erased>(envelope), envelope.to)).collect();
+    posted.chain(lost).filter(|it| Some(it.from) == step.node && !matches!(it.content, Payload::Accept))
+}
+
+fn sent_by(step: &Step<Erased>, world: &World<Erased>) -> Vec<(&'static str, NodeId)> {
+    let mut sent: Vec<_> = sent_in(step, world).map(|it| (envelope_kind::<Erased>(it), it.to)).collect();
     sort_by_key(&mut sent, |(_, to)| *to);
     sent
+}
+
+/// The first column with a list of nodes that differs between the worlds before and after a change of members.
+fn members_column(before: &World<Erased>, after: &World<Erased>, node: NodeId, failure: &Failure) -> Option<usize> {
+    let (before, after) = showing(before, node).zip(showing(after, node))?;
+    (0..failure.info.columns.len()).find(|column| {
+        let now = Erased::cell(&after, *column);
+        now.values.len() > 1 && failure.is_of_nodes(&now) && now != Erased::cell(&before, *column)
+    })
 }
 
 /// The cells of a running node. A column that is hidden by default is left empty, unless it shows the failure.

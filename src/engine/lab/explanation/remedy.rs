@@ -41,43 +41,47 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
 pub(super) struct Faults {
     /// The frames of those that are known to be needed, in order.
     pub needed: Vec<usize>,
-    /// The frames of those without all of which the run is known to fail.
+    /// The frames of those without all of which the run is known to fail, if only at another time.
     pub spare: Vec<usize>,
-    /// `None` if the replays have not established it.
-    pub needs: Option<Needs>,
+    /// Whether each fault is known to be needed, or to make no difference to this very failure.
+    is_complete: bool,
+}
+
+impl Faults {
+    /// The claim about them, if the replays have established it.
+    pub fn needs(&self, reruns: &Reruns<'_>) -> Option<Needs> {
+        // An assertion is written for the script's own faults. Without some of them it may well fail for another reason.
+        let has_spare = self.spare.iter().any(|frame| *frame <= reruns.failure.frame);
+        if !self.is_complete || (reruns.failure.is_assertion && has_spare) {
+            return None;
+        }
+        let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);
+        let is_lossy = losses.any(|(_, cause)| *cause == Cause::Chance);
+        Some(Needs { faults: self.needed.clone(), spare: self.spare.clone(), is_lossy, until_ms: reruns.required_ms })
+    }
 }
 
 /// Leaves out one fault after the other, the latest first, as long as the run still fails.
 pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
-    let mut faults = reruns.faults();
-    let mut spare = faults.split_off(faults.partition_point(|frame| *frame <= reruns.failure.frame));
+    let mut untried = reruns.faults();
+    let spare = untried.split_off(untried.partition_point(|frame| *frame <= reruns.failure.frame));
+    let mut faults = Faults { needed: Vec::new(), spare, is_complete: true };
     // Without one fault another may become spare too, so the rest are tried until a whole round leaves them all.
-    let mut needed = Vec::new();
-    let mut untried = faults.clone();
     let mut is_settled = true;
-    let mut is_known = true;
     while let Some(fault) = untried.pop() {
-        match reruns.outcome(&reruns.without([&spare[..], &[fault]].concat())).await {
-            Outcome::Holds { .. } => needed.insert(0, fault),
-            Outcome::Fails => {
-                spare.push(fault);
-                faults.retain(|other| *other != fault);
-                is_settled &= needed.is_empty();
+        match reruns.outcome(&reruns.without([&faults.spare[..], &[fault]].concat())).await {
+            Outcome::Holds { .. } => faults.needed.insert(0, fault),
+            outcome @ (Outcome::Fails | Outcome::Moves) => {
+                faults.spare.push(fault);
+                faults.is_complete &= outcome == Outcome::Fails;
+                is_settled &= faults.needed.is_empty();
             }
-            Outcome::Unknown => is_known = false,
+            Outcome::Unknown => faults.is_complete = false,
         }
-        if untried.is_empty() && is_known && !is_settled {
-            untried = std::mem::take(&mut needed);
+        if untried.is_empty() && faults.is_complete && !is_settled {
+            untried = std::mem::take(&mut faults.needed);
             is_settled = true;
         }
     }
-    // An assertion is written for the script's own faults. Without some of them it may well fail for another reason.
-    let has_spare = spare.iter().any(|frame| *frame <= reruns.failure.frame);
-    if !is_known || (reruns.failure.is_assertion && has_spare) {
-        return Faults { needed, spare, needs: None };
-    }
-    let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);
-    let is_lossy = losses.any(|(_, cause)| *cause == Cause::Chance);
-    let needs = Needs { faults, spare: spare.clone(), is_lossy, until_ms: reruns.required_ms };
-    Faults { needed, spare, needs: Some(needs) }
+    faults
 }

@@ -9,10 +9,10 @@ use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, WITH_CELLS_MAX, kind_
 use super::statement::Variation;
 use crate::erased::Erased;
 use crate::node::{Finding, Roster};
-use crate::scenario::{Claim, Scenario, When, config_warnings};
+use crate::scenario::{Claim, Expectation, Scenario, When, config_warnings, offending_cells};
 use crate::schedule::earliest;
 use crate::timeline::{Cursor, Timeline};
-use crate::world::{Action, World};
+use crate::world::{Action, Step, World};
 
 /// The number of steps for all reruns of one explanation. A plug-in's steps are much slower.
 const STEPS_MAX: usize = 50_000;
@@ -30,6 +30,8 @@ pub(super) enum Outcome {
         until_ms: u64,
     },
     Fails,
+    /// An assertion about one moment holds, but what it rules out happens at another time.
+    Moves,
     /// The steps have run out, or the property could not be checked.
     Unknown,
 }
@@ -178,6 +180,7 @@ impl<'a> Reruns<'a> {
         let mut overtime_steps = self.overtime_steps;
         let mut until_ms = self.end_ms;
         let mut has_recovered = false;
+        let mut relapse = Relapse::of(self.failure, variation);
         while let Some((at_ms, action)) = player.next(cursor.world()) {
             self.fuel.spend().await;
             if at_ms > self.required_ms {
@@ -195,6 +198,9 @@ impl<'a> Reruns<'a> {
                 continue;
             }
             judge.see(&cursor);
+            if let Some(relapse) = &mut relapse {
+                relapse.see(&cursor);
+            }
             if let Some(run) = &mut recorded {
                 run.records.push(recorder.record(before.as_ref(), &cursor, self.failure));
             }
@@ -213,13 +219,74 @@ impl<'a> Reruns<'a> {
             Test::Safety(index) if !matches!(cursor.standings()[index].finding, Finding::Holds) => None,
             Test::Liveness(_) if !has_recovered && !self.is_live(&cursor) => None,
             Test::Assertion(_) if judge.outcome().standing != "holds" => Some(Outcome::Fails),
+            _ if self.moves(relapse.as_mut(), &mut cursor).await => Some(Outcome::Moves),
             _ => Some(Outcome::Holds { until_ms }),
         }
+    }
+
+    /// Whether a variation that has been played up to the moment of an assertion has its failure at another time. A
+    /// property is watched for a little longer, since it is meant to last.
+    async fn moves(&self, relapse: Option<&mut Relapse<'_>>, cursor: &mut Cursor<Erased>) -> bool {
+        let Some(relapse) = relapse else { return false };
+        let is_lasting = matches!(relapse.assertion.claim, Claim::Property(_));
+        let until_ms = self.end_ms.saturating_add(MARGIN_MS);
+        for _ in 0..self.overtime_steps {
+            let Some(event) = earliest(cursor.world()).filter(|it| is_lasting && it.due_ms <= until_ms) else { break };
+            self.fuel.spend().await;
+            if cursor.take(event.due_ms, event.action).is_err() || cursor.step().is_some_and(Step::is_from_outside) {
+                break;
+            }
+            relapse.see(cursor);
+        }
+        // What goes wrong soon after a fault or a repair is its aftermath.
+        relapse.last_ms.is_some_and(|ms| ms > relapse.quiet_from_ms.midpoint(self.end_ms))
     }
 
     /// Whether the failure is one of liveness, and its property holds here.
     fn is_live(&self, here: &Cursor<Erased>) -> bool {
         matches!(self.failure.test, Test::Liveness(index) if matches!(here.standings()[index].finding, Finding::Holds))
+    }
+}
+
+/// Watches whether the claim of an assertion about one moment turns false by itself. If a failure comes and goes, leaving
+/// out a fault may only shift it away from that moment.
+struct Relapse<'a> {
+    assertion: &'a Expectation,
+    /// The time of the last fault or repair.
+    quiet_from_ms: u64,
+    is_true: bool,
+    /// When the claim last turned false.
+    last_ms: Option<u64>,
+}
+
+impl<'a> Relapse<'a> {
+    /// `None` unless the variation leaves out a fault, and the failure is that of such an assertion.
+    fn of(failure: &'a Failure, variation: &Variation) -> Option<Self> {
+        let Test::Assertion(assertion) = &failure.test else { return None };
+        let is_of_state = match assertion.claim {
+            Claim::Property(_) => !assertion.is_negated,
+            Claim::Cell { .. } => true,
+            _ => false,
+        };
+        let is_watched = is_of_state && matches!(assertion.when, When::At(_) | When::End);
+        let relapse = Self { assertion, quiet_from_ms: 0, is_true: false, last_ms: None };
+        (is_watched && !variation.omitted.is_empty()).then_some(relapse)
+    }
+
+    fn see(&mut self, here: &Cursor<Erased>) {
+        let Some(step) = here.step() else { return };
+        let is_true = match self.assertion.claim {
+            Claim::Property(index) => matches!(here.standings()[index].reported(), Finding::Holds),
+            _ if step.needs_check() => offending_cells(self.assertion, here.world()).is_empty(),
+            _ => self.is_true,
+        };
+        if step.is_from_outside() {
+            self.quiet_from_ms = step.at_ms;
+            self.last_ms = None;
+        } else if self.is_true && !is_true {
+            self.last_ms = Some(step.at_ms);
+        }
+        self.is_true = is_true;
     }
 }
 

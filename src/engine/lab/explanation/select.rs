@@ -2,8 +2,10 @@
 //! exchange that repeats, hints, and the needed faults. The best [scores](super::signals) fill the remaining lines.
 
 use super::acts::{fault_noun, importance_of};
+use super::dataflow::Dataflow;
 use super::failure::Failure;
 use super::lines::{self, BURST_MS, Group, has_same_effect};
+use super::liveness;
 use super::record::{Change, Kind, Record, index_of};
 use super::remarks::sent_earlier;
 use super::signals::{self, Activity, Anchors, DECISIVE, Event};
@@ -35,6 +37,16 @@ const LAST_FAULT: f32 = 0.5;
 const ROLLBACK: f32 = 0.75;
 /// The score of a step that introduces one of the values in conflict.
 const ORIGIN: f32 = 0.75;
+/// The same for a value that a plug-in's failing step works with, which is likelier to be the wrong one.
+const ORIGIN_AT_FAILURE: f32 = 0.82;
+/// The score of a plug-in's step that acts on a message that is behind its node's own state, which is seldom right.
+const OUTDATED: f32 = 0.85;
+/// The score of a plug-in's step that decides what a witness's round is about.
+const ROUND_START: f32 = 0.8;
+/// The score of a plug-in's step that gives a witness's node its role. Its note has the term, which the witness's may lack.
+const PROMOTION: f32 = 0.8;
+/// The score of a step that leaves its node in an old term, in a run that makes no progress.
+const LEFT_BEHIND: f32 = 0.9;
 /// The score of a change of members, on which every quorum depends. With more changes than this, they are routine.
 const RECONFIGURATION: f32 = 0.95;
 const RECONFIGURATIONS_MAX: usize = 4;
@@ -66,7 +78,8 @@ pub(super) struct Known {
 }
 
 /// The lines before the failure's own, in the order of time.
-pub(super) fn choose(records: &[Record], failure: &Failure, known: &Known) -> Vec<Group> {
+pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> Vec<Group> {
+    let Dataflow { records, failure, .. } = *flow;
     // A deadline may be noticed only at the next step.
     let in_time = records.partition_point(|record| record.step.at_ms <= failure.at_ms());
     let before = &records[..known.cause.unwrap_or(in_time)];
@@ -87,7 +100,7 @@ pub(super) fn choose(records: &[Record], failure: &Failure, known: &Known) -> Ve
             chain.add(*index);
         }
     }
-    chain.fill(candidates(records, failure, known));
+    chain.fill(candidates(flow, known));
     chain.add_companions();
     lines::group(before, &chain.chosen)
 }
@@ -143,13 +156,15 @@ struct Candidate {
 }
 
 /// The best-scoring steps.
-fn candidates(records: &[Record], failure: &Failure, known: &Known) -> Vec<Candidate> {
+fn candidates(flow: &Dataflow<'_>, known: &Known) -> Vec<Candidate> {
+    let Dataflow { records, failure, .. } = *flow;
     let event = |record: &Record| Event {
         kind: record.kind,
         node: record.node().map(|node| node.index()),
         sender: record.sender_frame().and_then(|frame| index_of(records, frame)),
         activity: activity(record),
         is_initial: record.step.at_ms == 0,
+        outcome: record.step.replies.iter().map(|(_, it)| it.kind()).max_by_key(|it| *it == AnswerKind::Unknown),
     };
     let events: Vec<Event> = records.iter().map(event).collect();
     let writers = failure.found.cells.iter().filter_map(|cell| records.iter().rposition(|it| it.writes(*cell)));
@@ -161,9 +176,23 @@ fn candidates(records: &[Record], failure: &Failure, known: &Known) -> Vec<Candi
     };
     anchors.witnesses.extend(known.cause.filter(|cause| !known.witnesses.contains(cause)));
     let mut scores = signals::scores(&events, &anchors);
-    score_values(&mut scores, records, failure, &anchors.witnesses, signals::sides(&events, &anchors.witnesses));
+    let writes = writes(records, failure);
+    let conflicting = conflicting(records, &writes, &anchors.witnesses, signals::sides(&events, &anchors.witnesses));
+    signals::raise(&mut scores, &values::origins(&writes, &conflicting), ORIGIN);
+    signals::raise(&mut scores, &rollbacks(flow, &writes), ROLLBACK);
+    if failure.info.loaded.is_some() && known.cause.is_some() {
+        for (witness, score) in anchors.witnesses.iter().rev().zip([ORIGIN_AT_FAILURE, ORIGIN]) {
+            signals::raise(&mut scores, &flow.origins(*witness), score);
+        }
+        signals::raise(&mut scores, &flow.outdated(), OUTDATED);
+        signals::raise(&mut scores, &signals::round_starts(&events, &anchors.witnesses), ROUND_START);
+        signals::raise(&mut scores, &flow.promotions(&anchors.witnesses), PROMOTION);
+    }
+    if known.cause.is_none() {
+        signals::raise(&mut scores, liveness::left_behind(records).as_slice(), LEFT_BEHIND);
+    }
     signals::raise(&mut scores, &old_messages(records), OLD_MESSAGE);
-    signals::raise(&mut scores, open_outcome(records, known.cause).as_slice(), DECISIVE);
+    signals::raise(&mut scores, signals::open_outcome(&events, known.cause).as_slice(), DECISIVE);
     if known.cause.is_some() {
         signals::raise(&mut scores, &reconfigurations(records), RECONFIGURATION);
     }
@@ -177,43 +206,43 @@ fn candidates(records: &[Record], failure: &Failure, known: &Known) -> Vec<Candi
     candidates
 }
 
-/// Raises the steps that introduced the values in conflict, and those that roll a cell back.
-fn score_values(
-    scores: &mut [f32],
-    records: &[Record],
-    failure: &Failure,
-    witnesses: &[usize],
-    sides: Option<[usize; 2]>,
-) {
+/// The changes of cells that hold lasting data, and not a role or names of nodes.
+fn writes<'a>(records: &'a [Record], failure: &Failure) -> Vec<Write<'a>> {
     let mut writes = Vec::new();
     for (step, record) in records.iter().enumerate() {
         let Some(node) = record.step.node else { continue };
         for Change { column, was, now } in record.changes() {
-            let has_nodes = now.values.iter().chain(&was.values).any(|it| failure.world.roster().find(it).is_some());
-            if failure.is_lasting(*column) && now.tone.is_empty() && !has_nodes {
+            let is_of_nodes = failure.is_of_nodes(was) || failure.is_of_nodes(now);
+            if failure.is_lasting(*column) && now.tone.is_empty() && !is_of_nodes {
                 writes.push(Write { step, cell: (node, *column), was: &was.values, now: &now.values });
             }
         }
     }
-    let answers = witnesses.iter().flat_map(|index| &records[*index].step.replies);
-    let mut conflicting: Vec<&str> = answers.map(|(_, answer)| answer.text()).collect();
-    if let Some([one, other]) = sides
-        && let Some((one_node, other_node)) = records[one].step.node.zip(records[other].step.node)
-    {
-        conflicting.extend(values::only_in(&writes, (one_node, one), (other_node, other)));
-        conflicting.extend(values::only_in(&writes, (other_node, other), (one_node, one)));
-    }
-    signals::raise(scores, &values::origins(&writes, &conflicting), ORIGIN);
-    // A restart loses state in any case, and an answer clears its request.
-    writes.retain(|write| records[write.step].kind == Kind::Step && records[write.step].step.replies.is_empty());
-    signals::raise(scores, &values::rollbacks(&writes), ROLLBACK);
+    writes
 }
 
-/// If the failure is an answer: the last step that leaves a request's outcome open, which may still take effect later.
-fn open_outcome(records: &[Record], cause: Option<usize>) -> Option<usize> {
-    let cause = cause.filter(|cause| !records[*cause].step.replies.is_empty())?;
-    let is_open = |record: &Record| record.step.replies.iter().any(|(_, answer)| answer.kind() == AnswerKind::Unknown);
-    records[..cause].iter().rposition(is_open)
+/// The values in conflict: the answers of the witnesses, and what only one of the two sides has.
+fn conflicting<'a>(
+    records: &'a [Record],
+    writes: &[Write<'a>],
+    witnesses: &[usize],
+    sides: Option<[usize; 2]>,
+) -> Vec<&'a str> {
+    let answers = witnesses.iter().flat_map(|index| &records[*index].step.replies);
+    let mut conflicting: Vec<&str> = answers.map(|(_, answer)| answer.text()).collect();
+    let side = |index: usize| records[index].step.node.map(|node| (node, index));
+    if let Some([Some(one), Some(other)]) = sides.map(|sides| sides.map(side)) {
+        conflicting.extend(values::only_in(writes, one, other));
+        conflicting.extend(values::only_in(writes, other, one));
+    }
+    conflicting
+}
+
+/// The steps that roll a cell back. A restart loses state in any case, and an answer clears its request.
+fn rollbacks(flow: &Dataflow<'_>, writes: &[Write<'_>]) -> Vec<usize> {
+    let is_plain = |record: &Record| record.kind == Kind::Step && record.step.replies.is_empty();
+    let plain: Vec<Write<'_>> = writes.iter().copied().filter(|write| is_plain(&flow.records[write.step])).collect();
+    values::rollbacks(&plain).into_iter().filter(|index| flow.is_loss(*index)).collect()
 }
 
 /// In a run whose members seldom change, the last two steps that introduce new members, and with them a new quorum.

@@ -5,6 +5,7 @@
 //! signals raise or lower the scores of particular steps. All of them read only the shape of the run.
 
 use super::record::Kind;
+use crate::node::AnswerKind;
 
 /// The share of relevance that passes from a step to the one that sent its message, which is a direct cause.
 const ALONG_MESSAGE: f32 = 0.85;
@@ -76,6 +77,8 @@ pub(super) struct Event {
     pub activity: Activity,
     /// Whether it happens at time 0, where a fault only sets the stage.
     pub is_initial: bool,
+    /// What it tells a client. Of several answers, an unknown outcome counts.
+    pub outcome: Option<AnswerKind>,
 }
 
 /// What is known to matter.
@@ -181,6 +184,22 @@ fn quorum_overlap(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
     overlap.unwrap_or_default()
 }
 
+/// The steps that started the rounds that the last two witnesses complete, if they did so upon a message. That is where a
+/// node decides, from the replies to its previous round, what to propose.
+pub(super) fn round_starts(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
+    let start = |witness: &usize| {
+        let start = events[events[*witness].sender?].sender?;
+        (events[start].node == events[*witness].node && events[start].sender.is_some()).then_some(start)
+    };
+    witnesses.iter().rev().take(2).filter_map(start).collect()
+}
+
+/// If the failure is an answer: the last step that leaves a request's outcome open, which may still take effect later.
+pub(super) fn open_outcome(events: &[Event], cause: Option<usize>) -> Option<usize> {
+    let cause = cause.filter(|cause| events[*cause].outcome.is_some())?;
+    events[..cause].iter().rposition(|event| event.outcome == Some(AnswerKind::Unknown))
+}
+
 /// A new leader after a fault matters even where no message from it reaches the failure.
 fn recent_majors(events: &[Event]) -> Vec<usize> {
     let first_fault = events.iter().position(|event| event.kind == Kind::Fault).unwrap_or(events.len());
@@ -214,7 +233,7 @@ mod tests {
     use super::*;
 
     fn step(node: usize, activity: Activity) -> Event {
-        Event { kind: Kind::Step, node: Some(node), sender: None, activity, is_initial: false }
+        Event { kind: Kind::Step, node: Some(node), sender: None, activity, is_initial: false, outcome: None }
     }
 
     fn from(sender: usize, event: Event) -> Event {
@@ -276,6 +295,23 @@ mod tests {
             [&[step(leader, Key)][..], &votes, &counts].concat()
         };
         assert_eq!(quorum_overlap(&[election(0, 0, 3), election(5, 1, 4)].concat(), &[4, 9]), [1, 6]);
+    }
+
+    #[test]
+    fn a_round_that_a_message_starts_is_a_decision_and_one_that_a_timer_starts_is_not() {
+        let round = |start| [from(start, step(1, Key)), from(start + 1, step(0, Key))];
+        let events = [&[step(0, Key)][..], &round(0), &round(2)].concat();
+        assert_eq!(round_starts(&events, &[4]), [2]);
+        assert!(round_starts(&events, &[2]).is_empty());
+    }
+
+    #[test]
+    fn the_last_open_outcome_counts_only_if_the_failure_is_an_answer() {
+        let answer = |kind| Event { outcome: Some(kind), ..step(0, Key) };
+        let [open, done] = [AnswerKind::Unknown, AnswerKind::Done].map(answer);
+        let events = [open, open, done, step(0, Key), done, open];
+        assert_eq!(open_outcome(&events, Some(4)), Some(1));
+        assert_eq!((open_outcome(&events, Some(3)), open_outcome(&events, None)), (None, None));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The signals that follow values through the cells: where a value came from, and where one was rolled back.
 
+use super::fields::{is_lower, parts};
 use crate::node::NodeId;
 
 /// The number of steps that each signal proposes.
@@ -56,12 +57,13 @@ pub(super) fn origins(writes: &[Write<'_>], values: &[&str]) -> Vec<usize> {
     steps
 }
 
-/// The steps that take a cell back to what it was before, in a column that otherwise only moves on. Of several nodes that
-/// give up the same value, the first counts.
+/// The steps that take a cell back to what it was before or to a lower value, in a column that otherwise only moves on. Of
+/// several nodes that give up the same value, the first counts.
 pub(super) fn rollbacks(writes: &[Write<'_>]) -> Vec<usize> {
     let mut all: Vec<Write<'_>> = Vec::new();
     for (index, write) in writes.iter().enumerate() {
-        let is_back = writes[..index].iter().any(|earlier| earlier.cell == write.cell && earlier.was == write.now);
+        let is_back = is_lowered(write)
+            || writes[..index].iter().any(|earlier| earlier.cell == write.cell && earlier.was == write.now);
         let is_echo = |it: &Write<'_>| it.cell.0 != write.cell.0 && it.cell.1 == write.cell.1 && it.was == write.was;
         if write.was != write.now && is_back && !all.iter().any(is_echo) {
             all.push(*write);
@@ -69,6 +71,11 @@ pub(super) fn rollbacks(writes: &[Write<'_>]) -> Vec<usize> {
     }
     let is_rare = |write: &&Write<'_>| all.iter().filter(|other| other.cell.1 == write.cell.1).count() <= RARE_MAX;
     all.iter().rev().filter(is_rare).map(|write| write.step).take(STEPS_MAX).collect()
+}
+
+fn is_lowered(write: &Write<'_>) -> bool {
+    // Most writes extend a list, which may be long.
+    !write.now.starts_with(write.was) && is_lower(&parts(&write.now.join(" ")), &parts(&write.was.join(" ")))
 }
 
 #[cfg(test)]
@@ -94,6 +101,11 @@ mod tests {
     fn the_conflict_is_in_the_entries_that_the_sides_do_not_share() {
         let steps = [(0, "", "w"), (1, "", "w"), (0, "w", "w x"), (1, "w", "w y"), (0, "w x", "w x z")];
         assert_eq!(with(&steps, |writes| origins(writes, &only_in(writes, (NodeId(0), 4), (NodeId(1), 4)))), [2]);
+    }
+
+    #[test]
+    fn a_lower_tag_is_a_rollback_although_the_cell_never_had_it() {
+        assert_eq!(with(&[(0, "0", "1 c"), (0, "1 c", "1 a"), (0, "1 a", "2 a")], rollbacks), [1]);
     }
 
     #[test]

@@ -117,10 +117,17 @@ impl Writer<'_> {
     fn steps(&self, steps: &[StepFacts]) -> ChainEvent {
         let (first, last) = (&steps[0], &steps[steps.len() - 1]);
         let text = self.text(side_by_side(steps.iter().map(|step| self.phrases(self.records, step)).collect()), "");
-        let mut details = steps.iter().filter(|step| step.node.is_some()).map(|step| self.detail(step));
+        let of_nodes: Vec<&StepFacts> = steps.iter().filter(|step| step.node.is_some()).collect();
+        let mut details = of_nodes.iter().map(|step| self.detail(step));
         let mut detail = details.next().unwrap_or_default();
         if details.any(|other| other != detail) {
             detail.clear();
+        }
+        // The line's own place is that of its first step, which may be another one.
+        if steps.len() > 1 && !detail.is_empty() {
+            let frames: Vec<String> = of_nodes.iter().map(|step| step.frame.to_string()).collect();
+            let noun = if frames.len() == 1 { "frame" } else { "frames" };
+            detail = format!("At {noun} {}: {detail}", list_of(&frames));
         }
         let event = ChainEvent::at(first.frame, first.at_ms, text);
         ChainEvent { last_frame: last.frame, last_time_ms: last.at_ms as f64, detail, ..event }
@@ -215,11 +222,24 @@ impl Writer<'_> {
                 let opening = format!("{}at {} ", self.condition(variation), clock(step.at_ms));
                 self.text(self.phrases(self.good, step), &opening)
             }
+            Remark::Cells { column, groups, .. } => self.cells(*column, groups),
             Remark::Warning(warning) => warning.clone(),
             Remark::Instead { frame, difference, variation } => {
                 self.instead(record_at(self.records, *frame), difference, &self.condition(variation), is_alone)
             }
         }
+    }
+
+    /// "“Term” is now 2 at a and b, and 1 at c."
+    fn cells(&self, column: usize, groups: &[(String, Vec<NodeId>)]) -> String {
+        let mut sentence = format!("“{}” is now ", self.failure.info.columns[column].title);
+        for (index, (text, nodes)) in groups.iter().enumerate() {
+            let names: Vec<String> = nodes.iter().map(|node| self.failure.names.name(*node).to_owned()).collect();
+            let text = if text.is_empty() { "empty" } else { text };
+            let (conjunction, mark) = if index + 1 == groups.len() { ("and ", ".") } else { ("", ", ") };
+            sentence += &format!("{conjunction}{text} at {}{mark}", list_of(&names));
+        }
+        sentence
     }
 
     fn end_of_fault(&self, fault: &Record, place: &str, is_partial: bool, is_alone: bool) -> String {
@@ -303,9 +323,7 @@ impl Writer<'_> {
             }
         }
         let changed = turn.iter().chain(&steps).flat_map(|step| step.changes()).map(|change| change.column);
-        // The members are hidden by default, so their changes are not among those of the steps.
-        let members = failure.info.columns.iter().position(|column| column.id == "members");
-        let members = if steps.iter().any(|step| step.changes_members()) { members } else { None };
+        let members = steps.iter().find_map(|step| step.members_column);
         for column in failure.found.cells.iter().map(|(_, column)| *column).chain(members).chain(changed) {
             let id = failure.info.columns[column].id;
             if !explanation.columns.contains(&id) {

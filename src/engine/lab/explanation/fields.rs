@@ -1,0 +1,132 @@
+//! The fields of a plug-in's messages, and how their values compare with each other and with cells.
+
+use crate::erased::{Erased, Value};
+use crate::model::Presentation;
+use crate::network::{Envelope, Payload};
+use crate::view::Content;
+
+/// A field of a message.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Field {
+    /// Its name in the message.
+    pub name: String,
+    /// Its value as a cell would show it: `2`, `(1,b)`, `(1,x) (2,y)`. It is empty for an empty list.
+    pub value: String,
+}
+
+impl Field {
+    pub(super) fn parts(&self) -> Vec<&str> {
+        parts(&self.value)
+    }
+
+    /// Whether it is a list or a tuple. Unlike a number, such a value is seldom equal to another by chance.
+    pub(super) fn is_compound(&self) -> bool {
+        self.value.is_empty() || self.value.starts_with('(')
+    }
+}
+
+/// The fields of a message, in the author's order. A compiled protocol's messages have none.
+pub(super) fn of(envelope: &Envelope<Value>) -> Vec<Field> {
+    match &envelope.content {
+        Payload::Message(message) => read(&Erased::fields_json(message)),
+        _ => Vec::new(),
+    }
+}
+
+fn read(json: &str) -> Vec<Field> {
+    let Some(members) = json.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')) else { return Vec::new() };
+    let field = |member: &str| {
+        let (name, value) = member.strip_prefix('"')?.split_once("\":")?;
+        // Without its quotes, an empty text would read as an empty list, and an escape would be misread.
+        (value != "\"\"" && !member.contains('\\')).then(|| Field { name: name.to_owned(), value: shown(value) })
+    };
+    items(members).into_iter().filter_map(field).collect()
+}
+
+/// Splits the inside of a JSON list or object at its own commas.
+fn items(inside: &str) -> Vec<&str> {
+    let mut depth = 0;
+    let mut is_quoted = false;
+    let mut is_escaped = false;
+    let is_separator = |sign: char| {
+        match sign {
+            '"' if !is_escaped => is_quoted = !is_quoted,
+            '[' | '{' if !is_quoted => depth += 1,
+            ']' | '}' if !is_quoted => depth -= 1,
+            _ => {}
+        }
+        is_escaped = sign == '\\' && !is_escaped;
+        sign == ',' && depth == 0 && !is_quoted
+    };
+    inside.split(is_separator).filter(|item| !item.is_empty()).collect()
+}
+
+fn shown(json: &str) -> String {
+    if json == "null" {
+        return "none".to_owned();
+    }
+    if !json.starts_with(['[', '{']) || json.len() < 2 || !json.ends_with([']', '}']) {
+        return json.replace('"', "");
+    }
+    let items = items(&json[1..json.len() - 1]);
+    let is_nested = items.iter().all(|item| item.starts_with(['[', '{']));
+    // Deeper levels only change their brackets, so that the work is linear.
+    let flat = |item: &&str| item.replace('"', "").replace(['[', '{'], "(").replace([']', '}'], ")");
+    let items: Vec<String> = items.iter().map(flat).collect();
+    if is_nested { items.join(" ") } else { format!("({})", items.join(",")) }
+}
+
+/// The words and numbers of a value, in order.
+pub(super) fn parts(text: &str) -> Vec<&str> {
+    text.split(|sign: char| !sign.is_alphanumeric() && sign != '-').filter(|part| !part.is_empty()).collect()
+}
+
+pub(super) fn cell_parts(cell: &Content) -> Vec<&str> {
+    cell.values.iter().flat_map(|value| parts(value)).collect()
+}
+
+pub(super) fn is_number(part: &str) -> bool {
+    part.parse::<i64>().is_ok()
+}
+
+/// Whether one value is less than another, if both start with a number: a term, a tag such as `(2,a)`, or a log.
+pub(super) fn is_lower(one: &[&str], other: &[&str]) -> bool {
+    if ![one, other].iter().all(|parts| parts.first().is_some_and(|first| is_number(first))) {
+        return false;
+    }
+    let Some((own, its)) = one.iter().zip(other).find(|(own, its)| own != its) else { return one.len() < other.len() };
+    match (own.parse::<i64>(), its.parse::<i64>()) {
+        (Ok(own), Ok(its)) => own < its,
+        // A name breaks the tie in a tuple. In a set that grows, it means nothing.
+        _ => one.len() == other.len() && own < its,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn texts(json: &str) -> Vec<String> {
+        read(json).iter().map(|field| format!("{}={}", field.name, field.value)).collect()
+    }
+
+    #[test]
+    fn values_are_shown_as_in_cells() {
+        let json = r#"{"term":2,"tag":[1,"b"],"entries":[[1,"x"],[2,"y"]],"rest":[],"by":{"a":1},"old":null}"#;
+        assert_eq!(texts(json), ["term=2", "tag=(1,b)", "entries=(1,x) (2,y)", "rest=", "by=(a:1)", "old=none"]);
+    }
+
+    #[test]
+    fn texts_do_not_end_a_field_and_what_would_be_misread_is_left_out() {
+        assert_eq!(texts(r#"{"a":"x,[y","b":"\",\\","c":"","d":1}"#), ["a=x,[y", "d=1"]);
+        assert!(texts("[1,2]").is_empty() && texts(r#"{"a":[1,…"#).is_empty() && texts("").is_empty());
+    }
+
+    #[test]
+    fn only_values_that_start_with_a_number_have_an_order() {
+        let is_less = |one, other| is_lower(&parts(one), &parts(other));
+        assert!(is_less("9", "10") && is_less("(1,a)", "(1,c)") && is_less("(1,x)", "(1,x) (1,y)"));
+        assert!(!is_less("(2,a)", "(1,c)") && !is_less("3", "3") && !is_less("v1", "v2") && !is_less("", "1"));
+        assert!(!is_less("9:[a,b,d]", "9:[b,d]"));
+    }
+}
