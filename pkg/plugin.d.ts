@@ -10,6 +10,8 @@ export interface Settings {
   readonly rules: Record<string, boolean>;
   /** A number, or for a parameter with `choices` a word. Times are in milliseconds. */
   readonly params: Record<string, any>;
+  /** The nodes that play each part. Only a protocol with `parts` has this. */
+  readonly parts: Record<string, readonly string[]>;
 }
 
 /** What a column may look at. */
@@ -17,6 +19,8 @@ export interface NodeView extends Settings {
   readonly me: string;
   /** The other nodes. */
   readonly peers: string[];
+  /** The part that this node plays. Only a protocol with `parts` has this. */
+  readonly part: string;
 }
 
 export type Importance = 'trivial' | 'routine' | 'detail' | 'key' | 'major';
@@ -27,6 +31,8 @@ export type Tone = 'leader' | 'follower' | 'candidate' | 'joining' | 'good' | 'b
 export interface Context extends NodeView {
   /** How often this node's disk was wiped or lost writes. Use it where a real node would draw a random boot id. */
   readonly diskGeneration: number;
+  /** What this node's clock shows, in milliseconds. It needs `timing: { clock: true }`. */
+  readonly now: number;
   /** `kind` is a key of `on`. */
   send(to: string, kind: string, body?: unknown): void;
   /** Sends to all peers. */
@@ -35,7 +41,10 @@ export interface Context extends NodeView {
   tell(to: string, kind: string, body?: unknown): void;
   /** Tells every node, this one included. */
   tellAll(kind: string, body?: unknown): void;
-  /** Starts or restarts a timer; the lab draws the time from the range. `id` is a key of `timers`. */
+  /**
+   * Starts or restarts a timer; the lab draws the time from the range. `id` is a name in `timers`. With a key after a
+   * colon, as in `lease:b`, it is one of several timers with that handler.
+   */
   setTimer(id: string, minMs: number, maxMs?: number): void;
   cancelTimer(id: string): void;
   /** Writes these keys to the disk, and leaves the others as they are. */
@@ -99,13 +108,22 @@ export interface Column<State> extends Described {
 /** Where a search begins, and how far it goes. */
 export interface Start {
   title?: string;
-  /** A script without its `protocol` line; by default three fresh nodes. */
+  /** A script without its `protocol` line; by default a fresh cluster. */
   script?: string;
-  /** What clients ask, in any order and without the node. */
+  /** What clients ask, in any order and without the receiver. `{n}` is a new number each time, and `{node}` any node. */
   requests?: string[];
   steps?: Partial<Record<'timers' | 'crashes' | 'restarts' | 'requests' | 'duplicates' | 'links', number>>;
   /** For how long timed runs inject faults. */
   windowMs?: number;
+}
+
+export interface Part {
+  /** How many nodes play it. One part may leave this out, and takes the nodes that are left. */
+  count?: number;
+  /** The verbs of the requests that go to it. A verb that no part lists goes to all. */
+  requests?: string[];
+  /** The faults that never happen to its nodes. */
+  excludedFaults?: ('crash' | 'pause' | 'force' | 'wipe')[];
 }
 
 /** The sequential object that the requests are about. */
@@ -144,6 +162,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
   welcome?: string;
   /** With `fixed` the members are the nodes of the `nodes` line, and any other node takes no steps. */
   members?: 'open' | 'fixed';
+  /** The nodes of the `nodes` line play these parts in turn, and are fixed members. A number is a part's count. */
+  parts?: Record<string, number | Part>;
+  /** With `ordered`, the messages from one node to another keep their order, and none arrives twice. */
+  links?: 'unordered' | 'ordered';
   rules?: Record<string, string | { title?: string; source?: string; breaksWithout?: string; default?: boolean }>;
   params?: Record<
     string,
@@ -164,8 +186,11 @@ export interface Protocol<State = any, Watched = any, History = any> {
   shapes?: Record<string, Shape>;
   /** The term, ballot or view of any message, which gives it its colour. */
   termOf?(body: any): number | undefined;
-  /** A `routine` timer is not drawn as a timeout. */
-  timers?: Record<string, With<'run', (ctx: Context, state: State) => void, { title?: string; routine?: boolean }>>;
+  /** A handler gets the key of a timer that has one. A `routine` timer is not drawn as a timeout. */
+  timers?: Record<
+    string,
+    With<'run', (ctx: Context, state: State, key: string) => void, { title?: string; routine?: boolean }>
+  >;
   /** Each key is a line with blanks, such as `write {key}={value}`. */
   requests?: Record<
     string,
@@ -186,8 +211,11 @@ export interface Protocol<State = any, Watched = any, History = any> {
   invariants?: Record<string, With<'check', Check<Watched, History>, Described>>;
   /** Adds the invariant that the requests and their answers are linearizable. */
   linearizable?: 'register' | 'kv' | Model;
-  /** Safety assumes that these timers, by default all, run on clocks that are at most this much fast or slow. */
-  timing?: { driftPercent?: number; timers?: string[] };
+  /**
+   * Safety assumes that these timers, by default all, run on clocks that are at most this much fast or slow. With
+   * `clock`, steps can read `ctx.now`.
+   */
+  timing?: { driftPercent?: number; timers?: string[]; clock?: boolean };
   /** Each must hold again within `withinMs` of the last fault; by default `convergenceMs`. */
   liveness?: Record<string, With<'check', Check<Watched, History>, Described & { withinMs?: number }>>;
   /** By default, one for each field of the state. */
@@ -204,7 +232,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
     actions?: [weight: number, line: string][];
     recovery?: string[];
     optionalRules?: string[];
+    /** No search and no random run injects these. */
     excludedFaults?: string[];
+    /** The most disks that a run loses; by default none. */
+    lostDisks?: number;
     excludedProperties?: string[];
     settleMs?: number;
     /** With `false`, a random run does not end with `proof`, because its faults may stop the cluster for good. */

@@ -210,7 +210,7 @@ impl<P: Model> EventSearch<P> {
         let is_last = depth + 1 >= self.depth_max;
         Level {
             nodes: self.space.nodes,
-            bounds: Bounds { are_requests_ordered: self.space.bounds.are_requests_ordered, ..self.bounds },
+            bounds: Bounds { scope: self.bounds.scope, steps_max: self.bounds.steps_max, ..self.space.bounds },
             only,
             skips_idle_moves: prunes,
             checks_only: prunes && is_last,

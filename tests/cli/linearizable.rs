@@ -118,7 +118,11 @@ fn no_order_of_answers_to_equal_requests_raises_a_false_alarm() {
     let start = format!("starts: {{ one: {{ script: 'nodes a\\nrun 0s', requests: [{actions}] }} }}, requests: {{");
     let args = ["find", "--protocol", "atomic", "--requests", "8", "--crashes", "0", "--events", "0", "--moves", "0"];
     let output = with_plugin("atomic", ATOMIC.replace("requests: {", &start), &args, "");
-    assert!(out(&output).starts_with("# No invariant is violated within the bounds."), "{}", out(&output));
+    assert!(
+        out(&output).starts_with("# No invariant is violated within the bounds, on a cluster of"),
+        "{}",
+        out(&output)
+    );
 }
 
 #[test]

@@ -14,6 +14,7 @@ mod planted;
 mod plugins;
 mod random_histories;
 mod saved_runs;
+mod system_model;
 mod tlc;
 mod traces;
 mod verdicts;
@@ -377,7 +378,11 @@ fn a_search_finds_a_run_that_reaches_a_goal() {
     assert!(out(&call_with(&["run", "-"], &script)).starts_with("passed  -: ✅ holds"), "{script}");
     let output = call(&["find", "--protocol", "raft", "--timers", "1", "--reach", "term c is 2"]);
     assert_eq!(output.status.code(), Some(1), "one timeout starts one term");
-    assert!(out(&output).starts_with("# No run reaches the condition within the bounds."), "{}", out(&output));
+    assert!(
+        out(&output).starts_with("# No run reaches the condition within the bounds, on a cluster of"),
+        "{}",
+        out(&output)
+    );
 }
 
 #[test]

@@ -53,6 +53,23 @@ fn each_planted_bug_is_found_with_and_without_its_name() {
 }
 
 #[test]
+fn each_published_bug_is_found_with_one_of_a_few_seeds() {
+    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted/published");
+    let bugs: Vec<serde_json::Value> = serde_json::from_str(include_str!("../planted/published/bugs.json")).unwrap();
+    assert_eq!(bugs.len(), 7);
+    for bug in &bugs {
+        let [file, protocol, rule] = ["plugin", "protocol", "rule"].map(|key| bug[key].as_str().unwrap());
+        let code = std::fs::read_to_string(folder.join(file)).unwrap().replace(&format!("ctx.rules.{rule}"), "false");
+        let find = |seed| {
+            let limits = "--threads 1 --moves 60000 --states 1000 --events 60000";
+            command("published", &code, &format!("find --protocol {protocol} {limits} --seed {seed}"))
+        };
+        let found = (1..=5).map(find).find(|output| output.status.success()).unwrap_or_else(|| panic!("{rule}"));
+        assert_passes(&with_plugin("published", &code, &["run", "-"], &out(&found)));
+    }
+}
+
+#[test]
 fn a_crash_forgets_a_field_that_no_invariant_sees() {
     let code = planted(include_str!("../../src/plugin/protocols/vr.js"), "durable_view");
     let found = command("forgets", &code, "find --protocol vr --threads 1 --states 1 --events 0 --moves 200000");
@@ -138,7 +155,11 @@ fn bounds_in_which_nothing_can_go_wrong_prove_nothing() {
 fn a_start_state_with_a_request_needs_no_second_for_a_proof() {
     let script = "protocol abd\nnodes a b c\nspacing 0s\nat 0s write 1 at a\nrun 0s\n";
     let found = with_plugin("prepared", ABD, &["find", "-", "--crashes", "1", "--events", "0"], script);
-    assert!(out(&found).starts_with("# No invariant is violated within the bounds."), "{}", out(&found));
+    assert!(
+        out(&found).starts_with("# No invariant is violated within the bounds, on a cluster of"),
+        "{}",
+        out(&found)
+    );
 }
 
 #[test]

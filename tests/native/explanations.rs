@@ -207,7 +207,8 @@ fn chain_of_planted(code: &str, rule: &str) -> String {
 #[test]
 fn a_plug_ins_chain_gives_the_fields_and_cells_that_decide() {
     let (raft, abd) = (include_str!("../planted/raft.js"), include_str!("../planted/abd.js"));
-    let (twochain, lwt) = (include_str!("../audit/plugins/twochain.js"), include_str!("../audit/plugins/lwt.js"));
+    let (twochain, lwt) =
+        (include_str!("../planted/published/twochain.js"), include_str!("../planted/published/lwt.js"));
     let cases: [(&str, &str, &[&str]); 6] = [
         (raft, "commit_to_last_new", &["no entries and commit 1"]),
         (raft, "commit_own_term", &["c wins term 7", "“Log” is now (3,y) at b and c, and (5,x) at a"]),

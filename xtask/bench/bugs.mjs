@@ -123,7 +123,13 @@ export async function bugRows(quick) {
     const measured = `${all.filter(Number.isFinite).length} of ${all.length}, median ${written(median(all))}`;
     return { what: `planted bugs found in ${LIMIT_S} s, ${way}`, measured };
   });
-  for (const [plugin, protocol] of new Map(bugs.map((bug) => [bug.plugin, bug.protocol]))) {
+  /** @type {Bug[]} */
+  const listed = JSON.parse(read(PLANTED, 'published', 'bugs.json'));
+  const published = listed.map((bug) => ({ ...bug, plugin: path.join('published', bug.plugin) }));
+  for (const bug of published) {
+    rows.push({ what: `the published bug ${bug.rule}`, measured: written(await find(planted(bug), bug.protocol)) });
+  }
+  for (const [plugin, protocol] of new Map([...bugs, ...published].map((bug) => [bug.plugin, bug.protocol]))) {
     const measured = written(await find(read(PLANTED, plugin), protocol, [], 1));
     rows.push({ what: `a false alarm on the correct ${plugin}`, measured });
   }

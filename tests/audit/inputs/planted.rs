@@ -56,7 +56,7 @@ impl Bug {
 
 /// Each bug with its rule, and hard-coded.
 fn bugs() -> Vec<(String, Bug)> {
-    let folders = ["tests/planted", "tests/audit/plugins"];
+    let folders = ["tests/planted", "tests/planted/published"];
     let plugins: Vec<String> =
         folders.iter().flat_map(|folder| files_in(&root().join(folder), "js")).map(|path| text_of(&path)).collect();
     let mut bugs = Vec::new();

@@ -50,7 +50,7 @@ const PLUGIN_STATES_MAX: u64 = 20_000_000;
 /// The default limit on the moves of wide walks; and that for a protocol that depends on time, of which they see little.
 const WIDE_MOVES_MAX: u64 = 1_000_000;
 const TIMELESS_MOVES_MAX: u64 = 50_000;
-/// A plug-in's shares of time; then those where only timed runs can judge a property, where only they fire its timers,
+/// A plug-in's shares of time; then those where only timed runs can judge a property, where it depends on time,
 /// and where its states do not merge.
 const WEIGHTS: [u64; 3] = [2, 12, 2];
 const LIVENESS_WEIGHTS: [u64; 3] = [2, 12, 8];

@@ -26,7 +26,7 @@ pub enum Ending {
     #[default]
     #[serde(rename = "none up to")]
     NoneUpTo,
-    /// There is none, but no node ever became leader or committed anything.
+    /// There is none, but that proves nothing: for example, no node ever became leader or committed anything.
     #[serde(rename = "nothing to see")]
     NothingToSee,
     /// The simulator disagrees with the search, which is a bug in the checker.

@@ -19,7 +19,7 @@ use crate::world::Action;
 const LENGTHS: [u64; 3] = [8, 16, 32];
 const EVENTS_MAX: u64 = 600;
 /// A message that is held back is delayed for longer than any walk lasts.
-const HELD_MS: u64 = DELAY_MS_MAX;
+pub const HELD_MS: u64 = DELAY_MS_MAX;
 /// The events that may follow a move while messages are on their way. A request and its response take two.
 const EVENTS_AFTER_MOVE: [u64; 6] = [0, 1, 2, 4, 64, 64];
 /// A wait lasts for up to 2 to this power times the longest timer. A protocol may count many ticks for one timeout.

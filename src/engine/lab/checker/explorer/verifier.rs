@@ -12,11 +12,13 @@ use std::rc::Rc;
 use super::super::config::Counterexample;
 use super::super::report::StartState;
 use super::super::start_point::{StartPoint, TimedStep, Violation};
+use super::timed_walk::HELD_MS;
 use super::{Cluster, Player, Scheduler};
 use crate::check::shrink;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
+use crate::node::write_duration_ms;
 use crate::scenario::{measure_strictly, read_with};
 
 /// The most replays in one pass of shrinking. A run in epochs has hundreds of lines.
@@ -80,6 +82,7 @@ impl Suspect<'_> {
         }
         let altered = self.cluster.clone().filter(|it| !it.switched.is_empty());
         self.failing_variations(VARIATIONS_AFTER).filter(|it| altered.is_none() || *it >= FAILING_VARIATIONS_MIN)?;
+        self.drop_held_messages();
         self.shorten_waits();
         self.failing_variations(VARIATIONS_BEFORE)?;
         let (violation, lines) = self.blame(&self.lines)?;
@@ -128,6 +131,21 @@ impl Suspect<'_> {
 
     fn shrink_lines(&mut self) {
         self.lines = shrink(self.lines.clone(), SHRINK_TRIES_MAX, |lines| self.blame(lines).is_some());
+    }
+
+    /// A message that a timed walk holds back, and that is never needed again, reads better as a lost one.
+    fn drop_held_messages(&mut self) {
+        let held = format!(" by {}", write_duration_ms(HELD_MS));
+        for index in 0..self.lines.len() {
+            let mut lines = self.lines.clone();
+            let Some((message, nth)) = lines[index].1.strip_prefix("delay ").and_then(|it| it.split_once(&held)) else {
+                continue;
+            };
+            lines[index].1 = format!("drop {message}{nth}");
+            if self.blame(&lines).is_some_and(|(_, possible)| possible.len() == lines.len()) {
+                self.lines = lines;
+            }
+        }
     }
 
     /// The lines with another wait before the one at this index.
