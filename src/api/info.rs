@@ -8,7 +8,7 @@ use crate::node::{
 };
 use crate::view::{
     Appearance, Column, ColumnInfo, Domain, Exhibit, FactForm, ItemInfo, Proof, RequestForm, RoleInfo, SearchStart,
-    Sheet, SheetColumn, SheetInfo, Workload,
+    Sheet, SheetColumn, SheetInfo, Tolerance, Workload,
 };
 
 /// When a property must hold: a [`Requirement`] without its timeout.
@@ -58,6 +58,8 @@ pub struct ProtocolInfo {
     pub summary: &'static str,
     pub welcome: &'static str,
     pub proof: Proof,
+    #[doc(hidden)]
+    pub tolerance: Option<Tolerance>,
     /// The convergence timeout with the default parameters.
     pub patience_ms: u64,
     pub columns: Vec<ColumnInfo>,
@@ -114,6 +116,7 @@ impl ProtocolInfo {
             summary: P::SUMMARY,
             welcome: P::WELCOME,
             proof: P::PROOF,
+            tolerance: P::TOLERANCE,
             patience_ms: P::patience_ms(&params),
             columns: P::columns().iter().map(column_info).collect(),
             appearance: Appearance::new(&[]),

@@ -139,8 +139,7 @@ impl<P: Model> Interventions<P> {
                 return Err(CheckError::BrokenAlready(property.id));
             }
             if property.kind == PropertyKind::Liveness {
-                timeout_ms =
-                    start.world().all_params().map(|params| P::timeout_ms(&params, index)).fold(timeout_ms, u64::max);
+                timeout_ms = timeout_ms.max(start.world().deadline_ms(index));
             }
         }
         let mut search = Self {

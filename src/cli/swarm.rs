@@ -45,7 +45,7 @@ pub struct Swarm {
     /// The fault profile
     #[arg(long = "faults", alias = "profile", value_name = "PROFILE", value_parser = profile())]
     #[arg(default_value = Profile::MIXED.name)]
-    profile: Profile,
+    profile: Faults,
     /// Switch rules in every run, such as "-vote_once +lease_read"
     #[arg(long, value_name = "SWITCHES", allow_hyphen_values = true, default_value = "", hide_default_value = true)]
     rules: String,
@@ -102,15 +102,29 @@ struct TotalLine<'a> {
     untested: &'a [String],
 }
 
-fn profile() -> impl TypedValueParser<Value = Profile> {
-    PossibleValuesParser::new(Profile::ALL.map(|profile| PossibleValue::new(profile.name).help(profile.help)))
-        .map(|name| Profile::ALL.into_iter().find(|it| it.name == name).expect("clap accepts only the possible values"))
+/// The name of the recovery test among the fault profiles, and its help.
+pub const RECOVERY: &str = "recovery";
+pub const RECOVERY_HELP: &str = "after partitions, cuts and crashes some nodes stay down, and a request has to succeed";
+
+/// The value of `--faults`.
+#[derive(Clone, Copy)]
+enum Faults {
+    Profile(Profile),
+    Recovery,
+}
+
+fn profile() -> impl TypedValueParser<Value = Faults> {
+    let profiles = Profile::ALL.map(|profile| PossibleValue::new(profile.name).help(profile.help));
+    PossibleValuesParser::new(profiles.into_iter().chain([PossibleValue::new(RECOVERY).help(RECOVERY_HELP)]))
+        .map(|name| Profile::ALL.into_iter().find(|it| it.name == name).map_or(Faults::Recovery, Faults::Profile))
 }
 
 enum Generator {
     /// Variations of this script.
     Scenario(String),
     Protocol(Box<swarm::Swarm>),
+    /// The recovery test alone.
+    Recovery(Box<swarm::Swarm>),
 }
 
 struct Source {
@@ -118,6 +132,8 @@ struct Source {
     generator: Generator,
     /// Whether its runs have to send requests. A scenario may be about something else, and a protocol may take none.
     needs_requests: bool,
+    /// Whether the protocol gives its runs nothing to check.
+    is_unchecked: bool,
     /// See [`SOCKETS_PERIOD`].
     is_thinned: bool,
     plugin: Option<Arc<dyn Loaded>>,
@@ -149,16 +165,35 @@ impl Swarm {
         if let Some(file) = &self.file {
             let generator = Generator::Scenario(read_only_script(file)?);
             let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            return Ok(vec![Source { name, generator, needs_requests: false, is_thinned: false, plugin: None }]);
+            return Ok(vec![Source {
+                name,
+                generator,
+                needs_requests: false,
+                is_unchecked: false,
+                is_thinned: false,
+                plugin: None,
+            }]);
         }
+        let (profile, name) = match self.profile {
+            Faults::Profile(profile) => (profile, profile.name),
+            Faults::Recovery => (Profile::MIXED, RECOVERY),
+        };
         let mut sources = Vec::new();
         for module in cx.select(self.protocol.as_deref(), self.transport)? {
-            let mut swarm = swarm::Swarm::new(&cx.registry, module, self.profile).map_err(invalid)?;
+            let mut swarm = swarm::Swarm::new(&cx.registry, module, profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
             let plugin = cx.registry.info(module.key).and_then(|info| info.loaded.clone());
+            let has_proof = cx.registry.info(module.key).is_some_and(|info| !info.proof.shows.is_empty());
+            let is_proved =
+                has_proof && (swarm.workload.ends_with_proof || name == RECOVERY || self.adds_recovery(&swarm));
+            let has_property = cx.has_own_property(module, |id| !swarm.workload.excluded_properties.contains(&id));
             sources.push(Source {
-                name: format!("{}-{}", module.key, self.profile.name),
-                generator: Generator::Protocol(Box::new(swarm)),
+                name: format!("{}-{name}", module.key),
+                generator: match self.profile {
+                    Faults::Profile(_) => Generator::Protocol(Box::new(swarm)),
+                    Faults::Recovery => Generator::Recovery(Box::new(swarm)),
+                },
+                is_unchecked: !is_proved && !has_property,
                 needs_requests: cx.takes_requests(module),
                 is_thinned: plugin.is_some() && self.transport.is_none() && module.transport != Transport::Direct,
                 plugin,
@@ -167,10 +202,16 @@ impl Swarm {
         Ok(sources)
     }
 
+    /// Whether each seed also plays the recovery test.
+    fn adds_recovery(&self, swarm: &swarm::Swarm) -> bool {
+        matches!(self.profile, Faults::Profile(Profile::MIXED)) && swarm.promises_recovery()
+    }
+
     fn script(&self, cx: &Context, source: &Source, seed: u64) -> Result<String, Diagnostic> {
         match &source.generator {
             Generator::Scenario(script) => swarm::vary(&cx.registry, script, &self.rules, seed),
             Generator::Protocol(swarm) => Ok(swarm.script(seed)),
+            Generator::Recovery(swarm) => Ok(swarm.recovery(&cx.registry, seed, false)?.script),
         }
     }
 
@@ -277,6 +318,36 @@ impl Swarm {
         if let Some(plugin) = &source.plugin {
             plugin.set_sampling(true);
         }
+        let mut outcome = match &source.generator {
+            Generator::Recovery(swarm) => self.play_recovery(cx, source, swarm, seed)?,
+            _ => self.play_script(cx, source, seed)?,
+        };
+        if let (None, Generator::Protocol(swarm)) = (&outcome.failing_script, &source.generator)
+            && self.adds_recovery(swarm)
+        {
+            outcome.failing_script = self.play_recovery(cx, source, swarm, seed)?.failing_script;
+        }
+        outcome.tested.nothing_checked = source.is_unchecked;
+        Ok(outcome)
+    }
+
+    fn play_recovery(
+        &self,
+        cx: &Context,
+        source: &Source,
+        swarm: &swarm::Swarm,
+        seed: u64,
+    ) -> Result<Outcome, Diagnostic> {
+        let recovery = swarm.recovery(&cx.registry, seed, !self.is_unshrunk)?;
+        Ok(Outcome {
+            events: recovery.events,
+            is_undecided: false,
+            tested: Tested::of_recovery(&recovery, source.needs_requests),
+            failing_script: recovery.violation.map(|violation| format!("# {violation}\n{}", recovery.script)),
+        })
+    }
+
+    fn play_script(&self, cx: &Context, source: &Source, seed: u64) -> Result<Outcome, Diagnostic> {
         let mut script = self.script(cx, source, seed)?;
         let swarm::Report { mut violation, events, is_undecided, .. } = swarm::run(&cx.registry, &script)?;
         if let (None, Generator::Protocol(swarm)) = (&violation, &source.generator)

@@ -8,14 +8,16 @@ use serde::{Deserialize, Serialize};
 
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
+use super::swarm::{RECOVERY, RECOVERY_HELP};
 use super::tally::{Tally, Tested};
 use super::{CallError, Context, Status, args};
-use consensus_lab_api::module::Transport;
+use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
+use consensus_lab_engine::lab::swarm::{Profile, Swarm};
 use consensus_lab_engine::scenario::{NetworkFault, Trial, coverage::Coverage, measure, read_with};
 
-/// Run each protocol over each transport with many seeds, under message loss, partitions and latency
+/// Run each protocol over each transport with many seeds, under message loss, partitions, latency and crashes
 ///
 /// Prints a script of each run in which the nodes do not converge afterwards, then how many passed and failed.
 #[derive(clap::Args)]
@@ -28,7 +30,7 @@ pub struct Sweep {
     transport: Option<Transport>,
     /// Only this fault profile
     #[arg(long, alias = "weather", value_name = "PROFILE", value_parser = fault_profile())]
-    faults: Option<NetworkFault>,
+    faults: Option<Faults>,
     /// Use the seeds from 0 to N - 1
     #[arg(long, value_name = "N", default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
@@ -43,15 +45,32 @@ pub struct Sweep {
     is_json: bool,
 }
 
-fn fault_profile() -> impl TypedValueParser<Value = NetworkFault> {
+/// A value of `--faults`.
+#[derive(Clone, Copy, PartialEq)]
+enum Faults {
+    Network(NetworkFault),
+    Recovery,
+}
+
+impl Faults {
+    fn word(self) -> &'static str {
+        match self {
+            Self::Network(fault) => fault.word(),
+            Self::Recovery => RECOVERY,
+        }
+    }
+}
+
+fn fault_profile() -> impl TypedValueParser<Value = Faults> {
     let help = |profile| match profile {
         NetworkFault::Loss => "5% of all messages are lost for 100 s",
         NetworkFault::LinkCut => "one link is cut for 30 s",
         NetworkFault::AllCut => "all links are cut for 120 s",
         NetworkFault::Latency => "a latency between 5 and 900 ms, drawn from the seed",
     };
-    PossibleValuesParser::new(NetworkFault::ALL.map(|profile| PossibleValue::new(profile.word()).help(help(profile))))
-        .map(|word| NetworkFault::find(&word).expect("clap accepts only the possible values"))
+    let profiles = NetworkFault::ALL.map(|profile| PossibleValue::new(profile.word()).help(help(profile)));
+    PossibleValuesParser::new(profiles.into_iter().chain([PossibleValue::new(RECOVERY).help(RECOVERY_HELP)]))
+        .map(|word| NetworkFault::find(&word).map_or(Faults::Recovery, Faults::Network))
 }
 
 impl Sweep {
@@ -73,17 +92,33 @@ impl Sweep {
     /// Runs the trials in sequence. Prints the failures and the totals, or with `--json` one line per trial.
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
         let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
-        let profiles = NetworkFault::ALL.into_iter().filter(|weather| self.faults.is_none_or(|only| only == *weather));
+        let profiles = NetworkFault::ALL.into_iter().map(Faults::Network).chain([Faults::Recovery]);
+        let profiles = profiles.filter(|profile| self.faults.is_none_or(|only| only == *profile));
         let modules = cx.select(self.protocol.as_deref(), self.transport)?;
         let mut infos = modules.iter().filter_map(|module| cx.registry.info(module.key));
         if let Some(info) = infos.find(|info| info.properties.is_empty() && info.proof.shows.is_empty()) {
             return Err(CallError::Usage(format!("{} declares no properties, so a sweep checks nothing.", info.key)));
         }
+        let is_promised = |module: &Module| cx.registry.info(module.key).is_some_and(|info| info.tolerance.is_some());
+        if self.faults.is_none() && !self.is_json {
+            let mut others: Vec<_> =
+                modules.iter().filter(|module| !is_promised(module)).map(|it| it.protocol).collect();
+            others.dedup();
+            for name in others {
+                writeln!(out, "{name} declares no proof.down, so its recovery test runs only with --faults recovery.")?;
+            }
+        }
         let mut counts = Counts::default();
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for &module in &modules {
-                for weather in profiles.clone() {
-                    let line = Line::of(cx, &Trial { module, weather, seed });
+                for profile in profiles.clone() {
+                    let mut line = match profile {
+                        Faults::Network(weather) => Line::of(cx, &Trial { module, weather, seed }),
+                        Faults::Recovery if self.faults.is_none() && !is_promised(module) => continue,
+                        Faults::Recovery => Line::of_recovery(cx, module, seed)?,
+                    };
+                    let has_proof = cx.registry.info(module.key).is_some_and(|info| !info.proof.shows.is_empty());
+                    line.tested.nothing_checked = !has_proof && !cx.has_own_property(module, |_| true);
                     counts.add(&line);
                     if self.is_json {
                         writeln!(out, "{}", to_json(&line))?;
@@ -154,6 +189,28 @@ impl Line {
             tested,
             script: if passed { None } else { script },
         }
+    }
+
+    /// Runs the recovery test.
+    fn of_recovery(cx: &Context, module: &'static Module, seed: u64) -> Result<Self, CallError> {
+        let played =
+            Swarm::new(&cx.registry, module, Profile::MIXED).and_then(|it| it.recovery(&cx.registry, seed, false));
+        let recovery = played.map_err(|diagnostic| CallError::Usage(diagnostic.message))?;
+        let passed = recovery.violation.is_none();
+        let words = recovery.violation.as_ref().map(ToString::to_string).or_else(|| recovery.warning.clone());
+        Ok(Self {
+            version: JSON_VERSION,
+            kind: "trial".to_owned(),
+            protocol: module.protocol.to_owned(),
+            transport: module.transport.word().to_owned(),
+            weather: RECOVERY.to_owned(),
+            seed: seed.to_string(),
+            passed,
+            frames: recovery.events as usize,
+            words: words.unwrap_or_else(|| "✅ holds".to_owned()),
+            tested: if passed { Tested::of_recovery(&recovery, cx.takes_requests(module)) } else { Tested::default() },
+            script: Some(recovery.script).filter(|_| !passed),
+        })
     }
 
     pub fn write_if_failed(&self, out: &mut dyn Write) -> Result<(), CallError> {

@@ -1,5 +1,6 @@
 //! Counts the runs of `swarm` and `sweep`, and decides whether they have tested a protocol at all.
 
+use consensus_lab_engine::lab::swarm::Recovery;
 use consensus_lab_engine::scenario::coverage::{Coverage, Vacuity};
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +13,23 @@ pub struct Tested {
     vacuous: Option<Reason>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     no_request_succeeded: bool,
+    /// The protocol has neither a property nor a proof that the run could have violated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub nothing_checked: bool,
+    /// Its settings have a configuration warning, so it was not played.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    excused: bool,
+}
+
+impl Tested {
+    /// What a passed run of the recovery test has tested.
+    pub fn of_recovery(recovery: &Recovery, needs_requests: bool) -> Self {
+        match recovery.warning {
+            Some(_) => Self { excused: true, ..Self::default() },
+            None if needs_requests => recovery.coverage.into(),
+            None => Self::default(),
+        }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -27,11 +45,11 @@ impl From<Coverage> for Tested {
             Vacuity::Unanswered => Reason::Unanswered,
             Vacuity::Undisturbed => Reason::Undisturbed,
         });
-        Self { vacuous, no_request_succeeded: !coverage.has_success }
+        Self { vacuous, no_request_succeeded: !coverage.has_success, ..Self::default() }
     }
 }
 
-/// The counts of some runs. The last three are of passed runs.
+/// The counts of some runs. All but the first two are of passed runs.
 #[derive(Clone, Copy, Default)]
 pub struct Tally {
     pub passed: u64,
@@ -39,6 +57,8 @@ pub struct Tally {
     unanswered: u64,
     undisturbed: u64,
     without_success: u64,
+    unchecked: u64,
+    excused: u64,
 }
 
 impl Tally {
@@ -47,19 +67,25 @@ impl Tally {
         self.unanswered += u64::from(tested.vacuous == Some(Reason::Unanswered));
         self.undisturbed += u64::from(tested.vacuous == Some(Reason::Undisturbed));
         self.without_success += u64::from(tested.no_request_succeeded);
+        self.unchecked += u64::from(tested.nothing_checked);
+        self.excused += u64::from(tested.excused);
     }
 
     pub fn vacuous(&self) -> u64 {
         self.unanswered + self.undisturbed
     }
 
-    /// The end of a line with these counts; empty if no run is vacuous.
+    /// The end of a line with these counts; empty if no run is vacuous or excused.
     pub fn remark(&self) -> String {
         let parts =
             [(self.unanswered, "without an answered request"), (self.undisturbed, "without a fault during a request")];
         let parts = parts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"));
         let parts = parts.collect::<Vec<_>>().join(", ");
-        if parts.is_empty() { parts } else { format!("; vacuous: {parts}") }
+        let vacuous = if parts.is_empty() { parts } else { format!("; vacuous: {parts}") };
+        match self.excused {
+            0 => vacuous,
+            count => format!("; {count} excused by a configuration warning{vacuous}"),
+        }
     }
 
     /// Why these runs of one protocol have not tested it, although none has failed.
@@ -67,8 +93,12 @@ impl Tally {
         let why = match self.passed {
             _ if self.failed > 0 => return None,
             0 => "there was no run",
-            all if self.without_success == all => "no request succeeded in any run",
-            all if self.vacuous() == all => "no run had both an answered request and a fault during a request",
+            all if self.unchecked == all => "nothing was checked, since it has no property or proof for these runs",
+            all if self.excused == all => "every run had a configuration warning",
+            all if self.without_success + self.excused == all => "no request succeeded in any run",
+            all if self.vacuous() + self.excused == all => {
+                "no run had both an answered request and a fault during a request"
+            }
             _ => return None,
         };
         Some(format!("{name} was not tested: {why}."))
@@ -83,6 +113,8 @@ impl std::iter::Sum for Tally {
             unanswered: sum.unanswered + it.unanswered,
             undisturbed: sum.undisturbed + it.undisturbed,
             without_success: sum.without_success + it.without_success,
+            unchecked: sum.unchecked + it.unchecked,
+            excused: sum.excused + it.excused,
         })
     }
 }

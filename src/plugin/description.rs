@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use consensus_lab_api::node::{fingerprint_of, write_duration_ms};
+use consensus_lab_api::view::Down;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::failure::Failure;
@@ -87,7 +88,7 @@ parts! {
     Message { id: String, shape: Shape }
     Timer { id: String, title: Text, routine: bool }
     Request { line: Text, title: Text, help: Text, example: Text }
-    Property { id: String, title: Text, help: Text, within_ms: Option<u32>, claimed: bool }
+    Property { id: String, title: Text, help: Text, within_ms: Option<u32>, computes_deadline: bool, claimed: bool }
     Start {
         id: String, title: Text, script: String, requests: Vec<Text>, steps: BTreeMap<String, u8>,
         window_ms: Option<u16>,
@@ -98,7 +99,7 @@ parts! {
         ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>,
     }
     Variant { params: Text, network: Text, faults: Option<Vec<Text>> }
-    Proof { request: Text, expect: Text, nodes_min: Option<u8> }
+    Proof { request: Text, expect: Text, nodes_min: Option<u8>, down: Option<Down> }
 }
 
 /// The sequential object that a protocol's requests are about.

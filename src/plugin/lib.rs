@@ -13,6 +13,7 @@
 
 mod binary;
 mod client_history;
+mod deadline;
 mod defaults;
 mod description;
 mod exhibit;

@@ -35,6 +35,7 @@ impl Linearizable {
                 "Each request appears to take effect at one moment between its start and its answer.".to_owned(),
             ),
             within_ms: None,
+            computes_deadline: false,
         }
     }
 

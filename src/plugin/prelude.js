@@ -350,6 +350,7 @@
         ...list(plugin.liveness, 'check', (id, entry) => ({
           withinMs: convergenceMs ?? 10000,
           ...property(id, entry),
+          ...(typeof entry.withinMs === 'function' && { withinMs: convergenceMs ?? 10000, computesDeadline: true }),
         })),
       ],
       observes: plugin.observe !== undefined,
@@ -445,6 +446,11 @@
       case 'warn': {
         const [majorityMs, allMs] = [request.majorityMs ?? Infinity, request.allMs ?? Infinity];
         return stringify({ warnings: plugin.warnings({ ...request, majorityMs, allMs }).filter(Boolean) });
+      }
+      case 'deadline': {
+        const ms = plugin.liveness[request.property].withinMs({ nodes: request.nodes, params: request.params });
+        if (!(Number.isFinite(ms) && ms >= 0)) throw new TypeError(`withinMs must return milliseconds, not ${ms}`);
+        return stringify({ withinMs: Math.min(Math.ceil(ms), 2 ** 32 - 1) });
       }
       case 'describe':
         return stringify(describe());

@@ -425,9 +425,7 @@ impl Protocol for Plugged {
     fn properties() -> &'static [Property<Self>] {
         static SLOTS: LazyLock<Vec<Property<Plugged>>> = LazyLock::new(|| {
             let slot = |index: usize| {
-                let within_ms = move |params: &Params| {
-                    params.code.description().properties.get(index).and_then(|it| it.within_ms).map_or(0, u64::from)
-                };
+                let within_ms = move |params: &Params| crate::deadline::within_ms(params, index);
                 let check = Box::leak(Box::new(move |cluster: &ClusterView<'_, Plugged>| judge(cluster, index)));
                 Property {
                     id: "",

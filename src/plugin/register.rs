@@ -11,7 +11,7 @@ use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
 use consensus_lab_api::registry::{Registration, Registry};
 use consensus_lab_api::view::{
-    CellKind, ColumnInfo, ColumnStyle, Domain, Proof, RequestForm, RoleInfo, SearchStart, Workload,
+    CellKind, ColumnInfo, ColumnStyle, Domain, Proof, RequestForm, RoleInfo, SearchStart, Tolerance, Workload,
 };
 use consensus_lab_sockets::{ParamsOf, RulesOf, Socketed};
 
@@ -76,6 +76,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     }
     info.proof =
         Proof { ask: &it.proof.request.0, shows: &it.proof.expect.0, nodes_min: it.proof.nodes_min.unwrap_or(3) };
+    let counts_restarted = it.workload.ends_with_proof == Some(false);
+    info.tolerance = it.proof.down.map(|down| Tolerance { counts_restarted, ..Tolerance::of(down) });
     info.patience_ms = base.patience_ms - DIRECT.patience_ms + it.convergence_ms.map_or(DIRECT.patience_ms, u64::from);
     info.column_domain = |_| Domain::Any;
     info.group_of = |_| "";

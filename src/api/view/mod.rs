@@ -11,6 +11,7 @@ mod frame;
 mod phrase;
 mod role;
 mod sheet;
+mod tolerance;
 mod verbs;
 mod warning;
 mod workload;
@@ -37,6 +38,8 @@ pub use frame::{
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
+#[doc(hidden)]
+pub use tolerance::{Down, Tolerance};
 pub use verbs::Tense;
 pub use warning::{RoundTrips, Warning};
 pub use workload::Workload;
@@ -283,6 +286,9 @@ pub trait Exhibit: Protocol {
     const WELCOME: &'static str = "title      A live cluster\nnodes      a b c\n";
     /// A request and its visible result, for sweeps. With empty texts a sweep checks only the properties.
     const PROOF: Proof = Proof { ask: "", shows: "", nodes_min: 3 };
+    /// What it promises to recover from.
+    #[doc(hidden)]
+    const TOLERANCE: Option<Tolerance> = None;
 
     /// Maximum time to converge after the last fault, in milliseconds.
     fn patience_ms(_params: &Self::Params) -> u64 {

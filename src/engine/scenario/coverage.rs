@@ -54,7 +54,7 @@ impl Coverage {
     }
 
     /// `open` has the requests that wait for an answer.
-    fn see<P: Model>(
+    pub(crate) fn see<P: Model>(
         &mut self,
         step: &Step<P>,
         world: &World<P>,

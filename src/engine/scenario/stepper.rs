@@ -8,6 +8,7 @@ use crate::info::{PropertyInfo, PropertyKind};
 use crate::model::Presentation;
 use crate::node::{AnswerKind, Finding, NodeId};
 use crate::timeline::Cursor;
+use crate::world::Action;
 
 /// A run in progress.
 pub struct Stepper {
@@ -46,8 +47,17 @@ impl Stepper {
 
     /// Takes an action, once all that is due before its time has happened. Returns whether it is possible.
     pub fn act(&mut self, at_ms: u64, line: &str) -> bool {
-        let action = self.scenario.read_line(self.cursor.world(), line);
-        action.is_ok_and(|action| self.cursor.take(at_ms, action).is_ok())
+        self.read(line).is_ok_and(|action| self.cursor.take(at_ms, action).is_ok())
+    }
+
+    /// The action that a line stands for now.
+    pub(crate) fn read(&self, line: &str) -> Result<Action<Erased>, Diagnostic> {
+        self.scenario.read_line(self.cursor.world(), line)
+    }
+
+    /// The last frame.
+    pub(crate) fn here(&self) -> &Cursor<Erased> {
+        &self.cursor
     }
 
     /// The time of the last frame.
@@ -89,10 +99,13 @@ impl Stepper {
 
     /// The first violated property, with its sentence.
     pub fn violation(&self, has_liveness: bool) -> Option<(PropertyInfo, String)> {
+        self.violation_among(&|property| has_liveness || property.kind == PropertyKind::Safety)
+    }
+
+    /// The same among some of the properties.
+    pub(crate) fn violation_among(&self, is_asked: &dyn Fn(&PropertyInfo) -> bool) -> Option<(PropertyInfo, String)> {
         self.cursor.properties().find_map(|(property, status)| match &status.finding {
-            Finding::Broken { why, cells }
-                if status.is_broken && (has_liveness || property.kind == PropertyKind::Safety) =>
-            {
+            Finding::Broken { why, cells } if status.is_broken && is_asked(&property) => {
                 let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
                 Some((property, Erased::explain(why, subject, self.cursor.world().roster())))
             }

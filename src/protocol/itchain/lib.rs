@@ -247,6 +247,7 @@ impl Exhibit for ItChain {
     const SUMMARY: &'static str = "Peers find each other, agree on a leader, and turn transactions into blocks.";
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof = Proof { ask: "tx mint m{n} 1 to {node}", shows: "world everyone has m{n}=1", nodes_min: 4 };
+    const TOLERANCE: Option<crate::view::Tolerance> = Some(workload::TOLERANCE);
 
     fn patience_ms(params: &Params) -> u64 {
         properties::settle_ms(params)

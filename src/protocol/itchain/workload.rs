@@ -1,6 +1,8 @@
 //! The workload of random runs.
 
-use crate::view::Workload;
+use crate::view::{Down, Tolerance, Workload};
+
+pub const TOLERANCE: Tolerance = Tolerance { further_faults: &["partition"], ..Tolerance::of(Down::Third) };
 
 pub const WORKLOAD: Workload = Workload {
     nodes: Some((4, 7)),

@@ -49,7 +49,8 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, NodeView,
-    Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Warning, Workload,
+    Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Tolerance, Warning,
+    Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -92,6 +93,7 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
     const SUMMARY: &'static str = P::SUMMARY;
     const WELCOME: &'static str = P::WELCOME;
     const PROOF: Proof = P::PROOF;
+    const TOLERANCE: Option<Tolerance> = P::TOLERANCE;
 
     fn patience_ms(params: &ParamsOf<P>) -> u64 {
         P::patience_ms(&params.inner) + params.net.patience_ms()
@@ -330,6 +332,7 @@ impl Exhibit for NullSink {
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof =
         Proof { ask: "broadcast k{n} at {node}", shows: "broadcasts everyone has {node}#1", nodes_min: 3 };
+    const TOLERANCE: Option<Tolerance> = Some(workload::TOLERANCE);
 
     fn patience_ms((): &()) -> u64 {
         0

@@ -139,7 +139,7 @@ fn wrapped<P: Protocol>(property: &'static Property<P>) -> Property<Socketed<P>>
         demand: match property.demand {
             Requirement::Always => Requirement::Always,
             Requirement::Serves(within) => Requirement::Serves(through_sockets::<P>(within)),
-            Requirement::Settles(within) => Requirement::Settles(through_sockets::<P>(within)),
+            Requirement::Settles(within) => Requirement::Settles(after_reconnecting::<P>(within)),
         },
         check: Box::leak(Box::new(move |cluster: &ClusterView<'_, Socketed<P>>| look(property, cluster))),
     }
@@ -150,6 +150,11 @@ type Within<Params> = &'static (dyn Fn(&Params) -> u64 + Sync);
 /// Lifts a deadline of the consensus layer to the combined parameters.
 fn through_sockets<P: Protocol>(within: Within<P::Params>) -> Within<ParamsOf<P>> {
     Box::leak(Box::new(move |params: &ParamsOf<P>| within(&params.inner)))
+}
+
+/// The same for a property that can hold again only once the sockets have recovered.
+fn after_reconnecting<P: Protocol>(within: Within<P::Params>) -> Within<ParamsOf<P>> {
+    Box::leak(Box::new(move |params: &ParamsOf<P>| within(&params.inner).saturating_add(params.net.patience_ms())))
 }
 
 fn look<P: Protocol>(property: &Property<P>, cluster: &ClusterView<'_, Socketed<P>>) -> Finding<Socketed<P>> {

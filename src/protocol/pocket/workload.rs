@@ -1,6 +1,11 @@
 //! The workload of random runs.
 
-use crate::view::Workload;
+use crate::view::{Down, Proof, Tolerance, Workload};
+
+pub const TOLERANCE: Tolerance = Tolerance {
+    proof: Some(Proof { ask: "broadcast k{n} at {node}", shows: "consensus {others} has {node}:k{n}", nodes_min: 3 }),
+    ..Tolerance::of(Down::Minority)
+};
 
 pub const WORKLOAD: Workload = Workload {
     nodes: Some((2, 7)),

@@ -259,6 +259,7 @@ impl Exhibit for Raft {
         "A majority elects a leader, and every node applies the log entries that a majority has stored.";
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof = Proof { ask: "write k{n}=1 to {node}", shows: "store everyone has k{n}=1", nodes_min: 3 };
+    const TOLERANCE: Option<crate::view::Tolerance> = Some(workload::TOLERANCE);
 
     fn patience_ms(params: &Params) -> u64 {
         params.convergence_timeout_ms()

@@ -1,6 +1,8 @@
 //! The workload of random runs.
 
-use crate::view::Workload;
+use crate::view::{Down, Tolerance, Workload};
+
+pub const TOLERANCE: Tolerance = Tolerance::of(Down::Minority);
 
 pub const WORKLOAD: Workload = Workload {
     nodes: Some((2, 7)),

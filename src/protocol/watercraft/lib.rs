@@ -160,6 +160,7 @@ impl Exhibit for WaterCraft {
     const SUMMARY: &'static str = "Nodes form a group. A fixed order determines the host, so no election is needed.";
     const WELCOME: &'static str = include_str!("welcome.txt");
     const PROOF: Proof = Proof { ask: "set k{n} 1 at {node}", shows: "register everyone has k{n}=1", nodes_min: 3 };
+    const TOLERANCE: Option<crate::view::Tolerance> = Some(workload::TOLERANCE);
 
     fn patience_ms(params: &Params) -> u64 {
         properties::settle_ms(params)

@@ -19,6 +19,9 @@ pub struct PropertyStatus<P: Model> {
     pub since_frame: u64,
     /// When the property stopped holding.
     failing_since_ms: Option<u64>,
+    /// The most time that a slow network has added to its deadline since then. Nodes that have backed off stay slow for
+    /// a while after the network has become fast.
+    slowness_ms: u64,
     /// Whether the property is violated: it does not hold, and any timeout has expired.
     pub is_broken: bool,
     /// Whether it is an availability property that has been failing too briefly to report.
@@ -90,6 +93,7 @@ impl<P: Model> ObservedWorld<P> {
             finding: Finding::Holds,
             since_frame: 0,
             failing_since_ms: None,
+            slowness_ms: 0,
             is_broken: false,
             is_brief: false,
         };
@@ -123,17 +127,19 @@ impl<P: Model> ObservedWorld<P> {
                 continue;
             }
             let Some(property) = P::properties(self.world.rules()).nth(index) else { break };
-            // A node with overridden parameters can delay the whole cluster, so use the longest timeout.
-            let ends_ms = |since_ms: u64| {
-                since_ms.saturating_add(
-                    self.world.all_params().map(|params| P::timeout_ms(&params, index)).max().unwrap_or(0),
-                )
-            };
+            if standing.since_frame == step.frame {
+                standing.slowness_ms = self.world.slowness_ms();
+            } else if step.is_from_outside() {
+                standing.slowness_ms = standing.slowness_ms.max(self.world.slowness_ms());
+            }
+            let ends_ms = |since_ms: u64| since_ms.saturating_add(self.world.declared_timeout_ms(index));
             (standing.is_broken, standing.is_brief) = match (standing.failing_since_ms, property.kind) {
                 (None, _) => (false, false),
                 (Some(_), PropertyKind::Safety) => (true, false),
                 (Some(since_ms), PropertyKind::Availability) => (false, step.at_ms < ends_ms(since_ms)),
-                (Some(since_ms), PropertyKind::Liveness) => (step.at_ms > ends_ms(since_ms.max(disturbed_ms)), false),
+                (Some(since_ms), PropertyKind::Liveness) => {
+                    (step.at_ms > ends_ms(since_ms.max(disturbed_ms) + standing.slowness_ms), false)
+                }
             };
             if standing.is_broken != was_broken {
                 if was_broken { &mut turns.restored } else { &mut turns.violated }.get_or_insert(index);

@@ -7,6 +7,7 @@
 mod action;
 #[cfg(not(without_aliases))]
 mod compat;
+mod deadline;
 mod disk;
 mod effects;
 mod fault_weights;

@@ -4,8 +4,10 @@
 //! protocol. A [`Workload`] describes the clients, a [`Profile`] the network and the machines, and the faults
 //! themselves are drawn by the script's `chaos` line. The same seed gives the same script on every platform.
 
+mod crashes;
 mod play;
 mod profile;
+mod recovery;
 mod searched;
 mod shrink;
 pub(super) mod template;
@@ -25,6 +27,8 @@ use crate::view::Workload;
 pub use super::timing_note::timing_note;
 pub use play::{Report, Violation, run};
 pub use profile::Profile;
+#[doc(hidden)]
+pub use recovery::Recovery;
 pub use shrink::{shrink, shrink_by};
 use template::{chance, expand, pick};
 pub use variation::vary;
@@ -41,6 +45,8 @@ const FIRST_REQUEST_TRIES: usize = 4;
 const REQUESTS_PER_CLIENT: u64 = 30;
 /// One seed in this many is a burst.
 const BURST_PERIOD: u64 = 4;
+/// If the first request decides everything, it comes at most this long before the faults: a few message delays.
+const HEAD_START_MS_MAX: u64 = 60;
 
 /// Actions with their times.
 type Plan = Vec<(u64, String)>;
@@ -105,8 +111,9 @@ impl Swarm {
             Some(only) if !profile.is_beyond_fault_model => only.contains(&kind) && fault_kinds::is_timely(info, kind),
             _ => fault_kinds::tolerates(info, kind),
         };
-        if let Some(chaos) = profile.chaos_line(rng, &sizes, &is_tolerated, end_ms - profile.start_ms) {
-            plan.push((profile.start_ms, chaos));
+        let chaos_ms = self.lead_in(seed, profile, &names, &is_tolerated, end_ms, &mut plan);
+        if let Some(chaos) = profile.chaos_line(rng, &sizes, &is_tolerated, end_ms - chaos_ms) {
+            plan.push((chaos_ms, chaos));
         }
         let mut rules = Vec::new();
         for rule in workload.optional_rules {
@@ -146,6 +153,35 @@ impl Swarm {
         let is_one_shot = self.info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
         let burst = self.profile.burst().filter(|_| is_one_shot || seed % BURST_PERIOD == BURST_PERIOD - 1);
         (burst.unwrap_or(self.profile), burst.is_some())
+    }
+
+    /// Plans what has to come before the `chaos` line, lest its faults stop the protocol before it has done any work.
+    /// Returns the time of that line.
+    fn lead_in(
+        &self,
+        seed: u64,
+        profile: &Profile,
+        names: &[String],
+        is_tolerated: &dyn Fn(&str) -> bool,
+        end_ms: u64,
+        plan: &mut Plan,
+    ) -> u64 {
+        // Where each run draws its own faults, enough runs are mild.
+        if profile.faults_percent < 100 {
+            return profile.start_ms;
+        }
+        let rng = &mut SimRng::new(seed.rotate_left(32));
+        if self.info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot()) {
+            plan.extend(self.client_actions(rng, names, vec![profile.start_ms], end_ms));
+            return end_ms.min(profile.start_ms + rng.between(1, HEAD_START_MS_MAX));
+        }
+        let has_restarts = profile.faults.contains("crash") && is_tolerated("crash") && is_tolerated("restart");
+        let Some(tolerance) = self.info.tolerance.filter(|it| it.counts_restarted && has_restarts) else {
+            return profile.start_ms;
+        };
+        let middle_ms = profile.start_ms.midpoint(end_ms);
+        plan.extend(crashes::of_few_nodes(rng, names, tolerance.down.of(names.len()), (profile.start_ms, middle_ms)));
+        middle_ms
     }
 
     /// The variant of the workload that a seed uses. The workload itself takes its turn as the first.

@@ -9,7 +9,6 @@ use std::cell::Cell;
 use super::super::start_point::{StartPoint, TimedStep, Violation};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
-use crate::model::Model;
 use crate::node::Finding;
 use crate::timeline::Cursor;
 use crate::world::{Status, World};
@@ -41,8 +40,7 @@ impl<'a> Player<'a> {
             _ => point.timeline.here(),
         };
         let indices = 0..start.standings().len();
-        let longest = |params| indices.clone().map(|index| Erased::timeout_ms(&params, index)).max();
-        let timeout_ms = start.world().all_params().filter_map(longest).max().filter(|ms| *ms > 0);
+        let timeout_ms = indices.map(|index| start.world().deadline_ms(index)).max().filter(|ms| *ms > 0);
         // Starting a cluster is work too.
         events.update(|count| count + start.world().roster().len() as u64);
         let mut player = Self {

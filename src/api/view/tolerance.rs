@@ -1,0 +1,50 @@
+//! What a protocol promises about crashed nodes. The recovery test holds it to that promise.
+
+use super::Proof;
+
+/// How many nodes of a cluster may be down while it still serves requests.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Down {
+    None,
+    /// Fewer than a third.
+    Third,
+    /// Fewer than half.
+    Minority,
+    AllButOne,
+}
+
+impl Down {
+    /// The number for a cluster of this size.
+    pub fn of(self, nodes: usize) -> usize {
+        let others = nodes.saturating_sub(1);
+        match self {
+            Self::None => 0,
+            Self::Third => others / 3,
+            Self::Minority => others / 2,
+            Self::AllButOne => others,
+        }
+    }
+}
+
+/// A promise to serve requests again after faults, on any network for which the protocol gives no warning.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Tolerance {
+    /// The nodes that may stay down for good.
+    pub down: Down,
+    /// Whether a node may still be faulty after a restart, so that no more than `down` nodes may ever crash.
+    pub counts_restarted: bool,
+    /// Kinds of faults that its workload excludes, but from which it recovers.
+    pub further_faults: &'static [&'static str],
+    /// Replaces a proof that cannot be retried. `{others}` stands for the running nodes besides `{node}`.
+    pub proof: Option<Proof>,
+}
+
+impl Tolerance {
+    /// The promise of a protocol that survives any number of restarts.
+    pub const fn of(down: Down) -> Self {
+        Self { down, counts_restarted: false, further_faults: &[], proof: None }
+    }
+}

@@ -1,0 +1,113 @@
+//! What a seed of the recovery test draws: the cluster, its network and the faults, within the protocol's fault model.
+
+use super::super::template::{chance, expand, pick};
+use super::super::{Swarm, head, line, node_name};
+use crate::lab::fault_kinds;
+use crate::network::SimRng;
+
+const NODES_MIN: u8 = 3;
+const NODES_MAX: u8 = 7;
+/// The largest cluster of a protocol that declares neither its sizes nor a tolerance, as in other random runs.
+const UNDECLARED_NODES_MAX: u8 = 5;
+/// A run draws its latency from 1 ms up to one of these.
+const LATENCIES_MS_MAX: [u64; 3] = [20, 200, 2_000];
+const MOVES_MAX: u64 = 10;
+
+/// What a move does to its target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Act {
+    Request,
+    Crash,
+    /// Restarts a crashed node.
+    Restart,
+    /// A template in which `{node}` is the target, `{nodes}` its side of a partition and `{rest}` the other side.
+    Links(&'static str),
+}
+
+/// Each act with its weight and the word by which a workload excludes it.
+const ACTS: [(usize, &str, Act); 9] = [
+    (4, "request", Act::Request),
+    (4, "crash", Act::Crash),
+    (3, "restart", Act::Restart),
+    (3, "partition", Act::Links("partition {nodes} | {rest}")),
+    (1, "partition", Act::Links("isolate {node}")),
+    (2, "cut", Act::Links("cut {node} - {other}")),
+    (1, "cut", Act::Links("cut {node} -> {other}")),
+    (1, "cut", Act::Links("cut {other} -> {node}")),
+    (1, "merge", Act::Links("merge")),
+];
+
+/// An act and the wait after it. It has its own seed, so it means the same when the shrinker removes another.
+#[derive(Clone, Copy, Debug)]
+pub struct Move {
+    pub act: Act,
+    pub seed: u64,
+}
+
+pub struct Plan {
+    /// The header of the script.
+    pub head: String,
+    /// The seed of the simulation, and that of the choices which are not moves.
+    pub seed: u64,
+    pub choices_seed: u64,
+    pub names: Vec<String>,
+    pub moves: Vec<Move>,
+    /// How many nodes stay down for good.
+    pub down: usize,
+    /// How many different nodes may crash.
+    pub crashing_max: usize,
+    /// Whether a crashed node may come back.
+    pub has_restarts: bool,
+}
+
+impl Plan {
+    pub fn draw(swarm: &Swarm, seed: u64) -> Self {
+        let Swarm { workload, info, module, .. } = swarm;
+        let (tolerance, variant) = (swarm.tolerance(), swarm.variant_of(seed));
+        let rng = &mut SimRng::new(seed);
+        let largest = if swarm.promises_recovery() { NODES_MAX } else { UNDECLARED_NODES_MAX };
+        let (min, max) = workload.nodes.unwrap_or((NODES_MIN, largest));
+        let min = min.max(NODES_MIN).max(info.proof.nodes_min).min(max);
+        let size = rng.between(min.into(), max.into()) as usize;
+        let names: Vec<String> = (0..size).map(node_name).collect();
+
+        let latency_ms_max = *pick(rng, &LATENCIES_MS_MAX).expect("the list is not empty");
+        let latency = format!("latency={{1..{latency_ms_max}}}ms");
+        // The fault model of a variant includes its network.
+        let has_own_network = variant.faults.is_some() && !variant.network.is_empty();
+        let network = if has_own_network { variant.network } else { &latency };
+        let params = if variant.params.is_empty() { workload.params } else { variant.params };
+        let sizes = [("size", size.to_string()), ("minority", ((size - 1) / 2).to_string())];
+        let title = format!("{}, recovery, seed {seed}", module.words());
+        let head = head(&title, module, &[("nodes", &names.join(" ")), ("spacing", "0ms")])
+            + &line("params", &expand(params, &sizes, rng))
+            + &line("rules", &swarm.rules)
+            + &line("network", &expand(network, &sizes, rng))
+            + &line("seed", &seed.to_string());
+
+        let is_tolerated = |word: &str| match &variant.faults {
+            _ if word == "request" => true,
+            Some(only) => only.contains(&word),
+            None => fault_kinds::tolerates(info, word) || tolerance.further_faults.contains(&word),
+        };
+        let tolerated = ACTS.iter().filter(|(_, word, _)| is_tolerated(word));
+        let acts: Vec<Act> = tolerated.flat_map(|(weight, _, act)| vec![*act; *weight]).collect();
+        let mut moves = Vec::new();
+        for _ in 0..rng.between(0, MOVES_MAX) {
+            let act = *pick(rng, &acts).expect("requests are always possible");
+            moves.push(Move { act, seed: rng.between(0, u32::MAX.into()) });
+        }
+
+        let down_max = if is_tolerated("crash") { tolerance.down.of(size) } else { 0 };
+        // A cluster with spare nodes has more ways to disagree, so some runs leave fewer down.
+        let down = if chance(rng, 75) { down_max } else { rng.between(0, down_max as u64) as usize };
+        let has_restarts = is_tolerated("restart");
+        let crashing_max = match (has_restarts, tolerance.counts_restarted) {
+            (false, _) => down,
+            (true, true) => down_max,
+            (true, false) => size,
+        };
+        let choices_seed = rng.between(0, u32::MAX.into());
+        Self { head, seed, choices_seed, names, moves, down, crashing_max, has_restarts }
+    }
+}
