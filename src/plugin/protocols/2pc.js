@@ -6,6 +6,8 @@
 // factor by which its timeout has grown.
 
 const STRETCH_MAX = 8;
+/** What a client that asks again to commit is told, by the coordinator's status. */
+const COMMIT_OUTCOMES = { prepared: 'unknown', precommitted: 'unknown', committed: 'done', aborted: 'failed' };
 
 const isDecided = ({ status }) => status === 'committed' || status === 'aborted';
 const isUncertain = ({ status }) => status === 'prepared' || status === 'precommitted';
@@ -210,7 +212,7 @@ export default {
       help: 'Asks the coordinator to commit the transaction.',
       run(ctx, s, _blanks, request) {
         if (ctx.me !== ctx.nodes[0]) return ctx.reply(request, `the coordinator is ${ctx.nodes[0]}`, 'failed');
-        if (s.status !== 'working') return ctx.reply(request, `already ${s.status}`, 'failed');
+        if (s.status !== 'working') return ctx.reply(request, `already ${s.status}`, COMMIT_OUTCOMES[s.status]);
         s.request = request;
         ctx.note('asks for votes', 'key');
         coordinate(ctx, s, 'votes', 'Prepare');
@@ -219,6 +221,7 @@ export default {
     veto: {
       help: 'Makes a node abort its part, so that it will vote no.',
       run(ctx, s, _blanks, request) {
+        if (s.status === 'aborted') return ctx.reply(request, 'already aborted');
         if (s.status !== 'working') return ctx.reply(request, `already ${s.status}`, 'failed');
         decide(ctx, s, 'aborted', 'its part of the transaction has failed');
         ctx.reply(request);
@@ -254,7 +257,7 @@ export default {
   liveness: {
     informed: {
       help: 'A node that has voted yes learns the outcome if it is linked to a node that knows it.',
-      withinMs: 6000,
+      withinMs: ({ nodes, params }) => Math.max(6000, 2 * (nodes.length + 3) * params.timeout),
       check(states, { running, reaches }) {
         const stateOf = (node) => states[running.indexOf(node)];
         const nodes = running.filter(
@@ -265,6 +268,7 @@ export default {
     },
     termination: {
       help: 'Once all nodes are up and linked, each that has voted yes decides.',
+      withinMs: ({ nodes, params }) => Math.max(60_000, 2 * (nodes.length + 1) * STRETCH_MAX * params.timeout),
       check(states, { nodes: all, running, reaches }) {
         const isRepaired = all.every((node) => reaches[node]?.length === all.length);
         const nodes = running.filter((_, index) => isRepaired && isUncertain(states[index]));
@@ -324,5 +328,5 @@ export default {
       { params: 'phases=3', network: 'latency={1..40}ms jitter={0..40}ms', faults: ['crash', 'restart', 'halfway'] },
     ],
   },
-  proof: { request: 'commit at coordinator', expect: 'status nobody is prepared' },
+  proof: { request: 'commit at coordinator', expect: 'status nobody is prepared', down: 'none' },
 };

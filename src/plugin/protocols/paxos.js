@@ -202,6 +202,7 @@ export default {
   requests: {
     'propose {value}'(ctx, s, { value }, request) {
       if (s.chosen !== null) ctx.reply(request, s.chosen);
+      else if (s.round?.request === request) ctx.reply(request, 'already being proposed', 'unknown');
       else if (s.round) ctx.reply(request, 'busy with another proposal', 'failed');
       else prepare(ctx, s, { value, request });
     },
@@ -214,10 +215,16 @@ export default {
   invariants,
   liveness: {
     termination: {
-      help: 'A proposer that is linked to a majority learns a value.',
-      withinMs: 3000,
+      help: 'A proposer learns a value if it is linked to a majority, which no proposer without one disturbs.',
+      // Time to wait out a ballot, to have the next one rejected, and to succeed with a third.
+      withinMs: ({ params }) => Math.max(3000, 6 * params.retry),
       check(states, { running, reaches, majority }) {
-        const nodes = running.filter((node, index) => states[index].isProposing && reaches[node].length >= majority);
+        const proposers = running.filter((_, index) => states[index].isProposing);
+        // One that cannot succeed raises its ballot for ever, and the acceptors that it reaches promise each (§2.4).
+        const disturbed = proposers.filter((node) => reaches[node].length < majority).flatMap((node) => reaches[node]);
+        const nodes = proposers.filter(
+          (node) => reaches[node].filter((it) => !disturbed.includes(it)).length >= majority,
+        );
         return nodes.length === 0 || { why: `No ballot of ${nodes.join(' or ')} succeeds`, nodes, column: 'phase' };
       },
     },
@@ -226,7 +233,9 @@ export default {
   warnings({ rules, params, majorityMs }) {
     const waitMs = (2 * params.retry) << (rules.grow_waits ? DOUBLINGS_MAX : 0);
     const why = `a proposer waits ${waitMs}ms at most, less than two round trips to a majority`;
-    return [waitMs < 2 * majorityMs && `No ballot can succeed: ${why}.`];
+    if (waitMs < 2 * majorityMs) return [`No ballot can succeed: ${why}.`];
+    const often = `a proposer may give up after ${waitMs / 2}ms, less than two round trips to a majority`;
+    return [waitMs / 2 < 2 * majorityMs && `Competing proposers may never finish: ${often}.`];
   },
   columns: {
     promised: { kind: 'term', durable: true, help: 'It accepts no ballot below this one.' },
@@ -253,5 +262,5 @@ export default {
     recovery: ['merge'],
     variants: [{ params: 'retry=20ms', network: 'latency=1ms jitter={50..200}ms loss={0..20}% reordering=50%' }],
   },
-  proof: { request: 'propose v{n} at {node}', expect: 'answer propose v{n} at {node} is done' },
+  proof: { request: 'propose v{n} at {node}', expect: 'answer propose v{n} at {node} is done', down: 'minority' },
 };

@@ -8,9 +8,9 @@ const DOUBLINGS_MAX = 4;
 const primaryOf = (ctx, view) => ctx.nodes[view % ctx.nodes.length];
 const isNormal = ({ role }) => role === 'primary' || role === 'backup';
 
-/** Restarts the time after which a replica gives up on its view. */
+/** Restarts the time after which a replica gives up on its view. Heartbeats come as often on any network. */
 function wait(ctx, s) {
-  const timeout = ctx.params.timeout << s.doublings;
+  const timeout = ctx.params.timeout << (s.role === 'backup' ? 0 : s.doublings);
   ctx.setTimer('timeout', timeout, timeout + (timeout >> 1));
 }
 
@@ -19,7 +19,7 @@ function enter(ctx, s, view, role) {
   for (const { request } of s.clients) ctx.reply(request, 'the view has changed', 'unknown');
   if (view !== s.view && ctx.rules.durable_view) ctx.save({ view });
   Object.assign(s, { role, view, votes: [], reports: [], acks: [], clients: [], hasHeard: false });
-  if (isNormal(s)) Object.assign(s, { normalView: view, doublings: 0 });
+  if (isNormal(s)) s.normalView = view;
   if (role === 'primary') {
     s.acks = ctx.nodes.map(() => 0);
     ctx.cancelTimer('timeout');
@@ -33,7 +33,10 @@ function enter(ctx, s, view, role) {
 function learnCommit(ctx, s, commit) {
   const ops = s.log.slice(s.commit, commit);
   s.commit = Math.min(Math.max(s.commit, commit), s.log.length);
-  if (ops.length > 0) ctx.note(`commits ${ops.join(', ')}`, s.role === 'primary' ? 'major' : 'detail');
+  if (ops.length === 0) return;
+  // Only a commit shows that a view works. The others may have given it up before they heard of its start.
+  s.doublings = 0;
+  ctx.note(`commits ${ops.join(', ')}`, s.role === 'primary' ? 'major' : 'detail');
 }
 
 /** Becomes a backup with the primary's log. */
@@ -408,7 +411,6 @@ export default {
     },
   },
   workload: {
-    nodes: [3, 5],
     // Random crashes can leave a majority recovering at once, and VR promises no progress after that.
     endsWithProof: false,
     settleMs: 4000,
@@ -420,5 +422,5 @@ export default {
       [1, 'isolate {node}; write v{n} at {node}; force timeout at {other}; write w{n} at {other}; merge'],
     ],
   },
-  proof: { request: 'write v{n} at primary', expect: 'log everyone has v{n}' },
+  proof: { request: 'write v{n} at primary', expect: 'log everyone has v{n}', down: 'minority' },
 };
