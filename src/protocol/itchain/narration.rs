@@ -38,6 +38,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::VotedOtherwise(_)
         | Note::IsPrepared { .. }
         | Note::GivesUpOn(_)
+        | Note::ChecksLeader(_)
         | Note::BadTable { .. }
         | Note::BusIsFull => Importance::Key,
         Note::PushesTable(_) | Note::AsksStanding(_) | Note::WaitsForLeader(_) | Note::DialFails(_) => {
@@ -107,6 +108,7 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
         Note::DialsMoreSeldom(peer) => say("@ ~back off from dialling $0", &[peer]),
         Note::DialsAgainLater(peer) => say("@ ~schedule another dial to $0", &[peer]),
+        Note::ChecksLeader(leader) => say("@ ~dial $0 to see whether its leader is still up", &[leader]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
         Note::NotConnected(peer) => say("@ ~have no open connection to $0", &[peer]),
 

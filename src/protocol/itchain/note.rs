@@ -42,6 +42,7 @@ pub enum Note {
     DialFails(NodeId),
     DialsMoreSeldom(NodeId),
     DialsAgainLater(NodeId),
+    ChecksLeader(NodeId),
     IsDoneWith(NodeId),
     NotConnected(NodeId),
     // ---- peers ----

@@ -158,6 +158,8 @@ fn one_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             state.term() == rival.term()
                 && state.gateway.links.contains_key(other)
                 && rival.gateway.links.contains_key(one)
+                && (cluster.reaches)(*one, *other)
+                && (cluster.reaches)(*other, *one)
         };
         if let Some((other, _)) = leaders[place + 1..].iter().find(is_rival) {
             let why = Note::TwoLeaders { one: *one, other: *other, term: state.term() };

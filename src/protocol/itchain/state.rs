@@ -45,10 +45,17 @@ pub struct State {
 pub struct Gateway {
     pub links: SortedMap<NodeId, Link>,
     pub dialling: SortedSet<NodeId>,
-    /// Unreachable or disconnected nodes, each with its number of failed dials.
+    /// Unreachable or disconnected nodes, each with its number of failed dials. One that also has a link is being checked.
     pub unreached: SortedMap<NodeId, u8>,
     /// The nodes to stay connected to: any that this node dialled or was dialled by, until it closes the connection.
     pub wanted: SortedSet<NodeId>,
+}
+
+impl Gateway {
+    /// Whether a dial to this node has failed since the last connection to it.
+    pub(crate) fn has_failed_to_reach(&self, node: NodeId) -> bool {
+        self.unreached.get(&node).is_some_and(|failed_dials| *failed_dials > 0)
+    }
 }
 
 /// The connections with one peer.

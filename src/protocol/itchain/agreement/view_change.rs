@@ -58,6 +58,15 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
     bus.note(Note::GivesUpOn(state.leader()));
     share_transactions(ctx, state, bus);
     ask_for_missed_leader(state, bus);
+    // Failed elections leave nodes in terms that are far apart, and votes count only together with those of one term.
+    let latest = state.consensus.given_up.values().map(|vote| (vote.term, vote.next)).max();
+    let is_ahead = |own: Term, term: Term| {
+        term > state.peers.ballot.term
+            && (term > election::next_term(state) || !has_view_change_quorum(ctx, state, own))
+    };
+    if let Some((term, next)) = latest.filter(|(term, _)| vote.is_some_and(|own| is_ahead(own, *term))) {
+        return vote_for_next(ctx, state, (term, next), bus);
+    }
     match vote {
         Some(term) if term == state.peers.ballot.term && !has_view_change_quorum(ctx, state, term) => {
             let next = state.peers.ballot.voted_for.unwrap_or(ctx.me);
@@ -66,15 +75,12 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
         }
         // Peer tables may differ or list dead nodes, so after a quorum has voted, rotate among those voters only.
         Some(term) if has_view_change_quorum(ctx, state, term) => {
+            let voters = state.consensus.given_up.iter().filter(|(_, vote)| vote.term >= term).map(|(node, _)| *node);
             let term = election::next_term(state);
-            let next = round_robin_leader(ctx, state.consensus.given_up.keys().copied(), term);
+            let next = round_robin_leader(ctx, voters, term);
             vote_for_next(ctx, state, (term, next), bus);
         }
-        _ => {
-            let term = election::next_term(state);
-            let next = round_robin_leader(ctx, state.peers.table().iter().copied(), term);
-            vote_for_next(ctx, state, (term, next), bus);
-        }
+        _ => vote_in_new_term(ctx, state, bus),
     }
 }
 
@@ -106,8 +112,12 @@ pub fn receive(ctx: &Context<ItChain>, state: &mut State, from: NodeId, vote: &G
     state.consensus.given_up.insert(from, vote.clone());
     bus.note(Note::HearsGiveUp { from, term });
     let gave_up = state.consensus.given_up.values().filter(|vote| vote.term >= term).count();
-    if gave_up > state.peers.table().len() / 3 && state.peers.ballot.term < term {
+    let must_join = gave_up > state.peers.table().len() / 3;
+    if must_join && state.peers.ballot.term < term {
         vote_for_next(ctx, state, (term, vote.next), bus);
+    } else if must_join && !state.consensus.given_up.contains_key(&ctx.me) {
+        // It has used this term in an election, so the others have to come to a later one.
+        vote_in_new_term(ctx, state, bus);
     } else {
         lead_if_chosen(ctx, state, term, bus);
     }
@@ -198,6 +208,12 @@ fn share_transactions(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) 
         bus.note(Note::SharesTransactions(u32::try_from(transactions.len()).unwrap_or(u32::MAX)));
         bus.deliver_all(&others(ctx, state, ctx.me), &Message::Transactions(transactions));
     }
+}
+
+fn vote_in_new_term(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
+    let term = election::next_term(state);
+    let next = round_robin_leader(ctx, state.peers.table().iter().copied(), term);
+    vote_for_next(ctx, state, (term, next), bus);
 }
 
 fn vote_for_next(ctx: &Context<ItChain>, state: &mut State, (term, next): (Term, NodeId), bus: &mut Bus<'_>) {

@@ -53,7 +53,10 @@ impl Topic {
             Self::LeaderDeleted | Self::LeaderVote(_) | Self::LeaderElected(_) | Self::NetworkJoin(_) => &[Peer],
             Self::NetworkJoined | Self::TablePushed(_) | Self::PeerAhead(_) | Self::FaultTamper { .. } => &[Blockchain],
             Self::TransactionCreate { .. } | Self::TransactionCreated(_) => &[TxPool],
-            Self::MessageDeliver { .. } | Self::ConnectionDial(_) | Self::ConnectionClose(_) => &[Gateway],
+            Self::MessageDeliver { .. }
+            | Self::ConnectionDial(_)
+            | Self::ConnectionCheck(_)
+            | Self::ConnectionClose(_) => &[Gateway],
             Self::MessageReceive { message, .. } => receiver_of(message),
             Self::BlockPropose(_) | Self::BlockConfirm(_) => &[Blockchain],
             Self::BlockConsent(_) | Self::TransactionsSent | Self::LeaderSilent | Self::FaultEquivocate => &[Consensus],
@@ -90,6 +93,7 @@ fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topi
             gateway::deliver(state, *to, message.clone(), bus);
         }
         (Component::Gateway, Topic::ConnectionDial(to)) => gateway::dial(ctx, state, *to, bus),
+        (Component::Gateway, Topic::ConnectionCheck(leader)) => gateway::check(ctx, state, *leader, bus),
         (Component::Gateway, Topic::ConnectionClose(peer)) => gateway::close(state, *peer, bus),
         (Component::Peer, Topic::ConnectionCreated { peer, over }) => {
             peer::connection_created(ctx, state, *peer, *over, bus);

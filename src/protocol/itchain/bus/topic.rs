@@ -69,6 +69,8 @@ pub enum Topic {
     /// The leader timeout expired.
     LeaderSilent,
     ConnectionDial(NodeId),
+    /// Dial the leader, although a connection to it seems to be open.
+    ConnectionCheck(NodeId),
     ConnectionClose(NodeId),
     /// Fault injection: replace a stored block.
     FaultTamper {
@@ -186,7 +188,7 @@ impl Topic {
             Self::BlockCommitted(_) => TopicName::BlockCommitted,
             Self::PeerAhead(_) => TopicName::PeerAhead,
             Self::LeaderSilent => TopicName::LeaderSilent,
-            Self::ConnectionDial(_) => TopicName::ConnectionDial,
+            Self::ConnectionDial(_) | Self::ConnectionCheck(_) => TopicName::ConnectionDial,
             Self::ConnectionClose(_) => TopicName::ConnectionClose,
             Self::FaultTamper { .. } => TopicName::FaultTamper,
             Self::FaultEquivocate => TopicName::FaultEquivocate,

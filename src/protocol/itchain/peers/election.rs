@@ -21,6 +21,7 @@ pub fn follow_and_announce(ctx: &Context<ItChain>, state: &mut State, leader: Le
 
 /// Handles the loss of the leader.
 pub fn leader_deleted(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
+    state.peers.leader = None;
     if !ctx.rules.elects_on_loss() {
         bus.note(Note::StaysWithoutLeader);
     } else if ctx.rules.picks_smallest(state.peers.size()) {
@@ -86,6 +87,11 @@ pub fn request_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, ter
         bus.note(Note::HasLeader { from, leader: state.leader() });
         if ctx.rules.tells_candidates() {
             bus.deliver(from, Message::Table(table_of(state)));
+        }
+        if ctx.rules.checks_leader()
+            && let Some(leader) = state.leader().filter(|leader| ![ctx.me, from].contains(leader))
+        {
+            bus.publish(Topic::ConnectionCheck(leader));
         }
         return;
     }

@@ -5,7 +5,7 @@ use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::ledger::disk::Write;
 use crate::message::{Message, Timer};
-use crate::node::{Connection, Context, NodeId};
+use crate::node::{Connection, Context, Delay, NodeId};
 use crate::note::Note;
 use crate::params::Params;
 use crate::rules::{REDIAL_DOUBLINGS_MAX, REDIALS_OFTEN};
@@ -78,6 +78,13 @@ pub fn closed(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, over: Con
         }
         _ if over.dialler == ctx.me && gateway.dialling.remove(&peer) => {
             bus.note(Note::DialFails(peer));
+            if gateway.unreached.contains_key(&peer)
+                && let Some(link) = gateway.links.remove(&peer)
+            {
+                disconnect(peer, link, bus);
+                bus.note(Note::Disconnected(peer));
+                bus.publish(Topic::ConnectionClosed { peer });
+            }
             dial_later(ctx, state, peer, bus);
         }
         _ => bus.note(Note::IsDoneWith(peer)),
@@ -119,6 +126,28 @@ pub fn dial(ctx: &Context<ItChain>, state: &mut State, to: NodeId, bus: &mut Bus
     }
 }
 
+/// Dials the leader although it has a link. If the leader crashed while the link was cut, nothing else tells this node.
+pub fn check(ctx: &Context<ItChain>, state: &mut State, leader: NodeId, bus: &mut Bus<'_>) {
+    let gateway = &mut state.gateway;
+    if !gateway.links.contains_key(&leader) {
+        // It has only heard of this leader from others.
+        if gateway.has_failed_to_reach(leader) {
+            bus.publish(Topic::LeaderDeleted);
+        }
+    } else if gateway.dialling.insert(leader) {
+        gateway.unreached.insert(leader, 0);
+        bus.note(Note::ChecksLeader(leader));
+        bus.out().connect(leader);
+        bus.out().set_timer(Timer::Redial(leader), Delay::exactly(ctx.params.redial_ms));
+    }
+}
+
+fn disconnect(peer: NodeId, link: Link, bus: &mut Bus<'_>) {
+    for over in std::iter::once(link.used).chain(link.spare) {
+        bus.out().disconnect(peer, over);
+    }
+}
+
 /// Closes all connections to a peer and stops redialling it.
 pub fn close(state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
     let Some(link) = state.gateway.links.remove(&peer) else {
@@ -130,9 +159,7 @@ pub fn close(state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
         bus.out().save(Write::NotWanted(peer));
     }
     bus.out().cancel_timer(Timer::Redial(peer));
-    for over in std::iter::once(link.used).chain(link.spare) {
-        bus.out().disconnect(peer, over);
-    }
+    disconnect(peer, link, bus);
     bus.note(Note::Closes(peer));
     bus.publish(Topic::ConnectionClosed { peer });
 }
@@ -140,6 +167,9 @@ pub fn close(state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
 /// Handles the redial timer for a node whose dial failed or got no response.
 pub fn redial(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
     let gateway = &mut state.gateway;
+    if gateway.links.contains_key(&peer) {
+        gateway.unreached.remove(&peer);
+    }
     if gateway.dialling.remove(&peer) && !gateway.links.contains_key(&peer) {
         dial_later(ctx, state, peer, bus);
     }

@@ -61,7 +61,6 @@ pub fn connection_closed(ctx: &Context<ItChain>, state: &mut State, peer: NodeId
     bus.out().save(Write::NoPeer(peer));
     bus.publish(Topic::PeerDeleted(peer));
     if state.leader() == Some(peer) {
-        state.peers.leader = None;
         bus.publish(Topic::LeaderDeleted);
     }
 }
@@ -140,6 +139,11 @@ fn receive_table(ctx: &Context<ItChain>, state: &mut State, from: NodeId, table:
     let theirs = (table.leader, u32::try_from(table.peers.len()).unwrap_or(u32::MAX));
     match table.leader {
         Some(leader) if is_lost(state, from, leader) => bus.note(Note::HasLost { from, leader: leader.node }),
+        // Its own leader is superseded. Passing the other on would keep a crashed leader alive as a rumour.
+        Some(leader) if ctx.rules.adopts(&ctx.roster, own, theirs) && is_known_lost(ctx, state, leader) => {
+            bus.note(Note::HasLost { from, leader: leader.node });
+            bus.publish(Topic::LeaderDeleted);
+        }
         Some(leader) if ctx.rules.adopts(&ctx.roster, own, theirs) => {
             bus.note(Note::AdoptsLeader { from, leader: leader.node });
             election::follow_and_announce(ctx, state, leader, from, bus);
@@ -156,6 +160,13 @@ fn receive_table(ctx: &Context<ItChain>, state: &mut State, from: NodeId, table:
 /// so the node accepts the leader only after reconnecting to it.
 fn is_lost(state: &State, from: NodeId, leader: Leader) -> bool {
     state.peers.phase != Phase::Normal && leader.node != from && !state.peers.table().contains(&leader.node)
+}
+
+/// Whether this node has removed a leader from its table, and has failed to dial it since.
+fn is_known_lost(ctx: &Context<ItChain>, state: &State, leader: Leader) -> bool {
+    ctx.rules.checks_leader()
+        && !state.peers.table().contains(&leader.node)
+        && state.gateway.has_failed_to_reach(leader.node)
 }
 
 fn receive_leader(ctx: &Context<ItChain>, state: &mut State, from: NodeId, leader: Leader, bus: &mut Bus<'_>) {

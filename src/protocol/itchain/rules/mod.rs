@@ -46,7 +46,7 @@ rule_set! {
     mod accept_winner;
     mod elect_on_return;
     mod elect_again;
-    mod tell_candidates;
+    mod tell_candidates + check_leader;
     mod grow_waits;
     mod ask_standing;
     mod rotate_leader;
