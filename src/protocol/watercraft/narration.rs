@@ -14,6 +14,7 @@ pub fn importance(note: &Note) -> Importance {
         }
         Note::TakesForHost { .. }
         | Note::StaysAlone
+        | Note::LeavesSilentContact(_)
         | Note::YieldsTo(_)
         | Note::LeavesSilentHost(_)
         | Note::IsDeafToSecond(_)
@@ -48,6 +49,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::Founds => say("@ ~start a network", &[]),
         Note::JoinsThrough(contact) => say("@ ~dial $0 to join", &[contact]),
         Note::ComesBack(nodes) => say("@ ~redial $0 from ~its address book~s", &[nodes]),
+        Note::LeavesSilentContact(peer) => say("@ ~give up on $0 as silent", &[peer]),
         Note::StaysAlone => say("@ ~find no peer to join", &[]).label("@ alone"),
         Note::StillNew => say("@ ~wait to be introduced", &[]),
         Note::AsksForIntroduction(peer) => say("@ ~ask $0 for an introduction", &[peer]),

@@ -18,6 +18,8 @@ pub enum Note {
     ComesBack(Vec<NodeId>),
     /// Becomes its own host after being alone for one STEP.
     StaysAlone,
+    /// Drops its peers, because this one has not introduced it.
+    LeavesSilentContact(NodeId),
     /// Is still waiting to be introduced.
     StillNew,
     AsksForIntroduction(NodeId),

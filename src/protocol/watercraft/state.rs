@@ -120,7 +120,7 @@ pub struct State {
     pub acknowledged: Option<Arc<[NodeId]>>,
     /// The address book, with the backoff state of each address.
     pub addresses: Digested<Address>,
-    /// Ticks since the last round of redialling.
+    /// Ticks since the last round of redialling or, for a newcomer, how often it has repeated its request.
     pub ticks_since_redial: u8,
     /// The latest user messages, oldest first.
     pub received: Vec<Received>,

@@ -60,6 +60,15 @@ pub fn handle_ping_timeout(ctx: &Context<WaterCraft>, state: &mut State, peer: N
 fn tick_as_newcomer(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     let waits_for = state.open().next();
     if let Some((peer, over)) = waits_for {
+        let Some(repeats) = ctx.rules.count_request(state.ticks_since_redial) else {
+            // It founds a network at its next tick. As a host it redials them all, so those that are up merge with it.
+            out.note(Note::LeavesSilentContact(peer));
+            state.ticks_since_redial = 0;
+            let peers: Vec<NodeId> = state.peers().map(|(node, _)| node).collect();
+            peers.into_iter().for_each(|node| disconnect_and_remove(ctx, state, node, out));
+            return;
+        };
+        state.ticks_since_redial = repeats;
         // The request or its reply was lost, so retry.
         out.send_over(peer, over, Message::New);
         out.note(Note::AsksForIntroduction(peer));

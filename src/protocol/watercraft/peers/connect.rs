@@ -60,6 +60,15 @@ pub fn handle_connected(
             out.note(Note::Settles { peer, dialler: used.dialler });
         }
     }
+    let is_watched = state.role(ctx.me) == Role::Host || state.settled_host() == Some(peer);
+    if let Some(timeout) = ctx.rules.first_ping_timeout(&ctx.params)
+        && ends.used.is_none()
+        && is_watched
+        && state.knows(peer)
+    {
+        state.silent.remove(&peer);
+        out.set_timer(Timer::Silent(peer), timeout);
+    }
 }
 
 /// Handles a connection that the peer closed, or a failed dial.

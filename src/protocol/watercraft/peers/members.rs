@@ -127,6 +127,9 @@ pub fn send_list_to_host(ctx: &Context<WaterCraft>, state: &State, out: &mut Eff
 
 /// Completes joining or founding a network, and takes on the role of member or host.
 pub fn settle(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
+    if state.phase != Phase::Settled {
+        state.ticks_since_redial = 0;
+    }
     state.phase = Phase::Settled;
     state.previously = Previously::New;
     if state.host != ctx.me {
