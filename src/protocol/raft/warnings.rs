@@ -18,8 +18,15 @@ pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warni
     let heartbeat_ms = u64::from(params.heartbeat_ms);
     // CheckQuorum runs once per election timeout, and has to fail twice in a row.
     let checks_ms = 2 * u64::from(params.no_leader_ms);
+    let timeouts = rules.waiting_time(params.election_ms, params, nodes);
+    let usual_ms = election_ms - u64::from(timeouts.max_ms - timeouts.min_ms) / 10;
+    let is_elected = rules.asks_for_votes() && rules.retries_election();
     let all = [
-        (rules.asks_for_votes() && rules.retries_election() && election_ms < votes.answer_ms).then(|| {
+        (is_elected && usual_ms < votes.answer_ms && votes.answer_ms <= election_ms).then(|| {
+            let (wait, answer) = (write_duration_ms(usual_ms), votes.describe());
+            format!("Elections rarely succeed: nine times in ten a candidate waits {wait} at most, and {answer}.")
+        }),
+        (is_elected && election_ms < votes.answer_ms).then(|| {
             let (wait, answer) = (write_duration_ms(election_ms), votes.describe());
             let disks = if votes == answers { "" } else { " with both disk writes" };
             format!("No node can win an election: a candidate waits {wait} at most, and {answer}{disks}.")

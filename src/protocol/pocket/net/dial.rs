@@ -247,8 +247,11 @@ impl Net {
         let Some(pooled) = self.sockets.get(&id) else { return };
         self.opened_count = self.opened_count.saturating_add(1);
         let peer = pooled.socket.peer();
-        // The timeout was sufficient, so reduce the backoff.
-        if let Some(late) = self.late.remove(&peer).filter(|late| *late > 1) {
+        // The timeout was sufficient, so reduce the backoff. Only the acceptor can tell: it waits a round trip for the
+        // hello, and may still give up after the dialler's end has opened.
+        if pooled.socket.kind() == Kind::Inbound
+            && let Some(late) = self.late.remove(&peer).filter(|late| *late > 1)
+        {
             self.late.insert(peer, late - 1);
         }
         let Some(over) = pooled.socket.over().filter(|_| pooled.is_open()) else { return };
