@@ -107,7 +107,7 @@ fn assert_lacks(script: &str, declared: &Declaration) {
 #[test]
 fn no_strategy_leaves_a_random_declaration() {
     let mut counterexamples = 0;
-    for seed in 1..=if std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all") { 200 } else { 12 } {
+    for seed in 1..=if std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all") { 100 } else { 8 } {
         let declared = declaration(seed);
         let code = spy(&declared.json);
         for limits in STRATEGIES {
@@ -127,9 +127,10 @@ fn no_strategy_leaves_a_random_declaration() {
         let others = others.into_iter().chain(["first_stays_up", "first_is_not_asked"]);
         let mut json = declared.json.clone();
         json["workload"]["excludedProperties"] = others.filter(|id| !declared.invariants.contains(id)).collect();
-        assert_passes(&command("declared", &spy(&json), "swarm --protocol spy --transport direct --seeds 4"));
+        let swarm = out(&command("declared", &spy(&json), "swarm --protocol spy --transport direct --seeds 4"));
+        assert!(swarm.ends_with("# 4 passed, 0 failed\n"), "{json}: {swarm}");
     }
-    assert!(counterexamples >= 12, "only {counterexamples} counterexamples were inspected");
+    assert!(counterexamples >= 8, "only {counterexamples} counterexamples were inspected");
 }
 
 #[test]

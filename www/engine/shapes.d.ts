@@ -1867,6 +1867,10 @@ export type HuntReport = {
    * The random timed runs, if the result rests on them.
    */
   sampling: HuntSampling | null;
+  /**
+   * Without a counterexample, the kinds of faults that no strategy has tried, by their words in scripts.
+   */
+  untried: Array<string>;
 };
 
 /**
@@ -1891,6 +1895,10 @@ export type HuntStart = {
  * What an exhaustive search covers.
  */
 export type HuntBounds = {
+  /**
+   * The size of the cluster.
+   */
+  nodes: number;
   /**
    * The most steps of each kind. Deliveries are not limited.
    */

@@ -189,7 +189,9 @@ impl Swarm {
             return profile.start_ms;
         };
         let middle_ms = profile.start_ms.midpoint(end_ms);
-        plan.extend(crashes::of_few_nodes(rng, names, tolerance.down.of(names.len()), (profile.start_ms, middle_ms)));
+        let victims: Vec<String> = targets::victims(&self.info, names, FaultKind::Crash).into_iter().cloned().collect();
+        let count = tolerance.down.of(victims.len());
+        plan.extend(crashes::of_few_nodes(rng, &victims, count, (profile.start_ms, middle_ms)));
         middle_ms
     }
 

@@ -6,7 +6,7 @@ use crate::network::SimRng;
 use crate::system_model::{FaultKind, Part};
 
 /// Those of a cluster's nodes whose part is accepted; all of them if the protocol has no parts.
-fn playing<'a, N>(info: &ProtocolInfo, names: &'a [N], accepts: impl Fn(&Part) -> bool) -> Vec<&'a N> {
+pub fn playing<'a, N>(info: &ProtocolInfo, names: &'a [N], accepts: impl Fn(&Part) -> bool) -> Vec<&'a N> {
     let is_accepted = |position| info.system_model().part_at(position, names.len()).is_none_or(&accepts);
     names.iter().enumerate().filter(|(position, _)| is_accepted(*position)).map(|(_, name)| name).collect()
 }

@@ -5,8 +5,8 @@
 use super::super::{SearchConfig, start_point::StartPoint};
 use super::{Faults, Player, Scheduler, cluster::NAMES};
 use crate::info::PropertyKind;
-use crate::lab::fault_kinds::{BLACKOUT, CUT};
-use crate::lab::swarm::{draw_request, head, line, template::expand};
+use crate::lab::fault_kinds::{BLACKOUT, CUT, tolerated_network};
+use crate::lab::swarm::{draw_request, head, line, targets::receivers, template::expand};
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
@@ -126,13 +126,20 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let Profile { title, network, fault, repair, for_ms } = Profile::of(weather);
     let rng = &mut SimRng::new(seed);
     let proof = info.proof;
-    let names = &NAMES[..rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize];
-    let start = [("nodes", &*names.join(" ")), ("network", &expand(network, &[], rng)), ("seed", &seed.to_string())];
+    let mut size = rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize;
+    if let Some((min, max)) = info.workload.nodes.filter(|_| info.loaded.is_some()) {
+        size = size.clamp(min.into(), max.into());
+    }
+    let names = &NAMES[..size];
+    let network = tolerated_network(info, &expand(network, &[], rng));
+    let start = [("nodes", &*names.join(" ")), ("network", &network), ("seed", &seed.to_string())];
     let header = head(&format!("{} agrees {title}", module.words()), module, &start);
     let begins_ms = rng.between(BEGINS_MS_MIN, BEGINS_MS_MAX);
     let first = rng.between(1, names.len() as u64) as usize;
-    let fill =
-        |text: &str, n: usize| text.replace("{n}", &n.to_string()).replace("{node}", names[(first + n) % names.len()]);
+    let receivers = receivers(info, names, proof.ask);
+    let fill = |text: &str, n: usize| {
+        text.replace("{n}", &n.to_string()).replace("{node}", receivers[(first + n) % receivers.len()])
+    };
     let [before, interrupted, during, after] = [0, 1, 2, 3].map(|number| match proof.ask {
         "" => draw_request(info, names, number, rng).unwrap_or_default(),
         ask => fill(ask, number),

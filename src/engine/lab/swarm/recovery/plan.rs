@@ -1,9 +1,10 @@
 //! What a seed of the recovery test draws: the cluster, its network and the faults, within the protocol's fault model.
 
 use super::super::template::{chance, expand, pick};
-use super::super::{Swarm, head, line, node_name};
+use super::super::{Swarm, head, line, node_name, targets};
 use crate::lab::fault_kinds;
 use crate::network::SimRng;
+use crate::system_model::{FaultKind, Part};
 
 const NODES_MIN: u8 = 3;
 const NODES_MAX: u8 = 7;
@@ -51,6 +52,8 @@ pub struct Plan {
     pub seed: u64,
     pub choices_seed: u64,
     pub names: Vec<String>,
+    /// Those of them that may crash.
+    pub crashable: Vec<String>,
     pub moves: Vec<Move>,
     /// How many nodes stay down for good.
     pub down: usize,
@@ -98,7 +101,10 @@ impl Plan {
             moves.push(Move { act, seed: rng.between(0, u32::MAX.into()) });
         }
 
-        let down_max = if is_tolerated("crash") { tolerance.down.of(size) } else { 0 };
+        // The promise of a protocol with parts is about the part without a count, such as its servers.
+        let may_crash = |part: &Part| part.count.is_none() && !part.excluded.contains(FaultKind::Crash);
+        let crashable: Vec<String> = targets::playing(info, &names, may_crash).into_iter().cloned().collect();
+        let down_max = if is_tolerated("crash") { tolerance.down.of(crashable.len()) } else { 0 };
         // A cluster with spare nodes has more ways to disagree, so some runs leave fewer down.
         let down = if chance(rng, 75) { down_max } else { rng.between(0, down_max as u64) as usize };
         let has_restarts = is_tolerated("restart");
@@ -108,6 +114,6 @@ impl Plan {
             (true, false) => size,
         };
         let choices_seed = rng.between(0, u32::MAX.into());
-        Self { head, seed, choices_seed, names, moves, down, crashing_max, has_restarts }
+        Self { head, seed, choices_seed, names, crashable, moves, down, crashing_max, has_restarts }
     }
 }

@@ -1,7 +1,7 @@
 //! Plays a plan of the recovery test, judges it, and writes the script that replays it.
 
 use super::super::template::{chance, expand, pick};
-use super::super::{READY_MS, Swarm, Violation, draw_nodes, draw_request, line};
+use super::super::{READY_MS, Swarm, Violation, draw_nodes, draw_request, line, targets};
 use super::Recovery;
 use super::plan::{Act, Move, Plan};
 use crate::erased::Erased;
@@ -226,8 +226,10 @@ impl<'a> Player<'a> {
     }
 
     fn request(&mut self, rng: &mut SimRng) -> Result<(), Stop> {
-        let running = self.nodes(true);
-        let names: Vec<&str> = running.iter().map(String::as_str).collect();
+        // A node's part follows from its place among all nodes.
+        let has_parts = !self.swarm.info.system_model().parts.is_empty();
+        let receivers = if has_parts { self.plan.names.clone() } else { self.nodes(true) };
+        let names: Vec<&str> = receivers.iter().map(String::as_str).collect();
         self.requests += 1;
         if !names.is_empty()
             && let Some(request) = draw_request(&self.swarm.info, &names, self.requests, rng)
@@ -240,6 +242,7 @@ impl<'a> Player<'a> {
 
     fn crash(&mut self, rng: &mut SimRng) -> Result<(), Stop> {
         let mut candidates = self.nodes(true);
+        candidates.retain(|name| self.plan.crashable.contains(name));
         candidates.retain(|name| self.crashed.len() < self.plan.crashing_max || self.crashed.contains(name));
         if candidates.is_empty() {
             return Ok(());
@@ -273,7 +276,9 @@ impl<'a> Player<'a> {
     /// the expectations that say so.
     fn serve(&mut self, rng: &mut SimRng) -> Result<Vec<String>, Stop> {
         let running = self.nodes(true);
-        let node = value(&draw_nodes(rng, &running), "node");
+        let mut receivers = running.clone();
+        receivers.retain(|name| targets::receivers(&self.swarm.info, &self.plan.names, self.proof.ask).contains(&name));
+        let node = value(&draw_nodes(rng, if receivers.is_empty() { &running } else { &receivers }), "node");
         let (convergence_ms, begin_ms) = (self.convergence_ms(), self.now_ms);
         let mut retry_ms = (RETRY_ROUND_TRIPS * self.round_trip_ms()).max(RETRY_MS_MIN);
         let mut shown = Vec::new();
@@ -348,9 +353,11 @@ impl<'a> Player<'a> {
         self.swarm.info.properties.iter().map(|it| it.id).find(|id| self.is_promised(id) && self.fails(id))
     }
 
-    /// Takes an action, unless it is impossible now, as a request to a role that no node has is.
+    /// Takes an action, unless it is outside the protocol's model, or impossible now, as a request to a role that no
+    /// node has is.
     fn act(&mut self, words: &str) -> Result<(), Stop> {
-        if !self.stepper.act(self.now_ms, words) {
+        let is_excluded = self.stepper.read(words).is_ok_and(|action| !self.world().tolerates(&action));
+        if is_excluded || !self.stepper.act(self.now_ms, words) {
             return Ok(());
         }
         self.lines += &line(&format!("at {}ms", self.now_ms), words);
