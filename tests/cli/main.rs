@@ -11,6 +11,7 @@ mod linearizable;
 mod other_files;
 mod planted;
 mod plugins;
+mod recovery;
 mod saved_runs;
 mod traces;
 

@@ -51,11 +51,12 @@ fn one_host_says_why_it_is_not_checked_and_is_checked_again_after_the_link_heals
 fn a_leader_that_crashes_behind_a_cut_link_is_replaced_once_there_is_a_quorum() {
     let script = "protocol itchain\nnodes A B C D E F G\nspacing 0s\n\
                   at 1.1s cut D\nat 1.5s cut A - C\nat 1.6s pause B\nat 1.7s crash A\n";
-    let timeline =
-        play::<Erased>(&read(&format!("{script}run 60s")).expect("it reads"), 1).expect("the script runs").timeline;
+    let unaware = read(&format!("{script}rules -check_leader\nrun 60s")).expect("it reads");
+    let timeline = play::<Erased>(&unaware, 1).expect("the script runs").timeline;
     let status = properties(timeline.world(), timeline.standings()).swap_remove(1);
     assert_eq!(status.standing, "unchecked");
     assert!(status.words.ends_with("A does not reach C."), "{}", status.words);
+    assert_holds(&format!("{script}run 60s\nexpect property same_leader"));
     assert_holds(&format!("{script}at 30s resume B\nat 30s heal D\nrun 90s\nexpect property same_leader"));
 }
 
