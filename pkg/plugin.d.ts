@@ -188,8 +188,15 @@ export interface Protocol<State = any, Watched = any, History = any> {
   linearizable?: 'register' | 'kv' | Model;
   /** Safety assumes that these timers, by default all, run on clocks that are at most this much fast or slow. */
   timing?: { driftPercent?: number; timers?: string[] };
-  /** Each must hold again within `withinMs` of the last fault; by default `convergenceMs`. */
-  liveness?: Record<string, With<'check', Check<Watched, History>, Described & { withinMs?: number }>>;
+  /** Each must hold again within `withinMs` of the last fault; by default `convergenceMs`. A slow network adds to it. */
+  liveness?: Record<
+    string,
+    With<
+      'check',
+      Check<Watched, History>,
+      Described & { withinMs?: number | ((settings: { nodes: string[] } & Pick<Settings, 'params'>) => number) }
+    >
+  >;
   /** By default, one for each field of the state. */
   columns?: Record<string, Value<State> | Column<State>>;
   /** A script can name any value of the column `role` in place of a node. These are offered, and may be unique. */
@@ -215,7 +222,13 @@ export interface Protocol<State = any, Watched = any, History = any> {
     variants?: { params?: string; network?: string; faults?: string[] }[];
   };
   /** A request and what must be seen after it, for sweeps: `write k{n}=1 at {node}`, `store everyone has k{n}:1`. */
-  proof?: { request?: string; expect?: string; nodesMin?: number };
+  proof?: {
+    request?: string;
+    expect?: string;
+    nodesMin?: number;
+    /** How many nodes may stay down while the request still succeeds. Declaring it turns the recovery test on. */
+    down?: 'none' | 'third' | 'minority' | 'allButOne';
+  };
   /** The longest time to converge after the last fault; by default 10,000. */
   convergenceMs?: number;
   /** A sentence for each setting that prevents progress. The times are round trips with both disk writes. */
