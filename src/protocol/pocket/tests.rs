@@ -228,6 +228,13 @@ fn handshake_timeout_backs_off_and_recovers() {
     assert_eq!(waits, [1, 1, 2, 2, 4, 4, 8, 8, 16, 16, 16, 16].map(|seconds| seconds * 1_000));
     bench.order(Order::HangUp { to: PEER });
     let again = bench.order(Order::Open { to: Some(PEER), kind: request::WantedKind::Outbound });
+    assert_eq!(wait(&again), Some(16_000), "a dialler cannot tell whether the acceptor had enough time");
+    let over = Connection { dialler: PEER, attempt: 0 };
+    bench.event(Event::Connected { peer: PEER, over });
+    let message = Wire::Bytes { at: 0, bytes: hello(PEER, &bench.ctx.roster, over).as_slice().into() };
+    bench.event(Event::Message { from: PEER, over: Some(over), message });
+    bench.order(Order::HangUp { to: PEER });
+    let again = bench.order(Order::Open { to: Some(PEER), kind: request::WantedKind::Outbound });
     assert_eq!(wait(&again), Some(8_000), "sixteen seconds sufficed: eight may do, too");
 }
 

@@ -364,7 +364,8 @@ fn tables_converge_in_every_quiet_period() {
 
 #[test]
 fn tables_diverge_if_crossed_dials_are_not_resolved() {
-    assert!((0..10).any(|seed| soak(seed, &["settle_crossed_dials"], false).contains(&"full_tables")));
+    let off = ["settle_crossed_dials", "await_first_ping"];
+    assert!((0..10).any(|seed| soak(seed, &off, false).contains(&"full_tables")));
 }
 
 const NODES: u16 = 5;

@@ -320,8 +320,9 @@ mod tests {
         let before = bench.state.clone();
         let answer = sent(&bench.receive(2, request.clone()));
         assert_eq!(answer, [(2, Message::Table(table_of(&before)))]);
-        assert_eq!(bench.state, before);
-        assert_eq!(Bench::follower(5, &["tell_candidates"]).ignores(2, request), has_leader);
+        assert_eq!(bench.state.peers, before.peers);
+        assert!(bench.state.gateway.dialling.contains(&NodeId(1)), "it checks on its leader");
+        assert_eq!(Bench::follower(5, &["tell_candidates", "check_leader"]).ignores(2, request), has_leader);
     }
 
     #[test]
