@@ -13,6 +13,7 @@ mod other_files;
 mod planted;
 mod plugins;
 mod random_histories;
+mod recovery;
 mod saved_runs;
 mod system_model;
 mod tlc;
