@@ -7,7 +7,7 @@ import { freePlayFrom } from '../../www/run/free-play.js';
 import { withJournal } from '../../www/run/journal.js';
 import { toMoment } from '../../www/run/moment.js';
 import { reopenRecord } from '../../www/run/reopen.js';
-import { scriptOf, tryOut } from '../../www/run/tour.js';
+import { scriptOf, tryOut } from '../../www/run/chapter.js';
 import { allTours } from '../../xtask/build/tours.mjs';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { openLab } from '../fixture/core.mjs';

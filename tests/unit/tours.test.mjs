@@ -1,13 +1,14 @@
 // Plays every chapter of every tour: its moment exists, its button works, what its texts claim is true where they are
-// shown, and they name every violated invariant.
+// shown, they name every violated invariant, and the run bears out the right answer to each question and no other.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { namedColumns } from '../../www/element/columns.js';
 import { CHECKS, allTours, readTour } from '../../xtask/build/tours.mjs';
-import { holdsNow, toMoment } from '../../www/run/moment.js';
-import { scriptOf, toursByRule, tryOut, turnOf } from '../../www/run/tour.js';
+import { holdsNow, stopTimeMs, toMoment } from '../../www/run/moment.js';
+import { scriptOf, tryOut } from '../../www/run/chapter.js';
+import { toursByRule, turnOf } from '../../www/run/tour.js';
 import { isPlayedOut } from '../../www/run/tour-progress.js';
 import { tourNamed } from '../../www/element/tour.js';
 import { openLab } from '../fixture/core.mjs';
@@ -56,6 +57,29 @@ async function faultsOf(lab, text, conditions = []) {
 /** Whether the chapter's button replays the run with other rules. */
 const isFix = ({ tries }) => tries.some((line) => /^(rule|ladder) /.test(line));
 
+/** Whether a chapter's failure is prevented if its button makes another rule switch. */
+async function prevents(line, chapter, lab) {
+  const tries = chapter.tries.map((one) => (isFix({ tries: [one] }) ? line : one));
+  const isSeen = await tryOut(lab, { ...chapter, tries }, ALIVE);
+  return isSeen && (await faultsOf(lab, '', CHECKS.get(chapter).say)).length === 0;
+}
+
+/** The answers that the run contradicts. `lab` is where the button has led, and `open` opens the chapter again. */
+async function faultsOfAnswers(chapter, lab, open) {
+  const faults = [];
+  for (const [index, { label, isRight, cell }] of chapter.choices.entries()) {
+    const conditions = CHECKS.get(chapter).choices[index];
+    const other = isFix({ tries: conditions }) ? await open() : null;
+    const isTrue = other ? await prevents(conditions[0], chapter, other) : (await falseOf(lab, conditions)).length === 0;
+    other?.dispose();
+    if (isTrue !== isRight) faults.push(`the ${isRight ? 'right' : 'wrong'} answer “${label}” is ${isTrue}`);
+    const isShown = cell && chapter.columns.split(' ').includes(cell.column);
+    if (cell && !(isShown && lab.frame().rows.some(({ name }) => name === cell.node)))
+      faults.push(`the cell of “${label}” is not in the table`);
+  }
+  return faults;
+}
+
 /** What is wrong with a chapter: its text when it opens or is skipped to, its button, and the text that follows. */
 async function faultsOfChapter(chapter, next) {
   const open = async () => {
@@ -71,6 +95,8 @@ async function faultsOfChapter(chapter, next) {
   for (const one of [opened, lab])
     if (await isPlayedOut(one, chapter, one === opened)) before.push('the card takes its button to be pressed already');
   const after = (await tryOut(lab, chapter, ALIVE)) ? [] : [`“${chapter.see}” is never satisfied`];
+  const untilMs = stopTimeMs(lab, /^play until (.+)/.exec(chapter.tries.at(-1))?.[1] ?? '') ?? Infinity;
+  if (lab.status().timeMs > untilMs) after.push(`the run plays on until “${chapter.see}”`);
   if (chapter.tries.length > 0 && chapter.tries.every((line) => line.startsWith('play '))) {
     const { frame } = opened.status();
     opened.seek(lab.status().frame);
@@ -84,7 +110,7 @@ async function faultsOfChapter(chapter, next) {
     const isChanged = lab.status().branch !== 0;
     const { assertion } = unexplained(lab, text);
     if (assertion && (isChanged || !/violat/.test(text))) after.push(`“${assertion}” fails unexplained`);
-    after.push(...(await faultsOf(lab, text, conditions)));
+    after.push(...(await faultsOf(lab, text, conditions)), ...(await faultsOfAnswers(chapter, lab, open)));
     if (isChanged) {
       // The verdict on a new branch is about all of it. No text excuses a violation after a fix.
       lab.seek(lab.status().frames);
@@ -107,7 +133,7 @@ for (const { title, chapters } of tours) {
 }
 
 test('a false claim, a missing check and an unnamed violation are all reported', async () => {
-  const [chapter] = tours.find(({ id }) => id === 'raft/4-one-vote-each').chapters;
+  const [, chapter] = tours.find(({ id }) => id === 'raft/4-one-vote-each').chapters;
   const wrong = { ...chapter, text: 'All is well.' };
   const claims = [
     'role Aïcha is leader',
@@ -120,6 +146,23 @@ test('a false claim, a missing check and an unnamed violation are all reported',
     'nothing explains why Election safety fails',
     ...claims.map((claim) => `“${claim}” is false`),
     'after the button, it has no check',
+  ]);
+});
+
+test('an answer that the run contradicts is reported, whether it is a prediction or a rule', async () => {
+  const { chapters } = tours.find(({ id }) => id === 'raft/4-one-vote-each');
+  const faults = [];
+  for (const at of [3, 4]) {
+    const choices = chapters[at].choices.map((choice) => ({ ...choice, isRight: !choice.isRight }));
+    const swapped = { ...chapters[at], choices };
+    CHECKS.set(swapped, CHECKS.get(chapters[at]));
+    faults.push(...(await faultsOfChapter(swapped, chapters[at + 1])));
+  }
+  assert.deepEqual(faults, [
+    'after the button, the wrong answer “Yes” is true',
+    'after the button, the right answer “No, it has voted” is false',
+    'after the button, the right answer “Its log” is false',
+    'after the button, the wrong answer “Its term and vote” is true',
   ]);
 });
 
@@ -242,9 +285,9 @@ test('an element finds each tour with or without its protocol, and suggests one 
 
 test('a chapter without text is followed by one in the same run', () => {
   for (const { id, chapters } of tours)
-    for (const [at, { say, scenario, tries }] of chapters.entries())
+    for (const [at, { say, scenario, rules, tries }] of chapters.entries())
       assert.ok(
-        say !== '' || tries.length === 0 || chapters[at + 1]?.scenario === scenario,
+        say !== '' || tries.length === 0 || (chapters[at + 1]?.scenario === scenario && chapters[at + 1].rules === rules),
         `${id}, chapter ${at + 1}`,
       );
 });

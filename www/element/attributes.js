@@ -133,7 +133,7 @@ export const WORDS = {
   tour: {
     values: 'string',
     words:
-      'The id of a built-in guided tour, such as `1-first-steps` or `raft/4-one-vote-each`. ' +
+      'The id of a built-in guided tour, such as `1-first-steps` or `raft/4-one-vote-each`; `/2` after it opens the second chapter. ' +
       'Its chapters select the scenario, the rules and the frame.',
   },
   rules: { values: 'string', words: 'Enables or disables rules at the start: `vote_once:off persist:on`.' },

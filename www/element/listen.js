@@ -21,12 +21,15 @@ const NARROW_PX = 480;
 const PHONE_PX = 760;
 const WIDE_PX = 1100;
 
+/** Parts of the lab's page in which no key is a shortcut for the shown run. */
+const HAS_OWN_KEYS = 'consensus-lab,dialog,:popover-open,[type=radio]';
+
 /** Keys sent by presentation remotes, used when frames are shown as slides. @type {Record<string, string>} */
 const CLICKER = { PageUp: 'ArrowLeft', PageDown: 'ArrowRight' };
 
 /** @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'shown' | 'layout' | 'playback' | 'drawing' | 'send'>} needs */
 export function listen({ host, root, signal, lab, shown, layout, playback, drawing, send }) {
-  const onOwnKey = (/** @type {Event} */ event) => onKey({ root, shown, send }, /** @type {KeyboardEvent} */ (event));
+  const onOwnKey = (/** @type {Event} */ event) => onKey({ shown, send }, /** @type {KeyboardEvent} */ (event));
   root.addEventListener('keydown', onOwnKey, { signal });
   keepKeys(root, signal);
   layout.toolBody.addEventListener('toggle', () => drawing.request(), { capture: true, signal });
@@ -68,12 +71,15 @@ export function listen({ host, root, signal, lab, shown, layout, playback, drawi
 }
 
 /**
- * Also handles the page's key presses while nothing has focus.
- * @param {Needs<'host' | 'root' | 'signal' | 'shown' | 'send'>} needs
+ * Also handles the page's key presses while nothing has focus. On the lab's own page, that includes those that the
+ * focused control does not need.
+ * @param {Needs<'host' | 'signal' | 'shown' | 'send'>} needs
  */
-export function listenToPage({ host, root, signal, shown, send }) {
+export function listenToPage({ host, signal, shown, send }) {
   const onPageKey = (/** @type {KeyboardEvent} */ event) => {
-    if (event.target === document.body && !host.hidden) onKey({ root, shown, send }, event);
+    const target = /** @type {Element} */ (event.target);
+    const isFree = host.hasAttribute('data-framed') ? !target.closest(HAS_OWN_KEYS) : target === document.body;
+    if (isFree && !host.hidden) onKey({ shown, send }, event);
   };
   document.addEventListener('keydown', onPageKey, { signal });
 }
@@ -114,14 +120,14 @@ export function lookForGuide({ layout, shown }) {
   layout.body.toggleAttribute('data-guided', shown.isGuided);
 }
 
-/** @param {Needs<'root' | 'shown' | 'send'>} needs @param {KeyboardEvent} event */
-function onKey({ root, shown, send }, event) {
+/** @param {Needs<'shown' | 'send'>} needs @param {KeyboardEvent} event */
+function onKey({ shown, send }, event) {
   if (event.defaultPrevented || event.isComposing) return;
   const command = commandFor({
     key: (shown.stops.length > 0 && CLICKER[event.key]) || event.key,
     shift: event.shiftKey,
     isModified: event.ctrlKey || event.altKey || event.metaKey,
-    on: controlOf(root.activeElement),
+    on: controlOf(/** @type {Element} */ (event.composedPath()[0])),
   });
   if (!command || (!shown.hasKeys && command.do !== 'escape')) return;
   // A region that scrolls keeps the keys that scroll it.

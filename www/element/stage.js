@@ -109,8 +109,8 @@ export function createStage(host, root, given, opened, signal) {
   // The width of the timeline is known only after the first draw.
   if (measure({ host, layout, shown })) drawing.draw();
   listen({ host, root, signal, lab, shown, layout, playback, drawing, send });
-  followMoment({ layout, playback, showError, signal }, link);
-  if (options.hasPageKeys) listenToPage({ host, root, signal, shown, send });
+  followMoment({ layout, playback, showError, signal }, async () => host.dataset['address'] ?? link());
+  if (options.hasPageKeys) listenToPage({ host, signal, shown, send });
   // `controls` or `view` may have been set while the run was opening.
   if (!loadedWorkbench()) needWorkbench();
   needPanes();

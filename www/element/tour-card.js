@@ -1,11 +1,14 @@
 /**
  * The card of a tour's chapter. Its button changes the run, plays until the effect can be seen, and then describes it.
- * If the reader moves through the run instead, the card follows.
+ * An answer to the chapter's question presses that button. If the reader moves through the run instead, the card follows.
  */
 
+import { createQuestion } from './question.js';
+import { lessonHead } from '../text/lessons.js';
+import { runToCondition } from '../run/chapter.js';
 import { FOLLOW } from '../run/playback.js';
 import { holdsNow, stopTimeMs, toMoment } from '../run/moment.js';
-import { runToCondition, turnOf } from '../run/tour.js';
+import { turnOf } from '../run/tour.js';
 import { onlyPlays, placeInTour, playsToEnd } from '../run/tour-progress.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
@@ -16,11 +19,15 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 /** @typedef {import('../view/dom.js').Tab} Tab */
 
-/** The speed for playing to the end of a scenario, where little happens. */
-const TO_THE_END = 4;
+/** The speed for a stretch in which little happens: to the end of a scenario, or longer than `FOLLOWED_MAX_MS`. */
+const FAST = 4;
+const FOLLOWED_MAX_MS = 6000;
 const ALIVE = new AbortController().signal;
 
-/** What a card needs to continue after a reload. @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried' | 'outcome' | 'hasEnded'>} Progress */
+/**
+ * What a card needs to continue after a reload.
+ * @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried' | 'outcome' | 'hasEnded' | 'answer'>} Progress
+ */
 /**
  * A chapter index and the focused button.
  * @typedef {{at: number, focus: Button | null, progress?: Partial<Progress>}} Bookmark
@@ -33,7 +40,8 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  * @typedef {object} Owner
  * @property {Tour[]} tours
  * @property {(tour: string, place: Bookmark) => void} turn - opens another chapter's run, with a new card
- * @property {(progress: Progress) => void} [onProgress]
+ * @property {(progress: Progress, isStep: boolean) => void} [onProgress] - `isStep`: the card's button has led there
+ * @property {string} [contents] - the URL of the courses' contents
  * @property {(at: number) => void} [done] - called when a chapter is completed
  * @property {() => void} [library] - opens the library; without it the card cannot be closed, as it could not be
  *   reopened
@@ -44,6 +52,7 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  * has led. `isFollowing` is set while the card searches the run for its place.
  * @typedef {{tour: Tour, at: number, owner: Owner, element: ConsensusLab, isBusy: boolean, hasSeen: boolean} &
  *   {tried: number, outcome: {branch: number, frame: number} | null, isFollowing: boolean, hasEnded: boolean} &
+ *   {answer: import('./question.js').Answer | null, drawQuestion: ReturnType<typeof createQuestion>} &
  *   ReturnType<typeof partsOf>} Card
  */
 
@@ -65,6 +74,7 @@ function partsOf() {
  * @param {Owner} owner
  */
 export function createTourCard(element, tour, { at, focus, progress }, owner) {
+  const parts = partsOf();
   /** @type {Card} */
   const card = {
     tour,
@@ -77,12 +87,16 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     outcome: null,
     isFollowing: false,
     hasEnded: false,
-    ...partsOf(),
+    answer: null,
+    drawQuestion: createQuestion(element, parts, (choice) => pick(card, choice)),
+    ...parts,
   };
+  if (tour.course !== '') element.dataset['lesson'] = 'later';
   card.go.addEventListener('click', () => void press(card));
   card.back.addEventListener('click', () => turnTo(card, card.hasSeen ? card.at : card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
-  card.more.addEventListener('click', () => owner.library?.());
+  if (isListed(card)) setText(card.more, 'Contents');
+  card.more.addEventListener('click', () => (isListed(card) ? card.course.click() : owner.library?.()));
   card.end.addEventListener('click', () => card.container.remove());
   card.own.addEventListener('click', () => handOver(element, card.container));
   show(card.end, owner.library !== undefined);
@@ -98,7 +112,9 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     void showColumns(element, chapter?.columns ?? '');
     card.isBusy = false;
     draw(card);
-    if (focus) card[focus].focus({ preventScroll: true });
+    /** @type {HTMLElement | null} */
+    const question = focus === 'go' ? card.container.querySelector('.guide-question:not([hidden])') : null;
+    if (focus) (question ?? card[focus]).focus({ preventScroll: true });
     const listening = new AbortController();
     const onMove = (/** @type {Event} */ { type }) => {
       card.hasEnded ||= type === 'lab-ended';
@@ -153,21 +169,34 @@ function turnTo(card, at, tour = card.tour.id) {
   card.owner.turn(tour, { at, focus: BUTTONS.find((name) => card[name] === activeElement) ?? null });
 }
 
-/** @param {Card} card */
-function draw(card) {
-  const { tour, at, owner, element, go, more, isBusy, hasSeen } = card;
+/** Whether the tour is a lesson, on a page that has the contents. @param {Card} card */
+function isListed({ tour, owner }) {
+  return tour.course !== '' && owner.contents !== undefined;
+}
+
+/** On a slide an answer is only marked, and the run waits for the presenter. @param {Card} card @param {number} choice */
+function pick(card, choice) {
+  if (card.isBusy) return;
+  card.answer = { at: card.at, choice };
+  if (card.element.hasAttribute('data-present')) draw(card);
+  else void press(card);
+}
+
+/** @param {Card} card @param {boolean} [isStep] */
+function draw(card, isStep = false) {
+  const { tour, at, owner, element, go, more, isBusy, hasSeen, answer } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
-  owner.onProgress?.({ at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded });
+  owner.onProgress?.({ at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer }, isStep);
+  const place = `${at + 1} of ${tour.chapters.length}`;
   drawGuide(card, {
-    count: chapter.part === '' ? `${tour.title} · ${at + 1} of ${tour.chapters.length}` : tour.title,
+    ...(isListed(card) ? lessonHead(tour, place, owner.contents) : { count: `${tour.title} · ${place}` }),
     title: hasSeen ? chapter.result : chapter.title,
     text: hasSeen ? chapter.say : chapter.text,
     at,
     parts: tour.chapters.map(({ part }) => part),
   });
-  const hasNextTour = owner.tours.some(({ id }) => id === tour.next);
-  const next = isLast ? (hasNextTour ? 'Next tour' : '') : (!hasSeen && chapter.button) || 'Next';
+  const next = isLast ? nextLabel(tour, owner.tours) : (!hasSeen && chapter.button) || 'Next';
   setText(go, isOver(card) ? next : buttonOf(chapter, element.lab));
   go.toggleAttribute('data-playing', isBusy);
   go.setAttribute('aria-disabled', String(isBusy));
@@ -177,6 +206,15 @@ function draw(card) {
   card.skip.setAttribute('aria-disabled', String(isBusy));
   show(card.skip, !isLast && !isOver(card));
   for (const button of [card.own, more]) show(button, isOver(card) && isLast && owner.library !== undefined);
+  card.drawQuestion({ chapters: tour.chapters, at, hasSeen, answer, isBusy });
+}
+
+/** The label of the button that leads to the next tour; '' if there is none. @param {Tour} tour @param {Tour[]} tours */
+function nextLabel({ next, course }, tours) {
+  const found = tours.find(({ id }) => id === next);
+  if (!found) return '';
+  if (found.course === '') return 'Next tour';
+  return found.course === course ? 'Next lesson' : 'Next course';
 }
 
 /**
@@ -184,13 +222,14 @@ function draw(card) {
  * @param {Chapter} chapter
  * @param {Lab | null} lab
  */
-function buttonOf({ button, tries }, lab) {
+function buttonOf({ button, tries, ask }, lab) {
   const [first = ''] = tries;
+  if (ask !== '') return 'Just show me';
   if (button !== '') return button;
   if (first.startsWith('play')) return first.endsWith('end') ? 'Play to the end' : 'Play on';
   if (!lab) return 'Try it';
   if (turnOf(first, lab.setup, lab.frame({ frame: 0 }).rules).do !== 'replay') return 'Try it';
-  return first.startsWith('ladder') ? 'Add the next rule' : 'Replay with the fix';
+  return first.endsWith(' off') ? 'Replay with the fix' : 'Replay with the rule';
 }
 
 /** Whether the chapter's button has nothing left to do. @param {Card} card */
@@ -209,6 +248,7 @@ async function press(card) {
     else turnTo(card, at + 1);
     return;
   }
+  if (chapter.ask !== '' && card.answer?.at !== at) card.answer = { at, choice: null };
   card.isBusy = true;
   draw(card);
   try {
@@ -225,7 +265,9 @@ async function press(card) {
     if (!(await tryIt(card, chapter))) return;
     if (onlyPlays(chapter)) card.hasEnded ||= playsToEnd(chapter);
     else if (chapter.say !== '') card.outcome = { branch: lab.status().branch, frame: lab.status().frame };
-    const since = card.element.branch === branch ? frame : beforeLatestTable(lab);
+    const fromMs = stopTimeMs(lab, chapter.tries.find((line) => line.startsWith('seek '))?.slice('seek '.length) ?? '');
+    const replayed = fromMs === null ? beforeLatestTable(lab) : lab.frameAt(fromMs, 'all');
+    const since = card.element.branch === branch ? frame : replayed;
     if (since !== undefined) await compareWith(card.element, since);
     card.tried = 0;
     owner.done?.(at);
@@ -235,7 +277,7 @@ async function press(card) {
     await showColumns(card.element, tour.chapters[card.at]?.columns ?? '');
   } finally {
     card.isBusy = false;
-    draw(card);
+    draw(card, true);
   }
 }
 
@@ -258,8 +300,7 @@ async function tryIt(card, { tries, see }) {
   for (const line of tries.slice(card.tried)) {
     const turn = turnOf(line, lab.setup, standing);
     if (turn.do === 'act') await element.act(turn.line);
-    else if (turn.do === 'replay')
-      await sendCommand(element, { do: 'replay-with', lines: turn.lines, name: turn.name });
+    else if (turn.do === 'replay') await replay(card, turn);
     else if (turn.do === 'view') await sendCommand(element, { do: 'tab', tab: /** @type {Tab} */ (turn.view) });
     else if (turn.do !== 'play') await jump(element, lab, () => toMoment(lab, turn.at, ALIVE));
     else if (!(await playUntil(element, lab, turn.until))) return false;
@@ -269,6 +310,14 @@ async function tryIt(card, { tries, see }) {
   if (atEnd) await jump(element, lab, () => runToCondition(lab, see, ALIVE));
   else if (!(await holdsNow(lab, see))) return playUntil(element, lab, see);
   return true;
+}
+
+/** In a lesson, the two branches get names that need no explanation. @param {Card} card @param {{lines: string[], name: string}} turn */
+async function replay({ element, tour }, { lines, name }) {
+  await sendCommand(element, { do: 'replay-with', lines, name });
+  if (tour.course === '') return;
+  await sendCommand(element, { do: 'rename', branch: element.branch, name: 'With the rule' });
+  await sendCommand(element, { do: 'rename', branch: 0, name: 'Without it' });
 }
 
 /** Seeks without animation. @param {ConsensusLab} element @param {Lab} lab @param {() => Promise<unknown>} go */
@@ -290,7 +339,8 @@ async function playUntil(element, lab, until) {
     await jump(element, lab, () => (isMoment ? toMoment(lab, until, ALIVE) : runToCondition(lab, until, ALIVE)));
     return true;
   }
-  await sendCommand(element, { do: 'speed', speed: until === 'end' ? TO_THE_END : FOLLOW });
+  const isLong = (stopTimeMs(lab, until) ?? 0) - lab.status().timeMs > FOLLOWED_MAX_MS;
+  await sendCommand(element, { do: 'speed', speed: isLong ? FAST : FOLLOW });
   const paused = new Promise((done) => element.addEventListener('lab-pause', done, { once: true }));
   await sendCommand(element, { do: 'play-until', until });
   const { detail } = await paused;

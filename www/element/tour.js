@@ -2,10 +2,12 @@
  * Implements the `tour` attribute: opens the current chapter's run and shows its card.
  */
 
+import { STAGING } from './question.js';
 import { createTourCard } from './tour-card.js';
 import { withTimeout } from '../engine/engine-error.js';
 import { CATALOGUE_SEED, loadEngine, notFound, wantedScript } from '../run/open.js';
-import { scriptOf } from '../run/tour.js';
+import { chapterIndex, findTour, guideAddress, splitAddress } from '../run/address.js';
+import { scriptOf } from '../run/chapter.js';
 import { fetchCss, lazySheet } from '../view/css.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -13,7 +15,10 @@ import { fetchCss, lazySheet } from '../view/css.js';
 
 const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/guide.css', 'style/tour.css'));
 
-/** Where each element is in its tour. @type {WeakMap<HTMLElement, {id: string} & import('./tour-card.js').Bookmark>} */
+/**
+ * Where each element is in its tour, for as long as its attribute has the value `named`.
+ * @type {WeakMap<HTMLElement, {named: string} & import('./tour-card.js').Bookmark>}
+ */
 const places = new WeakMap();
 
 /** The cached list of tours. @type {Tour[] | undefined} */
@@ -24,9 +29,9 @@ let listed;
  * @param {string} name - a tour id, with or without its protocol prefix
  */
 export async function tourNamed(tours, name) {
-  const names = tours.map(({ id }) => (name.includes('/') ? id : id.replace(/^.*\//, '')));
-  const tour = tours[names.indexOf(name)];
+  const tour = findTour(tours, name);
   if (tour) return tour;
+  const names = tours.map(({ id }) => (name.includes('/') ? id : id.replace(/^.*\//, '')));
   throw await notFound('tour', name, names);
 }
 
@@ -41,19 +46,20 @@ export async function openChapter(host, options, signal) {
   const sheet = await withTimeout(loadStyle(), 'The tour could not be loaded.');
   listed ??= (await engine.listTours?.()) ?? [];
   const tours = listed;
-  const tour = await tourNamed(tours, options.tour);
+  const wish = splitAddress(options.tour);
+  const tour = await tourNamed(tours, wish.id);
   signal.throwIfAborted();
   const known = places.get(host);
-  const place = known?.id === tour.id ? known : { id: tour.id, at: 0, focus: null };
+  const place = known?.named === options.tour ? known : { named: options.tour, at: chapterIndex(tour, wish.chapter), focus: null };
   places.set(host, { ...place, focus: null });
   const chapter = /** @type {Tour['chapters'][number]} */ (tour.chapters[place.at]);
   // A chapter's text only matches its own run, so ignore the attributes that would change it.
   const own = { text: null, src: null, transport: null, rules: '', frame: null, fragment: '', seed: CATALOGUE_SEED };
   const wanted = { ...options.wanted, ...own, scenario: chapter.scenario, startAt: chapter.at };
-  const text = scriptOf(await wantedScript(engine, wanted, signal), chapter);
+  const text = scriptOf(await wantedScript(engine, wanted, signal), chapter, tour.title);
   /** @type {import('./tour-card.js').Owner['turn']} */
   const turn = (id, to) => {
-    places.set(host, { id, ...to });
+    places.set(host, { named: id === tour.id ? options.tour : id, ...to });
     if (id === tour.id) options.reopen();
     else element.tour = id;
   };
@@ -62,7 +68,13 @@ export async function openChapter(host, options, signal) {
     /** @param {import('./needs.js').Needs<'root' | 'layout'>} needs */
     showCard({ root, layout }) {
       root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
-      layout.guide.append(createTourCard(element, tour, place, { tours, turn }));
+      // “Open in the lab” leads to this chapter.
+      const onProgress = (/** @type {{at: number}} */ { at }) =>
+        host.setAttribute('data-address', guideAddress(tour.id, at));
+      signal.addEventListener('abort', () => {
+        for (const name of ['data-address', ...STAGING]) host.removeAttribute(name);
+      });
+      layout.guide.append(createTourCard(element, tour, place, { tours, turn, onProgress }));
     },
   };
 }

@@ -143,13 +143,20 @@
  */
 
 /**
- * A chapter of a tour; xtask/build/tours.mjs describes the fields.
- * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
- *   columns: string, tries: string[], see: string, result: string, say: string}} Chapter
+ * An answer that the reader can pick. `why` explains a wrong one. `cell` is the table's cell that stands for it.
+ * @typedef {{label: string, isRight: boolean, why: string, cell?: {node: string, column: string}}} Choice
  */
 /**
- * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep', minutes: number, next: string, chapters:
- *   Chapter[]}} Tour
+ * A chapter of a tour; xtask/build/tours.mjs describes the fields.
+ * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
+ *   columns: string, hide: string, ask: string, choices: Choice[], tries: string[], see: string, result: string,
+ *   say: string}} Chapter
+ */
+/**
+ * A tour with a `course` is a lesson of that course.
+ * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep', minutes: number, next: string,
+ *   course: string, about: string, handbook: string, covers: string, formerly: string, edition: number,
+ *   chapters: Chapter[]}} Tour
  */
 
 /**

@@ -5,7 +5,7 @@
 /** Identifies this page load. History entries from before a reload have stale branch ids. */
 const VISIT = performance.timeOrigin;
 
-/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element'>} shown */
+/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element' | 'guide'>} shown */
 export function followBranches(shown) {
   /** For each run, the last rendered branch and the last frame shown on each branch. */
   const seen = /** @type {WeakMap<object, {branch: number, frames: Map<number, number>}>} */ (new WeakMap());
@@ -14,12 +14,13 @@ export function followBranches(shown) {
 
   /** @param {Event} event */
   function note({ target }) {
-    const { id, element } = shown();
+    const { id, element, guide } = shown();
     if (target !== element || !element.lab) return;
     const { branch, frame } = element;
     const { branch: before, frames } = seen.get(element.lab) ?? { branch, frames: new Map() };
     seen.set(element.lab, { branch, frames: frames.set(branch, frame) });
-    if (branch === before || returning > 0) return;
+    // A tour has an entry for each chapter instead.
+    if (branch === before || returning > 0 || (guide && 'tour' in guide && element.dataset['address'])) return;
     history.replaceState({ run: id, branch: before, visit: VISIT }, '');
     history.pushState({ run: id, branch, visit: VISIT }, '');
   }

@@ -32,6 +32,9 @@ export const STORED = 'stored ';
 /** The tour that the page opens with, and its scenario. */
 export const FIRST_STEPS = 'raft/1-first-steps';
 export const STORY = 'raft/story-first-steps';
+/** The contents page of the courses, and its entry in the picker. */
+export const CONTENTS = new URL('../../pkg/page/course.html', import.meta.url).href;
+export const COURSES = 'courses';
 
 /** @returns {Catalog} */
 export function emptyCatalog() {
@@ -54,7 +57,7 @@ export function fetchScenarios(catalog, notify) {
 }
 
 /**
- * Fetches the tours and missions. Called after the first run has opened, so that they do not delay it.
+ * Fetches the tours and missions. Called only when one is wanted or the picker opens, so other pages do without.
  * @param {Catalog} catalog
  * @returns {Promise<boolean>} whether this call loaded them
  */
@@ -115,13 +118,16 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
     ...(whyNoList === ''
       ? []
       : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
+    ...on('tours', [
+      { title: '', entries: [{ id: COURSES, words: 'Contents of the courses', search: 'syllabus teach progress' }] },
+    ]),
     ...on(
       'tours',
       [...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
-        title: `Tours: ${setup?.protocols.find((one) => one.key === key)?.title ?? key}`,
+        title: `${tours.some(({ id, course }) => course && id.startsWith(`${key}/`)) ? 'Course' : 'Tours'}: ${setup?.protocols.find((one) => one.key === key)?.title ?? key}`,
         entries: tours
           .filter(({ id }) => id.startsWith(`${key}/`))
-          .map((tour) => tourEntry(tour, chaptersDone(tour.id).length)),
+          .map((tour) => tourEntry(tour, chaptersDone(tour).length)),
       })),
     ),
     ...on('tours', [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) }]),

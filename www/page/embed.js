@@ -9,7 +9,7 @@ import { messageOf } from '../run/open.js';
 import { ownPlugin } from '../run/plugin-code.js';
 import { readStops } from '../run/stops.js';
 import { mostImportant } from '../text/slides.js';
-import { toEmbed } from '../text/tables.js';
+import { escaped, toEmbed } from '../text/tables.js';
 import { minorMarks } from './slides.js';
 import { h, setAttribute, setText } from '../view/dom.js';
 
@@ -106,13 +106,50 @@ function hostingNote(source) {
   );
 }
 
+/** The property that selects the run. @param {Offer['run']} run */
+function sourceOf({ tour, scenario, script }) {
+  if (tour) return { tour };
+  return scenario ? { scenario } : { script };
+}
+
+/** The snippet's field, and the buttons below it. @param {Offer['copy']} copy @param {() => unknown} untilWritten */
+function snippetParts(copy, untilWritten) {
+  const snippet = h('textarea', { readonly: true, rows: 3, wrap: 'off', 'aria-label': 'Snippet' });
+  const statusLine = h('span', { role: 'status' });
+  const take = h('button', { type: 'button', class: 'main-button', text: 'Copy the snippet' });
+  const close = h('button', { type: 'button', text: 'Close' });
+  take.addEventListener('click', async () => {
+    await untilWritten();
+    const isCopied = await copy(snippet.value);
+    if (!isCopied) snippet.select();
+    setText(statusLine, isCopied ? 'Copied. Paste it into your page.' : 'Not copied. Copy the selected text yourself.');
+  });
+  close.addEventListener('click', () => close.closest('dialog')?.close());
+  return { snippet, statusLine, take, buttons: h('p', { class: 'embed-buttons' }, take, close, statusLine) };
+}
+
+/** @param {string} title @param {...HTMLElement} parts */
+function showDialog(title, ...parts) {
+  const dialog = h('dialog', { class: 'embed', 'aria-label': title }, h('h2', { text: title }), ...parts);
+  dialog.addEventListener('close', () => dialog.remove());
+  document.body.append(dialog);
+  dialog.showModal();
+}
+
+/** A mission needs the whole lab page, so its snippet is a frame. @param {string} link @param {Offer['copy']} copy */
+export function openMissionEmbed(link, copy) {
+  const { snippet, buttons } = snippetParts(copy, () => {});
+  snippet.value = `<iframe src="${escaped(link)}" title="A mission in the Consensus Lab" width="100%" height="720"></iframe>\n`;
+  showDialog('Embed this mission', h('p', { text: 'A mission needs the whole lab, so it is embedded as a frame.' }), snippet, buttons);
+}
+
 /** @param {Offer} offer */
 export async function openEmbed(offer) {
   const { lab, run, figureOf, recordAhead, copy } = offer;
   const fields = fieldsOf(offer);
   const frames = fields['Only these steps'];
   const preview = /** @type {import('../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
-  Object.assign(preview, { label: 'Preview' }, run.scenario ? { scenario: run.scenario } : { script: run.script });
+  Object.assign(preview, { label: 'Preview' }, sourceOf(run));
   preview.labPage = location.href;
   const core = typeof lab.setup.core === 'string' ? lab.setup.core : '';
   if (core) preview.core = core;
@@ -122,23 +159,12 @@ export async function openEmbed(offer) {
   const plugin = own?.wasm ? `${lab.setup.protocol.key}.wasm` : '';
   // Keep the page from handling the preview's `lab-open` events.
   preview.addEventListener('lab-open', (event) => event.stopPropagation());
-  const snippet = h('textarea', { readonly: true, rows: 3, wrap: 'off', 'aria-label': 'Snippet' });
-  const statusLine = h('span', { role: 'status' });
-  const take = h('button', { type: 'button', class: 'main-button', text: 'Copy the snippet' });
+  const { snippet, statusLine, take, buttons } = snippetParts(copy, () => drawn);
   const suggest = h('button', { type: 'button', text: 'Use key moments' });
-  const close = h('button', { type: 'button', text: 'Close' });
-  const labels = Object.entries(fields).map(([text, field]) => h('label', {}, h('span', { text }), field));
-  const choices = h('div', { class: 'embed-choices' }, ...labels, suggest);
-  const dialog = h(
-    'dialog',
-    { class: 'embed', 'aria-label': 'Embed this run' },
-    h('h2', { text: 'Embed this run' }),
-    choices,
-    snippet,
-    hostingNote(run.source),
-    h('p', { class: 'embed-buttons' }, take, close, statusLine),
-    preview,
-  );
+  // A tour chooses its own moments.
+  const offered = Object.entries(fields).filter(([, { name }]) => !(run.tour && name.startsWith('frame')));
+  const labels = offered.map(([text, field]) => h('label', {}, h('span', { text }), field));
+  const choices = h('div', { class: 'embed-choices' }, ...labels, run.tour ? null : suggest);
   const drawNow = async () => {
     // The full lab sizes itself.
     fields.Height.disabled = fields.Controls.value === 'full';
@@ -154,7 +180,7 @@ export async function openEmbed(offer) {
         { core, plugin, ...look, style },
       );
       for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
-      setAttribute(preview, 'frame', frame);
+      if (!run.tour) setAttribute(preview, 'frame', frame);
       preview.style.cssText = style;
     } catch (error) {
       message = messageOf(error);
@@ -183,15 +209,6 @@ export async function openEmbed(offer) {
       .then(drawNow)
       .catch((error) => setText(statusLine, messageOf(error)));
   });
-  take.addEventListener('click', async () => {
-    await drawn;
-    const isCopied = await copy(snippet.value);
-    if (!isCopied) snippet.select();
-    setText(statusLine, isCopied ? 'Copied. Paste it into your page.' : 'Not copied. Copy the selected text yourself.');
-  });
-  close.addEventListener('click', () => dialog.close());
-  dialog.addEventListener('close', () => dialog.remove());
   await drawNow();
-  document.body.append(dialog);
-  dialog.showModal();
+  showDialog(run.tour ? 'Embed this tour' : 'Embed this run', choices, snippet, hostingNote(run.source), buttons, preview);
 }

@@ -3,8 +3,11 @@
  * that run open, and its text follows the current time when the user moves the slider.
  */
 
+import { CONTENTS } from './catalog.js';
+import { createQuestion } from '../element/question.js';
 import { unscripted } from '../run/marks.js';
 import { seekUntil, toMoment } from '../run/moment.js';
+import { lessonHead } from '../text/lessons.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
 
@@ -12,10 +15,17 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
 
+/** @typedef {import('../engine/messages.js').Tour} Tour */
+/**
+ * Callbacks for the next tour, a completed step, and the step that is shown: `at` is null in a run of the user's own,
+ * and `isStep` says that the card's button has led there.
+ * @typedef {{onNext: () => void, onDone: (at: number) => void, onMove: (at: number | null, isStep: boolean) => void}} Page
+ */
+
 /** Shown once the user has changed the run, so that the chapters may no longer apply. */
 const OWN = {
   title: 'This is your own run now',
-  text: 'The script still writes x=1 and crashes Aïcha. “Play with this cluster” continues without it.',
+  text: 'The script still writes x=1 and crashes Michel. “Play with this cluster” continues without it.',
 };
 
 /** Playback speeds: slow enough to follow messages in flight, and faster when there are none. */
@@ -23,9 +33,10 @@ const SPEED = { inFlight: 1, quiet: 4 };
 
 /**
  * `goal` is set while playing: a time, or the condition that ends the tour. `isStopping` means that it was reached and a
- * pause was requested. `columns`: those that the table was last asked for.
- * @typedef {{element: ConsensusLab, goal: number | string | null, isStopping: boolean, onDone: (at: number) => void,
- *   columns: string} & ReturnType<typeof storyOf> & ReturnType<typeof partsOf>} Guide
+ * pause was requested. `columns`: those that the table was last asked for. `playsFrom`: the step whose button is playing.
+ * @typedef {{element: ConsensusLab, goal: number | string | null, isStopping: boolean, tour: Tour, page: Page,
+ *   columns: string, playsFrom: number, answer: import('../element/question.js').Answer | null,
+ *   drawQuestion: ReturnType<typeof createQuestion>} & ReturnType<typeof storyOf> & ReturnType<typeof partsOf>} Guide
  */
 
 /**
@@ -44,28 +55,31 @@ function storyOf(chapters) {
 function partsOf() {
   const { buttons, ...card } = guideCard('First steps');
   const go = h('button', { type: 'button', class: 'guide-go' });
-  const on = h('button', { type: 'button', class: 'guide-next', text: 'Next tour' });
+  const on = h('button', { type: 'button', class: 'guide-next', text: 'Next lesson' });
   const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
-  const more = h('button', { type: 'button', text: 'All tours' });
+  const more = h('button', { type: 'button', text: 'Contents' });
   buttons.append(back, own, more, on, go);
   return { ...card, go, back, on, own, more };
 }
 
 /**
  * @param {ConsensusLab} element - the element that opens the scenario
- * @param {Chapter[]} chapters
- * @param {{onNext: () => void, onLibrary: () => void, onDone: (at: number) => void}} page - callbacks for the next
- *   tour, the library, and a completed step
+ * @param {Tour} tour
+ * @param {Page} page
  */
-export function createFirstSteps(element, chapters, { onNext, onLibrary, onDone }) {
+export function createFirstSteps(element, tour, page) {
+  const parts = partsOf();
+  const drawQuestion = createQuestion(element, parts, (choice) => pick(guide, choice));
+  const state = { goal: null, isStopping: false, columns: '', answer: null, playsFrom: 0 };
   /** @type {Guide} */
-  const guide = { element, goal: null, isStopping: false, onDone, columns: '', ...storyOf(chapters), ...partsOf() };
+  const guide = { element, tour, page, drawQuestion, ...state, ...storyOf(tour.chapters), ...parts };
+  element.dataset['lesson'] = 'first';
   guide.go.addEventListener('click', () => void next(guide));
   guide.back.addEventListener('click', () => void goBack(guide));
-  guide.on.addEventListener('click', onNext);
+  guide.on.addEventListener('click', page.onNext);
   guide.own.addEventListener('click', () => handOver(element, guide.container));
-  guide.more.addEventListener('click', onLibrary);
+  guide.more.addEventListener('click', () => guide.course.click());
   guide.end.addEventListener('click', () => {
     stop(guide);
     guide.container.remove();
@@ -73,7 +87,10 @@ export function createFirstSteps(element, chapters, { onNext, onLibrary, onDone 
   element.addEventListener('lab-framechange', () => onFrame(guide));
   element.addEventListener('lab-pause', () => stop(guide));
   element.addEventListener('lab-branch', () => draw(guide));
-  element.addEventListener('lab-ready', () => draw(Object.assign(guide, { columns: '' })));
+  element.addEventListener('lab-ready', () => {
+    draw(Object.assign(guide, { columns: '' }));
+    if (!placeOf(guide).isOver) compareWithStepBefore(guide);
+  });
   draw(guide);
   element.append(guide.container);
   return { card: guide.container, next: () => next(guide) };
@@ -89,17 +106,26 @@ function placeOf({ element, steps, change, ending }) {
   return { isOver, at, step: steps[at], end: isAsTold ? ending : OWN };
 }
 
-/** @param {Guide} guide */
-function draw(guide) {
-  const { element, steps, go, back, on, own, more } = guide;
+/** On a slide an answer is only marked, and the run waits for the presenter. @param {Guide} guide @param {number} choice */
+function pick(guide, choice) {
+  if (guide.goal !== null) return;
+  guide.answer = { at: placeOf(guide).at, choice };
+  if (guide.element.hasAttribute('data-present')) draw(guide);
+  else void next(guide);
+}
+
+/** @param {Guide} guide @param {boolean} [isStep] - its button has led here */
+function draw(guide, isStep = false) {
+  const { element, tour, answer, steps, go, back, on, own, more } = guide;
   const { isOver, at, step, end } = placeOf(guide);
   const isPlaying = guide.goal !== null;
   // The text stays as it is until the run stops.
   if (!isPlaying) {
-    const count = isOver ? 'Tour · finished' : `Tour · ${at + 1} of ${steps.length}`;
-    drawGuide(guide, { ...(step ?? end), count, at, parts: steps.map(() => '') });
+    const head = lessonHead(tour, isOver ? 'finished' : `${at + 1} of ${steps.length}`, CONTENTS);
+    if (element.lab) guide.page.onMove(isOver && end === OWN ? null : Math.min(at, steps.length - 1), isStep);
+    drawGuide(guide, { ...(step ?? end), ...head, at, parts: steps.map(() => '') });
     show(back, at > 0);
-    setText(go, step?.button ?? '');
+    setText(go, step?.ask ? 'Just show me' : (step?.button ?? ''));
     const { columns = '' } = step ?? steps.at(-1) ?? {};
     if (element.hasAttribute('ready') && columns !== guide.columns) void showColumns(element, columns);
     if (element.hasAttribute('ready')) guide.columns = columns;
@@ -108,6 +134,8 @@ function draw(guide) {
   go.setAttribute('aria-disabled', String(isPlaying));
   show(go, !isOver || isPlaying);
   for (const button of [on, own, more]) show(button, isOver && !isPlaying);
+  const shown = isPlaying ? guide.playsFrom : at;
+  guide.drawQuestion({ chapters: tour.chapters, at: shown, hasSeen: false, answer, isBusy: isPlaying });
 }
 
 /** Shows the previous step. @param {Guide} guide */
@@ -138,7 +166,9 @@ async function next(guide) {
   if (!step) return;
   const goal = guide.steps[at + 1]?.fromMs ?? step.see;
   guide.goal = goal;
-  guide.onDone(at);
+  guide.playsFrom = at;
+  if (step.ask !== '' && guide.answer?.at !== at) guide.answer = { at, choice: null };
+  guide.page.onDone(at);
   // From here on, the timeline shows the rest of the story, and the slider reaches it.
   if (at === 0) await sendCommand(element, { do: 'record' });
   if (typeof goal === 'string') {
@@ -184,10 +214,11 @@ function onFrame(guide) {
 
 /** @param {Guide} guide */
 function stop(guide) {
-  if (guide.goal !== null) {
+  const hasPlayed = guide.goal !== null;
+  if (hasPlayed) {
     guide.element.removeAttribute('speed');
     compareWithStepBefore(guide);
   }
   Object.assign(guide, { goal: null, isStopping: false });
-  draw(guide);
+  draw(guide, hasPlayed);
 }

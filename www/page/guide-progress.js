@@ -2,6 +2,8 @@
  * Stores the user's completed tour chapters and mission stars in localStorage.
  */
 
+/** @typedef {Pick<import('../engine/messages.js').Tour, 'id' | 'edition'>} Edition */
+
 const KEY = 'consensus-lab.tours';
 
 /** @returns {Record<string, unknown>} */
@@ -22,15 +24,18 @@ function write(id, done) {
   }
 }
 
-/** The indexes of a tour's completed chapters, excluding skipped ones. @param {string} tour */
+/** Each edition of a tour has its own entry, because its chapters differ. @param {Edition} tour */
+const keyOf = ({ id, edition }) => (edition > 1 ? `${id} ${edition}` : id);
+
+/** The indexes of a tour's completed chapters, excluding skipped ones. @param {Edition} tour */
 export function chaptersDone(tour) {
-  const done = read()[tour];
+  const done = read()[keyOf(tour)];
   return Array.isArray(done) ? done.map(Number) : [];
 }
 
-/** @param {string} tour @param {number} at - the chapter's index */
+/** @param {Edition} tour @param {number} at - the chapter's index */
 export function noteChapter(tour, at) {
-  write(tour, [...new Set([...chaptersDone(tour), at])]);
+  write(keyOf(tour), [...new Set([...chaptersDone(tour), at])]);
 }
 
 /** @param {string} mission */

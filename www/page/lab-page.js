@@ -13,10 +13,11 @@ import { createAutosave } from './autosave.js';
 import { showsTrace } from '../element/scene.js';
 import { CATALOGUE_SEED, notFound } from '../run/open.js';
 import { freePlayFrom } from '../run/free-play.js';
+import { isGuideAddress } from '../run/address.js';
 import { isLink } from '../run/link.js';
 import { restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
-import { guideFirstSteps, resumeGuide, startHere, takeMission, takeSlides, takeTour } from './guides.js';
+import { dropAddressIfChanged, guideFirstSteps, openAddress, resumeGuide, startHere, takeMission, takeSlides, takeTour } from './guides.js';
 import { createLooks, createSheet, reserveHeader } from './appearance.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createNotices } from './notices.js';
@@ -25,8 +26,11 @@ import { createPlugins } from './plugins.js';
 import { createRuns } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
 import { createSharing } from './sharing.js';
+import { sendCommand } from '../view/guide.js';
 import {
   AGAIN,
+  CONTENTS,
+  COURSES,
   FILE,
   NEW_PROTOCOL,
   STORED,
@@ -103,6 +107,8 @@ const guided = {
   library: () => scenarioMenu.open('tours'),
   onDone: () => void listScenarios(),
   playFreely,
+  discard: ({ id }) => runs.discard(id),
+  warn,
   onMove: () => autosave.changed(),
 };
 const sharing = createSharing(
@@ -166,6 +172,11 @@ function followNamedAddress() {
   }
   const named = location.hash === '' && query.core ? 'live' : nameInAddress();
   if (named === '') return;
+  if (isGuideAddress(location.hash)) {
+    // A hidden element does not open. It waits for the tour, or for a stored run.
+    shown().hidden = true;
+    return shown().replaceChildren();
+  }
   for (const name of ['scenario', 'start-at']) shown().removeAttribute(name);
   if (named !== 'live') shown().setAttribute('scenario', named);
   shown().setAttribute('autoplay', '');
@@ -199,7 +210,14 @@ const autosave = createAutosave({
 });
 const past = autosave.past();
 shown().past = past;
+if (shown().hidden) void openFirstGuide();
 if (location.hash === '' && past === null && !query.core && !shown().src) void guideFirstSteps(guided);
+
+/** Opens the tour or mission that the page's address names, unless a reload continues the tab's own run. */
+async function openFirstGuide() {
+  if (await past?.record) shown().hidden = false;
+  else await openAddress(guided);
+}
 
 /** Names for nodes beyond those in the script. */
 const MORE_NAMES = ['Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
@@ -248,8 +266,16 @@ async function showRun() {
   document.title = `${setup.title} – Consensus Lab`;
   enable();
   checking.fill();
-  if (id === STORY) void guideFirstSteps(guided);
+  // An old link has the story with other nodes than the card names.
+  const story = scenarios.find((one) => one.id === STORY)?.text ?? '';
+  if (id === STORY && nodesOf(setup.script).join() === nodesOf(story).join()) void guideFirstSteps(guided);
+}
+
+/** Adds the tours and missions to the picker. */
+async function listTours() {
+  byId('scenarios').setAttribute('aria-busy', 'true');
   if (await fetchTours(catalog)) await listScenarios();
+  byId('scenarios').removeAttribute('aria-busy');
 }
 
 /** The protocol, and its transport unless that is the default. @param {import('../engine/messages.js').Setup} setup */
@@ -297,17 +323,19 @@ function enable() {
  * Opens another run. The shown one stays open behind it.
  * @param {string} text
  * @param {{scenario?: string | null, isEdited?: boolean, seed?: string | null, past?: import('../run/open.js').Past |
- *   null, startAt?: string, isNext?: boolean, plugin?: import('../engine/plugins.js').Plugin}} [options]
+ *   null, startAt?: string, isNext?: boolean, isInPlace?: boolean, plugin?: import('../engine/plugins.js').Plugin}} [options]
  */
-function run(text, { scenario = null, isEdited = false, seed = null, past = null, startAt = '', isNext, plugin } = {}) {
+function run(text, options = {}) {
+  const { scenario = null, isEdited = false, seed = null, past = null, startAt = '', isNext, isInPlace } = options;
   byId('diagnostic').hidden = true;
   // A script that is being run is no longer a draft.
   runs.shown().draft = text === editor.text() ? null : editor.draft();
   const startsAtOnce = scenario === '' && past === null && nodesOf(text).length > ONE_BY_ONE_MAX;
   // An empty script would open the plug-in, and not the default protocol.
-  plugin ??= text.trim() === '' ? undefined : pagePlugin();
+  const plugin = options.plugin ?? (text.trim() === '' ? undefined : pagePlugin());
   runs.open(text, { scenario, isEdited, seed, past, plugin, isNext, startAt: startAt || (startsAtOnce ? '0s' : '') });
-  history.pushState({ run: runs.shown().id }, '', location.pathname + location.search);
+  if (isInPlace) history.replaceState({ run: runs.shown().id }, '');
+  else history.pushState({ run: runs.shown().id }, '', location.pathname + location.search);
   // An element opens its run only near the viewport.
   if (shown().getBoundingClientRect().bottom <= 0 || shown().getBoundingClientRect().top >= innerHeight)
     shown().scrollIntoView();
@@ -365,7 +393,16 @@ async function openFile(text, name) {
     shown().dataset['file'] = name;
     // A trace opens paused at its first state.
     if (found.isTrace) shown().removeAttribute('autoplay');
+    else stopAtFailure(shown());
   }
+  // The next keys are for the run, and not for an editor that is open beside it.
+  /** @type {HTMLElement | null} */ (document.activeElement)?.blur();
+}
+
+/** @param {import('../element.js').ConsensusLab} element */
+function stopAtFailure(element) {
+  const command = /** @type {const} */ ({ do: 'pause-on', pause: 'failure', isOn: true });
+  element.addEventListener('lab-ready', () => void sendCommand(element, command), { once: true });
 }
 
 /** @param {string} text */
@@ -508,7 +545,7 @@ function clusterNames() {
 async function choose(id) {
   if (RUN.test(id)) {
     switchTo(runOf(id));
-    history.pushState({ run: runs.shown().id }, '', await shown().toURL());
+    history.pushState({ run: runs.shown().id }, '', shown().dataset['address'] ?? (await shown().toURL()));
     return;
   }
   if (id.startsWith(STORED)) return autosave.open(id.slice(STORED.length));
@@ -523,6 +560,7 @@ async function choose(id) {
     await showRun();
     return scenarioMenu.open('scenarios');
   }
+  if (id === COURSES) return location.assign(CONTENTS);
   if (id === STORY) return startHere(guided);
   if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));
   if (id.startsWith('mission ')) return takeMission(guided, id.slice('mission '.length));
@@ -560,7 +598,7 @@ document.addEventListener('lab-error', (event) => {
     editor.show('', runs.shown().draft, false);
   } else editor.showError(/** @type {CustomEvent} */ (event).detail);
   for (const id of ['scenario', 'set-up', 'edit']) byId(id).removeAttribute('disabled');
-  void fetchTours(catalog).then(listScenarios);
+  void listScenarios();
 });
 receiveFiles({
   field: byId('file'),
@@ -589,6 +627,7 @@ byId('explore').addEventListener('click', () => {
   /** @type {HTMLElement | null} */ (shown().querySelector(':scope > .guide .guide-head button'))?.click();
 });
 byId('scenario').addEventListener('focus', autosave.refresh);
+byId('scenario').addEventListener('focus', () => void listTours());
 byId('protocol-name').addEventListener('click', () => byId('scenario').click());
 for (const [id, by] of /** @type {const} */ ([
   ['previous', -1],
@@ -596,16 +635,24 @@ for (const [id, by] of /** @type {const} */ ([
 ]))
   byId(id).addEventListener('click', () => void choose(scenarioMenu.neighbour(by)));
 
+document.addEventListener('lab-framechange', () => dropAddressIfChanged(guided));
 const showBranchOf = followBranches(runs.shown);
 // Back and Forward go through the runs and branches that were shown. A closed run is reopened from its address.
 window.addEventListener('popstate', ({ state }) => {
+  if (isGuideAddress(location.hash)) {
+    const address = location.hash;
+    const open = [runs.shown(), ...runs.others()].find(({ id }) => id === state?.run);
+    const isOpen = open?.element.dataset['address'] === address && switchTo(state.run) && showBranchOf(state);
+    if (!isOpen) void openAddress(guided);
+    return;
+  }
   if (state?.run === undefined || (switchTo(state.run) && showBranchOf(state))) return;
   autosave.leave();
   location.reload();
 });
 document.addEventListener('lab-address', (event) => {
   // The address belongs to an open run, which its element would otherwise reopen.
-  if (history.state?.run === runs.shown().id) event.preventDefault();
+  if (history.state?.run === runs.shown().id || isGuideAddress(location.hash)) event.preventDefault();
   else if (isLink(location.hash) || NAMED.test(location.hash)) {
     // A link that is pasted into the address bar opens as another run: the shown one stays open behind it.
     event.preventDefault();

@@ -3,6 +3,7 @@
  */
 
 import { descriptionOf } from '../text/about.js';
+import { lessonNumber } from '../text/lessons.js';
 import { starWords } from '../text/missions.js';
 
 /** @typedef {import('../engine/messages.js').Mission} Mission */
@@ -110,12 +111,12 @@ function rankOf({ id, words: shown, search: rest, rules = '' }, text, words) {
  * @param {number} [done] - the number of completed chapters
  * @returns {Entry}
  */
-export function tourEntry({ id, title, level, minutes, chapters }, done = 0) {
+export function tourEntry({ id, title, level, minutes, course, about, chapters }, done = 0) {
   const progress = done === 0 ? '' : done >= chapters.length ? ' · done' : ` · ${done} of ${chapters.length} done`;
   return {
     id: `tour ${id}`,
-    words: `${LEVELS[level]} ${title} · ${minutes} min${progress}`,
-    search: `${level} ${chapters.map(({ text }) => text).join(' ')}`,
+    words: `${course === '' ? LEVELS[level] : `${lessonNumber({ id })}.`} ${title} · ${minutes} min${progress}`,
+    search: `${level} ${about} ${chapters.map(({ text }) => text).join(' ')}`,
   };
 }
 
@@ -160,7 +161,7 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
     about: descriptionOf(text),
     rules: verdict.includes('fixed') ? repairs.join(' ') : '',
     tours: tours
-      .filter(({ chapters }) => chapters.some(({ scenario }) => scenario === id))
+      .filter(({ covers, chapters }) => covers === id || chapters.some(({ scenario }) => scenario === id))
       .map((tour) => `tour ${tour.id}`),
   };
 }

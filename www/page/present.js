@@ -1,6 +1,7 @@
 /**
  * Presentation mode: the run as slides, in large type and without tools. Page Down and Page Up, which presentation
- * remotes send, step through the tour if one is showing, otherwise through the key moments.
+ * remotes send, step through the tour if one is showing, otherwise through the key moments. A question waits for the
+ * presenter, who can mark the class's answer with its number.
  */
 
 import { controlOf } from '../element/keys.js';
@@ -10,6 +11,9 @@ import { openNotes } from './notes.js';
 
 /** @type {Record<string, 1 | -1>} */
 const STEPS = { PageDown: 1, PageUp: -1 };
+/** In a tour these turn the slide too, so that its text stays with its table. @type {Record<string, 1 | -1>} */
+const TOUR_STEPS = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
+const TOUR = ':scope > .guide:not(.mission)';
 
 /** Ends the presentation. @type {(() => void) | null} */
 let end = null;
@@ -65,11 +69,14 @@ export function present(shown, notify, restart) {
     const [field] = event.composedPath();
     const isTyped = field instanceof Element && controlOf(field) === 'text';
     if (isTyped || event.ctrlKey || event.altKey || event.metaKey) return;
-    const by = STEPS[event.key];
+    const guide = shown().querySelector(TOUR);
+    const by = STEPS[event.key] ?? (guide ? TOUR_STEPS[event.key] : undefined);
+    const choice = guide?.querySelector('.guide-question')?.querySelectorAll('button')[Number(event.key) - 1];
     if (event.key === 'Escape') end?.();
     else if (event.key === 'b') document.documentElement.toggleAttribute('data-blank');
     else if (event.key === 'Home') restart();
     else if (event.key === 'n') showNotes();
+    else if (choice) choice.click();
     else if (by !== undefined) void turnSlide(shown(), by);
     else return;
     event.preventDefault();
@@ -88,7 +95,7 @@ export function present(shown, notify, restart) {
 
 /** @param {ConsensusLab} element @param {1 | -1} by */
 async function turnSlide(element, by) {
-  const guide = element.querySelector(':scope > .guide:not(.mission)');
+  const guide = element.querySelector(TOUR);
   if (guide) {
     const button = guide.querySelector(by > 0 ? '.guide-go' : '.guide-back');
     // The last slide stays, instead of opening the next tour.

@@ -3,6 +3,8 @@
  * branches and actions, until it is shown again or discarded.
  */
 
+import { STAGING } from '../element/question.js';
+
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 
 /**
@@ -39,6 +41,8 @@ const NODES_KEPT_MAX = 8;
 const REFLECTED = [
   'data-file',
   'data-guided',
+  'data-address',
+  ...STAGING,
   'ready',
   'paused',
   'failed',

@@ -11,7 +11,7 @@ import { toSlides } from '../text/slides.js';
 import { cellsOf } from '../text/tables.js';
 import { fetchCss } from '../view/css.js';
 import { h } from '../view/dom.js';
-import { openEmbed } from './embed.js';
+import { openEmbed, openMissionEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
 import { overTimeCells } from './over-time-cells.js';
 import { fillSlides } from './slides.js';
@@ -125,14 +125,16 @@ async function embed({ shown, scenario, copy }) {
   const element = shown();
   await element.pause();
   const lab = await element.ready;
-  const link = await element.toURL();
+  const address = element.dataset['address'];
+  const link = address ? new URL(address, location.href).href : await element.toURL();
+  if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(link, copy);
   const source = new URL('../element.js', location.href).href;
-  const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script };
+  const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script, tour: address?.slice(1) };
   const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
     const frame = from.frame({ frame: at });
     const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
     const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
-    return { frame: at, table, link: await linkAt(link, { frame: at, fingerprint }) };
+    return { frame: at, table, link: address ? link : await linkAt(link, { frame: at, fingerprint }) };
   };
   await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, recordAhead, copy });
 }
@@ -322,11 +324,12 @@ export function fillShare(container, page) {
       save(fileName(shown(), ending), new Blob([await make(shown())], { type: 'text/plain' }));
   const group = (/** @type {string} */ title, /** @type {HTMLElement[]} */ ...buttons) =>
     h('div', { role: 'group', 'aria-label': title }, h('h2', { text: title }), ...buttons);
-  container.replaceChildren(
+  const exports = h(
+    'details',
+    { open: container.querySelector('details')?.open },
+    h('summary', { text: 'Export' }),
     group(
-      'Share this moment',
-      Object.assign(entry('Copy link', page.copyLink), { id: 'share', className: 'main-button' }),
-      entry('Embed …', () => embed(page)),
+      'Copy the table',
       entry(
         'Markdown table',
         copied('the table as Markdown', () => markdown(shown())),
@@ -336,12 +339,7 @@ export function fillShare(container, page) {
         copied('the table as HTML', async () => toHtml((await momentOf(shown())).cells)),
       ),
     ),
-    group(
-      'Present',
-      slidesEntry(container, page),
-      entry('Print', () => window.print()),
-      entry('Present (p)', page.present),
-    ),
+    group('Slides and paper', slidesEntry(container, page), entry('Print', () => window.print())),
     group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
     group('Save the table over time', entry('SVG', svg(overTime)), entry('PNG', png(overTime))),
     group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),
@@ -368,6 +366,15 @@ export function fillShare(container, page) {
       entry('Log for ShiViz', () => saveExcerpt(page, 'shiviz.log', shiVizOf)),
       entry('Sequence diagram (Mermaid)', () => saveExcerpt(page, 'mmd', mermaidOf)),
     ),
+  );
+  container.replaceChildren(
+    group(
+      shown().dataset['address'] ? 'Share this card' : 'Share this moment',
+      Object.assign(entry('Copy link', page.copyLink), { id: 'share', className: 'main-button' }),
+      entry('Embed …', () => embed(page)),
+      entry('Present (p)', page.present),
+    ),
+    exports,
   );
 }
 

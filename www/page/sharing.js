@@ -16,11 +16,12 @@ const PORTRAIT_COLUMNS_MAX = 6;
  */
 export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, notify, openSlides, restart }) {
   async function copyLink() {
-    const url = await shown().toURL();
-    const others = (shown().status?.branches.length ?? 1) - 1;
+    const guide = shown().dataset['address'];
+    const url = guide ? new URL(guide, location.href).href : await shown().toURL();
+    const others = guide ? 0 : (shown().status?.branches.length ?? 1) - 1;
     const rest = others === 0 ? '' : ` It contains ${url.includes('#v4.') ? 'all branches' : 'only the shown branch'}.`;
     if (await copy(url)) {
-      notify(`Copied the link to this moment.${rest}`);
+      notify(guide ? 'Copied the link. It opens with this card.' : `Copied the link to this moment.${rest}`);
     } else {
       history.replaceState(history.state, '', url);
       notify(`Not copied: the browser denied access to the clipboard. The link is in the address bar.${rest}`);
@@ -36,9 +37,9 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
     menu.querySelector('button')?.focus();
   }
 
-  /** The URL for printouts. It names only the scenario, because a link to a frame is too long to type. */
+  /** The URL for printouts. It names only the tour or the scenario, because a link to a frame is too long to type. */
   function address() {
-    const id = scenario();
+    const id = shown().dataset['address']?.slice(1) ?? scenario();
     return `${location.origin}${location.pathname}${id ? `#${id}` : location.search}`;
   }
 

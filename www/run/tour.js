@@ -1,13 +1,12 @@
 /**
- * Tour logic, independent of the DOM: builds a chapter's script and runs its actions.
+ * Rule switches, as tours and the ladder make them: the script lines for a switch, and the replay with them.
  */
 
-import { holdsNow, stopTimeMs, toMoment, seekUntil } from './moment.js';
+import { toMoment } from './moment.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 
-/** @typedef {import('../engine/messages.js').Chapter} Chapter */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 
 /**
@@ -15,23 +14,6 @@ import { holdsNow, stopTimeMs, toMoment, seekUntil } from './moment.js';
  * @typedef {{do: 'act', line: string} | {do: 'replay', lines: string[], name: string} | {do: 'play', until: string}
  *   | {do: 'seek', at: string} | {do: 'view', view: string}} Turn
  */
-
-/** How long to wait for a condition past the current time, once the scenario has ended. */
-const CONDITION_TIMEOUT_MS = 60_000;
-
-/**
- * The script of a chapter. The scenario's expectations stay only if they show the failure that the chapter is about;
- * any others describe a run that the chapter's button is going to change.
- * @param {string} text - the scenario's script
- * @param {Pick<Chapter, 'rules'>} chapter
- */
-export function scriptOf(text, { rules }) {
-  const showsFailure = rules === '' && /^\s*verdict\s+broken/m.test(text);
-  const script = showsFailure ? text : text.replace(/^[ \t]*(expect|verdict)\s.*\n?/gm, '');
-  if (rules === '') return script;
-  const line = `rules      ${rules}`;
-  return /^\s*rules\s.*$/m.test(script) ? script.replace(/^\s*rules\s.*$/m, line) : `${script.trimEnd()}\n${line}\n`;
-}
 
 /**
  * The script lines that switch to a preset. Only rules that differ are switched.
@@ -107,47 +89,4 @@ export async function replayWith(lab, lines, name) {
   const { branch } = lab.status();
   if (branch !== 0) lab.rename(branch, name);
   await toMoment(lab, `${timeMs}ms`, new AbortController().signal);
-}
-
-/**
- * Runs a chapter's actions without animation.
- * @param {Lab} lab - positioned at the chapter's start
- * @param {Chapter} chapter
- * @param {AbortSignal} signal
- * @returns {Promise<boolean>} whether the chapter's `see` condition became true
- */
-export async function tryOut(lab, { tries, see }, signal) {
-  const enabled = lab.frame({ frame: 0 }).rules;
-  for (const line of tries) {
-    const turn = turnOf(line, lab.setup, enabled);
-    if (turn.do === 'act') await lab.act(turn.line);
-    else if (turn.do === 'replay') await replayWith(lab, turn.lines, turn.name);
-    else if (turn.do === 'seek') await toMoment(lab, turn.at, signal);
-    else if (turn.do === 'play') await playUntil(lab, turn.until, signal);
-  }
-  return runToCondition(lab, see, signal);
-}
-
-/** @param {Lab} lab @param {string} until @param {AbortSignal} signal */
-async function playUntil(lab, until, signal) {
-  if (stopTimeMs(lab, until) !== null) await toMoment(lab, until, signal);
-  else await seekUntil(lab, until, latestMs(lab), signal);
-}
-
-/**
- * Runs until a `see` condition holds or, for an `end` condition, checks it at the end.
- * @param {Lab} lab
- * @param {string} see
- * @param {AbortSignal} signal
- */
-export async function runToCondition(lab, see, signal) {
-  const atEnd = /^end (.+)$/.exec(see)?.[1];
-  if (atEnd === undefined) return seekUntil(lab, see, latestMs(lab), signal);
-  await toMoment(lab, 'end', signal);
-  return holdsNow(lab, atEnd);
-}
-
-/** @param {Lab} lab */
-function latestMs(lab) {
-  return Math.max(lab.setup.endMs ?? 0, lab.status().timeMs + CONDITION_TIMEOUT_MS);
 }

@@ -2,7 +2,7 @@
  * The card that guides the user through a run, shared by the first steps, tours and missions.
  */
 
-import { h, once, setText } from './dom.js';
+import { h, once, setAttribute, setText, show } from './dom.js';
 import { termClass } from './parts/chip.js';
 
 /** `**bold**`, and a term's number, which gets the term's colour. */
@@ -14,23 +14,27 @@ const EMPHASIS = /\*\*(.+?)\*\*|\b([Tt]erm (\d+))\b/g;
  * @param {string} [endWords] - the label of the button that closes it
  */
 export function guideCard(label, endWords = 'Explore freely') {
+  const course = h('a', { class: 'guide-course', title: 'Contents of the course', hidden: true });
   const count = h('span');
   const progress = h('span', { class: 'guide-progress', 'aria-hidden': true });
   const end = h('button', { type: 'button', class: 'plain', text: endWords });
   const title = h('p', { class: 'guide-title' });
   const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
   const buttons = h('p', { class: 'guide-buttons' });
-  const head = h('p', { class: 'guide-head' }, count, progress, end);
+  const head = h('p', { class: 'guide-head' }, course, count, progress, end);
   const container = h('section', { class: 'guide', slot: 'guide', 'aria-label': label }, head, title, text, buttons);
-  return { container, count, progress, end, title, text, buttons };
+  return { container, course, count, progress, end, title, text, buttons };
 }
 
 /**
- * @param {Pick<ReturnType<typeof guideCard>, 'count' | 'progress' | 'title' | 'text'>} card
- * @param {{count: string, title: string, text: string, at?: number, parts?: string[]}} content - `parts` has a letter
- *   for each step, or an empty string for a plain bar
+ * @param {Pick<ReturnType<typeof guideCard>, 'course' | 'count' | 'progress' | 'title' | 'text'>} card
+ * @param {{count: string, title: string, text: string, at?: number, parts?: string[], course?: {text: string,
+ *   href: string}}} content - `parts` has a letter for each step, or an empty string for a plain bar
  */
-export function drawGuide(card, { count, title, text, at = 0, parts = [] }) {
+export function drawGuide(card, { count, title, text, at = 0, parts = [], course }) {
+  setText(card.course, course?.text ?? '');
+  setAttribute(card.course, 'href', course?.href);
+  show(card.course, course !== undefined);
   setText(card.count, count);
   setText(card.title, title);
   once(card.text, text, () => card.text.replaceChildren(...emphasised(text)));

@@ -9,6 +9,7 @@ import { readText } from './files.mjs';
 import { allTours } from './tours.mjs';
 import { columnsAt } from '../../www/element/columns.js';
 import { FIRST_STEPS, STORY } from '../../www/page/catalog.js';
+import { lessonHead } from '../../www/text/lessons.js';
 
 /** The maximum number of events before the prerendered frame. */
 const EVENTS_MAX = 1000;
@@ -38,7 +39,9 @@ export async function openingHtml(folder) {
  * @param {import('../../www/engine/messages.js').Frame} frame
  */
 function pageOf(setup, frame) {
-  const { chapters } = firstTour();
+  const tour = firstTour();
+  const { chapters } = tour;
+  const { course, count } = lessonHead(tour, `1 of ${chapters.length}`, 'course.html');
   const [step] = chapters;
   const columns = columnsAt(setup, frame, step?.columns);
   const heads = ['Node', ...columns.map((index) => setup.columns[index]?.title ?? '')];
@@ -49,7 +52,7 @@ function pageOf(setup, frame) {
   return [
     '<div class="opening">',
     `<h2>${escaped(setup.title)}</h2>`,
-    `<div class="guide"><p class="guide-head"><span>Tour · 1 of ${chapters.length}</span></p>`,
+    `<div class="guide"><p class="guide-head"><a class="guide-course" href="${course.href}">${course.text}</a><span>${count}</span></p>`,
     `<p class="guide-title">${escaped(step?.title ?? '')}</p>`,
     `<p class="guide-text">${escaped(step?.text ?? '').replace(/\*\*(.+?)\*\*/g, '<b>$1</b>')}</p>`,
     `<p class="guide-buttons"><button type="button" class="guide-go">${escaped(step?.button ?? '')}</button></p></div>`,

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
 import { TO_PKG, bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } from './bundler.mjs';
+import { courseHtml } from './course.mjs';
 import { PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
 import { gathered } from './gathered.mjs';
@@ -13,6 +14,7 @@ import { firstTour, openingHtml } from './opening.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 
 const PAGE = path.join(PKG, 'page');
+const CONTENTS_INPUTS = ['pkg/tours.json', 'pkg/missions.json', 'docs/SUMMARY.md'].map((name) => path.join(ROOT, name));
 const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
 
 /**
@@ -53,7 +55,7 @@ const CHUNKS = {
     'page/present.js',
     'page/progress.js',
     'page/share.js',
-    'run/tour.js',
+    'run/chapter.js',
   ],
   diagrams: ['element/diagrams.js'],
   editor: ['engine/editor.js'],
@@ -62,7 +64,7 @@ const BASES = { extras: 'run', diagrams: 'run', editor: 'run' };
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));
-  const inputs = [...bundleInputs(), SCENARIOS, path.join(PKG, 'tours.json'), moduleOf(OPENING)];
+  const inputs = [...bundleInputs(), SCENARIOS, ...CONTENTS_INPUTS, moduleOf(OPENING)];
   if (isUpToDate([path.join(PAGE, 'index.html'), ...libraries], inputs)) return;
   await ensureNodeModules();
   await buildFonts();
@@ -113,12 +115,15 @@ async function bundlePage() {
   });
   const html = readText(path.join(WWW, 'index.html'));
   const links = preloads.map((file) => `  <link rel="modulepreload" href="${file}">\n`).join('');
-  writeFileSync(
-    path.join(PAGE, 'page.css'),
-    readText(path.join(WWW, 'page', 'page.css'))
-      .replace(/@import url\("(.+)"\);/g, (_, file) => readText(path.join(WWW, 'page', file)))
-      .replace(TO_PKG, '../'),
-  );
+  for (const name of ['page.css', 'course.css'])
+    writeFileSync(
+      path.join(PAGE, name),
+      readText(path.join(WWW, 'page', name))
+        .replace(/@import url\("(.+)"\);/g, (_, file) => readText(path.join(WWW, 'page', file)))
+        .replace(TO_PKG, '../'),
+    );
+  await bundle({ entryPoints: [path.join(WWW, 'page', 'course.js')], outdir: PAGE });
+  writeFileSync(path.join(PAGE, 'course.html'), courseHtml());
   // The licences must be distributed with the code.
   copyFileSync(path.join(ROOT, 'node_modules', 'idb-keyval', 'LICENCE'), path.join(PAGE, 'LICENCE-idb-keyval'));
   copyFileSync(

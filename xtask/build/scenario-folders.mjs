@@ -5,8 +5,8 @@ import path from 'node:path';
 import { ROOT } from '../shell.mjs';
 
 export const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
-/** These come first. Any other folder with a GROUPS file follows in alphabetical order. */
-const FIRST = ['raft', 'watercraft', 'itchain', 'pocket'];
+/** These come first, beginning with what courses teach. Any other folder with a GROUPS file follows in alphabetical order. */
+const FIRST = ['raft', 'paxos', '2pc', 'vr', 'watercraft', 'itchain', 'pocket'];
 
 export function protocolFolders() {
   const found = readdirSync(SCENARIOS).filter((name) => existsSync(path.join(SCENARIOS, name, 'GROUPS')));

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { readText } from './files.mjs';
 import { listMissions } from './missions.mjs';
 import { ROOT } from '../shell.mjs';
+import { protocolFolders } from './scenario-folders.mjs';
 import { listTours } from './tours.mjs';
 
 const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
@@ -42,8 +43,10 @@ function withGroups(folder, scenarios) {
 /** All scenarios of the library. */
 export function allScenarios() {
   const folders = existsSync(SCENARIOS) ? readdirSync(SCENARIOS, { withFileTypes: true }) : [];
+  const order = protocolFolders();
   return folders
     .filter((entry) => entry.isDirectory())
+    .sort((one, other) => order.indexOf(one.name) - order.indexOf(other.name))
     .flatMap(({ name: folder }) =>
       withGroups(
         folder,

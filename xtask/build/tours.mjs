@@ -1,14 +1,25 @@
 // Reads the tours in tests/scenarios/<protocol>/*.tour and writes pkg/tours.json. tests/unit/tours.test.mjs plays them.
 //
 //   tour      One vote each             # then level first | regular | deep, minutes N, next ID
+//   course    Raft                      # optional: makes it a lesson, with the number that its file's name begins with
+//   about     What a lesson teaches.    # for the contents page, as is the next line
+//   handbook  raft-elections.md         # one or more chapters in docs/handbook
+//   covers    raft/fig-8                # optional: a scenario that tells the same story with other nodes
+//   formerly  raft/7-unfair-networks    # optional: an earlier id, which keeps opening
+//   edition   2                         # raise it when the chapters change so much that stored progress is wrong
+//
 //   chapter   raft/r-vote-once
 //   at        failure                   # or 4.2s, end, frame 12, when CONDITION
 //   rules     ladder A8                 # optional: replaces the scenario's rules
 //   part      d                         # optional: a letter in place of the progress bar
 //   columns   role term voted_for       # optional: the columns that the text is about
+//   hide      terms                     # optional: for a run that has no terms or commits yet
 //   title     Two leaders in one term
 //   text      What the reader sees, and why it matters. **Bold** marks a new term.
 //   check     role a b is leader; earlier a crashes    # what that text claims, for the test
+//   ask       Who will win?             # optional: a question about what the button will show
+//   right     Michel | role Michel is leader
+//   wrong     Aïcha’s log [Aïcha log] | log Aïcha is x=1 | Why that is wrong.
 //   button    Crash s1                  # optional where the first `try` names the action
 //   try       rule vote_once on         # a script line, or ladder A5, play until …, seek 4s, view messages
 //   see       end role Michel is leader # what is true afterwards; with `end`, at the end of the run
@@ -18,6 +29,9 @@
 //
 // Each text has a `check` line. Its conditions are search queries, and must be true at the frame where the text is
 // shown. `earlier` and `never` look at the frames up to that one, `later` at those after it, and `end` at the last.
+// An answer has conditions too, which after the button must all be true for the right one, and not for a wrong one. In
+// their place it may have a `rule` or `ladder` line: only the right one may prevent the failure. The reader can also pick
+// an answer by clicking the node that it names, or the cell in its brackets.
 // Without `result` and `say`, the button leads straight to the next chapter. Such chapters share a run, and the card
 // moves between them as the reader moves through it.
 //
@@ -31,14 +45,16 @@ import { readText, writeList } from './files.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').Tour} Tour */
 /** @typedef {import('../../www/engine/messages.js').Chapter} Chapter */
-/** @typedef {{text?: string[], say?: string[]}} Checks */
+/** @typedef {{text?: string[], say?: string[], choices?: string[][]}} Checks */
 
 const LIST = path.join(ROOT, 'pkg', 'tours.json');
 
-const OF_TOUR = ['tour', 'level', 'minutes', 'next'];
+const OF_TOUR = ['tour', 'level', 'minutes', 'next', 'course', 'about', 'handbook', 'covers', 'formerly', 'edition'];
+const NO_LESSON = { course: '', about: '', handbook: '', covers: '', formerly: '' };
 const LEVELS = ['first', 'regular', 'deep'];
-const OF_CHAPTER = ['at', 'rules', 'part', 'columns', 'title', 'text', 'button', 'see', 'result', 'say'];
-const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries'>} */ (
+const OF_CHAPTER = 'at rules part columns hide title text ask button see result say'.split(' ');
+const REPEATABLE = ['try', 'wrong'];
+const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'choices'>} */ (
   Object.fromEntries(OF_CHAPTER.map((word) => [word, '']))
 );
 
@@ -85,34 +101,56 @@ function entriesOf(id, text) {
  */
 export function readTour(id, text) {
   /** @type {Tour} */
-  const tour = { id, title: '', level: 'first', minutes: 0, next: '', chapters: [] };
+  const tour = { id, title: '', level: 'first', minutes: 0, next: '', edition: 1, chapters: [], ...NO_LESSON };
   /** The keywords of the current chapter, or of the tour's head. A second one would replace the first. */
   const seen = new Set();
   for (const entry of entriesOf(id, text)) {
     const { word, value } = entry;
     const chapter = tour.chapters.at(-1);
-    const known = chapter ? [...OF_CHAPTER, 'try', 'check'] : OF_TOUR;
+    const known = chapter ? [...OF_CHAPTER, 'try', 'check', 'right', 'wrong'] : OF_TOUR;
     if (word !== 'chapter' && !known.includes(word)) throw invalid(id, entry, 'Unknown keyword');
     if (value === '') throw invalid(id, entry, 'Missing value');
     const checked = chapter?.say ? 'say' : 'text';
     const key = word === 'check' ? `check of ${checked}` : word;
-    if (word !== 'try' && seen.has(key)) throw invalid(id, entry, 'Repeated keyword');
+    if (!REPEATABLE.includes(word) && seen.has(key)) throw invalid(id, entry, 'Repeated keyword');
     seen.add(key);
 
     if (word === 'chapter') {
-      tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [] });
+      tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [], choices: [] });
       seen.clear();
     } else if (!chapter) {
       Object.assign(tour, headField(id, entry));
     } else if (word === 'try') {
       chapter.tries.push(value);
+    } else if (word === 'right' || word === 'wrong') {
+      addChoice(id, entry, chapter);
+    } else if (word === 'hide' && value !== 'terms') {
+      throw invalid(id, entry, 'Expected “terms”');
     } else if (word === 'check') {
       CHECKS.set(chapter, { ...CHECKS.get(chapter), [checked]: value.split('; ') });
     } else {
       Object.assign(chapter, { [word]: value });
     }
   }
+  for (const { title, ask, choices, tries } of tour.chapters) {
+    const isWhole = ask !== '' && choices.length > 1 && choices.some(({ isRight }) => isRight) && tries.length > 0;
+    if ((ask !== '' || choices.length > 0) && !isWhole)
+      throw new Stop(`The question of “${title}” in the tour ${id} needs these lines: ask, right, wrong and try.`);
+  }
   return tour;
+}
+
+/** @param {string} id @param {Entry} entry @param {Chapter} chapter */
+function addChoice(id, entry, chapter) {
+  const isRight = entry.word === 'right';
+  const parts = entry.value.split(' | ');
+  if (parts.length !== (isRight ? 2 : 3))
+    throw invalid(id, entry, `Expected “answer | conditions${isRight ? '' : ' | why it is wrong'}”`);
+  const [answer = '', conditions = '', why = ''] = parts;
+  const [, label = answer, node, column] = /^(.+) \[(\S+) (\S+)\]$/.exec(answer) ?? [];
+  chapter.choices.push({ label, isRight, why, ...(node && column ? { cell: { node, column } } : {}) });
+  const checks = CHECKS.get(chapter);
+  CHECKS.set(chapter, { ...checks, choices: [...(checks?.choices ?? []), conditions.split('; ')] });
 }
 
 /** The field of a tour that a line above its first chapter sets. @param {string} id @param {Entry} entry */
@@ -120,9 +158,9 @@ function headField(id, entry) {
   const { word, value } = entry;
   if (word === 'tour') return { title: value };
   if (word === 'level' && !LEVELS.includes(value)) throw invalid(id, entry, `Expected one of ${LEVELS.join(', ')}`);
-  if (word !== 'minutes') return { [word]: value };
+  if (word !== 'minutes' && word !== 'edition') return { [word]: value };
   if (!/^\d+$/.test(value)) throw invalid(id, entry, 'Expected a whole number');
-  return { minutes: Number(value) };
+  return { [word]: Number(value) };
 }
 
 /** All tours, ordered by protocol and then by number. */

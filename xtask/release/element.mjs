@@ -33,7 +33,9 @@ export async function packageNames() {
     protocolsExports: Object.keys(list),
     coreKeys: modules.map(({ key }) => key),
     scriptWords: words,
-    tours: idsIn('tours.json'),
+    tours: packageJson('tours.json').flatMap((/** @type {{id: string, formerly?: string}} */ { id, formerly }) =>
+      formerly ? [id, formerly] : [id],
+    ),
     missions: idsIn('missions.json'),
     scenarios: idsIn('scenarios.json'),
   };

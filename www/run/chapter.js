@@ -1,0 +1,71 @@
+/**
+ * A chapter of a tour, independent of the DOM: builds its script and runs its actions.
+ */
+
+import { holdsNow, stopTimeMs, toMoment, seekUntil } from './moment.js';
+import { replayWith, turnOf } from './tour.js';
+
+/** @typedef {import('../engine/messages.js').Lab} Lab */
+/** @typedef {import('../engine/messages.js').Chapter} Chapter */
+
+/** How long to wait for a condition past the current time, once the scenario has ended. */
+const CONDITION_TIMEOUT_MS = 60_000;
+
+/**
+ * The script of a chapter. The scenario's expectations stay only if they show the failure that the chapter is about;
+ * any others describe a run that the chapter's button is going to change.
+ * @param {string} text - the scenario's script
+ * @param {Pick<Chapter, 'rules'>} chapter
+ * @param {string} [title] - replaces the scenario's title, which would give away how the run ends
+ */
+export function scriptOf(text, { rules }, title) {
+  const titled = title ? text.replace(/^title\s.*/m, () => `title      ${title}`) : text;
+  const showsFailure = rules === '' && /^\s*verdict\s+broken/m.test(text);
+  const script = showsFailure ? titled : titled.replace(/^[ \t]*(expect|verdict)\s.*\n?/gm, '');
+  if (rules === '') return script;
+  const line = `rules      ${rules}`;
+  return /^\s*rules\s.*$/m.test(script) ? script.replace(/^\s*rules\s.*$/m, line) : `${script.trimEnd()}\n${line}\n`;
+}
+
+/**
+ * Runs a chapter's actions without animation.
+ * @param {Lab} lab - positioned at the chapter's start
+ * @param {Chapter} chapter
+ * @param {AbortSignal} signal
+ * @returns {Promise<boolean>} whether the chapter's `see` condition became true
+ */
+export async function tryOut(lab, { tries, see }, signal) {
+  const enabled = lab.frame({ frame: 0 }).rules;
+  for (const line of tries) {
+    const turn = turnOf(line, lab.setup, enabled);
+    if (turn.do === 'act') await lab.act(turn.line);
+    else if (turn.do === 'replay') await replayWith(lab, turn.lines, turn.name);
+    else if (turn.do === 'seek') await toMoment(lab, turn.at, signal);
+    else if (turn.do === 'play') await playUntil(lab, turn.until, signal);
+  }
+  return runToCondition(lab, see, signal);
+}
+
+/** @param {Lab} lab @param {string} until @param {AbortSignal} signal */
+async function playUntil(lab, until, signal) {
+  if (stopTimeMs(lab, until) !== null) await toMoment(lab, until, signal);
+  else await seekUntil(lab, until, latestMs(lab), signal);
+}
+
+/**
+ * Runs until a `see` condition holds or, for an `end` condition, checks it at the end.
+ * @param {Lab} lab
+ * @param {string} see
+ * @param {AbortSignal} signal
+ */
+export async function runToCondition(lab, see, signal) {
+  const atEnd = /^end (.+)$/.exec(see)?.[1];
+  if (atEnd === undefined) return seekUntil(lab, see, latestMs(lab), signal);
+  await toMoment(lab, 'end', signal);
+  return holdsNow(lab, atEnd);
+}
+
+/** @param {Lab} lab */
+function latestMs(lab) {
+  return Math.max(lab.setup.endMs ?? 0, lab.status().timeMs + CONDITION_TIMEOUT_MS);
+}
