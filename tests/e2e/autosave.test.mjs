@@ -4,7 +4,19 @@
 import assert from 'node:assert/strict';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drop, early, storedRuns, textOf, until, untilHead, untilStoredRun, untilToast } from './lab.mjs';
+import {
+  ask,
+  choose,
+  drop,
+  early,
+  storedRuns,
+  textOf,
+  until,
+  untilHead,
+  untilStoredRun,
+  untilToast,
+  openExports,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -227,7 +239,7 @@ eachBrowser.main(
       };
       HTMLAnchorElement.prototype.click = () => undefined;
     });
-    await page.locator('#share-more').click();
+    await openExports(page);
     await page.locator('::-p-text(Run with all branches)').click();
     const text = await (await page.waitForFunction(() => window.downloaded)).jsonValue();
 
@@ -307,7 +319,7 @@ eachBrowser.slow(
     await untilStored(first);
     const second = await newTab(first, url + PAGE);
     assert.equal(await ask(second, ({ lab }) => lab.setup.title), 'First steps', 'the other tab’s run stays there');
-    await ask(second, (element) => element.seek(30).then(() => element.act('crash Zoé')));
+    await ask(second, (element) => element.seek(30).then(() => element.act('crash Tom')));
     const ofSecond = await standing(second);
     await second.reload();
     assert.deepEqual(await standing(second), ofSecond);

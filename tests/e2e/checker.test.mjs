@@ -157,5 +157,5 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   await settle(page);
   await tool(page, 'rules');
   await press(page, '[data-search^="durable_vote "] .toured button');
-  await page.waitForSelector('#lab .guide-head ::-p-text(One vote each · 1 of 4)');
+  await page.waitForSelector('#lab .guide-head ::-p-text(Lesson 4 · 1 of 7)');
 });

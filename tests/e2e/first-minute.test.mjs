@@ -82,7 +82,7 @@ eachBrowser(
     assert.equal(found.title, 'First steps');
     assert.match(found.sentence ?? '', /^Raft lets several computers, .* nobody leads yet\.$/);
     assert.deepEqual(found.heads.slice(0, 2), ['Node', 'Role']);
-    assert.deepEqual(found.nodes, ['Aïcha', 'Jean', 'Michel', 'Noé', 'Zoé']);
+    assert.deepEqual(found.nodes, ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom']);
     assert.equal(found.buttons, 0, 'a button without an effect is hidden');
   },
   { allowed: [/Blocked script execution/] },
@@ -94,29 +94,29 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   assert.deepEqual((await guide(page)).buttons, ['Watch an election']);
   await assertAccessible(page);
   await follow(page, 'Watch an election');
-  assert.match((await row(page, 'Aïcha')).join(), /candidate/);
-  assert.ok((await textsOf(page, '.marks .tick')).includes('Aïcha crashes'), 'the timeline shows what is to come');
+  assert.match((await row(page, 'Michel')).join(), /candidate/);
+  assert.ok((await textsOf(page, '.marks .tick')).includes('Michel crashes'), 'the timeline shows what is to come');
   await follow(page, 'Finish the election');
-  await follow(page, 'Commit a write');
-  assert.match((await row(page, 'Aïcha')).join(), /leader.*x=1/);
+  await follow(page, 'Send a write');
+  assert.match((await row(page, 'Michel')).join(), /leader.*x=1/);
   await page.click('.guide-back');
-  await follow(page, 'Commit a write');
+  await follow(page, 'Send a write');
   await follow(page, 'Crash the leader');
-  await follow(page, 'Elect a new leader');
-  assert.match((await row(page, 'Noé')).join(), /leader.*x=1/);
-  await follow(page, 'Bring Aïcha up to date');
-  assert.match((await row(page, 'Aïcha')).join(), /follower.*x=2/);
-  await follow(page, 'What if Jean had crashed too?');
-  assert.match((await row(page, 'Noé')).join(), /leader/);
+  await follow(page, 'Just show me');
+  assert.match((await row(page, 'Inès')).join(), /leader.*x=1/);
+  await follow(page, 'Restart Michel');
+  assert.match((await row(page, 'Michel')).join(), /follower.*x=2/);
+  await follow(page, 'What if two crash?');
+  assert.match((await row(page, 'Inès')).join(), /leader/);
   assert.equal(await ask(page, (element) => element.status?.branches.length), 2);
-  assert.deepEqual((await guide(page)).buttons, ['Back', 'Play with this cluster', 'All tours', 'Next tour']);
+  assert.deepEqual((await guide(page)).buttons, ['Back', 'Play with this cluster', 'Contents', 'Next lesson']);
   // Moving the slider shows the text for that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
   await page.click('#explore');
   assert.equal(await page.$('#lab > [slot="guide"]'), null);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try:last-child')?.checkVisibility());
-  assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Aïcha', 'Split 3 | 2']);
+  assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Michel', 'Split 3 | 2']);
 });
 
 for (const [width, height] of [
@@ -134,7 +134,7 @@ for (const [width, height] of [
       assert.equal(await textOf(page, '.play'), 'Next event');
       assert.doesNotMatch(await textOf(page, '.lab'), /step 0 of 0/);
       await follow(page, 'Watch an election');
-      assert.match((await row(page, 'Aïcha')).join(), /candidate/);
+      assert.match((await row(page, 'Michel')).join(), /candidate/);
       assert.ok(await ask(page, (element) => element.paused));
       // Four requests leave at 5.93 s and take over 200 ms. They are drawn, and stay where they are.
       const [sent, later] = await ask(page, async (element) => {
@@ -246,7 +246,7 @@ eachBrowser(
 eachBrowser('the story stops once the user changes the run', async ({ open }) => {
   const page = await open(PAGE);
   await ask(page, async (element) => {
-    await element.act('partition Aïcha Jean | Michel Noé Zoé');
+    await element.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
     await element.seek('100%');
   });
   assert.match((await guide(page)).text, /^The script still writes/);

@@ -133,9 +133,11 @@ eachBrowser('a tour has at most 14 controls beside the nodes, until it is left',
 eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
   const page = await open(PAGE, { width: 390, height: 800 });
   await untilHead(page);
-  for (const share of ['0%', '40%', '70%', '100%']) {
+  for (const share of ['0%', '30%', '55%', '100%']) {
     await ask(page, (element, at) => element.seek(at), share);
-    assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play']), [], share);
+    // From its question on, the card takes the caption's place.
+    const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
+    assert.deepEqual(await outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.play']), [], share);
     assert.equal(await scrolls(page), false, share);
   }
   await assertAccessible(page);

@@ -61,8 +61,11 @@ eachBrowser.slow(
   'every page of the handbook fits a phone, and its links lead to existing pages and anchors',
   async ({ open, url }) => {
     const page = await open(`${BOOK}glossary.html`, { ...PHONE, before });
-    const scenarios = JSON.parse(readFileSync(new URL('../../pkg/scenarios.json', import.meta.url), 'utf8'));
-    const targets = new Set([`${url}/pkg/page/`, ...scenarios.map(({ id }) => `${url}/pkg/page/#${id}`)]);
+    const runs = ['scenarios', 'tours'].flatMap((list) =>
+      JSON.parse(readFileSync(new URL(`../../pkg/${list}.json`, import.meta.url), 'utf8')),
+    );
+    const places = ['', 'course.html', ...runs.map(({ id }) => `#${id}`)];
+    const targets = new Set(places.map((place) => `${url}/pkg/page/${place}`));
     const links = new Set();
     for (const { file } of chapters()) {
       const address = url + BOOK + addressOf(file);

@@ -248,9 +248,19 @@ export async function openChecker(page) {
   await page.locator('#find').click();
 }
 
+/** Opens the Share menu, and its part “Export”. @param {Page} page */
+export async function openExports(page) {
+  await page.locator('#share-more').click();
+  await page.waitForSelector('#share-menu:popover-open summary');
+  if (!(await page.$('#share-menu details[open]'))) await page.locator('#share-menu summary').click();
+}
+
 /** Selects a scenario by id in the page header; '' is the live cluster. @param {Page} page @param {string} id */
 export async function choose(page, id) {
   await untilHead(page);
+  // The tours and missions are fetched when the field gets the focus.
+  await page.$eval('#scenario', (field) => field.dispatchEvent(new Event('focus')));
+  await page.waitForSelector('#scenarios:not([aria-busy])');
   await page.$eval(
     '#scenario',
     (element, words) => {

@@ -26,7 +26,7 @@ async function openWith(open, properties, width) {
 const GO = '.guide-go[aria-disabled="false"]';
 
 eachBrowser.short('an element runs a tour and continues to the next, also on a phone', async ({ open }) => {
-  const page = await openWith(open, { tour: '4-one-vote-each' }, 360);
+  const page = await openWith(open, { tour: '4-one-vote-each/2' }, 360);
   const untilAt = (/** @type {string} */ words) =>
     page.waitForFunction(
       (wanted, go) => {
@@ -37,7 +37,7 @@ eachBrowser.short('an element runs a tour and continues to the next, also on a p
       words,
       GO,
     );
-  await untilAt('Michel and Jean-Pierre start');
+  await untilAt('Aïcha voted twice');
   await assertAccessible(page, 'consensus-lab');
   const isApart = await ask(page, ({ shadowRoot }) => {
     const [walks, tabs] = ['.walks', '.view-tabs'].map((part) =>
@@ -50,16 +50,16 @@ eachBrowser.short('an element runs a tour and continues to the next, also on a p
   await untilAt('Aïcha refuses the second');
   assert.equal(await ask(page, (element) => element.branch), 1);
   await press(page, GO);
-  await untilAt('2 of 4');
-  assert.match(await focused(page), /^button: Replay with the fix/, 'Enter would continue');
-  for (const place of ['3 of 4', '4 of 4']) {
+  await untilAt('3 of 7');
+  assert.match(await focused(page), /^button: Crash Aïcha/, 'Enter would continue');
+  for (const place of ['4 of 7', '5 of 7', '6 of 7', '7 of 7']) {
     await press(page, '.guide-skip');
     await untilAt(place);
   }
   await press(page, GO);
-  await untilAt('Next tour');
+  await untilAt('Next lesson');
   await press(page, GO);
-  await untilAt('1 of 4');
+  await untilAt('1 of 8');
   assert.equal(await ask(page, (element) => element.getAttribute('tour')), 'raft/5-yesterdays-leader');
 });
 
@@ -113,20 +113,20 @@ const untilTitled = (page, title) =>
 
 eachBrowser('a tour’s card follows a reader who moves through the run without its button', async ({ open }) => {
   const page = await openWith(open, { tour: '7-figure-8' });
-  await untilTitled(page, 'An entry reaches only two nodes');
+  await untilTitled(page, 'An entry on two nodes');
   const start = await ask(page, (element) => element.frame);
   await ask(page, async (element) => {
     await element.lab.advance({ untilMs: 7900, eventsMax: 1000 });
     await element.seek(element.lab.frameAt(7900, 'all'));
   });
-  await untilTitled(page, 'An old entry reaches a majority');
+  await untilTitled(page, 'An old entry on a majority');
   await page.$eval('consensus-lab', (element, frame) => element.seek(frame), start);
-  await untilTitled(page, 'An entry reaches only two nodes');
+  await untilTitled(page, 'An entry on two nodes');
 });
 
 eachBrowser('a tour’s card describes a fix only while its branch is shown', async ({ open }) => {
-  const page = await openWith(open, { tour: '3-why-more-than-half' });
-  const [problem, fix] = ['An isolated leader confirms a write', 'The client has to wait for a majority'];
+  const page = await openWith(open, { tour: '3-why-more-than-half/4' });
+  const [problem, fix] = ['A confirmed write has vanished', 'The client has to wait'];
   await untilTitled(page, problem);
   // The fix is replayed to the chapter's moment, wherever the reader has gone.
   await ask(page, (element) => element.seek(0));
@@ -138,6 +138,6 @@ eachBrowser('a tour’s card describes a fix only while its branch is shown', as
   await untilTitled(page, fix);
   assert.deepEqual(
     await ask(page, ({ status }) => [status.branch, status.branches.length, status.timeMs]),
-    [1, 2, 2000],
+    [1, 2, 4020],
   );
 });

@@ -99,8 +99,8 @@ eachBrowser.slow(
         };
       });
     assert.deepEqual(
-      (await look()).groups.filter((title) => !title?.startsWith('Tours: ')),
-      ['Missions'],
+      (await look()).groups.map((title) => title?.split(':')[0]),
+      ['Course', 'Course', 'Course', 'Tours', 'Tours', 'Tours', 'Tours', 'Missions'],
     );
     await page.keyboard.press('ArrowRight');
     const all = await look();
@@ -114,10 +114,10 @@ eachBrowser.slow(
     await page.keyboard.type('leader zebra');
     assert.equal((await look()).options.length, 0, 'no title has these words');
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
-    await page.keyboard.type('log_length outdated');
+    await page.keyboard.type('vote_once same term');
     const few = await look();
-    assert.deepEqual(few.options, [few.active, '●○○ Build Raft, rule by rule · 15 min'], 'the hit, and its tour');
-    assert.equal(few.active, '✗ a-s12 · A node with an outdated log wins the election');
+    assert.deepEqual(few.options, [few.active, '4. One vote each · 7 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ r-vote-once · Two candidates win the same term');
     assert.match(few.count, /^2 of \d+ scenarios/);
     // Previewing an entry does not select it.
     await page.keyboard.press('Escape');

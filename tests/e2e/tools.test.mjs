@@ -8,6 +8,7 @@ import {
   choose,
   drawn,
   explore,
+  openExports,
   press,
   runOn,
   settle,
@@ -43,29 +44,30 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
   const go = '.guide[aria-label="Tour"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
-  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre start/);
-  assert.equal(await ask(page, (element) => element.outcome?.standing), 'broken');
+  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre have timed/);
   await assertAccessible(page);
+  await page.locator(go).click();
+  await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
+  assert.ok(await ask(page, (element) => element.hasAttribute('failed')));
   await page.locator(go).click();
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Next');
   assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Aïcha refuses the second/);
   assert.equal(await ask(page, (element) => element.branch), 1, 'the original run is kept as a branch');
+  assert.equal(await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.branched')?.checkVisibility()), false);
   await page.locator(go).click();
-  await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('2 of 4'));
-  await page.waitForSelector(go);
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(3 of 7)');
+  await page.waitForSelector(`#lab ${go}`);
   assert.ok(await page.$eval(go, (button) => button === document.activeElement), 'Enter would continue');
   await page.locator('.guide-back').click();
-  await page.waitForFunction(() => document.querySelector('.guide-head span')?.textContent?.endsWith('1 of 4'));
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of 7)');
   await page.locator('#scenario').click();
   assert.match(
     await page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? ''),
-    /1 of 4 done/,
+    /2 of 7 done/,
   );
   await page.keyboard.press('Escape');
-  for (const place of ['2 of 4', '3 of 4', '4 of 4']) {
-    await page.locator('#lab .guide-skip[aria-disabled="false"]').click();
-    await page.waitForSelector(`#lab .guide-head ::-p-text(${place})`);
-  }
+  await page.evaluate(() => location.assign('#raft/4-one-vote-each/7'));
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
   await page.locator(`#lab ${go}`).click();
   await page.locator('#lab .guide button:not([hidden])::-p-text(Play with this cluster)').click();
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
@@ -94,16 +96,16 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   await pressIn('Hint');
   await pressIn('Next hint (2 of 3)');
   await pressIn('Next hint (3 of 3)');
-  assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with a timeout at Aïcha.');
+  assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with a timeout at Michel.');
   await assertAccessible(page, '.mission');
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'nothing overflows');
   const lines = [
-    'force no_leader at Aïcha',
-    'deliver RequestVote Aïcha -> Jean',
-    'deliver RequestVoteResponse Jean -> Aïcha',
     'force no_leader at Michel',
-    'deliver RequestVote Michel -> Jean',
-    'deliver RequestVoteResponse Jean -> Michel',
+    'deliver RequestVote Michel -> Jean-Pierre',
+    'deliver RequestVoteResponse Jean-Pierre -> Michel',
+    'force no_leader at Aïcha',
+    'deliver RequestVote Aïcha -> Jean-Pierre',
+    'deliver RequestVoteResponse Jean-Pierre -> Aïcha',
   ];
   for (const [index, line] of lines.entries()) {
     // The panel with the choices opens automatically.
@@ -423,7 +425,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
       words,
     );
   };
-  await page.locator('#share-more').click();
+  await openExports(page);
   await inMenu('Slides');
   await page.waitForSelector('#share-menu form');
   await assertAccessible(page);
@@ -435,7 +437,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
   const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
   assert.equal(await ask(page, (element) => element.frame), 13, 'the position is unchanged');
   assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
-  await page.locator('#share-more').click();
+  await openExports(page);
   await page.locator('#share-menu ::-p-text(PNG)').click();
   await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
   const exported = async (/** @type {string} */ part) => {
@@ -444,7 +446,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
       Object.defineProperty(navigator, 'clipboard', { value: { writeText }, configurable: true });
       Object.assign(window, { saved: null });
     });
-    await page.locator('#share-more').click();
+    await openExports(page);
     await page.locator(`#share-menu:popover-open ${part}`).click();
     await until(page, () => /** @type {any} */ (window).saved);
     return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));

@@ -43,7 +43,10 @@ test('every published address opens what it always has, and every address is pub
   const unlisted = current.filter((address) => !published.some((one) => one.address === address));
   assert.deepEqual(unlisted, [], 'add these to tests/fixture/addresses.txt');
   assert.ok(current.every(isGuideAddress));
-  assert.deepEqual(allScenarios().filter(({ id }) => isGuideAddress(`#${id}`)), []);
+  assert.deepEqual(
+    allScenarios().filter(({ id }) => isGuideAddress(`#${id}`)),
+    [],
+  );
 });
 
 test('a chapter is counted from 1, and one that does not exist is an error', () => {
@@ -95,7 +98,8 @@ function untaught(lessons, known = []) {
 }
 
 test('no course uses a word before it has taught it', () => {
-  for (const course of courses) assert.deepEqual(untaught(lessonsOf(course), course === 'Raft' ? [] : BASICS), [], course);
+  for (const course of courses)
+    assert.deepEqual(untaught(lessonsOf(course), course === 'Raft' ? [] : BASICS), [], course);
   const hasty = readTour('a/1-b', 'chapter a/c\ntext It votes in a quorum.\nchapter a/c\ntext A **vote** is a yes.');
   assert.deepEqual(untaught([hasty]), ['quorum', 'vote']);
 });

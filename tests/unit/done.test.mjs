@@ -9,8 +9,16 @@ const setItem = (/** @type {string} */ _, /** @type {string} */ text) => {
 Object.defineProperty(globalThis, 'localStorage', { value: { getItem: () => stored, setItem } });
 
 test('a chapter that was skipped is not done, and one that was tried twice counts once', () => {
-  for (const at of [3, 0, 3]) noteChapter('raft/4', at);
-  assert.deepEqual([chaptersDone('raft/4'), chaptersDone('raft/5')], [[3, 0], []]);
+  const [one, other] = ['raft/4', 'raft/5'].map((id) => ({ id, edition: 1 }));
+  for (const at of [3, 0, 3]) noteChapter(one, at);
+  assert.deepEqual([chaptersDone(one), chaptersDone(other)], [[3, 0], []]);
+});
+
+test('progress from an earlier release counts, unless the tour has a new edition', () => {
+  stored = '{"vr/1-views":[0,1],"raft/4":[2]}';
+  noteChapter({ id: 'raft/4', edition: 2 }, 0);
+  assert.deepEqual(chaptersDone({ id: 'vr/1-views', edition: 1 }), [0, 1]);
+  assert.deepEqual(chaptersDone({ id: 'raft/4', edition: 2 }), [0]);
 });
 
 test('a mission keeps its best score', () => {

@@ -37,7 +37,7 @@ test('twenty-two typical queries have the expected first hit', () => {
     ['raft/fig-8', 'raft/fig-8'],
     ['beginner', 'tour raft/1-first-steps'],
     ['tutorial', 'tour raft/1-first-steps'],
-    ['build raft', 'tour raft/2-build-raft-card-by-card'],
+    ['one node to three', 'tour raft/2-build-raft-card-by-card'],
     ['more than half', 'tour raft/3-why-more-than-half'],
     ['figure 8', 'raft/fig-8'],
     ['two against two', 'raft/story-two-two'],
@@ -66,7 +66,7 @@ test('the tour that covers the first hit ranks second, and is listed once', () =
     const ids = search(entries, query).map(({ id }) => id);
     const tour = tours.find(({ id }) => `tour ${id}` === ids[1]);
     assert.ok(
-      tour?.chapters.some(({ scenario }) => scenario === ids[0]),
+      tour?.covers === ids[0] || tour?.chapters.some(({ scenario }) => scenario === ids[0]),
       `${query}: ${ids}`,
     );
     assert.equal(new Set(ids).size, ids.length);

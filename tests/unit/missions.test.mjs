@@ -116,11 +116,11 @@ test('a forbidden action fails a mission, and each extra action costs a star', a
     return standing;
   };
   assert.deepEqual(await progressAfter(), { actions: 0, spoiled: '', isDone: false });
-  const [one, two] = ['force no_leader at Aïcha', 'deliver RequestVote Aïcha -> Jean'];
+  const [one, two] = ['force no_leader at Michel', 'deliver RequestVote Michel -> Jean-Pierre'];
   assert.deepEqual(await progressAfter(one, two), { actions: 2, spoiled: '', isDone: false });
-  assert.equal((await progressAfter(one, 'crash Jean')).spoiled, '“crash Jean” is not allowed here.');
-  const thrice = await progressAfter(one, 'force no_leader at Jean', 'force no_leader at Michel');
-  assert.match(thrice.spoiled, /^“force no_leader at Michel” is one too many: only 2 /);
+  assert.equal((await progressAfter(one, 'crash Jean-Pierre')).spoiled, '“crash Jean-Pierre” is not allowed here.');
+  const thrice = await progressAfter(one, 'force no_leader at Jean-Pierre', 'force no_leader at Aïcha');
+  assert.match(thrice.spoiled, /^“force no_leader at Aïcha” is one too many: only 2 /);
   assert.deepEqual(
     [5, 6, 7, 9, 10].map((actions) => starsFor(mission, actions)),
     [3, 3, 2, 2, 1],
@@ -140,7 +140,7 @@ test('the final message claims no more than the checker has proved', () => {
   assert.equal(words('raft/1-two-leaders', 8), 'Done with 8 actions. It can be done with 6.');
   assert.match(words('raft/4-stop-raft', 3), /^Done with 3 actions\. Two cuts leave three nodes/);
   const [mission] = missions;
-  assert.equal(mission && hintsOf(mission).at(-1), 'Begin with a timeout at Aïcha.');
+  assert.equal(mission && hintsOf(mission).at(-1), 'Begin with a timeout at Michel.');
 });
 
 test('a mission from the checker names its means in plain words', () => {

@@ -70,7 +70,9 @@ async function faultsOfAnswers(chapter, lab, open) {
   for (const [index, { label, isRight, cell }] of chapter.choices.entries()) {
     const conditions = CHECKS.get(chapter).choices[index];
     const other = isFix({ tries: conditions }) ? await open() : null;
-    const isTrue = other ? await prevents(conditions[0], chapter, other) : (await falseOf(lab, conditions)).length === 0;
+    const isTrue = other
+      ? await prevents(conditions[0], chapter, other)
+      : (await falseOf(lab, conditions)).length === 0;
     other?.dispose();
     if (isTrue !== isRight) faults.push(`the ${isRight ? 'right' : 'wrong'} answer “${label}” is ${isTrue}`);
     const isShown = cell && chapter.columns.split(' ').includes(cell.column);
@@ -159,8 +161,8 @@ test('an answer that the run contradicts is reported, whether it is a prediction
     faults.push(...(await faultsOfChapter(swapped, chapters[at + 1])));
   }
   assert.deepEqual(faults, [
-    'after the button, the wrong answer “Yes” is true',
-    'after the button, the right answer “No, it has voted” is false',
+    'after the button, the wrong answer “Vote again” is true',
+    'after the button, the right answer “Refuse” is false',
     'after the button, the right answer “Its log” is false',
     'after the button, the wrong answer “Its term and vote” is true',
   ]);
@@ -287,7 +289,9 @@ test('a chapter without text is followed by one in the same run', () => {
   for (const { id, chapters } of tours)
     for (const [at, { say, scenario, rules, tries }] of chapters.entries())
       assert.ok(
-        say !== '' || tries.length === 0 || (chapters[at + 1]?.scenario === scenario && chapters[at + 1].rules === rules),
+        say !== '' ||
+          tries.length === 0 ||
+          (chapters[at + 1]?.scenario === scenario && chapters[at + 1].rules === rules),
         `${id}, chapter ${at + 1}`,
       );
 });

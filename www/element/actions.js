@@ -102,8 +102,6 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
       },
       0,
     );
-    // A guide's card says what was replayed.
-    if (shown.isGuided) shown.branched = null;
     await exclusive(() => appendDifference({ lab, shown }));
     for (const line of lines) emitRules(line);
   }

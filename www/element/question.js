@@ -8,12 +8,17 @@ import { h, once, setAttribute, show } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
-/** @typedef {import('../engine/messages.js').Choice} Choice */
+/** @typedef {import('../engine/messages.js').TourChoice} Choice */
 /** The reader's answer to the question of chapter `at`; `choice` is null if they only watched. */
 /** @typedef {{at: number, choice: number | null}} Answer */
 
-/** The attributes by which style/lesson.css adapts the element to its card. */
-export const STAGING = ['data-lesson', 'data-asking', 'data-answered', 'data-termless'];
+/**
+ * The attributes by which style/lesson.css adapts the element to its card. `data-lesson` is "brief" if the card may take
+ * the caption's place.
+ */
+export const STAGING = ['data-lesson', 'data-asking', 'data-hide'];
+
+const PICKABLE = 'cursor: pointer; outline: 1.5px dashed var(--ink-3); outline-offset: -3px; border-radius: 8px';
 
 const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/lesson.css'));
 
@@ -74,10 +79,9 @@ export function createQuestion(element, { container, text, go }, onPick) {
 
     targets = isOpen && !isBusy ? choices.map((choice) => targetOf(element, choice)) : [];
     const marked = targets.filter(Boolean).join();
-    marks.replaceSync(marked && `${marked} { cursor: pointer; --pick: 1.5px dashed var(--ink-2); }`);
+    marks.replaceSync(marked && `:is(${marked}):not(.cluster-node) { ${PICKABLE} }`);
     setAttribute(element, 'data-asking', isOpen);
-    setAttribute(element, 'data-answered', verdict.hasChildNodes());
-    setAttribute(element, 'data-termless', hide === 'terms');
+    setAttribute(element, 'data-hide', hide || null);
     if (element.lab) void adopt(element, marks);
   };
 
@@ -97,17 +101,16 @@ function drawVerdict(host, choices, picked) {
     if (!right) host.replaceChildren();
     else if (!choice) host.replaceChildren(h('b', { text: 'The answer:' }), ` ${right.label}.`);
     else if (choice.isRight) host.replaceChildren(h('b', { class: 'is-right', text: 'Right:' }), ` ${right.label}.`);
-    else host.replaceChildren(h('b', { class: 'is-wrong', text: `Not “${choice.label}”.` }), ` ${choice.why}`);
+    else host.replaceChildren(h('b', { text: 'Not quite.' }), ` You chose “${choice.label}”. ${choice.why}`);
   });
 }
 
 /** A selector for the node or the cell that an answer names; '' if it names none. @param {ConsensusLab} element @param {Choice} choice */
 function targetOf({ lab }, { label, cell }) {
-  const rows = lab?.frame({ isTextOnly: true }).rows ?? [];
-  const index = rows.findIndex(({ name }) => name === (cell?.node ?? label));
-  if (index < 0) return '';
-  const row = `.state tbody > tr:nth-child(${index + 1})`;
-  if (!cell) return `${row} > th, .cluster-node[data-node="${rows[index]?.node}"]`;
+  const found = lab?.frame({ isTextOnly: true }).rows.find(({ name }) => name === (cell?.node ?? label));
+  if (!found) return '';
+  const row = `.state tr:has([data-node="${found.node}"])`;
+  if (!cell) return `${row} > th, .cluster-node[data-node="${found.node}"]`;
   return `${row} > .kind-${lab?.setup.columns.find(({ id }) => id === cell.column)?.kind}`;
 }
 

@@ -22,6 +22,8 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 /** The speed for a stretch in which little happens: to the end of a scenario, or longer than `FOLLOWED_MAX_MS`. */
 const FAST = 4;
 const FOLLOWED_MAX_MS = 6000;
+/** Below this width the table is narrow, as in listen.js. */
+const NARROW_PX = 480;
 const ALIVE = new AbortController().signal;
 
 /**
@@ -91,7 +93,7 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     drawQuestion: createQuestion(element, parts, (choice) => pick(card, choice)),
     ...parts,
   };
-  if (tour.course !== '') element.dataset['lesson'] = 'later';
+  if (tour.course !== '') element.dataset['lesson'] = 'brief';
   card.go.addEventListener('click', () => void press(card));
   card.back.addEventListener('click', () => turnTo(card, card.hasSeen ? card.at : card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
@@ -109,7 +111,7 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     if (since !== undefined) void compareWith(element, since);
     // Any command ends the opening state, in which no change is marked.
     else if (lab.status().timeMs > 0) void sendCommand(element, { do: 'redraw' });
-    void showColumns(element, chapter?.columns ?? '');
+    void showColumnsOf(card, at);
     card.isBusy = false;
     draw(card);
     /** @type {HTMLElement | null} */
@@ -126,6 +128,19 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
   // The element reports its own load errors.
   element.ready.then(begin, () => {});
   return card.container;
+}
+
+/**
+ * Shows a chapter's columns. A phone has room for about two, so it does without those that the picture shows too.
+ * @param {Card} card
+ * @param {number} at
+ */
+function showColumnsOf({ element, tour }, at) {
+  let ids = tour.chapters[at]?.columns.split(' ') ?? [];
+  const kindOf = (/** @type {string} */ id) => element.lab?.setup.columns.find((column) => column.id === id)?.kind;
+  if (element.clientWidth < NARROW_PX)
+    for (const kind of ['role', 'term']) if (ids.length > 2) ids = ids.filter((id) => kindOf(id) !== kind);
+  return showColumns(element, ids.join(' '));
 }
 
 /**
@@ -153,7 +168,7 @@ async function follow(card, lab) {
   if (!place || card.isBusy || card.element.lab !== lab) return;
   if (place.at !== card.at) {
     card.tried = 0;
-    void showColumns(card.element, tour.chapters[place.at]?.columns ?? '');
+    void showColumnsOf(card, place.at);
   }
   if (place.at !== card.at || place.hasSeen !== card.hasSeen) draw(Object.assign(card, place));
   const now = lab.status();
@@ -187,7 +202,10 @@ function draw(card, isStep = false) {
   const { tour, at, owner, element, go, more, isBusy, hasSeen, answer } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
-  owner.onProgress?.({ at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer }, isStep);
+  owner.onProgress?.(
+    { at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer },
+    isStep,
+  );
   const place = `${at + 1} of ${tour.chapters.length}`;
   drawGuide(card, {
     ...(isListed(card) ? lessonHead(tour, place, owner.contents) : { count: `${tour.title} · ${place}` }),
@@ -274,7 +292,7 @@ async function press(card) {
     // A chapter without a result text leads directly into the next one.
     if (chapter.say === '') card.at += 1;
     else card.hasSeen = true;
-    await showColumns(card.element, tour.chapters[card.at]?.columns ?? '');
+    await showColumnsOf(card, card.at);
   } finally {
     card.isBusy = false;
     draw(card, true);

@@ -50,7 +50,8 @@ export async function openChapter(host, options, signal) {
   const tour = await tourNamed(tours, wish.id);
   signal.throwIfAborted();
   const known = places.get(host);
-  const place = known?.named === options.tour ? known : { named: options.tour, at: chapterIndex(tour, wish.chapter), focus: null };
+  const place =
+    known?.named === options.tour ? known : { named: options.tour, at: chapterIndex(tour, wish.chapter), focus: null };
   places.set(host, { ...place, focus: null });
   const chapter = /** @type {Tour['chapters'][number]} */ (tour.chapters[place.at]);
   // A chapter's text only matches its own run, so ignore the attributes that would change it.

@@ -144,12 +144,12 @@
 
 /**
  * An answer that the reader can pick. `why` explains a wrong one. `cell` is the table's cell that stands for it.
- * @typedef {{label: string, isRight: boolean, why: string, cell?: {node: string, column: string}}} Choice
+ * @typedef {{label: string, isRight: boolean, why: string, cell?: {node: string, column: string}}} TourChoice
  */
 /**
  * A chapter of a tour; xtask/build/tours.mjs describes the fields.
  * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
- *   columns: string, hide: string, ask: string, choices: Choice[], tries: string[], see: string, result: string,
+ *   columns: string, hide: string, ask: string, choices: TourChoice[], tries: string[], see: string, result: string,
  *   say: string}} Chapter
  */
 /**

@@ -140,7 +140,12 @@ function showDialog(title, ...parts) {
 export function openMissionEmbed(link, copy) {
   const { snippet, buttons } = snippetParts(copy, () => {});
   snippet.value = `<iframe src="${escaped(link)}" title="A mission in the Consensus Lab" width="100%" height="720"></iframe>\n`;
-  showDialog('Embed this mission', h('p', { text: 'A mission needs the whole lab, so it is embedded as a frame.' }), snippet, buttons);
+  showDialog(
+    'Embed this mission',
+    h('p', { text: 'A mission needs the whole lab, so it is embedded as a frame.' }),
+    snippet,
+    buttons,
+  );
 }
 
 /** @param {Offer} offer */
@@ -210,5 +215,12 @@ export async function openEmbed(offer) {
       .catch((error) => setText(statusLine, messageOf(error)));
   });
   await drawNow();
-  showDialog(run.tour ? 'Embed this tour' : 'Embed this run', choices, snippet, hostingNote(run.source), buttons, preview);
+  showDialog(
+    run.tour ? 'Embed this tour' : 'Embed this run',
+    choices,
+    snippet,
+    hostingNote(run.source),
+    buttons,
+    preview,
+  );
 }

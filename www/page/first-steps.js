@@ -74,7 +74,6 @@ export function createFirstSteps(element, tour, page) {
   const state = { goal: null, isStopping: false, columns: '', answer: null, playsFrom: 0 };
   /** @type {Guide} */
   const guide = { element, tour, page, drawQuestion, ...state, ...storyOf(tour.chapters), ...parts };
-  element.dataset['lesson'] = 'first';
   guide.go.addEventListener('click', () => void next(guide));
   guide.back.addEventListener('click', () => void goBack(guide));
   guide.on.addEventListener('click', page.onNext);
@@ -135,6 +134,8 @@ function draw(guide, isStep = false) {
   show(go, !isOver || isPlaying);
   for (const button of [on, own, more]) show(button, isOver && !isPlaying);
   const shown = isPlaying ? guide.playsFrom : at;
+  // From its question on, the card needs more room.
+  element.dataset['lesson'] = steps.slice(0, shown + 1).some(({ ask }) => ask !== '') ? 'brief' : '';
   guide.drawQuestion({ chapters: tour.chapters, at: shown, hasSeen: false, answer, isBusy: isPlaying });
 }
 

@@ -220,7 +220,9 @@ async function showCard(page, run, tour, place) {
 export async function takeSlides(page, scenario) {
   if (page.shown().hasAttribute('data-guided') || page.shown().hasAttribute('data-present')) return;
   await fetchTours(page.catalog);
-  const tour = page.catalog.tours.find(({ covers, chapters: [first] }) => scenario !== '' && first?.part && [first.scenario, covers].includes(scenario));
+  const tour = page.catalog.tours.find(
+    ({ covers, chapters: [first] }) => scenario !== '' && first?.part && [first.scenario, covers].includes(scenario),
+  );
   if (tour) await takeTour(page, tour.id);
 }
 
@@ -263,7 +265,13 @@ async function startMission(page, mission, stored) {
     onEnd: () => {
       page.shownRun().guide = null;
       setAddress(page, page.shownRun(), '');
-      void page.shown().toURL().then((url) => history.replaceState(history.state, '', url), () => {});
+      void page
+        .shown()
+        .toURL()
+        .then(
+          (url) => history.replaceState(history.state, '', url),
+          () => {},
+        );
       page.onMove();
     },
     done: (stars) => {

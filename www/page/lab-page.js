@@ -17,7 +17,16 @@ import { isGuideAddress } from '../run/address.js';
 import { isLink } from '../run/link.js';
 import { restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
-import { dropAddressIfChanged, guideFirstSteps, openAddress, resumeGuide, startHere, takeMission, takeSlides, takeTour } from './guides.js';
+import {
+  dropAddressIfChanged,
+  guideFirstSteps,
+  openAddress,
+  resumeGuide,
+  startHere,
+  takeMission,
+  takeSlides,
+  takeTour,
+} from './guides.js';
 import { createLooks, createSheet, reserveHeader } from './appearance.js';
 import { examine, receiveFiles } from './open-file.js';
 import { createNotices } from './notices.js';

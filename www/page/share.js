@@ -339,7 +339,11 @@ export function fillShare(container, page) {
         copied('the table as HTML', async () => toHtml((await momentOf(shown())).cells)),
       ),
     ),
-    group('Slides and paper', slidesEntry(container, page), entry('Print', () => window.print())),
+    group(
+      'Slides and paper',
+      slidesEntry(container, page),
+      entry('Print', () => window.print()),
+    ),
     group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
     group('Save the table over time', entry('SVG', svg(overTime)), entry('PNG', png(overTime))),
     group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),

@@ -294,7 +294,7 @@ function drawName(/** @type {HTMLElement} */ th, /** @type {Row} */ row, /** @ty
     };
     const name = isInteractive
       ? button(send, { do: 'node-menu', node: row.node }, look, row.name)
-      : h('span', { class: 'node-name', text: row.name });
+      : h('span', { class: 'node-name', 'data-node': row.node, text: row.name });
     const remark = isFailing ? h('span', { class: 'visually-hidden', text: ' (violation)' }) : '';
     th.replaceChildren(name, remark, h('small', { class: 'node-status' }));
   });

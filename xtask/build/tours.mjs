@@ -13,7 +13,7 @@
 //   rules     ladder A8                 # optional: replaces the scenario's rules
 //   part      d                         # optional: a letter in place of the progress bar
 //   columns   role term voted_for       # optional: the columns that the text is about
-//   hide      terms                     # optional: for a run that has no terms or commits yet
+//   hide      terms                     # optional: for a run without terms or commits; `sides` hides “Majority”
 //   title     Two leaders in one term
 //   text      What the reader sees, and why it matters. **Bold** marks a new term.
 //   check     role a b is leader; earlier a crashes    # what that text claims, for the test
@@ -124,8 +124,8 @@ export function readTour(id, text) {
       chapter.tries.push(value);
     } else if (word === 'right' || word === 'wrong') {
       addChoice(id, entry, chapter);
-    } else if (word === 'hide' && value !== 'terms') {
-      throw invalid(id, entry, 'Expected “terms”');
+    } else if (word === 'hide' && !['terms', 'sides'].includes(value)) {
+      throw invalid(id, entry, 'Expected “terms” or “sides”');
     } else if (word === 'check') {
       CHECKS.set(chapter, { ...CHECKS.get(chapter), [checked]: value.split('; ') });
     } else {
