@@ -82,7 +82,7 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
     await page.keyboard.press('Enter');
     await untilCard(page, title, `${LESSON}/${chapter}`);
   };
-  await answer('Neither', 'Space');
+  await answer('Neither', ' ');
   await untilCard(page, 'Two leaders in one term', `${LESSON}/2`);
   assert.match(await verdict(page), /^Not quite\. You chose “Neither”\. Its own vote and Aïcha’s/);
   await assertAccessible(page);
@@ -216,8 +216,8 @@ eachBrowser('a dropped script stops at its failure, and takes the keys from an o
   const page = await open();
   await untilHead(page);
   await page.locator('#edit').click();
-  await page.waitForSelector('#editor .cm-content');
-  await page.focus('#editor .cm-content');
+  await page.waitForSelector('#code >>> .cm-content');
+  await page.focus('#code >>> .cm-content');
   const script = `title Dropped\nprotocol raft\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -vote_once
 at 100ms force no_leader at a\nat 100ms force no_leader at b\nrun 1h`;
   await drop(page, script);

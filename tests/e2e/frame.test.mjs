@@ -111,7 +111,7 @@ eachBrowser(
   },
 );
 
-eachBrowser('a tour has at most 14 controls beside the nodes, until it is left', async ({ open }) => {
+eachBrowser('a tour has at most 14 controls beside the nodes and answers, until it is left', async ({ open }) => {
   const page = await open(PAGE, { width: 1366, height: 700 });
   await untilHead(page);
   await ask(page, (element) => element.seek('50%'));
@@ -119,7 +119,7 @@ eachBrowser('a tour has at most 14 controls beside the nodes, until it is left',
   const controls = await ask(page, ({ shadowRoot }) =>
     [document, shadowRoot]
       .flatMap((root) => [...(root?.querySelectorAll('a, button, input, select, summary') ?? [])])
-      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster'))
+      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster, .guide-question'))
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));

@@ -214,7 +214,10 @@ export async function view(page, tab) {
 /** Removes the guide, if one is showing. Unlike *Explore freely*, this keeps the script. @param {Page} page */
 export async function explore(page) {
   await untilHead(page);
-  await page.evaluate(() => document.querySelector('#lab > [slot="guide"]')?.remove());
+  await page.$eval('#lab', (element) => {
+    element.querySelector(':scope > [slot="guide"]')?.remove();
+    for (const name of ['data-address', 'data-lesson']) element.removeAttribute(name);
+  });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }
 

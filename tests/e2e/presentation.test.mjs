@@ -129,7 +129,7 @@ eachBrowser('a tour’s card describes a fix only while its branch is shown', as
   const [problem, fix] = ['A confirmed write has vanished', 'The client has to wait'];
   await untilTitled(page, problem);
   // The fix is replayed to the chapter's moment, wherever the reader has gone.
-  await ask(page, (element) => element.seek(0));
+  await ask(page, (element) => element.seek('100%'));
   await press(page, GO);
   await untilTitled(page, fix);
   await ask(page, (element) => element.show(0));

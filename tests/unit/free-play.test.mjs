@@ -54,7 +54,7 @@ test('free play has no later action and no assertion, and going back does not re
   };
   assert.equal(await statusAt40s(), 'crashed');
   free.seek(free.frameAt(12_000, 'all'));
-  await free.act('partition Aïcha Jean | Michel Noé Zoé');
+  await free.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
   assert.equal(await statusAt40s(), 'running');
   assert.deepEqual(free.status().outcome.expectations, []);
 });

@@ -90,8 +90,8 @@ export function createFirstSteps(element, tour, page) {
     draw(Object.assign(guide, { columns: '' }));
     if (!placeOf(guide).isOver) compareWithStepBefore(guide);
   });
-  draw(guide);
   element.append(guide.container);
+  draw(guide);
   return { card: guide.container, next: () => next(guide) };
 }
 
@@ -115,6 +115,7 @@ function pick(guide, choice) {
 
 /** @param {Guide} guide @param {boolean} [isStep] - its button has led here */
 function draw(guide, isStep = false) {
+  if (!guide.container.isConnected) return;
   const { element, tour, answer, steps, go, back, on, own, more } = guide;
   const { isOver, at, step, end } = placeOf(guide);
   const isPlaying = guide.goal !== null;

@@ -7,6 +7,7 @@ import { noteChapter, noteStars } from './guide-progress.js';
 import { createFirstSteps } from './first-steps.js';
 import { CONTENTS, FIRST_STEPS, STORY, fetchTours } from './catalog.js';
 import { hasWork } from './runs.js';
+import { STAGING } from '../element/question.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../run/address.js';
 import { CATALOGUE_SEED, messageOf, notFound } from '../run/open.js';
 
@@ -196,7 +197,9 @@ async function showCard(page, run, tour, place) {
     contents: CONTENTS,
     turn: async (next, to) => {
       await takeTour(page, next, to);
+      // The run is still open if the reader has changed it.
       card.remove();
+      for (const name of STAGING) run.element.removeAttribute(name);
     },
     done: (at) => {
       noteChapter(tour, at);
