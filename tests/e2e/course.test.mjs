@@ -106,7 +106,10 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
   await answer('Nobody');
   await untilCard(page, 'A tie in every term', `${LESSON}/7`);
   await goOn('Chance breaks the tie', 7);
-  await Promise.all([page.waitForNavigation(), answer('Contents')]);
+  await page.keyboard.down('Shift');
+  await tabTo(page, 'Contents');
+  await page.keyboard.up('Shift');
+  await Promise.all([page.waitForNavigation(), page.keyboard.press('Enter')]);
   await page.waitForSelector('.is-done');
   assert.deepEqual(await page.$$eval('.is-done .name', (all) => all.map((one) => one.textContent)), ['One vote each']);
   assert.equal(

@@ -114,10 +114,10 @@ eachBrowser.slow(
     await page.keyboard.type('leader zebra');
     assert.equal((await look()).options.length, 0, 'no title has these words');
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
-    await page.keyboard.type('vote_once same term');
+    await page.keyboard.type('log_term_vote long stale');
     const few = await look();
-    assert.deepEqual(few.options, [few.active, '4. One vote each · 7 min'], 'the hit, and its tour');
-    assert.equal(few.active, '✗ r-vote-once · Two candidates win the same term');
+    assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ fig-2 · A long log of stale entries wins the election');
     assert.match(few.count, /^2 of \d+ scenarios/);
     // Previewing an entry does not select it.
     await page.keyboard.press('Escape');

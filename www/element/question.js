@@ -13,8 +13,8 @@ import { h, once, setAttribute, show } from '../view/dom.js';
 /** @typedef {{at: number, choice: number | null}} Answer */
 
 /**
- * The attributes by which style/lesson.css adapts the element to its card. `data-lesson` is "brief" if the card may take
- * the caption's place.
+ * The attributes by which style/lesson.css adapts the element to its card. `data-lesson` has "brief" if the card may
+ * take the caption's place, and "dense" if rows may be low.
  */
 export const STAGING = ['data-lesson', 'data-asking', 'data-hide'];
 

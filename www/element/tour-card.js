@@ -93,7 +93,7 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     drawQuestion: createQuestion(element, parts, (choice) => pick(card, choice)),
     ...parts,
   };
-  if (tour.course !== '') element.dataset['lesson'] = 'brief';
+  if (tour.course !== '') element.dataset['lesson'] = 'brief dense';
   card.go.addEventListener('click', () => void press(card));
   card.back.addEventListener('click', () => turnTo(card, card.hasSeen ? card.at : card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
