@@ -119,7 +119,10 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
   const controls = await ask(page, ({ shadowRoot }) =>
     [document, shadowRoot]
       .flatMap((root) => [...(root?.querySelectorAll('a, button, input, select, summary') ?? [])])
-      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster, .guide-question'))
+      .filter(
+        (one) =>
+          one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster, .guide-question'),
+      )
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
