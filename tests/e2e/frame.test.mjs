@@ -111,7 +111,7 @@ eachBrowser(
   },
 );
 
-eachBrowser('a tour has at most 14 controls beside the nodes, until it is left', async ({ open }) => {
+eachBrowser('a tour has at most 14 controls beside the nodes and answers, until it is left', async ({ open }) => {
   const page = await open(PAGE, { width: 1366, height: 700 });
   await untilHead(page);
   await ask(page, (element) => element.seek('50%'));
@@ -119,7 +119,10 @@ eachBrowser('a tour has at most 14 controls beside the nodes, until it is left',
   const controls = await ask(page, ({ shadowRoot }) =>
     [document, shadowRoot]
       .flatMap((root) => [...(root?.querySelectorAll('a, button, input, select, summary') ?? [])])
-      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster'))
+      .filter(
+        (one) =>
+          one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster, .guide-question'),
+      )
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
@@ -133,9 +136,11 @@ eachBrowser('a tour has at most 14 controls beside the nodes, until it is left',
 eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
   const page = await open(PAGE, { width: 390, height: 800 });
   await untilHead(page);
-  for (const share of ['0%', '40%', '70%', '100%']) {
+  for (const share of ['0%', '30%', '55%', '100%']) {
     await ask(page, (element, at) => element.seek(at), share);
-    assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play']), [], share);
+    // From its question on, the card takes the caption's place.
+    const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
+    assert.deepEqual(await outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.play']), [], share);
     assert.equal(await scrolls(page), false, share);
   }
   await assertAccessible(page);

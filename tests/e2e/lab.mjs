@@ -214,7 +214,10 @@ export async function view(page, tab) {
 /** Removes the guide, if one is showing. Unlike *Explore freely*, this keeps the script. @param {Page} page */
 export async function explore(page) {
   await untilHead(page);
-  await page.evaluate(() => document.querySelector('#lab > [slot="guide"]')?.remove());
+  await page.$eval('#lab', (element) => {
+    element.querySelector(':scope > [slot="guide"]')?.remove();
+    for (const name of ['data-address', 'data-lesson']) element.removeAttribute(name);
+  });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }
 
@@ -248,9 +251,19 @@ export async function openChecker(page) {
   await page.locator('#find').click();
 }
 
+/** Opens the Share menu, and its part “Export”. @param {Page} page */
+export async function openExports(page) {
+  await page.locator('#share-more').click();
+  await page.waitForSelector('#share-menu:popover-open summary');
+  if (!(await page.$('#share-menu details[open]'))) await page.locator('#share-menu summary').click();
+}
+
 /** Selects a scenario by id in the page header; '' is the live cluster. @param {Page} page @param {string} id */
 export async function choose(page, id) {
   await untilHead(page);
+  // The tours and missions are fetched when the field gets the focus.
+  await page.$eval('#scenario', (field) => field.dispatchEvent(new Event('focus')));
+  await page.waitForSelector('#scenarios:not([aria-busy])');
   await page.$eval(
     '#scenario',
     (element, words) => {

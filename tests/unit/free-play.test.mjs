@@ -7,7 +7,7 @@ import { freePlayFrom } from '../../www/run/free-play.js';
 import { withJournal } from '../../www/run/journal.js';
 import { toMoment } from '../../www/run/moment.js';
 import { reopenRecord } from '../../www/run/reopen.js';
-import { scriptOf, tryOut } from '../../www/run/tour.js';
+import { scriptOf, tryOut } from '../../www/run/chapter.js';
 import { allTours } from '../../xtask/build/tours.mjs';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { openLab } from '../fixture/core.mjs';
@@ -54,7 +54,7 @@ test('free play has no later action and no assertion, and going back does not re
   };
   assert.equal(await statusAt40s(), 'crashed');
   free.seek(free.frameAt(12_000, 'all'));
-  await free.act('partition Aïcha Jean | Michel Noé Zoé');
+  await free.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
   assert.equal(await statusAt40s(), 'running');
   assert.deepEqual(free.status().outcome.expectations, []);
 });
