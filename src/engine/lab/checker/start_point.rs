@@ -286,13 +286,26 @@ impl<P: Presentation> StartPoint<P> {
         violation: Violation,
         is_allowed: &dyn Fn(&[TimedStep]) -> bool,
     ) -> Vec<TimedStep> {
-        let shrunk = shrink(lines, TRIES_MAX, |lines| {
+        let still_fails = |lines: &[TimedStep]| {
             self.violates(lines, violation)
                 && self.holds_with_fix(lines, violation)
                 && self.is_replayable(lines, violation)
                 && is_allowed(lines)
-        });
-        self.possible(self.timeline.here(), &shrunk)
+        };
+        let mut lines = self.possible(self.timeline.here(), &shrink(lines, TRIES_MAX, still_fails));
+        if violation.end_ms.is_some() {
+            return lines;
+        }
+        // A walk may drop a message only to reach the next one on an ordered link. The failure then needs no loss.
+        for index in 0..lines.len() {
+            let Some(message) = lines[index].1.strip_prefix("drop ") else { continue };
+            let mut delivering = lines.clone();
+            delivering[index].1 = format!("deliver {message}");
+            if self.actions(&delivering).len() == lines.len() && still_fails(&delivering) {
+                lines = delivering;
+            }
+        }
+        lines
     }
 
     /// The requests among some actions, as a script writes them without the target node.

@@ -29,6 +29,8 @@ const WAIT_DOUBLINGS_MAX: u64 = 4;
 enum Move {
     /// The lines of this template.
     Inject(&'static str),
+    /// As many requests as there are nodes, one after the other. They show what the nodes believe just now.
+    Probe,
     /// A crash, cut or partition, which lasts until a heal.
     Fault,
     Wait,
@@ -39,8 +41,9 @@ enum Move {
 }
 
 /// Each move with the weights that a walk may give it.
-const MOVES: [(Move, &[usize]); 9] = [
+const MOVES: [(Move, &[usize]); 10] = [
     (Move::Inject(REQUEST), &[3, 6]),
+    (Move::Probe, &[0, 0, 3]),
     (Move::Wait, &[2, 4]),
     (Move::Fault, &[0, 0, 1, 2]),
     (Move::Inject(HEAL), &[1]),
@@ -95,6 +98,12 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
     fn make(&mut self, next: Move) {
         match next {
             Move::Inject(template) => self.inject(template),
+            Move::Probe => {
+                for _ in 0..self.player.world().roster().len() {
+                    self.inject(REQUEST);
+                    self.let_messages_arrive();
+                }
+            }
             Move::Fault => {
                 let lasting = self.faults.allowed.iter().filter(|kind| kind.lasting > 0 && kind.lines != HEAL);
                 if let Some(template) = pick(self.rng, &Vec::from_iter(lasting.map(|kind| kind.lines))) {
