@@ -1,17 +1,7 @@
 // How soon `find` ends with a counterexample for the bugs in tests/planted, on one thread, against a plain random
 // scheduler; and `swarm` natively against the npm package.
 //
-// Each search has a limit of 30 s. docs/performance.md has the main figures and the machine. The others:
-//
-//   median and slowest of the twelve bugs
-//     `find --off RULE`                                            1.03 s; 4.4 s
-//     `find` with the least time limit that gives a result         0.61 s; 4.7 s
-//     the plain scheduler with V8's background threads             0.41 s; 7.4 s
-//   with and without `starts` and `workload`
-//     a Paxos that adopts the first reported value                 0.82 s; 1.5 s
-//     a VR that does not save its view                             1.5 s; 5.0 s
-//   20 seeds of `swarm` on the Raft plug-in: natively; under npx   8.4 s; 33.8 s
-//   false alarms on the three correct versions, with one seed      0
+// Each search has a limit of 30 s. docs/performance.md has the main figures.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -146,7 +146,9 @@ mod tests {
             Raft::hindrances(rules, &params, Pace { answer_ms, nodes: 3 }).len()
         };
         let rules = Rules::default();
-        assert_eq!([count(&rules, 600, 1_100), count(&rules, 601, 1_100), count(&rules, 600, 1_101)], [0, 1, 1]);
+        // Nine timeouts in ten are over by 590 ms, and all by 600 ms.
+        assert_eq!([590, 591, 601].map(|answer_ms| count(&rules, answer_ms, 1_100)), [0, 1, 1]);
+        assert_eq!(count(&rules, 590, 1_101), 1);
         // A leader steps down only after two quorum checks.
         assert_eq!([count(&rules, 2_000, 1_100), count(&rules, 2_001, 1_100)], [1, 2]);
         assert_eq!(count(&rules_without(&["election_retry"]), 601, 1_100), 0, "candidates never time out");

@@ -24,12 +24,16 @@ pub const HELD_MS: u64 = DELAY_MS_MAX;
 const EVENTS_AFTER_MOVE: [u64; 6] = [0, 1, 2, 4, 64, 64];
 /// A wait lasts for up to 2 to this power times the longest timer. A protocol may count many ticks for one timeout.
 const WAIT_DOUBLINGS_MAX: u64 = 4;
+const WAIT_MS_MAX: u64 = HELD_MS / 8;
+/// The rounds of a probe, and the least number of them within the longest timer. Drift opens a window of a few tenths.
+const PROBE_ROUNDS: [u64; 3] = [1, 4, 12];
+const PROBES_PER_UNIT: u64 = 8;
 
 #[derive(Clone, Copy)]
 enum Move {
     /// The lines of this template.
     Inject(&'static str),
-    /// As many requests as there are nodes, one after the other. They show what the nodes believe just now.
+    /// Rounds of requests with short waits between them. They show what the nodes believe around a deadline.
     Probe,
     /// A crash, cut or partition, which lasts until a heal.
     Fault,
@@ -43,7 +47,7 @@ enum Move {
 /// Each move with the weights that a walk may give it.
 const MOVES: [(Move, &[usize]); 10] = [
     (Move::Inject(REQUEST), &[3, 6]),
-    (Move::Probe, &[0, 0, 3]),
+    (Move::Probe, &[0, 0, 2]),
     (Move::Wait, &[2, 4]),
     (Move::Fault, &[0, 0, 1, 2]),
     (Move::Inject(HEAL), &[1]),
@@ -98,12 +102,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
     fn make(&mut self, next: Move) {
         match next {
             Move::Inject(template) => self.inject(template),
-            Move::Probe => {
-                for _ in 0..self.player.world().roster().len() {
-                    self.inject(REQUEST);
-                    self.let_messages_arrive();
-                }
-            }
+            Move::Probe => self.probe(),
             Move::Fault => {
                 let lasting = self.faults.allowed.iter().filter(|kind| kind.lasting > 0 && kind.lines != HEAL);
                 if let Some(template) = pick(self.rng, &Vec::from_iter(lasting.map(|kind| kind.lines))) {
@@ -133,16 +132,35 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         }
     }
 
-    /// Waits for a random time, or until something happens that the properties can see.
-    fn wait(&mut self) {
+    /// The time in which the protocol's deadlines are likely to lie.
+    fn unit_ms(&mut self) -> u64 {
         self.faults.note_timers(self.player);
         // A node that reads its clock needs no timer for a deadline.
         let is_unknown = self.faults.timer_ms_max == 0
             || (self.player.world().system_model().has_local_clock && chance(self.rng, 50));
         let unit_ms = if is_unknown { self.player.timeout_ms / 8 } else { self.faults.timer_ms_max };
+        unit_ms.min(WAIT_MS_MAX)
+    }
+
+    fn probe(&mut self) {
+        let pause_ms = self.unit_ms() / PROBES_PER_UNIT;
+        for _ in 0..one_of(self.rng, &PROBE_ROUNDS) {
+            for _ in 0..self.player.world().roster().len() {
+                self.inject(REQUEST);
+                self.let_messages_arrive();
+            }
+            let end_ms = self.line_ms() + self.rng.between(pause_ms / 2, pause_ms);
+            while self.step(end_ms - 1) {}
+            self.waited_ms = end_ms;
+        }
+    }
+
+    /// Waits for a random time, or until something happens that the properties can see.
+    fn wait(&mut self) {
+        let unit_ms = self.unit_ms();
         let ends_at_change = chance(self.rng, 40);
         let doublings = if ends_at_change { WAIT_DOUBLINGS_MAX } else { self.rng.between(0, WAIT_DOUBLINGS_MAX) };
-        let longest_ms = unit_ms.saturating_mul(1 << doublings).min(HELD_MS / 8);
+        let longest_ms = unit_ms.saturating_mul(1 << doublings).min(WAIT_MS_MAX);
         let end_ms = self.line_ms() + self.rng.between(longest_ms / 2, longest_ms);
         while self.step(end_ms - 1) {
             if ends_at_change && self.player.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1) {
