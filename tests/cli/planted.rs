@@ -208,7 +208,7 @@ fn wide_walks_leave_out_an_excluded_fault() {
         command(
             "excluded",
             &toy("", "s.n++", &format!("{fields}{more}")),
-            "find --protocol toy --events 0 --states 500 --moves 5000",
+            "find --protocol toy --threads 1 --events 0 --states 500 --moves 20000",
         )
     };
     assert!(out(&find("")).contains("duplicate Ping"));

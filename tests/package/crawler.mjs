@@ -2,6 +2,7 @@
 // never requested. Pages are parsed by the browser but not opened, so a crawl runs no script and draws nothing.
 
 import { isLink, readLink } from '../../www/run/link.js';
+import { publishedAddresses } from '../fixture/addresses.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {{address: string, from: string}} Link - an address as written, and the URL that it is relative to */
@@ -65,12 +66,14 @@ async function readFile(parser, url) {
 }
 
 /**
- * Whether the lab page can open a fragment, which names a scenario or holds a run.
+ * Whether the lab page can open a fragment, which names a scenario, a tour or a mission, or holds a run.
  * @param {string} hash
  * @param {string[]} scenarios
  */
 async function opensInLab(hash, scenarios) {
   if (isLink(hash)) return !('error' in (await readLink(hash)));
+  // tests/e2e/course.test.mjs opens each of these.
+  if (publishedAddresses().some(({ address }) => address === hash)) return true;
   return ['live', ...scenarios].includes(hash.slice(1));
 }
 
