@@ -1,4 +1,4 @@
-// The lanes of src/cli/lanes.rs: further instances of the program, each in a worker thread, that send texts to the first.
+// The lanes of src/host/lanes.rs: further instances of the program, each in a worker thread, that send texts to the first.
 
 import { MessageChannel, Worker, receiveMessageOnPort, resourceLimits } from 'node:worker_threads';
 

@@ -1,4 +1,4 @@
-// Runs other programs for the WASI program. The imports are declared in src/cli/process.rs.
+// Runs other programs for the WASI program. The imports are declared in src/host/process.rs.
 
 import { spawnSync } from 'node:child_process';
 

@@ -36,7 +36,7 @@ const memory = () => /** @type {WebAssembly.Memory} */ (instance.exports['memory
 /** @type {WebAssembly.Instance} */
 const instance = new WebAssembly.Instance(module, {
   wasi_snapshot_preview1: host.importsFor(module),
-  // Declared in src/cli/system.rs.
+  // Declared in src/host/system.rs.
   consensus_lab: {
     catch_interrupt() {
       parentPort?.postMessage('catch-interrupt');

@@ -10,7 +10,7 @@ import { isatty } from 'node:tty';
 
 /** The one preopened directory, `/`. The C library resolves every path against it. */
 const ROOT_FD = 3;
-/** The virtual directory in `/` that stands for the working directory; see src/cli/system.rs. */
+/** The virtual directory in `/` that stands for the working directory; see src/host/system.rs. */
 const CWD = '<cwd>';
 
 /** @type {Record<string, number> & Record<'EIO' | 'ENOSYS', number>} */

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+pub use consensus_lab_host::to_json;
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
@@ -299,11 +300,6 @@ fn fix_of(scenario: &Scenario) -> Option<&Fix> {
 /// The final JSON line, with the totals.
 pub fn total_json(passed: usize, failed: usize) -> String {
     to_json(&Total { version: JSON_VERSION, kind: "total", passed, failed })
-}
-
-/// Serializes a value as one line of JSON, without a trailing newline.
-pub fn to_json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("strings, numbers and lists always serialize")
 }
 
 /// A JUnit report with one test case per file. An invalid script is an error, and a wrong outcome is a failure.

@@ -6,7 +6,7 @@ use super::plan::Scenario;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind};
 use crate::model::Presentation;
-use crate::node::{AnswerKind, Finding, NodeId};
+use crate::node::{Answer, AnswerKind, Finding, NodeId};
 use crate::timeline::Cursor;
 use crate::world::Action;
 
@@ -90,6 +90,14 @@ impl Stepper {
     /// Whether the last step has granted a request.
     pub fn has_granted(&self) -> bool {
         self.cursor.step().is_some_and(|step| step.replies.iter().any(|(_, it)| it.kind() == AnswerKind::Done))
+    }
+
+    /// The answers of the last step, each with the words of its request.
+    #[doc(hidden)]
+    pub fn answers(&self) -> Vec<(String, Answer)> {
+        let replies = self.cursor.step().into_iter().flat_map(|step| &step.replies);
+        let roster = self.cursor.world().roster();
+        replies.map(|(request, answer)| (Erased::write_request(request, roster), answer.clone())).collect()
     }
 
     /// Whether all properties hold at this moment, so that no liveness timeout runs.

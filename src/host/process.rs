@@ -44,7 +44,7 @@ unsafe extern "C" {
 
 #[cfg(target_os = "wasi")]
 pub fn run(program: &Program<'_>) -> Result<String, String> {
-    let program = crate::report::to_json(program);
+    let program = crate::to_json(program);
     let mut result = vec![0; run_program(program.as_ptr(), program.len())];
     copy_result(result.as_mut_ptr(), result.len());
     serde_json::from_slice(&result).map_err(|error| error.to_string())?

@@ -38,7 +38,7 @@ pub fn shared<T>(work: impl FnOnce() -> T) -> T {
 pub fn shared<T: serde::Serialize + serde::de::DeserializeOwned>(work: impl FnOnce() -> T) -> T {
     receive(0, false).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_else(|| {
         let result = work();
-        let text = crate::report::to_json(&result);
+        let text = crate::to_json(&result);
         send_text(text.as_ptr(), text.len());
         result
     })
