@@ -39,7 +39,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, FromArgMatches, Parser};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_engine::lab::VERSION;
-use consensus_lab_host::{lanes, output, process, system};
+use consensus_lab_host::{lanes, output, system};
 
 use context::Context;
 pub use plugins::Plugins;
@@ -112,7 +112,7 @@ impl Command {
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, plugins, out),
-            Self::Go(command) => command.execute(cx, plugins, out),
+            Self::Go(command) => go::execute(&command, cx, plugins, out),
             Self::Rules(command) => command.execute(cx, out),
             Self::Lint(command) => command.execute(cx, out),
             Self::Linearizability(command) => command.execute(out),

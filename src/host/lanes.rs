@@ -23,25 +23,33 @@ pub fn available() -> usize {
     std::thread::available_parallelism().map_or(1, NonZeroUsize::get)
 }
 
-/// Whether this is another instance of the program, which has only to reach [`run`].
-pub fn is_helper() -> bool {
-    cfg!(target_os = "wasi") && std::env::var_os("CONSENSUS_LAB_IS_LANE").is_some()
+/// Leaves a value for the instances that [`run`] starts from now on, so that they need not repeat the work before it.
+/// Threads need none.
+#[cfg(not(target_os = "wasi"))]
+pub fn assign(_: &impl serde::Serialize) {}
+
+#[cfg(target_os = "wasi")]
+pub fn assign(value: &impl serde::Serialize) {
+    if !is_other_instance() {
+        let text = crate::to_json(value);
+        send_text(text.as_ptr(), text.len());
+    }
 }
 
-/// Does work with side effects only in the first instance. The others get its result.
+/// That value, if this is such an instance. It then has only to reach [`run`].
 #[cfg(not(target_os = "wasi"))]
-pub fn shared<T>(work: impl FnOnce() -> T) -> T {
-    work()
+pub fn assignment<T: serde::de::DeserializeOwned>() -> Option<T> {
+    None
 }
 
 #[cfg(target_os = "wasi")]
-pub fn shared<T: serde::Serialize + serde::de::DeserializeOwned>(work: impl FnOnce() -> T) -> T {
-    receive(0, false).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_else(|| {
-        let result = work();
-        let text = crate::to_json(&result);
-        send_text(text.as_ptr(), text.len());
-        result
-    })
+pub fn assignment<T: serde::de::DeserializeOwned>() -> Option<T> {
+    if is_other_instance() { serde_json::from_str(&receive(0, false)?).ok() } else { None }
+}
+
+#[cfg(target_os = "wasi")]
+fn is_other_instance() -> bool {
+    std::env::var_os("CONSENSUS_LAB_IS_LANE").is_some()
 }
 
 /// Calls `main` while the lanes from 1 up to but not including `count` do their work.

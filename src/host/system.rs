@@ -77,10 +77,13 @@ pub fn enter_working_directory() {
 
 /// A path that can be taken apart. WASI knows only `/` as a separator, and a host on Windows says that it has another.
 pub fn portable(path: &Path) -> PathBuf {
-    with_slashes(
-        path,
-        cfg!(target_os = "wasi") && std::env::var_os("CONSENSUS_LAB_SEPARATOR").is_some_and(|it| it == "\\"),
-    )
+    with_slashes(path, cfg!(target_os = "wasi") && is_windows())
+}
+
+/// Whether the user's system is Windows, also under WASI.
+pub fn is_windows() -> bool {
+    cfg!(windows)
+        || cfg!(target_os = "wasi") && std::env::var_os("CONSENSUS_LAB_SEPARATOR").is_some_and(|it| it == "\\")
 }
 
 fn with_slashes(path: &Path, has_backslashes: bool) -> PathBuf {

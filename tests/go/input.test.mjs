@@ -86,6 +86,7 @@ for (const [part, next, ...edits] of [
     const report = check(student(...edits), '--runs', '3');
     assert.deepEqual([report.status, report.part], [0, part]);
     assert.match(report.stderr, new RegExp(`“${next}” seems unimplemented`));
+    assert.equal(report.skipped[0].what, next);
   });
 }
 
@@ -148,7 +149,7 @@ test('no Go, and an old one', () => {
   assert.match(message(folder), /Go 1.21 is too old/);
 });
 
-test('Ctrl-C ends a search with a message', async () => {
+test('Ctrl-C ends a search with a message, and is no pass', async () => {
   const child = spawn(PROGRAM, ['go', student(), '--time-limit', '1h'], { env: ENV });
   let output = '';
   child.stdout.on('data', (text) => (output += text));
@@ -156,7 +157,8 @@ test('Ctrl-C ends a search with a message', async () => {
     output += text;
     if (!child.killed && output.includes('Searching')) child.kill('SIGINT');
   });
-  const [, signal] = await once(child, 'close');
-  assert.equal(signal, null);
-  assert.match(output, /interrupted/i);
+  const [status] = await once(child, 'close');
+  assert.equal(status, 2);
+  assert.match(output, /\nInterrupted, so this is no pass\.\n$/);
+  assert.doesNotMatch(output, /No failure/);
 });

@@ -22,8 +22,9 @@ export function toy(name, ...edits) {
   return text;
 }
 
-/** The place of a text in raft.go. */
-export const placeOf = (text) => `raft.go:${toy('raft/raft.go').split(text)[0].split('\n').length}`;
+/** The place of a text in one of the toy's files. */
+export const placeOf = (text, name = 'raft/raft.go') =>
+  `${path.basename(name)}:${toy(name, [text, text]).split(text)[0].split('\n').length}`;
 
 export function write(files, folder = mkdtempSync(path.join(scratch, 'my lab é'))) {
   for (const [name, text] of Object.entries(files)) {
@@ -41,6 +42,13 @@ export const files = (...edits) => ({
 });
 
 export const student = (...edits) => write(files(...edits));
+
+/** The same with the key/value service. Each file has its own list of edits. */
+export const serviceFiles = ({ raft = [], server = [], client = [] } = {}) => ({
+  ...files(...raft),
+  'src/kvraft/server.go': toy('kvraft/server.go', ...server),
+  'src/kvraft/client.go': toy('kvraft/client.go', ...client),
+});
 
 export const PRINT = 'fmt.Println("got", len(args.Entries), "entries")';
 /** Edits that keep the line numbers. */

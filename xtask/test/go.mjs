@@ -8,7 +8,7 @@ import { countExit, sum } from './results.mjs';
 import { runsLong, runsShort } from './tier.mjs';
 
 const MINOR_MIN = 24;
-const ADAPTER = path.join(ROOT, 'src', 'cli', 'go', 'adapter');
+const ADAPTER = path.join(ROOT, 'src', 'go', 'adapter');
 const FIXTURE = path.join(ROOT, 'tests', 'go', 'toy');
 /** What `npm test` runs of tests/go. */
 const SHORT_FILES = ['readme.test.mjs', 'wasi.test.mjs'];

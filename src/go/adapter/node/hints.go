@@ -1,0 +1,227 @@
+//go:build wasip1 && go1.24
+
+package node
+
+// Compares a step with the rules of the Raft paper's Figure 2. The fields are guessed, and a design may differ on
+// purpose, so the result is only a note.
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+)
+
+// exchange is a call that was handled within the current step.
+type exchange struct {
+	name, from          string
+	term, previous      int
+	sent                []entry
+	args, reply, method reflect.Value
+}
+
+type durable struct{ term, vote, logVersion int }
+
+var (
+	handled exchange
+	// isCommitFromLeader is set if the commit index was last assigned while one of Raft's handlers was running.
+	handlersRunning    int
+	isCommitFromLeader bool
+	atLastSave         durable
+	// checked is as of the last comparison.
+	checked  variables
+	lastHint string
+	// savedIndex is that of a snapshot that was saved in this step, and savedAt the place.
+	savedIndex int
+	savedAt    string
+	// ballotTerm and ballotFor are the last vote that this server has sent, even before a crash.
+	ballotTerm, ballotFor = -1, -1
+)
+
+func hint(format string, args ...any) {
+	noteHint("apparently against the paper", fmt.Sprintf(format, args...))
+}
+
+// suspect is a hint about the student's service.
+func suspect(format string, args ...any) {
+	noteHint("suspicious", fmt.Sprintf(format, args...))
+}
+
+func noteHint(remark, text string) {
+	if text == lastHint {
+		return
+	}
+	lastHint = text
+	// In brackets, because a sentence may go on with the step's next note.
+	if last := len(text) - 1; text[last] == ')' {
+		note("Hint", "%s; %s)", text[:last], remark)
+	} else {
+		note("Hint", "%s (%s)", text, remark)
+	}
+}
+
+func durableNow() durable {
+	logNow()
+	return durable{termField.number(), voteField.number(), logVersion}
+}
+
+func checkRecovery() {
+	fmt.Sscan(stored.Ballot, &ballotTerm, &ballotFor)
+	if termField != nil && (seen.term < ballotTerm || seen.term == ballotTerm && voteField != nil && seen.vote < 0) {
+		hint("has forgotten its vote for %s in term %d", nodeName(ballotFor), ballotTerm)
+	}
+	if logField != nil && max(seen.log.last(), covered) < len(everApplied) {
+		hint("has lost the applied index %d", len(everApplied))
+	}
+}
+
+// snapshotEnd is the last index that a snapshot covers.
+func snapshotEnd(data []byte) (index int, ok bool) {
+	if !hasService {
+		commands, ok := readSnapshot(data)
+		return len(commands), ok
+	}
+	isOriginStale = true
+	if o := originOf(data); o != nil {
+		return o.last(), true
+	}
+	return 0, false
+}
+
+// isSavedIndexAmbiguous reports whether the student's service has made the saved snapshot for several indices.
+func isSavedIndexAmbiguous() bool {
+	return hasService && originOf(stored.Snapshot) != nil && len(originOf(stored.Snapshot).Indices) > 1
+}
+
+func checkSavedSnapshot(now []byte) {
+	next, ok := snapshotEnd(now)
+	old, wasAmbiguous := snapshotIndex, isSavedIndexAmbiguous()
+	if snapshotIndex = next; len(now) == 0 {
+		hint("saves no snapshot in place of that of index %d (%s)", old, callers())
+	} else if ok && next < old && !wasAmbiguous {
+		hint("saves a snapshot of index %d over that of index %d (%s)", next, old, callers())
+	} else if ok {
+		if savedIndex, savedAt = next, ""; baseField != nil && baseField.number() != savedIndex {
+			savedAt = bracketed(callers())
+		}
+	}
+}
+
+func checkStep(was, now variables) {
+	if now.term < was.term {
+		hint("goes back from term %d to term %d%s", was.term, now.term, termField.at())
+	}
+	if now.term == was.term && now.term == ballotTerm && was.vote >= 0 && now.vote < 0 {
+		hint("clears its vote for %s within term %d%s", nodeName(was.vote), now.term, voteField.at())
+	}
+	if now.vote == me && now.term > was.term && now.role != "follower" {
+		castVote(now.term, me)
+	}
+	if was.logVersion != now.logVersion {
+		checkRemoval(was, now)
+	}
+	if base := baseField.number(); savedIndex > 0 && base >= 0 && stalled == 0 && !isSavedIndexAmbiguous() && max(savedIndex-base, base-savedIndex) > 1 {
+		hint("saves a snapshot of index %d while %s is %d%s", savedIndex, baseField.name, base, savedAt)
+	}
+	if savedIndex = 0; stalled == 0 {
+		requestedIndex = 0
+	}
+	// While GetState waits for a lock, the role is that of an earlier term.
+	if now.role == "leader" && now.term == current.Term {
+		checkLeader(was, now)
+	}
+	if handled.name != "" && stalled == 0 {
+		handled.check(was, now)
+	}
+}
+
+func castVote(term, candidate int) {
+	if term == ballotTerm && candidate != ballotFor {
+		hint("votes a second time in term %d, for %s after %s%s", term, nodeName(candidate), nodeName(ballotFor), voteField.at())
+	}
+	ballotTerm, ballotFor = term, candidate
+	save("ballot", strconv.Itoa(term)+" "+strconv.Itoa(candidate))
+}
+
+func checkRemoval(was, now variables) {
+	switch from := firstDifference(was.log, now.log); {
+	case from > was.log.last() || was.log.first != now.log.first || savedIndex > 0 || len(now.log.entries) == 0 && handled.name == "":
+	case from <= was.commit && !isCommitRelative:
+		hint("removes the committed entry at index %d%s", from, logField.at())
+	case was.hasSpareSlots:
+	case was.role == "leader" && now.role == "leader" && now.term == current.Term:
+		hint("removes index %d from its own log as leader%s", from, logField.at())
+	case from > now.log.last() && numberIn(handled.reply, "success") == 1:
+		// Entries of the sender's own term cannot conflict with its log.
+		if e, _ := was.log.at(from); e.term < 0 || e.term == now.term {
+			hint("removes %s without a conflict%s", was.log.tail(from), logField.at())
+		}
+	}
+}
+
+func checkLeader(was, now variables) {
+	if e, ok := now.log.at(now.commit); ok && !isCommitFromLeader && !isCommitRelative && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
+		hint("commits index %d of term %d by counting replicas in term %d%s", now.commit, e.term, now.term, commitField.at())
+	}
+	if list := indirect(matchField.value()); was.role != "leader" && list.IsValid() && stalled == 0 {
+		for peer := range servers {
+			if n := numberAt(list, peer); peer != me && n > now.log.last() && logField != nil {
+				hint("starts to lead with %s[%d] = %d, beyond its own log%s", matchField.name, peer, n, roleField.at())
+			} else if peer != me && n > max(now.commit, len(applied)) {
+				hint("starts to lead with %s[%d] = %d instead of 0%s", matchField.name, peer, n, roleField.at())
+			}
+		}
+	}
+}
+
+// numberAt reads a slice or a map by a server's number. It is -1 if that has none.
+func numberAt(list reflect.Value, peer int) int {
+	var item reflect.Value
+	if list.Kind() == reflect.Map && reflect.TypeOf(peer).ConvertibleTo(list.Type().Key()) {
+		item = list.MapIndex(reflect.ValueOf(peer).Convert(list.Type().Key()))
+	} else if list.Kind() == reflect.Slice && peer < list.Len() {
+		item = list.Index(peer)
+	}
+	n, _ := number(item)
+	return n
+}
+
+func (x exchange) at() string {
+	return bracketed(placeOfFunction(x.method))
+}
+
+func (x exchange) check(was, now variables) {
+	term, grants := x.term, numberIn(x.reply, "votegranted", "granted") == 1
+	if !grants && numberIn(x.reply, "success") != 1 {
+		return
+	}
+	if term >= 0 && term < was.term {
+		hint("accepts %s of term %d in term %d%s", x.name, term, was.term, x.at())
+	}
+	if d := durableNow(); solution.Persists && (grants && d != atLastSave || d.logVersion != atLastSave.logVersion) {
+		hint("answers %s before its state is saved%s", x.name, x.at())
+	}
+	if grants && term == now.term && now.vote >= 0 {
+		castVote(term, now.vote)
+		last, ok := now.log.at(now.log.last())
+		if theirs := numberIn(x.args, "lastlogterm"); ok && !now.hasSpareSlots && theirs >= 0 && theirs < last.term {
+			hint("votes for a log that ends in term %d, while its own ends in term %d%s", theirs, last.term, voteField.at())
+		}
+	}
+	for _, e := range x.sent {
+		isSame := func(own entry) bool { return own.command == e.command }
+		if isCommand(e.command) && now.log.first <= len(applied)+1 && (!hasService || now.log.first <= x.previous+1) && !slices.ContainsFunc(now.log.entries, isSame) &&
+			!slices.Contains(applied, e.command) {
+			hint("accepts %s without storing its entry %s%s", x.name, label(e.command), x.at())
+			return
+		}
+	}
+}
+
+func entriesIn(args reflect.Value) []entry {
+	sent := member(args, "entries", "logs", "logentries", "log", "entry")
+	if logField == nil || sent.Kind() != reflect.Slice || sent.Len() == 0 {
+		return nil
+	}
+	return readEntries(nil, sent)
+}

@@ -1,0 +1,215 @@
+//go:build wasip1 && go1.24
+
+package node
+
+// Follows the snapshots of the student's service, whose format the lab does not know. A snapshot is recognised by its
+// bytes, and the indices for which it was made travel with it: to the disk, and beside the calls that carry it.
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"reflect"
+	"slices"
+)
+
+// originSeparator follows the body of a message that has an origin. Base64 lacks it.
+const originSeparator = "."
+
+type origin struct {
+	Checksum uint32
+	// Indices has several if the commands between them have changed nothing.
+	Indices []int
+	// Place is where the one for the last index was made, and Maps has the service's maps as they were then.
+	Place string
+	Maps  map[string]string
+}
+
+var (
+	origins = map[uint32]*origin{}
+	// lastMade describes the last call of Snapshot.
+	lastMade string
+	// isOriginStale is set if the disk may lack something of the saved snapshot's origin.
+	isOriginStale bool
+	// loading is the snapshot that the service should have loaded, and mapsBefore are its maps before that.
+	loading    *origin
+	mapsBefore map[string]string
+)
+
+// originOf is nil for unknown bytes.
+func originOf(data []byte) *origin {
+	if len(data) == 0 {
+		return nil
+	}
+	return origins[crc32.ChecksumIEEE(data)]
+}
+
+func (o *origin) last() int {
+	return o.Indices[len(o.Indices)-1]
+}
+
+func addOrigin(added *origin) {
+	if known := origins[added.Checksum]; known != nil {
+		all := slices.Concat(known.Indices, added.Indices)
+		if known.last() > added.last() {
+			added = known
+		}
+		slices.Sort(all)
+		added.Indices = slices.Compact(all)
+	}
+	origins[added.Checksum], isOriginStale = added, true
+}
+
+func recordSnapshot(index int, data []byte, place string) {
+	narrateApplied()
+	narrateStore()
+	place, requestedIndex = withCallers(place), index
+	addOrigin(&origin{crc32.ChecksumIEEE(data), []int{index}, place, serviceMaps()})
+	made := fmt.Sprintf("its service last called Snapshot for index %d (%s)", index, place)
+	if made == lastMade {
+		return
+	}
+	lastMade = made
+	if index != len(applied) && !isPositionUnknown {
+		suspect("calls Snapshot for index %d when its service has received up to index %d (%s)", index, len(applied), place)
+	} else {
+		note("Snapshots", "gets a snapshot up to index %d from its service (%s)", index, place)
+	}
+}
+
+func describeLastSnapshot() string {
+	if lastMade == "" {
+		return "the lab has seen no call of Snapshot since it started"
+	}
+	return lastMade
+}
+
+func (o *origin) text() string {
+	text, _ := json.Marshal(o)
+	return base64.RawStdEncoding.EncodeToString(text)
+}
+
+func learnOrigin(text string) {
+	if text == "" {
+		return
+	}
+	o := new(origin)
+	if data, _ := base64.RawStdEncoding.DecodeString(text); json.Unmarshal(data, o) == nil && len(o.Indices) > 0 {
+		addOrigin(o)
+	}
+}
+
+// appendOrigin adds that of a snapshot in the arguments of a call.
+func appendOrigin(out []byte, args reflect.Value) []byte {
+	if args = indirect(args); args.Kind() != reflect.Struct || len(origins) == 0 {
+		return out
+	}
+	for i := range args.NumField() {
+		if field := args.Field(i); isBytes(field) && originOf(field.Bytes()) != nil {
+			return append(append(out, originSeparator...), originOf(field.Bytes()).text()...)
+		}
+	}
+	return out
+}
+
+func saveOrigin() {
+	if !isOriginStale {
+		return
+	}
+	isOriginStale = false
+	if o := originOf(stored.Snapshot); o != nil && o.text() != stored.Origin {
+		stored.Origin = o.text()
+		save("origin", stored.Origin)
+	}
+}
+
+// recoverPosition says where the service goes on after a restart.
+func recoverPosition() {
+	learnOrigin(stored.Origin)
+	if len(stored.Snapshot) == 0 {
+		return
+	}
+	o := originOf(stored.Snapshot)
+	if o == nil {
+		isPositionUnknown = true
+		note("Uncertain", "restarts with a snapshot whose index the lab cannot tell")
+		return
+	}
+	moveTo(o.last())
+	covered, snapshotIndex, loaded, loading = o.last(), o.last(), "restarting from its saved snapshot", o
+	if len(o.Indices) > 1 {
+		skippedFrom = o.Indices[0] + 1
+	}
+	if solution.SkipsCovered {
+		skippedFrom = 0
+	}
+}
+
+func observeSnapshot(message reflect.Value, place string) {
+	index, data := numberIn(message, "snapshotindex"), member(message, "snapshot")
+	if !isBytes(data) || index < 0 {
+		isPositionUnknown = true
+		note("Uncertain", "applies a snapshot whose index the lab cannot tell%s", place)
+		return
+	}
+	if index == 0 && data.Len() == 0 {
+		return
+	}
+	o := originOf(data.Bytes())
+	switch {
+	case data.Len() == 0:
+		violate("snapshots_agree", "applied an empty snapshot for index %d%s", index, place)
+	case o == nil:
+		note("Uncertain", "applies a snapshot for index %d whose bytes the lab cannot trace%s", index, place)
+	case !slices.Contains(o.Indices, index):
+		violate("snapshots_agree", "applied a snapshot for index %d%s that a service has made for index %d", index, place, o.last())
+	}
+	narrateApplied()
+	// The service may refuse a snapshot, or ask CondInstallSnapshot, and Raft may then go on where it was.
+	mayRefuse := index < len(applied) || solution.Methods["CondInstallSnapshot"] != nil
+	if index < len(applied) && solution.Methods["CondInstallSnapshot"] == nil {
+		note("Uncertain", "leaves it to its service to ignore an old snapshot")
+		hint("applies a snapshot of index %d after index %d%s", index, len(applied), place)
+	} else {
+		note("Installs", "applies a snapshot up to index %d%s", index, place)
+	}
+	if mayRefuse {
+		skippedFrom = 0
+	} else if o != nil && o.last() == index {
+		loading, mapsBefore = o, serviceMaps()
+	}
+	isPositionUnknown = false
+	moveTo(max(index, len(applied)))
+	covered, loaded = len(applied), "a snapshot"
+}
+
+// checkLoadedFields looks for a map that the snapshot lacks, such as the table of duplicates.
+func checkLoadedFields() {
+	if loading == nil || !kvServer.IsValid() {
+		return
+	}
+	now := serviceMaps()
+	for _, f := range serviceFields {
+		if then := loading.Maps[f.path]; then != "" && now[f.path] != then && now[f.path] == mapsBefore[f.path] {
+			suspect("has %s = %s after a snapshot that was made when it was %s (%s)", f.name, text(f.value()), then, loading.Place)
+		}
+	}
+	loading, mapsBefore = nil, nil
+}
+
+func hasChannel(t reflect.Type) bool {
+	isChannel := func(f reflect.StructField) bool { return f.Type.Kind() == reflect.Chan }
+	return pointee(t).Kind() == reflect.Struct && slices.ContainsFunc(shapeOf(pointee(t)).fields, isChannel)
+}
+
+// serviceMaps has the text of each map that is not empty, except those of waiting handlers.
+func serviceMaps() map[string]string {
+	all := map[string]string{}
+	for _, f := range serviceFields {
+		if v := indirect(f.value()); v.Kind() == reflect.Map && v.Len() > 0 && !hasChannel(v.Type().Elem()) {
+			all[f.path] = text(v)
+		}
+	}
+	return all
+}

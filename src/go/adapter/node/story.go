@@ -1,0 +1,255 @@
+//go:build wasip1 && go1.24
+
+package node
+
+// Says what a step has changed, with the lines of the student's code that did it.
+
+import (
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+// variables are the paper's, as far as they are recognised. A number that is not is -1.
+type variables struct {
+	role               string
+	term, vote, commit int
+	log                raftLog
+	logVersion         int
+	// hasSpareSlots is set if the log may end before its slice does.
+	hasSpareSlots bool
+}
+
+var (
+	// seen is as of the last frame.
+	seen = variables{role: "starting", vote: -1, log: raftLog{first: 1}}
+	// newlyApplied are the indices that were applied since then, and hasSnapshotted is the index of a new snapshot.
+	newlyApplied   []int
+	hasSnapshotted int
+	// requestedIndex is that of a snapshot that the service has given to Raft, or a leader has sent, since the last check.
+	requestedIndex   int
+	isCommitRelative bool
+)
+
+func roleNow() string {
+	v := indirect(roleField.value())
+	switch {
+	case current.Leads:
+		return "leader"
+	case v.Kind() == reflect.String && strings.Contains(strings.ToLower(v.String()), "candid"):
+		return "candidate"
+	case !v.IsValid() || v.Kind() != reflect.String && len(solution.Candidates) == 0:
+		return "non-leader"
+	}
+	for _, constant := range solution.Candidates {
+		c := reflect.ValueOf(constant)
+		if n, ok := number(c); ok && n == roleField.number() || c.Kind() == reflect.String && c.String() == v.String() {
+			return "candidate"
+		}
+	}
+	return "follower"
+}
+
+func variablesNow() variables {
+	now := variables{roleNow(), current.Term, voteField.number(), commitField.number() + commitOffset, logNow(), 0, false}
+	if termField != nil {
+		now.term = termField.number()
+	}
+	if now.vote < 0 || now.vote >= len(servers) {
+		now.vote = -1
+	}
+	now.logVersion = logVersion
+	now.hasSpareSlots = endField != nil && endField.number()-endOffset < now.log.last()
+	return now
+}
+
+// recall takes in the state that Make has left.
+func recall() {
+	isFresh := stored.Indexing == ""
+	if list := indirect(logField.value()); !isFresh {
+		fmt.Sscan(stored.Indexing, &dummies, &commitOffset, &endOffset)
+	} else if list.IsValid() && list.Len() > 0 {
+		dummies = 1
+	} else if commitField != nil && commitField.number() < 0 {
+		commitOffset = 1
+	}
+	if isFresh {
+		endOffset = endField.number()
+	}
+	seen, checked, atLastSave = variablesNow(), variablesNow(), durableNow()
+	for _, f := range fields {
+		f.last = f.number()
+	}
+	if isFresh {
+		save("indexing", fmt.Sprint(dummies, commitOffset, endOffset))
+		return
+	}
+	var parts []string
+	for _, f := range fields {
+		if f == termField || f == commitField || f == baseField || normalised(f.name) == "lastapplied" {
+			parts = append(parts, f.name+" "+text(f.value()))
+		}
+	}
+	if covered > 0 {
+		parts = append(parts, "a snapshot up to index "+strconv.Itoa(covered))
+	}
+	if len(parts) > 0 {
+		note("Recovers", "comes back with %s", strings.Join(parts, ", "))
+	}
+	checkRecovery()
+}
+
+func narrate() {
+	was, now := seen, variablesNow()
+	narrateElection(was, now)
+	if was.logVersion != now.logVersion {
+		narrateLog(was, now)
+	}
+	narrateRejection(now.term)
+	narrateCommit(was, now)
+	narrateApplied()
+	if hasSnapshotted > 0 {
+		note("Snapshots", "gets a snapshot up to index %d from its service", hasSnapshotted)
+	}
+	// While GetState waits, a goroutine is in the middle of an update.
+	if !waiting.has("GetState") {
+		checkStep(checked, now)
+		checked = now
+		for _, f := range recognised {
+			// The table still needs those of the other two.
+			if f != matchField && f != baseField {
+				f.places = f.places[:0]
+			}
+		}
+	}
+	handled = exchange{}
+	seen, hasSnapshotted = now, 0
+}
+
+func narrateCommit(was, now variables) {
+	if commitField == nil {
+		return
+	}
+	drop := commitField.drop
+	commitField.drop = change{}
+	// Some solutions count from their snapshot, so that each snapshot lowers the number.
+	newSnapshot := max(savedIndex, requestedIndex)
+	if drop.place != "" && newSnapshot > 0 && drop.to+commitOffset != newSnapshot {
+		isCommitRelative = true
+	}
+	if drop.place != "" && !isCommitRelative {
+		hint("lowers %s from %d to %d (%s)", commitField.name, drop.from, drop.to, drop.place)
+	}
+	switch {
+	case now.commit <= was.commit || drop.place != "" && now.commit-commitOffset == drop.to:
+	case isCommitRelative || now.commit < snapshotIndex:
+		note("Commits", "raises %s to %d%s", commitField.name, now.commit-commitOffset, commitField.at())
+	default:
+		note("Commits", "commits up to index %d%s", now.commit, commitField.at())
+	}
+}
+
+func narrateElection(was, now variables) {
+	switch {
+	case now.role == "leader" && was.role != "leader":
+		note("Leads", "becomes leader of term %d%s", current.Term, roleField.at())
+	case was.role == "leader" && now.role != "leader":
+		note("StepsDown", "steps down in term %d%s", now.term, roleField.at())
+	case now.term > was.term && now.role == "follower" && now.vote == me && was.vote == me:
+		// The vote may be left over from an earlier term.
+		note("Campaigns", "moves to term %d with %s = %s%s", now.term, voteField.name, nodeName(me), termField.at())
+	case now.term > was.term && (now.role == "candidate" || now.vote == me):
+		note("Campaigns", "starts an election for term %d%s", now.term, termField.at())
+	case now.term != was.term && now.vote < 0:
+		note("Term", "moves to term %d%s", now.term, termField.at())
+	}
+	if now.vote >= 0 && now.vote != me && (now.vote != was.vote || now.term != was.term) {
+		kind := "Votes"
+		if handled.isReplication() {
+			kind = "Term"
+		}
+		// A vote that is only left over from an earlier term is not cast again.
+		if kind == "Votes" && (now.vote != was.vote || numberIn(handled.reply, "votegranted", "granted", "success") == 1) {
+			note(kind, "votes for %s in term %d%s", nodeName(now.vote), now.term, voteField.at())
+		} else {
+			note(kind, "has %s = %s in term %d%s", voteField.name, nodeName(now.vote), now.term, voteField.at())
+		}
+	}
+}
+
+func (x exchange) isReplication() bool {
+	return numberIn(x.reply, "success") >= 0 && !strings.Contains(x.name, "Vote")
+}
+
+// narrateRejection states what was asked. Why it was rejected is up to the student's code.
+func narrateRejection(term int) {
+	if !handled.isReplication() || numberIn(handled.reply, "success") != 0 {
+		return
+	}
+	what := ""
+	if handled.term >= 0 && handled.term < term {
+		what = fmt.Sprintf(" of term %d in term %d", handled.term, term)
+	} else if handled.previous >= 0 {
+		what = fmt.Sprintf(" after index %d", handled.previous)
+	}
+	note("Rejects", "replies false to %s’s %s%s%s", handled.from, handled.name, what, handled.at())
+}
+
+// firstDifference is the first index after the snapshot at which the logs differ, or that one of them ends before.
+func firstDifference(was, now raftLog) int {
+	for index := max(was.first, now.first, snapshotIndex+1); ; index++ {
+		old, hasOld := was.at(index)
+		if next, hasNext := now.at(index); !hasOld || !hasNext || old != next {
+			return index
+		}
+	}
+}
+
+func narrateLog(was, now variables) {
+	from := firstDifference(was.log, now.log)
+	if from <= was.log.last() {
+		note("Truncates", "removes %s%s", was.log.tail(from), logField.at())
+	}
+	if from <= now.log.last() {
+		note("Appends", "appends %s%s", now.log.tail(from), logField.at())
+	}
+}
+
+func (l raftLog) tail(from int) string {
+	var commands []string
+	for _, e := range l.entries[from-l.first:] {
+		commands = append(commands, e.command)
+	}
+	return span(commands, from)
+}
+
+// span names the commands from an index on. A long one leaves out those in its middle.
+func span(commands []string, first int) string {
+	const shownMax = 10
+	var labels []string
+	for i, command := range commands {
+		if len(commands) <= shownMax || i < shownMax-2 || i == len(commands)-1 {
+			labels = append(labels, label(command))
+		} else if i == shownMax-2 {
+			labels = append(labels, "…")
+		}
+	}
+	text := strings.Join(labels, ", ") + " at index " + strconv.Itoa(first)
+	switch last := first + len(commands) - 1; len(commands) {
+	case 1:
+		return text
+	case 2:
+		return text + " and " + strconv.Itoa(last)
+	default:
+		return text + " to " + strconv.Itoa(last)
+	}
+}
+
+func narrateApplied() {
+	if count := len(newlyApplied); count > 0 {
+		first, last := newlyApplied[0], newlyApplied[count-1]
+		note("Applies", "applies %s%s", span(applied[first-1:last], first), bracketed(applyPlace))
+	}
+	newlyApplied = newlyApplied[:0]
+}

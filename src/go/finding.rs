@@ -1,0 +1,223 @@
+//! One failure as the report has it: what has failed, whose fault it is, and the student's code at the deciding lines.
+
+use std::io::{self, Write};
+
+use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::scenario::read_with;
+use serde::Serialize;
+
+use crate::faults::Faults;
+use crate::play::{Answered, DEFAULT_SEED, Hint, LINEARIZABLE, Record, Signature, Stage};
+use crate::saved::{Failure, MODULE, SCRIPT};
+use crate::sources::{Mention, Place, SOURCES, Sources};
+use crate::{Environment, page};
+
+const HINTS_MAX: usize = 4;
+const ANSWERS_MAX: usize = 12;
+const EXCERPTS_MAX: usize = 5;
+/// The condition that has led to a line is usually above it.
+const LINES_BEFORE: usize = 4;
+const LINES_AFTER: usize = 2;
+
+/// Whose code a failure is in.
+#[derive(Clone, Copy, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+enum Culprit {
+    Raft,
+    Service,
+    Unknown,
+}
+
+/// A few lines of the student's code.
+#[derive(Serialize)]
+struct Excerpt {
+    /// Why they are shown, as in "the first hint".
+    reason: &'static str,
+    #[serde(flatten)]
+    place: Place,
+    text: String,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Finding {
+    #[serde(flatten)]
+    pub signature: Signature,
+    pub title: &'static str,
+    words: String,
+    frame: u64,
+    /// How many runs of this search have failed in this way.
+    pub runs: u64,
+    at_fault: Culprit,
+    /// The sentence that says so. It is empty if Raft was checked alone.
+    blame: String,
+    faults: Vec<&'static str>,
+    needs_harsh: bool,
+    differences: Vec<String>,
+    hints: Vec<Hint>,
+    answers: Vec<Answered>,
+    code: Vec<Excerpt>,
+    explanation: Option<Explanation>,
+    script: String,
+    pub script_file: String,
+    pub module_file: String,
+    sources_file: Option<String>,
+}
+
+impl Finding {
+    pub fn new(stage: Stage<'_>, failure: &Failure, runs: u64) -> Self {
+        let Failure { folder, script, record } = failure;
+        let violation = failure.violation();
+        let faults = Faults::of(script);
+        let mut differences = faults.differences();
+        if record.has_repeat && !(stage.built.rejects_repeats && faults.has_snapshots()) {
+            let tests =
+                if stage.built.rejects_repeats { "only its tests of snapshots fail" } else { "it does not fail" };
+            differences.push(format!("{tests} a server that applies an index again"));
+        }
+        let (at_fault, blame) = blame(stage, record, violation.property);
+        let hints = distinct_hints(record);
+        let explanation = explain(stage, script);
+        let sources_file = folder.join(SOURCES);
+        Self {
+            signature: record.signature(stage.sources),
+            title: violation.title,
+            words: violation.text.clone(),
+            frame: record.frames,
+            runs,
+            at_fault,
+            blame,
+            faults: faults.names(),
+            needs_harsh: faults.scope().is_harsh,
+            differences,
+            code: excerpts(stage.sources, &hints, &violation.text, explanation.as_ref()),
+            hints,
+            answers: record.answers[record.answers.len().saturating_sub(ANSWERS_MAX)..].to_vec(),
+            explanation,
+            script: script.clone(),
+            script_file: folder.join(SCRIPT).display().to_string(),
+            module_file: folder.join(MODULE).display().to_string(),
+            sources_file: sources_file.is_file().then(|| sources_file.display().to_string()),
+        }
+    }
+
+    pub fn write(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
+        writeln!(out, "\nFAILED: {}\n", self.title)?;
+        if !self.blame.is_empty() {
+            writeln!(out, "{}\n", self.blame)?;
+        }
+        match &self.explanation {
+            Some(explanation) => writeln!(out, "{}", (environment.explanation_text)(explanation))?,
+            None => writeln!(out, "{}\n", self.words)?,
+        }
+        if self.signature.property == LINEARIZABLE {
+            writeln!(out, "The clerks' last answers:")?;
+            for Answered { time_ms, clerk, request, answer, .. } in &self.answers {
+                writeln!(out, "  {}  {clerk}  {request}: {answer}", seconds(*time_ms))?;
+            }
+            writeln!(out)?;
+        }
+        if !self.hints.is_empty() {
+            writeln!(out, "Hints from your fields, which are no verdict:")?;
+            for Hint { time_ms, text, .. } in &self.hints {
+                writeln!(out, "  {}  {text}", seconds(*time_ms))?;
+            }
+            writeln!(out)?;
+        }
+        for Excerpt { reason, place, text } in &self.code {
+            writeln!(out, "{place}, {reason}:\n{text}")?;
+        }
+        let faults = if self.faults.is_empty() { "none".to_owned() } else { self.faults.join(", ") };
+        let fairness = if self.differences.is_empty() {
+            "That can happen under the course's tester".to_owned()
+        } else {
+            format!("The course's tester differs: {}", self.differences.join("; "))
+        };
+        writeln!(out, "Faults in this run: {faults}. {fairness}.\n")?;
+        writeln!(out, "The run, which is saved and is tried first the next time:")?;
+        for line in self.script.lines() {
+            writeln!(out, "  {line}")?;
+        }
+        writeln!(out, "\nTo see it as tables over time:\n  {}", page::command(&self.module_file, &self.script_file))
+    }
+}
+
+fn seconds(ms: u64) -> String {
+    let hundredths = (ms + 5) / 10;
+    format!("{}.{:02} s", hundredths / 100, hundredths % 100)
+}
+
+fn explain(stage: Stage<'_>, script: &str) -> Option<Explanation> {
+    // An explanation plays the run several times.
+    stage.registry.info(stage.scope.protocol())?.loaded.as_ref()?.set_sampling(false);
+    let scenario = read_with(stage.registry, script, None).ok()?;
+    let mut explanation = Explanation::of(&scenario, scenario.seed.unwrap_or(DEFAULT_SEED))?;
+    // Its count of the faults knows nothing of those in the settings.
+    explanation.needs.clear();
+    Some(explanation)
+}
+
+/// The first hint of each class. If those are too many, the last one stays, as it is nearest to the failure.
+fn distinct_hints(record: &Record) -> Vec<Hint> {
+    let mut hints: Vec<Hint> = Vec::new();
+    for hint in &record.hints {
+        if hints.iter().all(|known| known.class != hint.class) {
+            hints.truncate(HINTS_MAX - 1);
+            hints.push(hint.clone());
+        }
+    }
+    hints
+}
+
+fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String) {
+    let Some(service) = stage.built.service.as_ref() else { return (Culprit::Raft, String::new()) };
+    let unknown = |why: &str| (Culprit::Unknown, format!("Raft or the service may be at fault: {why}."));
+    match property {
+        "no_mutual_wait" => unknown("Raft keeps its lock, and the service takes nothing from the apply channel"),
+        "compacted" => unknown("the service has to call Snapshot, and Raft to shorten its log"),
+        "no_panic" => (
+            Culprit::Raft,
+            "Raft is at fault, unless the service has called it wrongly: the panic is in Raft.".to_owned(),
+        ),
+        LINEARIZABLE | "answered" | "service_runs" | "no_service_panic" => match service.shared_variables.first() {
+            Some(variable) => (
+                Culprit::Unknown,
+                format!(
+                    "This may be no bug under the course's tester: your code counts in the package variable {variable}, \
+                     which the nodes share there up to 2025. In the lab, as on real machines, each has its own."
+                ),
+            ),
+            None if record.is_uncertain => unknown("the lab could not check all of Raft's snapshots in this run"),
+            None => (
+                Culprit::Service,
+                "The service or its clerk is at fault: Raft has passed its checks in this run.".to_owned(),
+            ),
+        },
+        _ => (Culprit::Raft, "Raft is at fault: this is one of its own checks.".to_owned()),
+    }
+}
+
+/// The code at the places of the hints and of the failure. Without any, that at the chain's last place.
+fn excerpts(sources: &Sources, hints: &[Hint], violation: &str, explanation: Option<&Explanation>) -> Vec<Excerpt> {
+    let mut wanted: Vec<(&'static str, Mention)> = Vec::new();
+    for (index, hint) in hints.iter().enumerate() {
+        let reason = if index == 0 { "from the first hint" } else { "from a later hint" };
+        wanted.extend(sources.mentions(&hint.text).into_iter().take(2).map(|mention| (reason, mention)));
+    }
+    let at_failure = sources.mentions(violation);
+    wanted.truncate(EXCERPTS_MAX - at_failure.len().min(2));
+    wanted.extend(at_failure.into_iter().map(|mention| ("from the failure", mention)));
+    if wanted.is_empty() {
+        let mut lines = explanation.iter().flat_map(|it| it.chain.iter().rev());
+        let last = lines.find_map(|line| sources.mentions(&line.text).pop());
+        wanted.extend(last.map(|mention| ("from the last step with a line", mention)));
+    }
+    let mut all: Vec<Excerpt> = Vec::new();
+    for (reason, Mention { place, is_caller }) in wanted {
+        if all.len() < EXCERPTS_MAX && all.iter().all(|known| known.place != place) {
+            let text = sources.excerpt(&place, LINES_BEFORE, LINES_AFTER);
+            all.push(Excerpt { reason: if is_caller { "a caller" } else { reason }, place, text });
+        }
+    }
+    all
+}

@@ -1,0 +1,213 @@
+//! The result of `go`, as text and as JSON.
+
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+
+use serde::{Serialize, Serializer};
+
+use crate::finding::Finding;
+use crate::lab::Assignment;
+use crate::saved::{Outcome, Retried};
+use crate::scope::{Part, Scope, Skipped};
+use crate::toolchain::Built;
+use crate::totals::Totals;
+use crate::{Environment, Go, Verdict};
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    version: u32,
+    kind: &'static str,
+    passed: bool,
+    /// These two are Raft's, unless the service is checked alone.
+    package: String,
+    part: Part,
+    is_harsh: bool,
+    pub unimplemented: BTreeMap<Part, String>,
+    pub skipped: Vec<Skipped>,
+    /// A string, because it may exceed JavaScript's safe integers.
+    seed: String,
+    pub is_interrupted: bool,
+    /// Of all searches.
+    #[serde(flatten)]
+    totals: Totals,
+    searches: Vec<Searched>,
+    pub real_ms: Times,
+    pub saved: Vec<Retried>,
+    pub warnings: Vec<String>,
+    #[serde(flatten, serialize_with = "with_first")]
+    pub failures: Vec<Finding>,
+    #[serde(skip)]
+    keeps_going: bool,
+}
+
+/// The search of one lab.
+#[derive(Serialize)]
+struct Searched {
+    package: String,
+    part: Part,
+    runs: u64,
+}
+
+#[derive(Default, Serialize)]
+pub struct Times {
+    pub build: u64,
+    pub search: u64,
+    pub shrink: u64,
+}
+
+fn with_first<S: Serializer>(failures: &[Finding], serializer: S) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    struct Failures<'a> {
+        failure: Option<&'a Finding>,
+        failures: &'a [Finding],
+    }
+    Failures { failure: failures.first(), failures }.serialize(serializer)
+}
+
+impl Report {
+    pub fn new(options: &Go, version: u32) -> Self {
+        Self {
+            version,
+            kind: "go",
+            passed: false,
+            package: String::new(),
+            part: Part::Elections,
+            is_harsh: options.is_harsh,
+            unimplemented: BTreeMap::new(),
+            skipped: Vec::new(),
+            seed: options.seed.to_string(),
+            is_interrupted: false,
+            totals: Totals::default(),
+            searches: Vec::new(),
+            real_ms: Times::default(),
+            saved: Vec::new(),
+            warnings: Vec::new(),
+            failures: Vec::new(),
+            keeps_going: options.keeps_going,
+        }
+    }
+
+    /// Takes in a lab that is to be checked.
+    pub fn include(&mut self, built: &Built, scope: Scope) {
+        if self.package.is_empty() {
+            self.package.clone_from(&built.package);
+            self.part = scope.part;
+        }
+        self.unimplemented.extend(built.missing.clone());
+    }
+
+    pub fn add_search(&mut self, assignment: &Assignment, totals: Totals) {
+        let package = assignment.built.package.clone();
+        self.searches.push(Searched { package, part: assignment.scope.part, runs: totals.runs });
+        self.totals.add(totals);
+    }
+
+    /// Records why a lab's search has ended early, when there are failures to report anyway.
+    pub fn give_up(&mut self, what: &'static str, error: &str) {
+        self.warnings.push(error.to_owned());
+        self.skipped.push(Skipped { what, why: "its search could not go on; see the warning".to_owned() });
+    }
+
+    pub fn finish(&mut self, is_interrupted: bool) {
+        self.is_interrupted = is_interrupted;
+        self.passed = self.verdict() == Verdict::Passed;
+        if self.totals.undecided_runs > 0 && self.failures.is_empty() {
+            let why = format!(
+                "in {}, there were too many steps or requests of unknown outcome, or no leader accepted a command",
+                self.totals.undecided_runs
+            );
+            self.skipped.push(Skipped { what: "the end of some runs", why });
+        }
+    }
+
+    pub fn verdict(&self) -> Verdict {
+        match (self.failures.is_empty(), self.is_interrupted) {
+            (false, _) => Verdict::Failed,
+            (true, true) => Verdict::Interrupted,
+            (true, false) => Verdict::Passed,
+        }
+    }
+
+    pub fn write(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
+        for warning in &self.warnings {
+            writeln!(out, "warning: {warning}")?;
+        }
+        for finding in &self.failures {
+            finding.write(environment, out)?;
+        }
+        if self.failures.is_empty() {
+            self.write_totals(out)?;
+        }
+        if self.keeps_going {
+            self.write_groups(out)?;
+        }
+        let skipped: Vec<String> = self.skipped.iter().map(|it| format!("{} ({})", it.what, it.why)).collect();
+        let interrupted = if self.verdict() == Verdict::Interrupted { "Interrupted, so this is no pass." } else { "" };
+        let not_checked =
+            if skipped.is_empty() { String::new() } else { format!("Not checked: {}.", skipped.join("; ")) };
+        match format!("{interrupted} {not_checked}").trim() {
+            "" => Ok(()),
+            last_line => writeln!(out, "\n{last_line}"),
+        }
+    }
+
+    fn write_totals(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Totals { runs, simulated_ms, elections, hints, .. } = &self.totals;
+        let start = if self.is_interrupted { "Stopped after" } else { "No failure in" };
+        let shares: Vec<String> = self.searches.iter().map(|it| format!("{} of {}", it.runs, it.package)).collect();
+        let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
+        writeln!(
+            out,
+            "{start} {runs} runs{shares}, with {elections} elections in {} s of simulated time.",
+            simulated_ms / 1_000
+        )?;
+        if !hints.is_empty() {
+            writeln!(out, "Hints from your fields, which have led to no failure:")?;
+            for hint in hints {
+                writeln!(out, "  {hint}")?;
+            }
+        }
+        if self.is_interrupted {
+            return Ok(());
+        }
+        let harsh = if self.is_harsh { "" } else { ", or --harsh" };
+        writeln!(
+            out,
+            "That is no proof. Try a longer --time-limit, another --seed{harsh}. Data races need go test -race."
+        )
+    }
+
+    /// Lists the failures of this search, and the saved ones that it has not met again.
+    fn write_groups(&self, out: &mut dyn Write) -> io::Result<()> {
+        if !self.failures.is_empty() {
+            writeln!(
+                out,
+                "\nThe failures in {} runs, by check and line. Several may have one cause:",
+                self.totals.runs
+            )?;
+        }
+        for finding in &self.failures {
+            let runs = match finding.runs {
+                0 => "its saved run".to_owned(),
+                1 => "1 run".to_owned(),
+                runs => format!("{runs} runs"),
+            };
+            writeln!(out, "  {}: {runs}", finding.signature.described(finding.title))?;
+        }
+        let mut gone: Vec<&str> = Vec::new();
+        for retried in self.saved.iter().filter(|it| !self.is_interrupted && it.status != Outcome::Skipped) {
+            let is_met = |finding: &Finding| finding.signature.described(finding.title) == retried.failed;
+            if retried.status != Outcome::Fails
+                && !self.failures.iter().any(is_met)
+                && !gone.contains(&&*retried.failed)
+            {
+                gone.push(&retried.failed);
+            }
+        }
+        if !gone.is_empty() {
+            writeln!(out, "\nGone from their saved runs, and not met again at that line:\n  {}", gone.join("\n  "))?;
+        }
+        Ok(())
+    }
+}

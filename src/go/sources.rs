@@ -1,0 +1,107 @@
+//! The student's files as they were compiled, and the places in them that sentences name.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Write};
+use std::fs;
+use std::path::Path;
+
+use consensus_lab_host::system::cannot_read;
+use serde::{Deserialize, Serialize};
+
+/// The file in which `adapter/prepare` keeps them, and from which the page shows them.
+pub const SOURCES: &str = "sources.json";
+/// What the adapter writes between a place in a helper and that of its caller.
+const CALLED_FROM: &str = ", called from ";
+
+#[derive(Deserialize)]
+pub struct Sources {
+    files: BTreeMap<String, String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Place {
+    file: String,
+    /// From 1.
+    line: usize,
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.file, self.line)
+    }
+}
+
+/// A place that a sentence names.
+#[derive(Debug, PartialEq)]
+pub struct Mention {
+    pub place: Place,
+    /// Whether it is the caller of the one before it.
+    pub is_caller: bool,
+}
+
+impl Sources {
+    pub fn read(work: &Path) -> Result<Self, String> {
+        let file = work.join(SOURCES);
+        let text = fs::read_to_string(&file).map_err(|error| cannot_read(&file, &error))?;
+        serde_json::from_str(&text)
+            .map_err(|error| format!("{} is damaged ({error}). Run the command again.", file.display()))
+    }
+
+    /// Each `FILE:LINE` of a text whose file is one of these, in order.
+    pub fn mentions(&self, text: &str) -> Vec<Mention> {
+        let mut found = Vec::new();
+        for (colon, _) in text.match_indices(':') {
+            let (before, after) = (&text[..colon], &text[colon + 1..]);
+            let digits = after.split(|c: char| !c.is_ascii_digit()).next().unwrap_or_default();
+            let file = self.files.keys().filter(|name| before.ends_with(*name)).max_by_key(|name| name.len());
+            if let (Some(file), Ok(line)) = (file, digits.parse()) {
+                let is_caller = before[..before.len() - file.len()].ends_with(CALLED_FROM);
+                found.push(Mention { place: Place { file: file.clone(), line }, is_caller });
+            }
+        }
+        found
+    }
+
+    /// The numbered lines around a place, with `>` at the place itself.
+    pub fn excerpt(&self, place: &Place, lines_before: usize, lines_after: usize) -> String {
+        let text = self.files.get(&place.file).map_or("", String::as_str);
+        let shown = place.line.saturating_sub(lines_before)..=place.line + lines_after;
+        let lines: Vec<(usize, String)> = (1..)
+            .zip(text.lines())
+            .filter(|(number, _)| shown.contains(number))
+            .map(|(number, line)| (number, line.trim_end().replace('\t', "    ")))
+            .collect();
+        let indent_of = |line: &str| line.len() - line.trim_start_matches(' ').len();
+        let indent = lines.iter().filter(|(_, line)| !line.is_empty()).map(|(_, line)| indent_of(line)).min();
+        let mut excerpt = String::new();
+        for (number, line) in &lines {
+            let sign = if *number == place.line { '>' } else { ' ' };
+            let code = line.get(indent.unwrap_or(0)..).unwrap_or_default();
+            _ = writeln!(excerpt, "{}", format!("  {sign} {number:>4}  {code}").trim_end());
+        }
+        excerpt
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sources() -> Sources {
+        let files = [("util.go", "a\r\n\tb\r\n\t\tc\r\n"), ("kv/util.go", "")];
+        Sources { files: files.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect() }
+    }
+
+    #[test]
+    fn a_place_has_the_longest_known_name() {
+        let mentions = sources().mentions("x: 1 (kv/util.go:12, called from util.go:3; other.go:4) util.go:");
+        let found: Vec<_> = mentions.iter().map(|it| (it.place.to_string(), it.is_caller)).collect();
+        assert_eq!(found, [("kv/util.go:12".to_owned(), false), ("util.go:3".to_owned(), true)]);
+    }
+
+    #[test]
+    fn an_excerpt_ends_with_its_file_and_loses_the_common_indent() {
+        let place = Place { file: "util.go".to_owned(), line: 3 };
+        assert_eq!(sources().excerpt(&place, 1, 5), "       2  b\n  >    3      c\n");
+    }
+}

@@ -1,0 +1,75 @@
+// The report leads to the student's line, and keeps several bugs apart.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test from 'node:test';
+import { PRINT, UNORDERED, check, files, inHandler, lab, placeOf, student, toy, write } from './student.mjs';
+
+const SEARCH = ['--runs', '80'];
+const COPY = 'rf.log = args.Entries';
+const END = toy('raft/raft.go').split('\n').length;
+
+test('a change in a helper has its caller, and both have their code', () => {
+  const truncates = [COPY, 'rf.setLog(args.Entries[:len(args.Entries)*(1-min(len(rf.log), 1))])'];
+  const helper = 'func (rf *Raft) setLog(l []Entry) { rf.log = l }\n';
+  const source = toy('raft/raft.go', truncates) + helper;
+  const { failure } = check(write({ ...files(), 'src/raft/raft.go': source }), ...SEARCH, '--part', 'log');
+  assert.ok(failure.hints[0].text.includes(`(raft.go:${END}, called from ${placeOf(COPY)};`), failure.hints[0].text);
+  const [own, caller] = failure.code;
+  assert.match(own.text, new RegExp(`> +${END}  func \\(rf \\*Raft\\) setLog`));
+  assert.deepEqual([caller.reason, `${caller.file}:${caller.line}`], ['a caller', placeOf(COPY)]);
+  assert.equal(JSON.parse(readFileSync(failure.sourcesFile, 'utf8')).files['raft.go'], source);
+});
+
+test('a commit index that goes back within a step gets a hint with that line', () => {
+  const rewinds = ['rf.covered = index', 'rf.covered, rf.commitIndex = index, index'];
+  const { failure } = check(student(rewinds), ...SEARCH);
+  assert.match(failure.hints[0].text, new RegExp(`lowers commitIndex from \\d+ to \\d+ \\(${placeOf(rewinds[0])}`));
+});
+
+test('a matchIndex that is a map gets its hint', () => {
+  const { hints } = check(
+    student(
+      ['type Raft struct {', '$& matchIndex map[int]int;'],
+      ['currentTerm: 1}', 'currentTerm: 1, matchIndex: map[int]int{1: 5}}'],
+    ),
+  );
+  assert.match(hints[0], /starts to lead with matchIndex\[1\] = 5/);
+});
+
+test('a log that reuses its slots gets no hint for overwriting a spare one', () => {
+  const spare = 'rf.log = append(rf.log, Entry{1, 0}); rf.mu.Unlock(); time.Sleep(time.Millisecond); rf.mu.Lock()';
+  const reuses = [
+    'rf.log = append(rf.log, Entry{1, command})',
+    `${spare}; rf.log[len(rf.log)-1].Command = command; rf.logLen++`,
+  ];
+  const hintsWith = (name) => check(student(['type Raft struct {', `$& logLen int;`], reuses, ['logLen', name])).hints;
+  assert.match(hintsWith('counted')[0], /removes index 1 from its own log as leader/);
+  assert.deepEqual(hintsWith('logLen'), []);
+});
+
+test('the last stall that a failure needs is in its chain', () => {
+  const { failure } = check(student(UNORDERED), ...SEARCH);
+  const stall = new RegExp(`(stalls a goroutine|overtake one) at ${placeOf(UNORDERED[0])}`);
+  assert.ok(
+    failure.explanation.chain.some(({ text }) => stall.test(text)),
+    JSON.stringify(failure.explanation.chain),
+  );
+});
+
+test('--keep-going reports a bug for each line, and says which is gone after a fix', () => {
+  const first = inHandler('if len(args.Entries) == 1 { panic("one") }');
+  const second = ['reply.Success = true', 'if len(args.Entries) > 1 { panic("more") }'];
+  const folder = student(first, second);
+  const search = ['--keep-going', '--part', 'log', '--runs', '16'];
+  const linesOf = ({ failures }) => failures.map(({ place }) => `${place.file}:${place.line}`);
+  const both = check(folder, ...search);
+  assert.deepEqual(linesOf(both), [placeOf(PRINT), placeOf(second[0])]);
+  const counts = ({ failures, runs }) => [runs, ...failures.map((failure) => failure.runs)];
+  assert.deepEqual(counts(check(folder, ...search, '--fresh', '--threads', '2')), counts(both));
+
+  const { status, stdout } = lab(['go', write(files(second), folder), ...search]);
+  assert.equal(status, 1);
+  const [, left, gone] = stdout.split(/The failures in \d+ runs|Gone from/);
+  assert.deepEqual([left.match(/raft.go:\d+/g), gone.match(/raft.go:\d+/g)], [[placeOf(second[0])], [placeOf(PRINT)]]);
+});

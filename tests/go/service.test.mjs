@@ -1,0 +1,221 @@
+// The key/value lab: each of its checks fails for a planted bug, and none for the toy as it is.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { auditKept, keepForAudit } from './audit.mjs';
+import { check, inHandler, lab, placeOf, serviceFiles, toy, write } from './student.mjs';
+
+const SEARCH = ['--part', 'kv', '--runs', '60'];
+const inServer = (text) => placeOf(text, 'kvraft/server.go');
+const APPEND = 'kv.data[op.Key] += op.Value';
+const ANSWER = 'reply.Err, reply.Value = "OK"';
+const APPLIED = 'kv.applied = message.CommandIndex';
+const SLEEP = 'time.Sleep(20 * time.Millisecond)';
+
+test('the command finds the service by itself, and the toy passes', () => {
+  const report = check(write(serviceFiles()), '--runs', '6');
+  assert.deepEqual([report.status, report.undecidedRuns, report.warnings], [0, 0, []], report.stderr);
+  assert.deepEqual(
+    report.searches.map(({ part }) => part),
+    ['snapshots', 'kv'],
+  );
+  assert.deepEqual(
+    report.skipped.map(({ what }) => what),
+    ['kv-snapshots'],
+  );
+});
+
+for (const [name, property, atFault, place, edits] of [
+  [
+    'no table of duplicates',
+    'linearizable',
+    'service',
+    inServer(APPEND),
+    { server: [['kv.written[op.Value] = true', '']] },
+  ],
+  [
+    'an answer before the apply',
+    'linearizable',
+    'service',
+    undefined,
+    { server: [['applied < index', 'applied < index-1']] },
+  ],
+  [
+    'a handler that waits too long',
+    'answered',
+    'service',
+    inServer(SLEEP),
+    { server: [['applied < index', 'applied <= index']] },
+  ],
+  ['a send to nobody', 'service_runs', 'service', inServer(APPLIED), { server: [[APPLIED, 'make(chan int) <- 1']] }],
+  [
+    'a wrong type',
+    'no_service_panic',
+    'service',
+    inServer(APPLIED),
+    { server: [[APPLIED, '_ = message.Command.(*Op)']] },
+  ],
+  [
+    'a gap in Raft',
+    'applied_in_order',
+    'raft',
+    placeOf('applyCh <- message'),
+    { raft: [['first + i', 'first + i + 1']] },
+  ],
+  [
+    'another command in Raft',
+    'same_commands',
+    'raft',
+    undefined,
+    { raft: [inHandler('args.Entries[0] = args.Entries[1]')] },
+  ],
+  [
+    'a call into Raft while that sends under its lock',
+    'no_mutual_wait',
+    'unknown',
+    placeOf('applyCh <- message'),
+    {
+      raft: [['applyCh <- message', 'rf.mu.Lock(); $&; rf.mu.Unlock()']],
+      server: [[APPLIED, 'time.Sleep(time.Millisecond); kv.rf.GetState(); $&']],
+    },
+  ],
+]) {
+  test(`${name} violates ${property}`, () => {
+    const { status, stderr, failure } = check(write(serviceFiles(edits)), ...SEARCH);
+    assert.equal(status, 1, stderr);
+    keepForAudit(name, failure);
+    assert.deepEqual([failure.property, failure.atFault], [property, atFault], failure.words);
+    assert.equal(failure.explanation.frame, failure.frame);
+    if (place)
+      assert.ok(
+        failure.code.some(({ file, line }) => `${file}:${line}` === place),
+        JSON.stringify(failure.code),
+      );
+  });
+}
+
+test('a log that is not compacted fails once maxraftstate is set', () => {
+  const { failure } = check(
+    write(serviceFiles({ raft: [['80 * time', '5 * time']] })),
+    '--part',
+    'kv-snapshots',
+    '--runs',
+    '2',
+  );
+  assert.equal(failure.property, 'compacted');
+  assert.match(
+    failure.words,
+    /more than 8000 bytes, although maxraftstate is 1000; the lab has seen no call of Snapshot/,
+  );
+});
+
+/** The layout of 2025 and 2026, with versions. The server takes a Put only if it has the key's version. */
+function versioned(lateError) {
+  const server = toy(
+    'kvraft/server.go',
+    ['Verb, Key, Value string', '$&; Version int'],
+    ['Err, Value string }', 'Err, Value string; Version int }'],
+    ['applied int', '$&; versions map[string]int; replies map[int]Reply'],
+    ['"toy/raft"', 'raft "toy/raft1"; tester "toy/tester1"'],
+    [
+      'me int, persister *raft.Persister, maxraftstate int) *KVServer',
+      'gid tester.Tgid, me int, persister *tester.Persister, maxraftstate int) []any',
+    ],
+    ['map[string]bool{}}', 'map[string]bool{}, versions: map[string]int{}, replies: map[int]Reply{}}'],
+    ['return kv\n', 'return []any{kv, kv.rf}\n'],
+    [`${ANSWER}, kv.data[op.Key]`, '*reply = kv.replies[index]'],
+    [
+      'op.Verb == "put" && !kv.written[op.Value] {',
+      'op.Verb == "put" && op.Version == kv.versions[op.Key] { kv.versions[op.Key]++; op.Verb = "done"',
+    ],
+    [
+      APPLIED,
+      '$&; kv.replies[kv.applied] = Reply{map[bool]string{true: "ErrVersion", false: "OK"}[op.Verb == "put"], kv.data[op.Key], kv.versions[op.Key]}',
+    ],
+  );
+  const client = `package kvraft
+import ("toy/kvtest1"; "toy/tester1")
+type Clerk struct { clnt *tester.Clnt; servers []string }
+func MakeClerk(clnt *tester.Clnt, servers []string) kvtest.IKVClerk { return &Clerk{clnt, servers} }
+func (ck *Clerk) do(op Op) (reply Reply, calls int) {
+	for calls = 1; !ck.clnt.Call(ck.servers[0], "KVServer.Do", &op, &reply); calls++ {}
+	return reply, calls
+}
+func (ck *Clerk) Get(key string) (string, int, string) { reply, _ := ck.do(Op{"get", key, "", 0}); return reply.Value, reply.Version, "OK" }
+func (ck *Clerk) Put(key, value string, version int) string {
+	reply, calls := ck.do(Op{"put", key, value, version})
+	if calls > 1 && reply.Err == "ErrVersion" {
+		return "${lateError}"
+	}
+	return reply.Err
+}`;
+  return write({
+    'src/go.mod': toy('go.mod'),
+    'src/labrpc/labrpc.go': toy('labrpc/labrpc.go'),
+    'src/tester1/persister.go': toy('raft/persister.go', ['package raft', 'package tester']),
+    'src/tester1/clnts.go': `package tester
+import "example.org/absent"
+type Tgid int
+type TesterClnt struct{ socket absent.Socket }
+type Clnt struct{}
+func (c *Clnt) Call(server, method string, args, reply any) bool { return absent.Call() }`,
+    'src/kvtest1/kvtest.go': `package kvtest
+import ("testing"; "example.org/absent")
+type IKVClerk interface { Put(string, string, int) string }
+func Check(t *testing.T) { absent.Check() }`,
+    'src/raft1/raft.go': toy(
+      'raft/raft.go',
+      ['"time"\n', '"time"; "toy/tester1"\n'],
+      ['*Persister', '*tester.Persister'],
+    ),
+    'src/kvraft1/server.go': `${server}func NewServer(tc *tester.TesterClnt) []any { return nil }\n`,
+    'src/kvraft1/client.go': client,
+  });
+}
+
+test('with versions, a Put that may have taken effect has to return ErrMaybe', () => {
+  const { failure } = check(versioned('ErrVersion'), ...SEARCH);
+  keepForAudit('ErrVersion', failure);
+  assert.match(failure.words, /answers “put x=\w+ version \d+” with “ErrVersion”/);
+  assert.equal(`${failure.code[0].file}:${failure.code[0].line}`, 'client.go:13');
+  const fixed = check(versioned('ErrMaybe'), '--part', 'kv', '--runs', '12');
+  assert.deepEqual([fixed.status, fixed.undecidedRuns], [0, 0], fixed.stderr);
+});
+
+test('a counter that the course’s clerks would share keeps a failure from being blamed on the service', () => {
+  const client = [['func (ck *Clerk) do(op Op) string {', 'var serial int; $& serial++']];
+  const { failure } = check(write(serviceFiles({ client, server: [[APPEND, 'kv.data[op.Key] += "?"']] })), ...SEARCH);
+  assert.equal(failure.atFault, 'unknown');
+  assert.match(failure.blame, /package variable serial \(client.go:\d+\)/);
+});
+
+for (const [name, pattern, edits] of [
+  [
+    'an unfinished clerk',
+    'seems unfinished: the clerk.s Get does not use its key',
+    { client: [['Op{"get", key, ""}', 'Op{}']] },
+  ],
+  ['a clerk without Append', 'neither Append', { client: [['Append(', 'Add(']] }],
+  ['a type error', `does not compile:\nsrc.kvraft.${inServer(APPEND)}`, { server: [[APPEND, 'nothing++']] }],
+  ['no StartKVServer', 'No key/value lab was found', { server: [['func StartKVServer', 'func Begin']] }],
+  [
+    'a read of the apply channel that the lab cannot see',
+    'cannot follow how your service reads the apply channel[^]*no verdict',
+    { server: [['message := range applyCh', 'message := range []chan raft.ApplyMsg{applyCh}[0]']] },
+  ],
+]) {
+  test(`${name} is an error, and no violation`, () => {
+    const { status, error } = check(write(serviceFiles(edits)), '--part', 'kv');
+    assert.equal(status, 2);
+    assert.match(error.message, new RegExp(pattern));
+  });
+}
+
+test('a service that does not compile leaves Raft to be checked, and is in the last line', () => {
+  const { status, stdout } = lab(['go', write(serviceFiles({ server: [[APPEND, 'nothing++']] })), '--runs', '1']);
+  assert.equal(status, 0);
+  assert.match(stdout, /\nNot checked: kv \(it cannot be built, and --part kv says why\)\.\n$/);
+});
+
+// This comes last, as the tests above find the failures.
+test('the chains and captions of these failures pass the audit', auditKept);
