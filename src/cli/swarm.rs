@@ -294,7 +294,7 @@ impl Swarm {
                 )?;
             }
         }
-        let Tally { passed, failed, .. } = totals.iter().map(|totals| totals.tally).sum();
+        let all @ Tally { passed, failed, .. } = totals.iter().map(|totals| totals.tally).sum();
         // There may be more shards than seeds.
         let is_judged = is_whole || passed > 0;
         let untested: Vec<String> = if is_judged {
@@ -306,10 +306,9 @@ impl Swarm {
             let total = TotalLine { version: JSON_VERSION, kind: "total", passed, failed, untested: &untested };
             writeln!(out, "{}", to_json(&total))?;
         } else {
-            for why in &untested {
-                writeln!(out, "# FAILED: {why}")?;
+            for line in all.summary(&untested) {
+                writeln!(out, "# {line}")?;
             }
-            writeln!(out, "# {passed} passed, {failed} failed")?;
         }
         Ok(if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed })
     }

@@ -277,10 +277,9 @@ impl Counts {
             let Tally { passed, failed, .. } = tally;
             writeln!(out, "{module:<24} {profile:<9} {passed} passed, {failed} failed{}", tally.remark())?;
         }
-        for why in &untested {
-            writeln!(out, "FAILED: {why}")?;
+        for line in all.summary(&untested) {
+            writeln!(out, "{line}")?;
         }
-        writeln!(out, "{passed} passed, {failed} failed")?;
         Ok(status)
     }
 }

@@ -103,6 +103,14 @@ impl Tally {
         };
         Some(format!("{name} was not tested: {why}."))
     }
+
+    /// The last lines of a report: the sentences of [`Self::untested`], and then the totals.
+    pub fn summary(&self, untested: &[String]) -> Vec<String> {
+        let caveat = if untested.is_empty() { "" } else { "; not everything was tested" };
+        let mut lines = untested.to_vec();
+        lines.push(format!("{} passed, {} failed{caveat}", self.passed, self.failed));
+        lines
+    }
 }
 
 impl std::iter::Sum for Tally {

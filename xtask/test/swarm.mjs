@@ -35,7 +35,7 @@ export async function swarmTests() {
         mode: 'tee',
       },
     );
-    const [, passed = 0, failed = 0] = (/^# (\d+) passed, (\d+) failed$/m.exec(output) ?? []).map(Number);
+    const [, passed = 0, failed = 0] = (/^# (\d+) passed, (\d+) failed/m.exec(output) ?? []).map(Number);
     // A batch this small can be vacuous by chance. The tests with fixed seeds require that runs are not.
     const isVacuous = status === 1 && / was not tested: no (request|run had)/.test(output);
     counts.push({ passed, failed: failed === 0 && status !== 0 && !isVacuous ? 1 : failed });
