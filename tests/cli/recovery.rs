@@ -140,6 +140,7 @@ fn runs_that_check_nothing_or_are_all_excused_do_not_pass() {
         let args = format!("{command} --protocol relay --transport direct --seeds 1");
         let text = assert_status(&with_plugin("recovery-unchecked", relay(fields), &words(&args), ""), 1);
         assert!(text.contains(&format!("was not tested: {why}")), "{text}");
+        assert!(text.contains(" 0 failed; not everything was tested\n") && !text.contains("FAILED"), "{text}");
     }
 }
 
@@ -176,6 +177,17 @@ fn itchain_recovers_when_terms_and_peer_tables_have_diverged() {
     for seed in [4718, 5002, 5045, 9239] {
         let args = format!("sweep --faults recovery --protocol itchain --transport direct --seed {seed}");
         assert_status(&call(&words(&args)), 0);
+    }
+}
+
+/// In these runs two proposers need each other's vote, and their wait outlasts phase 1 but not phase 2.
+#[test]
+fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
+    let deaf = copy_of("paxos", &[("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")]);
+    for seed in [697, 3553, 6030] {
+        let args = format!("sweep --faults recovery --protocol paxos --transport direct --seed {seed}");
+        assert_status(&call(&words(&args)), 0);
+        assert_finds("recovery-reject", &deaf, &format!("--seed {seed}"), "Its deadline has passed");
     }
 }
 

@@ -86,7 +86,9 @@ const on = {
     ctx.tellAll('Chosen', { value: s.round.value });
   },
   // Tells a proposer which ballot has overtaken its own, so that its next one is higher.
-  Reject(ctx, { round }, { promised }) {
+  Reject(ctx, { round }, { ballot, promised }) {
+    // If phase 1 fits into the wait and phase 2 does not, this is the only late reply that competing proposers get.
+    if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);
     if (!round || promised <= Math.max(round.ballot, round.toBeat ?? 0)) return;
     round.toBeat = promised;
     ctx.note(`learns of ballot ${promised}`);
