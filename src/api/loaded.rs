@@ -145,6 +145,8 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
 /// What `Exhibit::key_of`, `is_read` and `held_after` say about the request of a compiled protocol.
 #[doc(hidden)]
 pub trait ClientOperation {
+    /// The index of the property that checks these operations.
+    fn property(&self) -> usize;
     fn key(&self) -> Arc<str>;
     fn is_read(&self) -> bool;
     fn held_after(&self, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;

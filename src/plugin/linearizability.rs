@@ -166,6 +166,10 @@ impl Transition for Operation {
 }
 
 impl ClientOperation for Operation {
+    fn property(&self) -> usize {
+        self.code.description().properties.len() - 1
+    }
+
     fn key(&self) -> Arc<str> {
         Arc::clone(&self.key)
     }

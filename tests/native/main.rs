@@ -9,6 +9,7 @@ mod shipped;
 mod trace;
 
 mod captions;
+mod clients;
 mod docs;
 mod drawings;
 mod explanations;

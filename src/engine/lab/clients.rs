@@ -11,7 +11,7 @@ use consensus_lab_api::loaded::ClientOperation;
 
 use crate::history::{self, Judgement, Limits, Linearization, Model, linearize};
 use crate::model::Presentation;
-use crate::node::{AnswerKind, NodeId};
+use crate::node::{AnswerKind, Finding, NodeId};
 use crate::scenario::Diagnostic;
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::ClientCall;
@@ -191,7 +191,7 @@ impl<P: Presentation> Clients<P> {
             let operations = self.operations(&key);
             let Linearization { judgement, order, .. } = self.longest(&operations);
             // A search that gave up proves nothing about the answers that it left out.
-            let is_broken = matches!(judgement, Judgement::Broken(_));
+            let is_broken = matches!(judgement, Judgement::Broken(_)) && !self.is_accepted_by_plugin();
             for (index, &Operation { call, .. }) in operations.iter().enumerate() {
                 self.calls[call].fits = !is_broken || self.result_frame(call).is_none() || order.contains(&index);
             }
@@ -206,6 +206,14 @@ impl<P: Presentation> Clients<P> {
         for (place, (.., at)) in placed.into_iter().enumerate() {
             self.calls[at].place = Some(place + 1);
         }
+    }
+
+    /// Whether the invariant that a plug-in declares has accepted all answers. It tries each answer with every equal
+    /// open request, so it may find an order where the pairing of this list has none.
+    fn is_accepted_by_plugin(&self) -> bool {
+        let property = self.declared.iter().flatten().next().map(|operation| operation.property());
+        let status = property.and_then(|index| self.cursor.standings().get(index));
+        status.is_some_and(|status| matches!(status.finding, Finding::Holds))
     }
 
     /// The operations that may have taken effect on a key, in invocation order.

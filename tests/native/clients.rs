@@ -1,0 +1,37 @@
+//! The Clients view agrees with the invariant that a plug-in gets by declaring `linearizable`.
+
+use consensus_lab::Registry;
+use consensus_lab::lab::{Found, Job, Limits, open_with};
+use consensus_lab::plugin::{Interpreter, Loader};
+
+/// A register whose nodes answer only what `say STATUS TEXT` tells them to, to their oldest request.
+const PUPPET: &str = "const keep = (ctx, s, _, request) => void s.open.push(request);
+    export default {
+      name: 'puppet', init: () => ({ open: [] }), linearizable: 'register',
+      requests: {
+        read: keep,
+        'write {value}': keep,
+        'say {status} {text}': (ctx, s, it) => ctx.reply(s.open.shift(), it.text, it.status),
+      },
+    };";
+
+/// Whether the run violates the invariant, and the answers that the view flags.
+fn judged(steps: &str) -> (bool, Vec<String>) {
+    let plugin = Loader::with_linked_engine(Interpreter).load(PUPPET.as_bytes());
+    let registry = plugin.and_then(|it| it.register(Registry::new())).unwrap_or_else(|failure| panic!("{failure}"));
+    let lines: String = steps.split(", ").map(|step| format!("at 1s {step}\n")).collect();
+    let script = format!("protocol puppet\nnodes a b\n{lines}run 2s\n");
+    let mut lab = open_with(&registry, &script, None, false).expect("the script is valid");
+    lab.run(Limits { until_ms: 2_000, events_max: 1_000 }).expect("the run is short");
+    let Ok(Found::Calls(calls)) = lab.complete(Job::Clients) else { panic!("the job lists the calls") };
+    (lab.main_failure().is_some(), calls.into_iter().filter(|call| !call.fits).map(|call| call.answer).collect())
+}
+
+#[test]
+fn an_answer_may_belong_to_any_of_the_equal_open_requests() {
+    let reads = "write 1 at b, say done ok at b, read at a, write 2 at b, say done ok at b, read at a";
+    assert_eq!(judged(&format!("{reads}, say done 1 at a, say done 1 at a")), (true, vec!["1".to_owned()]));
+    for answers in ["say done 1 at a, say done 2 at a", "say done 2 at a, say done 1 at a"] {
+        assert_eq!(judged(&format!("{reads}, {answers}")), (false, Vec::new()), "{answers}");
+    }
+}
