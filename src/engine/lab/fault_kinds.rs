@@ -26,7 +26,6 @@ pub struct Kind {
     /// Its weight as a single fault, and as one that lasts for an epoch. With neither, only a sweep injects it.
     pub single: usize,
     pub lasting: usize,
-
     /// A template as in a workload. Each step may also have one target, such as `{crashed}`, and is repeated for each of
     /// its values. The fault waits for a message if the target begins with `message`.
     pub lines: &'static str,
@@ -65,8 +64,14 @@ pub fn drift_percent(info: &ProtocolInfo) -> Option<u8> {
     info.loaded.as_ref()?.drift_percent()
 }
 
-/// Whether the faults with this word are within the protocol's timing assumption, if it has one. The simulator itself
-/// refuses to force or hold a timer that the assumption covers.
+/// The smallest and the largest cluster that a plug-in allows. The sizes of a compiled protocol bind no search.
+pub fn declared_sizes(info: &ProtocolInfo) -> Option<(u8, u8)> {
+    info.workload.nodes.filter(|_| info.loaded.is_some())
+}
+
+/// Whether the faults with this word are within the protocol's timing assumption, if it has one. This also binds a
+/// variant, whose faults replace those of the model. The simulator itself refuses to force or hold a timer that the
+/// assumption covers.
 pub fn is_timely(info: &ProtocolInfo, word: &str) -> bool {
     drift_percent(info).is_none() || !["pause", "clock"].contains(&word)
 }
@@ -121,9 +126,8 @@ pub fn depends_on_time(info: &ProtocolInfo) -> bool {
 
 /// The faults of timed runs. A comparison with the fix can judge more of them, but none outside a declared model.
 pub fn allowed(info: &ProtocolInfo, has_fix: bool) -> Vec<Kind> {
-    let has_declared_sizes = info.loaded.is_some() && info.workload.nodes.is_some();
     let is_allowed = |kind: &Kind| match has_fix {
-        true => is_in_model(info, kind.word) && !(kind.lines == SPAWN && has_declared_sizes),
+        true => is_in_model(info, kind.word) && !(kind.lines == SPAWN && declared_sizes(info).is_some()),
         false => !kind.word.is_empty() && tolerates(info, kind.word),
     };
     KINDS.iter().copied().filter(is_allowed).collect()

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use super::super::start_point::StartPoint;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
+use crate::lab::fault_kinds::declared_sizes;
 use crate::lab::swarm::template::{chance, expand, pick};
 use crate::lab::swarm::{head, line};
 use crate::module::Module;
@@ -67,8 +68,7 @@ impl Cluster {
     /// Any cluster, including tiny, slow and oddly configured ones. Only a comparison with the fix can judge those.
     pub fn any(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
         let mut cluster = Self { skips_first_name: chance(rng, 25), ..Self::supported(info, rng) };
-        let has_declared_sizes = info.loaded.is_some() && info.workload.nodes.is_some();
-        if chance(rng, 15) && !has_declared_sizes {
+        if chance(rng, 15) && declared_sizes(info).is_none() {
             cluster.nodes = rng.between(1, 3) as usize;
         }
         if chance(rng, 10) && !info.system_model().excluded.contains(FaultKind::Delay) {

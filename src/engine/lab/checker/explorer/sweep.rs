@@ -5,7 +5,7 @@
 use super::super::{SearchConfig, start_point::StartPoint};
 use super::{Faults, Player, Scheduler, cluster::NAMES};
 use crate::info::PropertyKind;
-use crate::lab::fault_kinds::{BLACKOUT, CUT, tolerated_network};
+use crate::lab::fault_kinds::{BLACKOUT, CUT, declared_sizes, tolerated_network};
 use crate::lab::swarm::{draw_request, head, line, targets::receivers, template::expand};
 use crate::module::Module;
 use crate::network::SimRng;
@@ -127,7 +127,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let rng = &mut SimRng::new(seed);
     let proof = info.proof;
     let mut size = rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize;
-    if let Some((min, max)) = info.workload.nodes.filter(|_| info.loaded.is_some()) {
+    if let Some((min, max)) = declared_sizes(info) {
         size = size.clamp(min.into(), max.into());
     }
     let names = &NAMES[..size];
