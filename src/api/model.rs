@@ -244,7 +244,6 @@ macro_rules! value_functions {
             fn message_style(message: &Message) -> MessageStyle;
             fn is_timeout(timer: &Timer) -> bool;
             fn describe(message: &Message, roster: &Roster) -> String;
-            fn fields_json(message: &Message) -> String;
             fn timer_word(timer: &Timer, roster: &Roster) -> String;
             fn timer_title(timer: &Timer, roster: &Roster) -> String;
             fn takes_effect_once(request: &Request) -> bool;
@@ -304,6 +303,10 @@ pub trait Presentation: Model {
     fn outranks(later: &Self::Note, first: &Self::Note) -> bool;
     /// See [`Exhibit::client_of`].
     fn client_of(request: &Self::Request) -> Option<&str>;
+    #[doc(hidden)]
+    fn fields_json(_message: &Self::Message) -> String {
+        String::new()
+    }
     value_functions!(declare);
 }
 
@@ -343,6 +346,9 @@ impl<P: Exhibit> Presentation for P {
     }
     fn client_of(request: &P::Request) -> Option<&str> {
         P::client_of(request)
+    }
+    fn fields_json(message: &P::Message) -> String {
+        P::fields_json(message)
     }
     value_functions!(forward);
 }

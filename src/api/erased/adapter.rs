@@ -185,5 +185,8 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str> {
         P::client_of(request.get::<P, _>())
     }
+    fn fields_json(&self, message: &Value) -> String {
+        P::fields_json(message.get::<P, _>())
+    }
     value_functions!(forward);
 }

@@ -83,6 +83,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase>;
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
+    fn fields_json(&self, message: &Value) -> String;
     value_functions!(declare);
 }
 
@@ -253,6 +254,9 @@ impl Presentation for Erased {
     }
     fn client_of(request: &Value) -> Option<&str> {
         request.protocol().client_of(request)
+    }
+    fn fields_json(message: &Value) -> String {
+        message.protocol().fields_json(message)
     }
     value_functions!(forward);
 }

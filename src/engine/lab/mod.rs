@@ -56,8 +56,8 @@ pub use caption::Caption;
 #[doc(hidden)]
 pub use caption::statement as caption_statement;
 #[doc(hidden)]
-#[doc(hidden)]
 pub use explanation::statement as chain_statement;
+#[doc(hidden)]
 pub use explanation::{ChainEvent, Explainer, Explanation};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;

@@ -15,7 +15,7 @@ pub const CARD: RuleInfo = RuleInfo {
 impl Rules {
     /// Whether a follower that is asked for its vote dials its leader again, and gives it up if that fails. Nor does
     /// it then follow, on the word of others, a leader that it has lost.
-    pub fn checks_leader(&self) -> bool {
+    pub(crate) fn checks_leader(&self) -> bool {
         self.check_leader
     }
 }

@@ -16,7 +16,7 @@ pub const CARD: RuleInfo = RuleInfo {
 impl Rules {
     /// The ping timeout that starts when a connection opens. The first ping waits for the other end to hear of the
     /// connection, and for the host's next tick.
-    pub fn first_ping_timeout(&self, params: &Params) -> Option<Delay> {
+    pub(crate) fn first_ping_timeout(&self, params: &Params) -> Option<Delay> {
         self.await_first_ping.then(|| Delay::exactly(params.ping_timeout().max_ms.saturating_add(params.step_ms)))
     }
 }

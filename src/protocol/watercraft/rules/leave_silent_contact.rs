@@ -17,7 +17,7 @@ const REPEATS_MAX: u8 = 8;
 
 impl Rules {
     /// The count of a newcomer's repeated requests after one more; `None` if it gives up instead.
-    pub fn count_request(&self, repeats: u8) -> Option<u8> {
+    pub(crate) fn count_request(&self, repeats: u8) -> Option<u8> {
         if self.leave_silent_contact { (repeats < REPEATS_MAX).then_some(repeats + 1) } else { Some(repeats) }
     }
 }
