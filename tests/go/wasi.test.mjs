@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { poller } from '../fixture/wasm-plugins.mjs';
+import { poller, waiter } from '../fixture/wasm-plugins.mjs';
 import { lab, scratch } from './student.mjs';
 
 const module = await poller(scratch);
@@ -37,6 +37,20 @@ test('an exit is a failure with the last output', () => {
   const { status, stderr } = play('nodes a\nat 50ms quit at a\nrun 1s');
   assert.equal(status, 2);
   assert.match(stderr, /has exited: \(46 bytes of output are lost\) -+last words/);
+});
+
+test('a long wait is explained without playing each variation to its end', async () => {
+  const file = await waiter(scratch);
+  // The wait has 9,000 steps, which is more than all replays of a plug-in may take.
+  const needs = (lines) => {
+    const input = `protocol waiter\nnodes a\nat 1s crash a\nat 1s restart a\n${lines}run 91.1s\nexpect property ready\n`;
+    const { stdout, stderr } = lab(['run', '--json', '--plugin', file, '-'], { input });
+    assert.ok(stdout, stderr);
+    return JSON.parse(stdout.split('\n')[0]).explanation.needs;
+  };
+  assert.match(needs(''), /^One crash\. Without it, this failure does not happen/);
+  // Without the crash, the node gets stuck all the same, only a little later.
+  assert.equal(needs('at 5s jam at a\n'), '');
 });
 
 test('find searches such a program too', () => {

@@ -186,7 +186,7 @@ async function nextAnswer(drive) {
 }
 
 /** Yields to the event loop. @returns {Promise<number>} the time at which it resumed */
-function nextTask() {
+export function nextTask() {
   return new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = () => {

@@ -4,6 +4,7 @@
  */
 
 import { checkerFiles } from './checker-files.js';
+import { nextTask } from './drive.js';
 import { guarded } from './error.js';
 import { importAgain } from './import-again.js';
 
@@ -43,7 +44,8 @@ export function explaining(core, loadTools = loadBuiltIn) {
 /** @param {{explained: (sliceMs: number) => Explanation | null | undefined}} explainer */
 async function inSlices(explainer) {
   for (;;) {
-    await new Promise((resolve) => setTimeout(resolve));
+    // A browser delays a nested timeout by 4 ms, which is half a slice.
+    await nextTask();
     const explanation = guarded(() => explainer.explained(SLICE_MS));
     if (explanation !== undefined) return explanation;
   }

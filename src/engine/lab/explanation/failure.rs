@@ -6,7 +6,7 @@ use super::super::key_frames::{FailedAssertion, KeyFrames};
 use super::Explanation;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
-use crate::model::Presentation;
+use crate::model::{Model, Presentation};
 use crate::node::{Finding, NodeId, Roster};
 use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};
 use crate::timeline::{Cursor, KeyKind, Position};
@@ -157,6 +157,11 @@ impl Failure {
     /// When it is established.
     pub fn at_ms(&self) -> u64 {
         self.deadline_ms.unwrap_or(self.world.now_ms())
+    }
+
+    /// Whether it is a liveness failure of a WASI program. Such a run is long, and each of its steps and cells is slow.
+    pub fn is_slow_wait(&self) -> bool {
+        matches!(self.test, Test::Liveness(_)) && Erased::reads_clock(self.world.rules())
     }
 
     /// The explanation without its chain.

@@ -19,6 +19,8 @@ pub(super) const RECORDS_MAX: usize = 20_000;
 /// Cells are compared at this many of the last frames, and at so many key frames before those.
 pub(super) const WITH_CELLS_MAX: usize = 1_500;
 const KEYS_WITH_CELLS_MAX: usize = 200;
+/// Takes the place of both for a failure that [is a slow wait](Failure::is_slow_wait).
+pub(super) const SLOW_WITH_CELLS_MAX: usize = 100;
 /// A rerun can start before each of this many of the last scripted actions.
 const FORKS_MAX: usize = 64;
 
@@ -320,8 +322,9 @@ pub(super) async fn replay(scenario: &Scenario, timeline: &Timeline<Erased>, fai
     let mut forks = vec![here.clone()];
     let mut records = Vec::new();
     let keys = timeline.branch().keys();
-    let cells_from = failure.frame.saturating_sub(WITH_CELLS_MAX);
-    let first_key = keys.partition_point(|key| key.frame < cells_from).saturating_sub(KEYS_WITH_CELLS_MAX);
+    let limit = |usual: usize| if failure.is_slow_wait() { SLOW_WITH_CELLS_MAX } else { usual };
+    let cells_from = failure.frame.saturating_sub(limit(WITH_CELLS_MAX));
+    let first_key = keys.partition_point(|key| key.frame < cells_from).saturating_sub(limit(KEYS_WITH_CELLS_MAX));
     here.cursor.keep_observations(true);
     for frame in 1..=failure.frame {
         fuel.spend().await;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::Fuel;
 use super::acts::fault_noun;
 use super::failure::{Failure, Test};
-use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, WITH_CELLS_MAX, kind_of};
+use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, SLOW_WITH_CELLS_MAX, WITH_CELLS_MAX, kind_of};
 use super::statement::Variation;
 use crate::erased::Erased;
 use crate::node::{Finding, Roster};
@@ -17,6 +17,10 @@ use crate::world::{Action, Step, World};
 /// The number of steps for all reruns of one explanation. A plug-in's steps are much slower.
 const STEPS_MAX: usize = 50_000;
 const PLUGIN_STEPS_MAX: usize = 8_000;
+const SLOW_STEPS_MAX: usize = 3_000;
+/// A rerun of a slow wait goes on for this share of the property's timeout longer than it has to. That gives further
+/// requests the time to show that the cluster is stuck all the same.
+const PROBATION_SHARE: u64 = 4;
 /// A rerun goes on for this long after a violation, so that one that is only delayed does not count as prevented.
 const MARGIN_MS: u64 = 2_000;
 /// After that it goes on towards the end of the script, with this share of all steps.
@@ -66,6 +70,7 @@ struct Scripted {
     moment: Moment,
     words: Arc<str>,
     is_fault: bool,
+    is_request: bool,
 }
 
 pub(super) struct Reruns<'a> {
@@ -113,14 +118,19 @@ impl<'a> Reruns<'a> {
             moment = moment.at(entry.at_ms);
             match &entry.line {
                 Some(line) => {
-                    let is_fault =
-                        kind_of(&entry.action, &failure.world) == Kind::Fault && fault_noun(&entry.action).is_some();
-                    script.push(Scripted { frame, moment, words: line.words.clone(), is_fault });
+                    let kind = kind_of(&entry.action, &failure.world);
+                    let is_fault = kind == Kind::Fault && fault_noun(&entry.action).is_some();
+                    let is_request = kind == Kind::Request;
+                    script.push(Scripted { frame, moment, words: line.words.clone(), is_fault, is_request });
                 }
                 None => moment.events += 1,
             }
         }
-        let steps_left = if failure.info.loaded.is_some() { PLUGIN_STEPS_MAX } else { STEPS_MAX };
+        let steps_left = match failure.info.loaded {
+            Some(_) if failure.is_slow_wait() => SLOW_STEPS_MAX,
+            Some(_) => PLUGIN_STEPS_MAX,
+            None => STEPS_MAX,
+        };
         let required_ms = required_ms.min(end_ms);
         let overtime_steps = steps_left / OVERTIME_SHARE;
         Self { scenario, failure, past, fuel, script, required_ms, end_ms, overtime_steps, steps_left }
@@ -154,7 +164,7 @@ impl<'a> Reruns<'a> {
     pub async fn good_run(&self, variation: Variation) -> Option<GoodRun> {
         let roster = Arc::clone(&self.failure.names);
         let mut run = GoodRun { variation: variation.clone(), records: Vec::new(), warnings: Vec::new(), roster };
-        let mut steps_left = RECORDS_MAX;
+        let mut steps_left = if self.failure.is_slow_wait() { SLOW_STEPS_MAX } else { RECORDS_MAX };
         let Outcome::Holds { until_ms } = self.play(&variation, &mut steps_left, Some(&mut run)).await? else {
             return None;
         };
@@ -181,7 +191,14 @@ impl<'a> Reruns<'a> {
         let mut until_ms = self.end_ms;
         let mut has_recovered = false;
         let mut relapse = Relapse::of(self.failure, variation);
-        while let Some((at_ms, action)) = player.next(cursor.world()) {
+        let is_slow = self.failure.is_slow_wait();
+        let mut cells_left = if is_slow { SLOW_WITH_CELLS_MAX } else { WITH_CELLS_MAX };
+        loop {
+            if is_slow && self.has_recovered_in_time(&cursor, &player) {
+                until_ms = self.required_ms;
+                break;
+            }
+            let Some((at_ms, action)) = player.next(cursor.world()) else { break };
             self.fuel.spend().await;
             if at_ms > self.required_ms {
                 if overtime_steps == 0 || *steps_left == 0 {
@@ -192,7 +209,7 @@ impl<'a> Reruns<'a> {
             }
             *steps_left = steps_left.checked_sub(1)?;
             has_recovered |= at_ms > self.failure.at_ms() && self.is_live(&cursor);
-            let has_cells = recorded.as_ref().is_some_and(|run| run.records.len() < WITH_CELLS_MAX);
+            let has_cells = recorded.is_some() && cells_left > 0;
             let before = has_cells.then(|| cursor.world().clone());
             if cursor.take(at_ms, action).is_err() {
                 continue;
@@ -202,6 +219,9 @@ impl<'a> Reruns<'a> {
                 relapse.see(&cursor);
             }
             if let Some(run) = &mut recorded {
+                // Only a step that the property can see may be the one that is awaited.
+                let before = before.filter(|_| !is_slow || cursor.step().is_some_and(Step::needs_check));
+                cells_left -= usize::from(before.is_some());
                 run.records.push(recorder.record(before.as_ref(), &cursor, self.failure));
             }
             if let Test::Safety(index) | Test::Liveness(index) = self.failure.test
@@ -240,6 +260,18 @@ impl<'a> Reruns<'a> {
         }
         // What goes wrong soon after a fault or a repair is its aftermath.
         relapse.last_ms.is_some_and(|ms| ms > relapse.quiet_from_ms.midpoint(self.end_ms))
+    }
+
+    /// Whether the liveness property holds so late that its timeout cannot expire before the required time. No later line
+    /// may change that timeout.
+    fn has_recovered_in_time(&self, here: &Cursor<Erased>, player: &Player<'_>) -> bool {
+        let Test::Liveness(index) = self.failure.test else { return false };
+        let world = here.world();
+        let is_harmless = |line: &Scripted| line.is_request || player.variation.omitted.contains(&line.frame);
+        let timeout_ms = || world.deadline_ms(index).saturating_sub(world.slowness_ms());
+        self.is_live(here)
+            && world.now_ms().saturating_add(timeout_ms() - timeout_ms() / PROBATION_SHARE) >= self.required_ms
+            && player.script.iter().all(is_harmless)
     }
 
     /// Whether the failure is one of liveness, and its property holds here.

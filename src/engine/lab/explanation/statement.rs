@@ -26,7 +26,7 @@ pub struct Variation {
     pub switches: Vec<(usize, bool)>,
     /// The frames of the actions that are left out.
     pub omitted: Vec<usize>,
-    /// The time up to which it was played.
+    /// The time up to which it is known not to have the failure.
     pub until_ms: u64,
 }
 
@@ -41,7 +41,7 @@ pub struct Needs {
     pub spare: Vec<usize>,
     /// Whether the network also loses messages at random before the failure.
     pub is_lossy: bool,
-    /// Each of those variations was played at least up to this time, or until it failed.
+    /// Each of those variations is decided at least up to this time.
     pub until_ms: u64,
 }
 
