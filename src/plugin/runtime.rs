@@ -20,6 +20,13 @@ pub trait Compiled: Send + Sync {
     /// # Errors
     /// Its initialisation traps, or it exports no `memory`.
     fn instantiate(&self) -> Result<Box<dyn Instance>, String>;
+
+    /// The same module on a faster engine, if that is worth its start once all instances have used this much fuel. Only
+    /// the instances of a WASI program can move there.
+    #[doc(hidden)]
+    fn faster(&self, _fuel: u64) -> Option<Arc<dyn Compiled>> {
+        None
+    }
 }
 
 /// An instance of a module. All parameters, results and globals are `i32`.

@@ -1,5 +1,5 @@
 //! A WASI plug-in that is neither Go nor Raft. It polls every 10 ms, and once a second prints its time and claims a
-//! random number for that second. A request makes it exit.
+//! random number for that second. Requests make it exit, or work hard.
 
 use std::sync::Mutex;
 
@@ -17,8 +17,11 @@ unsafe extern "C" {
     safe fn output(buffer: *mut u8, len: u32);
 }
 
-const DESCRIPTION: &str = r#"{"interface":1,"wasi":true,"name":"poller","requests":[{"line":"quit"}],
+const DESCRIPTION: &str = r#"{"interface":1,"wasi":true,"name":"poller","requests":[{"line":"quit"},{"line":"work"}],
     "properties":[{"id":"same_draw","claimed":true}]}"#;
+
+/// Enough for the native program to move a module of this size from its interpreter to its compiler.
+const WORK_ROUNDS: u32 = 2_000_000;
 
 static BUFFER: Mutex<Vec<u8>> = Mutex::new(Vec::new());
 static POLLS: Mutex<u32> = Mutex::new(0);
@@ -55,6 +58,11 @@ extern "C" fn lab_call(_: u32, _: u32) -> *mut u8 {
         "show" => r#"{"cells":[]}"#,
         "start" => {
             output(vec![0; 64].leak().as_mut_ptr(), 64);
+            wait();
+            r#"{"state":0,"effects":[]}"#
+        }
+        "step" if request.contains("work") => {
+            (0..WORK_ROUNDS).for_each(|round| _ = std::hint::black_box(round));
             wait();
             r#"{"state":0,"effects":[]}"#
         }

@@ -39,6 +39,15 @@ for (const [name, protocol, words, status, pattern] of [
   });
 }
 
+test('a WASI program that works hard moves to Wasmtime within a run, with its memory, clock and seed', () => {
+  const file = path.join(scratch, 'work.txt');
+  writeFileSync(file, `protocol poller\nnodes a b\nseed 1\nat 1500ms work at a\nrun 3.5s\n`);
+  const args = ['run', '--notes', '--plugin', MODULES.poller, file];
+  const expected = call(INTERPRETING, args);
+  assert.match(expected.stdout, /a logs “3000 ms, drew/, expected.stderr);
+  assert.deepEqual(call(COMPILING, args), expected);
+});
+
 test('a search does use Wasmtime: the engines word a failed start differently', () => {
   // One empty function, an empty memory, and a byte of data that does not fit into it.
   const sections = {

@@ -6,6 +6,8 @@ mod hosted;
 mod jit;
 #[cfg(not(target_os = "unknown"))]
 mod plugins;
+#[cfg(all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))]
+mod tiered;
 #[cfg(not(target_arch = "wasm32"))]
 mod watchdog;
 

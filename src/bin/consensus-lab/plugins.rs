@@ -8,13 +8,15 @@ use std::{env, fs};
 
 use consensus_lab::Registry;
 use consensus_lab::cli::Plugins;
-#[cfg(not(target_os = "wasi"))]
+#[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
 use consensus_lab::plugin::Interpreter as Engine;
 use consensus_lab::plugin::limits::MODULE_BYTES_MAX;
 use consensus_lab::plugin::{Failure, Loader, Plugin, Runtime, SHIPPED, STARTER, register_deferred};
 
 #[cfg(target_os = "wasi")]
 use crate::hosted::Hosted as Engine;
+#[cfg(all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))]
+use crate::tiered::Tiered as Engine;
 
 /// Names the wasm build of QuickJS. The npm package sets it; without it the native program uses its linked engine.
 const ENGINE_VARIABLE: &str = "CONSENSUS_LAB_QUICKJS";

@@ -1,6 +1,7 @@
 //! One instance of a WASI program: its clock, its output, and calls into it.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::calls::{GLOBAL_NAMES, Global, MEMORY_BYTES_MAX};
 use super::snapshot::Snapshot;
@@ -24,13 +25,15 @@ pub struct Image {
     linkage: Arc<Linkage>,
     /// Of an instance in which nothing has run. Restoring it is faster than a new instance.
     pub fresh: Arc<Snapshot>,
+    /// All that its instances have used.
+    fuel: AtomicU64,
 }
 
 impl Image {
     pub fn new(module: Arc<dyn Compiled>, linkage: Linkage) -> Result<Self, Failure> {
         let linkage = Arc::new(linkage);
         let fresh = Snapshot::take(&mut WasmGuest::new(&*module, &linkage)?, &Snapshot::default())?;
-        Ok(Self { module, linkage, fresh: Arc::new(fresh) })
+        Ok(Self { module, linkage, fresh: Arc::new(fresh), fuel: AtomicU64::new(0) })
     }
 }
 
@@ -56,12 +59,14 @@ pub struct Process {
     pub clock: Clock,
     /// All that its calls have used.
     pub fuel: u64,
+    /// Whether it has tried to move to a faster engine.
+    has_moved: bool,
 }
 
 impl Process {
     pub fn new(image: &Arc<Image>) -> Result<Self, Failure> {
         let guest = WasmGuest::new(&*image.module, &image.linkage)?;
-        Ok(Self { image: Arc::clone(image), guest, clock: Clock::default(), fuel: 0 })
+        Ok(Self { image: Arc::clone(image), guest, clock: Clock::default(), fuel: 0, has_moved: false })
     }
 
     fn get(&self, global: Global) -> u32 {
@@ -109,14 +114,29 @@ impl Process {
         (answer != 0).then(|| self.guest.sized_text(answer)).transpose()
     }
 
+    /// Moves to the runtime's faster engine, once it offers one. If the system refuses that an instance, it stays.
+    fn move_to_faster_engine(&mut self) -> Result<(), Failure> {
+        let Some(module) = self.image.module.faster(self.image.fuel.load(Ordering::Relaxed)) else { return Ok(()) };
+        self.has_moved = true;
+        let Ok(mut guest) = WasmGuest::new(&*module, &self.image.linkage) else { return Ok(()) };
+        Snapshot::take(&mut self.guest, &self.image.fresh)?.restore(&mut guest)?;
+        self.guest = guest;
+        Ok(())
+    }
+
     fn run(&mut self, at_ms: u64, call: impl FnOnce(&mut WasmGuest) -> Result<i32, Failure>) -> Result<i32, Failure> {
+        if !self.has_moved {
+            self.move_to_faster_engine()?;
+        }
         let now_ns = self.clock.now_ns.max((EPOCH_MS + at_ms) * NS_PER_MS + self.clock.offset_ns);
         self.set(Global::TimeHigh, (now_ns >> 32) as u32);
         self.set(Global::TimeLow, now_ns as u32);
         self.set(Global::Wait, u32::MAX);
         self.guest.instance.set_global(FUEL, FUEL_MAX);
         let result = call(&mut self.guest);
-        self.fuel += u64::from(FUEL_MAX.abs_diff(self.guest.instance.global(FUEL)));
+        let fuel = u64::from(FUEL_MAX.abs_diff(self.guest.instance.global(FUEL)));
+        self.fuel += fuel;
+        self.image.fuel.fetch_add(fuel, Ordering::Relaxed);
         self.clock.now_ns = u64::from(self.get(Global::TimeHigh)) << 32 | u64::from(self.get(Global::TimeLow));
         self.clock.deadline_ns = self.clock.now_ns.saturating_add((u64::from(self.get(Global::Wait)) + 1) * 1_000);
         result.map_err(|failure| match failure.kind {
