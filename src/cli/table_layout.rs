@@ -100,6 +100,8 @@ pub struct TextCell {
     text: String,
     /// The previous text, if it was another.
     was: Option<String>,
+    /// The part that matters. It is shown if a text of its column is not whole.
+    excerpt: Option<String>,
     is_changed: bool,
     is_failed: bool,
 }
@@ -114,17 +116,33 @@ impl TextCell {
     /// A cell as `old → new` if it changed. A node that is down has no text, and gets no arrow.
     pub fn of(cell: &Cell) -> Self {
         let was = cell.was.as_deref().filter(|was| !was.is_empty() && !cell.text.is_empty()).map(one_line);
-        Self { text: one_line(&cell.text), is_changed: was.is_some(), was, is_failed: cell.is_failed }
+        Self { text: one_line(&cell.text), is_changed: was.is_some(), was, excerpt: None, is_failed: cell.is_failed }
+    }
+
+    /// Gives it a text to show if its column has no room. The beginning of that text is kept.
+    pub fn set_excerpt(&mut self, excerpt: Option<&str>) {
+        self.excerpt = excerpt.map(one_line);
+    }
+
+    /// Whether it needs its excerpt. A plug-in's text may have been cut already.
+    fn needs_excerpt(&self, width: usize) -> bool {
+        self.excerpt.is_some() && (self.width(false) > width || self.text.ends_with('…'))
     }
 
     /// Its text in at most `width` characters: without the old value if need be, and then without the middle.
-    fn fitted(&self, width: usize) -> String {
+    fn fitted(&self, width: usize, is_excerpt: bool) -> String {
+        let mark = if self.is_changed { "*" } else { "" };
+        if let Some(excerpt) = self.excerpt.as_ref().filter(|_| is_excerpt) {
+            let width = width.saturating_sub(mark.len());
+            return format!("{}{mark}", shortened(excerpt, width, width.saturating_sub(1)));
+        }
         let whole = self.was.as_ref().map_or_else(|| self.text.clone(), |was| format!("{was} → {}", self.text));
         if whole.width() <= width {
             return whole;
         }
-        let mark = if self.is_changed { "*" } else { "" };
-        format!("{}{mark}", shortened(&self.text, width - mark.len()))
+        // More of its end is kept, where a log grows.
+        let width = width - mark.len();
+        format!("{}{mark}", shortened(&self.text, width, (width - 1) / 3))
     }
 
     fn width(&self, has_was: bool) -> usize {
@@ -133,17 +151,16 @@ impl TextCell {
     }
 }
 
-/// A text with an ellipsis in place of what does not fit. More of its end is kept, where a log grows.
-fn shortened(text: &str, width: usize) -> String {
+/// A text with an ellipsis in place of what does not fit after its first `head` characters.
+fn shortened(text: &str, width: usize, head: usize) -> String {
     if text.width() <= width {
         return text.to_owned();
     }
     let take = |chars: &mut dyn Iterator<Item = char>, mut free: usize| -> Vec<char> {
         chars.take_while(|c| free.checked_sub(c.width().unwrap_or(0)).map(|rest| free = rest).is_some()).collect()
     };
-    let head = (width - 1) / 3;
     let start = take(&mut text.chars(), head);
-    let end = take(&mut text.chars().rev(), width - 1 - head);
+    let end = take(&mut text.chars().rev(), width.saturating_sub(1 + head));
     start.into_iter().chain(['…']).chain(end.into_iter().rev()).collect()
 }
 
@@ -219,18 +236,22 @@ impl Screen {
         let widest = fitted.iter().copied().max().unwrap_or(0).min(room);
         let widths = (CELL_MIN..=widest).rev().map(|cap| capped(cap, floors)).find(fits);
         let widths = widths.unwrap_or_else(|| capped(CELL_MIN, floors));
+        // All cells of a column change to their excerpts together, so that they begin at the same index.
+        let needs_excerpts =
+            |column: usize| table.iter().filter_map(|row| row.get(column)).any(|it| it.needs_excerpt(widths[column]));
+        let is_excerpt: Vec<bool> = (0..count).map(needs_excerpts).collect();
         let mut text = String::new();
         for row in table {
-            let cells = row.iter().zip(&widths).map(|(cell, width)| self.padded(cell, *width));
+            let cells = row.iter().enumerate().map(|(at, cell)| self.padded(cell, widths[at], is_excerpt[at]));
             text += &format!("{GAP}{}\n", cells.collect::<Vec<_>>().join(GAP).trim_end());
         }
         text
     }
 
-    fn padded(self, cell: &TextCell, width: usize) -> String {
+    fn padded(self, cell: &TextCell, width: usize, is_excerpt: bool) -> String {
         const RED: &str = "1;31";
         const YELLOW: &str = "33";
-        let text = cell.fitted(width);
+        let text = cell.fitted(width, is_excerpt);
         let padding = " ".repeat(width.saturating_sub(text.width()));
         let colour = if cell.is_failed { Some(RED) } else { cell.is_changed.then_some(YELLOW) };
         match colour {
@@ -261,6 +282,15 @@ mod tests {
         assert_eq!(at(None), "  a  1 → 2  x=1 y=2 z=3 → x=1 y=2 z=3 w=4\n");
         assert_eq!(at(Some(30)), "  a  1 → 2  x=1 y=2 z=3 w=4*\n");
         assert_eq!(at(Some(20)), "  a  2*  x=1…=3 w=4*\n");
+    }
+
+    #[test]
+    fn a_column_without_room_shows_the_excerpts_of_all_its_cells() {
+        let cell = |text: &str, excerpt: &str| vec![TextCell { excerpt: Some(excerpt.to_owned()), ..text.into() }];
+        let table = [cell("a b c d e f g h", "#3: c, d, e, f, …"), cell("a b x", "#3: x")];
+        let at = |width| Screen { width, has_colour: false }.aligned(&table, &[]);
+        assert_eq!(at(Some(17)), "  a b c d e f g h\n  a b x\n");
+        assert_eq!(at(Some(11)), "  #3: c, d…\n  #3: x\n");
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Row;
-use consensus_lab_engine::lab::transcript::{self, SheetChange};
+use consensus_lab_engine::lab::transcript::{self, Difference, SheetChange};
 use consensus_lab_engine::scenario::{Diagnostic, Scenario};
 use unicode_width::UnicodeWidthStr;
 
@@ -18,7 +18,7 @@ const NOTES_MAX: usize = 20_000;
 
 /// The state table of each key frame, followed by the changed rows of the protocol's sheets.
 pub fn key_frames(scenario: &Scenario, seed: u64, layout: &Layout) -> Result<String, Diagnostic> {
-    let keys = transcript::key_frames(scenario, seed, TABLES_MAX)?;
+    let (keys, differences) = transcript::key_frames_with_differences(scenario, seed, TABLES_MAX)?;
     let info = scenario.info()?;
     let rows: Vec<&Row> = keys.frames.iter().flat_map(|key| &key.rows).collect();
     let cells = |index: usize| rows.iter().filter_map(move |row| row.cells.get(index));
@@ -35,7 +35,8 @@ pub fn key_frames(scenario: &Scenario, seed: u64, layout: &Layout) -> Result<Str
     let mut text = String::new();
     for key in &keys.frames {
         let time = write_duration_ms(key.at_ms);
-        let table = state_table(&key.rows, &columns, screen);
+        let differences: Vec<&Difference> = differences.iter().filter(|it| it.frame == key.frame).collect();
+        let table = table_with_excerpts(&key.rows, &columns, screen, &differences);
         let _ = writeln!(text, "frame {}  {time}  {}\n{}{table}", key.frame, key.mark, screen.paragraph(&key.sentence));
         text.extend(key.sheets.iter().map(|sheet| changed_rows(sheet, screen) + "\n"));
     }
@@ -85,9 +86,26 @@ pub fn notes(scenario: &Scenario, seed: u64) -> Result<String, Diagnostic> {
 
 /// One row per node.
 pub fn state_table(rows: &[Row], columns: &[&Candidate<'_>], screen: Screen) -> String {
+    table_with_excerpts(rows, columns, screen, &[])
+}
+
+/// A sequence that is too long to be shown whole begins where the rows differ.
+fn table_with_excerpts(
+    rows: &[Row],
+    columns: &[&Candidate<'_>],
+    screen: Screen,
+    differences: &[&Difference],
+) -> String {
     let heading = std::iter::once("").chain(columns.iter().map(|column| column.title)).map(TextCell::from);
-    let table = std::iter::once(heading.collect()).chain(rows.iter().map(|row| row_of(row, columns, screen)));
-    screen.headed(&table.collect::<Vec<_>>(), 1)
+    let mut table: Vec<Vec<TextCell>> = rows.iter().map(|row| row_of(row, columns, screen)).collect();
+    for difference in differences {
+        let Some(place) = columns.iter().position(|column| column.index == difference.column) else { continue };
+        for (cells, excerpt) in table.iter_mut().zip(&difference.excerpts) {
+            cells[place + 1].set_excerpt(excerpt.as_deref());
+        }
+    }
+    table.insert(0, heading.collect());
+    screen.headed(&table, 1)
 }
 
 /// The rows of a sheet that are new (+), gone (-) or changed, below the sheet's title.

@@ -220,7 +220,8 @@ fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
     let text = format!("{} {}", cluster.roster.name(node), misfit.text);
     let why = Note { kind: Name(NOTE_KINDS[0]), text, has_subject: false, importance: None };
     let shown = || columns.iter().filter(|it| !it.detail);
-    let column = shown().find(|it| ["value", "store"].contains(&&*it.id)).or(shown().next()).or(columns.first());
+    let named = |ids: &[&str]| shown().find(|it| ids.contains(&&*it.id));
+    let column = named(&["answer"]).or(named(&["value", "store"])).or(shown().next()).or(columns.first());
     let cells = column.map(|column| (node, column.id.as_str())).into_iter().collect();
     if misfit.is_proved { Finding::Broken { why, cells } } else { Finding::Unchecked { why } }
 }

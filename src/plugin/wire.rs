@@ -208,8 +208,8 @@ struct Entry {
     committed: bool,
 }
 
-/// The entries at the end of a sequence that are drawn.
-const DRAWN_ENTRIES_MAX: usize = 24;
+/// The entries at the end of a sequence that can be drawn. The engine needs more than a few only at a violation.
+const DRAWN_ENTRIES_MAX: usize = 1_000;
 
 fn strings(texts: &[Text]) -> Vec<String> {
     texts.iter().map(|text| text.0.clone()).collect()

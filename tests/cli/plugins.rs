@@ -387,3 +387,12 @@ fn observes_durable_hides_a_state_until_it_is_on_disk() {
     assert_passes(&run(true, "expect at 1.3s n b is 1\nexpect at 1.3s property unseen\nexpect not property unseen"));
     assert_passes(&run(true, "at 1.3s crash b\nat 1.4s restart b\nexpect from 0s property unseen"));
 }
+
+#[test]
+fn at_a_violation_a_log_that_is_too_long_begins_where_the_rows_differ() {
+    let (code, script) = (include_str!("../fixture/long-logs.js"), include_str!("../fixture/long-logs.txt"));
+    let text = out(&with_plugin("long-logs", code, &["run", "--tables", "-"], script));
+    let (before, at_failure) = text.split_once("  failure\n").expect("the invariant is violated");
+    assert!(!before.contains("#9"), "{before}");
+    assert!(at_failure.contains("#9: e9 T1, e10 T1, ") && at_failure.contains("#9: odd T1, e10 T1, "), "{at_failure}");
+}

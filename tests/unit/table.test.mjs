@@ -151,3 +151,42 @@ test('a core of an earlier release gets default kinds, shapes and timeouts', () 
   );
   assert.deepEqual(styledMessages(core, 1), [{ kind: 'PING', shape: 'request', term: null }]);
 });
+
+async function longLogs() {
+  const [js, script] = ['js', 'txt'].map((ending) =>
+    readFileSync(new URL(`../fixture/long-logs.${ending}`, import.meta.url), 'utf8'),
+  );
+  const lab = await openLab(script, { core: { js } });
+  await lab.finish();
+  return lab;
+}
+
+test('at a violation the window has the first index at which the logs differ, however long they are', async () => {
+  const lab = await longLogs();
+  const failure = lab.mainFailure();
+  const [before, at] = [failure - 1, failure].map((frame) => lab.frame({ frame, since: frame - 1 }).rows);
+  assert.equal(before[0].cells[1].drawing.entries.length, 24);
+  assert.deepEqual(windowOf(before, 1, 3).indices, [148, 149, 150]);
+  assert.deepEqual(windowOf(at, 1, 3, null, true).indices, [8, 9, 10]);
+  assert.deepEqual(windowOf(at, 1, 1, null, true).indices, [9]);
+});
+
+test('the nodes of a violation decide the window before other nodes, and a missing entry comes last', () => {
+  /** @param {string[]} logs - a letter for each entry, and "!" if the node shows the violation */
+  const index = (...logs) => {
+    const rows = logs.map((log) => {
+      const entries = [...log.replace('!', '')].map((label) => ({ label, term: 1 }));
+      return { cells: [{ drawing: { kind: 'sequence', first: 1, entries } }, { isFailed: log.includes('!') }] };
+    });
+    return windowOf(/** @type {any} */ (rows), 0, 1, null, true).indices[0];
+  };
+  assert.equal(index('abcdef!', 'abcXef!', 'aXcdef'), 4);
+  assert.equal(index('abcdef!', 'a', 'abXdef'), 3);
+  assert.equal(index('abcdef', 'a!'), 2);
+  assert.equal(index('abcdef', 'abcdef!'), 6);
+});
+
+test("a plug-in's log grows only into the room that its other columns leave", async () => {
+  const lab = await longLogs();
+  assert.equal(titles(planner(lab, 48)(lab.mainFailure())), 'Applied,Log,Vote');
+});

@@ -153,6 +153,8 @@ export const PANES = {
       pane.dataset['asked'] = `${status.branch}.${status.frames}`;
       send({ do: 'clients' });
     }
+    const failure = showsTrace(scene.lab) || model.isPlaying ? undefined : failureFor(scene, frame.frame);
+    const hasMisfit = shown.calls?.calls.some(({ fits }) => !fits);
     renderClients(
       pane,
       {
@@ -161,6 +163,7 @@ export const PANES = {
         frame: frame.frame,
         faults: marks.filter(({ kind }) => kind === 'fault'),
         branch: nameOf(status, status.branch),
+        witnesses: (hasMisfit && failure !== undefined && failureAt(scene, failure).explanation?.requests) || [],
         isPaged: showsHistory(scene.lab),
         clock: clockOf(scene.lab),
       },

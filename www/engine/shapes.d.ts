@@ -1159,6 +1159,10 @@ export type Explanation = {
    * All frames that its events stand for, and those that sent their messages.
    */
   frames: Array<number>;
+  /**
+   * The requests without which the property would not fail, if an answer is among its witnesses.
+   */
+  requests?: Array<RequestWitness>;
 };
 
 /**
@@ -1193,6 +1197,24 @@ export type ChainEvent = {
    * What would have happened instead in a run that holds. Empty except at the turning point.
    */
   instead: string;
+};
+
+/**
+ * A request, or its answer, that a failure needs.
+ */
+export type RequestWitness = {
+  /**
+   * The frame of the answer, or else of the request.
+   */
+  frame: number;
+  /**
+   * The node that was asked.
+   */
+  node: string;
+  /**
+   * The request in script syntax, without the node.
+   */
+  words: string;
 };
 
 /**

@@ -17,6 +17,7 @@ import { pageOf } from './parts/calls-page.js';
  * @property {number} frame - the current frame
  * @property {{frame: number, timeMs: number, words: string}[]} faults
  * @property {string} branch
+ * @property {import('../engine/shapes.js').RequestWitness[]} [witnesses] - the requests that make the run fail
  * @property {boolean} [isPaged] - draw only the part around the shown frame
  * @property {(timeMs: number) => string} clock
  */
@@ -25,10 +26,25 @@ import { pageOf } from './parts/calls-page.js';
 const WIDTH_MIN = 3;
 /** The approximate width of a character, in percent of the lane. */
 const CHAR_WIDTH = 0.8;
+/** A narrow view scrolls to the answer that fits no order, and leaves this much room beside it. */
+const MARGIN_PX = 24;
 /** Only this many of the latest faults are drawn and listed. */
 const FAULTS_MAX = 100;
 /** The results that mean "no value"; see `Answer::EMPTY`. */
 const EMPTY = ['', 'nothing'];
+
+/**
+ * The calls that conflict with an answer that fits no order. Witnesses of any other failure mark nothing.
+ * @param {Pick<ClientsData, 'calls' | 'witnesses'>} data
+ */
+export function conflictsOf({ calls, witnesses = [] }) {
+  const own = (calls ?? []).filter(({ node, words, askedFrame, answeredFrame }) =>
+    witnesses.some(
+      (one) => one.node === node && one.words === words && [askedFrame, answeredFrame].includes(one.frame),
+    ),
+  );
+  return own.some(({ fits }) => !fits) ? own.filter(({ fits }) => fits) : [];
+}
 
 /** The outcome of a request, as text. @param {ClientCall} call */
 function fateOf({ standing, answer, fits }) {
@@ -71,12 +87,13 @@ export function renderClients(host, data, send) {
   if (!words || !lanes) return;
   const page = data.isPaged ? pageOf(data) : { ...data, first: 0 };
   const { calls, frames, frame, branch } = page;
+  const conflicts = conflictsOf(data);
   const part = page.first > 0 || frames < data.frames ? ' Step or play to see the rest of the history.' : '';
-  setText(words, data.calls === null ? 'Looking for requests …' : summary(data.calls) + part);
+  setText(words, data.calls === null ? 'Looking for requests …' : summary(data.calls, conflicts.length) + part);
   if (calls === null) return;
   const span = { first: page.first, last: Math.max(1, frames) };
   lanes.style.setProperty('--now', `${percentOf(frame, span).toFixed(2)}%`);
-  const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing).join()}`;
+  const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing).join()}.${conflicts.length}`;
   once(lanes, drawn, () => {
     keep(
       lanes,
@@ -85,10 +102,13 @@ export function renderClients(host, data, send) {
         ? lanesOf(calls).sort((a, b) => a.title.localeCompare(b.title, 'en', { numeric: true }))
         : lanesOf(calls),
       ({ title }) => `${title}.${drawn}`,
-      (lane) => laneOf(lane, { ...page, span }, send),
+      (lane) => laneOf(lane, { ...page, span, conflicts }, send),
     );
     lanes.querySelector('.client-faults')?.remove();
     if (calls.length > 0) lanes.append(faultsOf(page, span, send));
+    const misfit = lanes.querySelector('.misfit');
+    if (misfit)
+      host.scrollLeft += misfit.getBoundingClientRect().right - host.getBoundingClientRect().right + MARGIN_PX;
   });
 }
 
@@ -104,8 +124,8 @@ export function lanesOf(calls) {
   }));
 }
 
-/** @param {ClientCall[]} calls */
-function summary(calls) {
+/** @param {ClientCall[]} calls @param {number} conflicts */
+function summary(calls, conflicts) {
   if (calls.length === 0) return 'There are no client requests yet. Send one from the Clients tab.';
   const misfits = calls.filter(({ fits }) => !fits).length;
   const order = calls.some(({ place }) => place !== null)
@@ -114,7 +134,9 @@ function summary(calls) {
       : ' The numbers are the longest order that fits; ' +
         `${misfits === 1 ? 'one answer fits' : `${misfits} answers fit`} no order.`
     : '';
-  return `Each bar goes from a request to its answer. Click one to see the answer.${order}`;
+  const others = conflicts === 1 ? 'the request that has' : `the ${conflicts} requests that have`;
+  const conflict = conflicts === 0 ? '' : ` It conflicts with ${others} a red outline.`;
+  return `Each bar goes from a request to its answer. Click one to see the answer.${order}${conflict}`;
 }
 
 /** A bar's label. It includes the node unless the lane already names it. @param {ClientCall} call */
@@ -144,10 +166,10 @@ function placeOf(call, span) {
 
 /**
  * @param {ReturnType<typeof lanesOf>[number]} lane
- * @param {ClientsData & {span: Span}} data
+ * @param {ClientsData & {span: Span, conflicts: ClientCall[]}} data
  * @param {Send} send
  */
-function laneOf({ title, own }, { span, faults, clock }, send) {
+function laneOf({ title, own }, { span, faults, clock, conflicts }, send) {
   const places = own.map((call) => placeOf(call, span));
   const rows = rowsOf(places);
   const container = h('div', { class: 'client-room' }, ...marksOf(faults, span, () => h('i', { class: 'fault-line' })));
@@ -157,7 +179,8 @@ function laneOf({ title, own }, { span, faults, clock }, send) {
     if (!place) continue;
     const summaryText = `${call.words}: ${fateOf(call)}`;
     const when = `${clock(call.askedMs)}${call.answeredMs === null ? '' : ` to ${clock(call.answeredMs)}`}`;
-    const look = `call ${call.standing} ${place.side}${call.fits ? '' : ' misfit'}`;
+    const isConflict = conflicts.includes(call);
+    const look = `call ${call.standing} ${place.side}${call.fits ? '' : ' misfit'}${isConflict ? ' conflict' : ''}`;
     const bar = button(
       send,
       { do: 'seek', frame: call.answeredFrame ?? call.askedFrame },
@@ -165,6 +188,7 @@ function laneOf({ title, own }, { span, faults, clock }, send) {
       call.fits ? null : icon('alert'),
       call.place === null ? null : h('b', { text: `${call.place}` }),
       h('span', { class: 'call-words', text: labelOf(call) }),
+      isConflict && h('span', { class: 'visually-hidden', text: ' (part of the conflict)' }),
     );
     bar.style.left = `${place.from.toFixed(2)}%`;
     bar.style.width = `${place.length.toFixed(2)}%`;

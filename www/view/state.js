@@ -242,13 +242,14 @@ function drawWindows(state) {
   const { frame, setup } = state.data;
   if (state.paged?.frame !== `${frame.branch}.${frame.frame}`) state.paged = null;
   state.windows = new Map();
+  const isViolated = frame.mark === 'failure' || frame.properties.some(({ standing }) => standing === 'broken');
   for (const [place, slot] of state.slots.entries()) {
     const { index, kind, title, width } = slot;
     if (kind !== 'sequence') continue;
     const capacity = indicesIn(state.survey, slot);
     const slotWidth = `${((width - SEQUENCE_PADDING) / capacity).toFixed(2)}em`;
     if (state.table.style.getPropertyValue('--slot') !== slotWidth) state.table.style.setProperty('--slot', slotWidth);
-    const window = windowOf(frame.rows, index, capacity, state.paged?.start);
+    const window = windowOf(frame.rows, index, capacity, state.paged?.start, isViolated);
     state.windows.set(index, window);
     const head = /** @type {HTMLElement} */ (state.table.tHead?.rows[0]?.cells[place + 1]);
     once(head, `${window.indices}|${window.wide}`, () =>

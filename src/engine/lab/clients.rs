@@ -190,10 +190,11 @@ impl<P: Presentation> Clients<P> {
         for key in keys {
             let operations = self.operations(&key);
             let Linearization { judgement, order, .. } = self.longest(&operations);
-            // A search that gave up proves nothing about the answers that it left out.
-            let is_broken = matches!(judgement, Judgement::Broken(_));
+            // A search proves nothing about the answers after the first that fits no order, or if it has given up.
+            let misfit_frame = if let Judgement::Broken(position) = judgement { Some(position / 2) } else { None };
             for (index, &Operation { call, .. }) in operations.iter().enumerate() {
-                self.calls[call].fits = !is_broken || self.result_frame(call).is_none() || order.contains(&index);
+                self.calls[call].fits =
+                    misfit_frame.is_none() || self.result_frame(call) != misfit_frame || order.contains(&index);
             }
             // Each operation is placed as early as possible.
             let mut frame = 0;

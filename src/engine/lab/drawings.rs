@@ -19,6 +19,8 @@ const CACHED_MAX: usize = 48;
 /// The maximum number of crashed nodes for which the pre-crash frame is looked up. It is less than [`CACHED_MAX`], so
 /// that one frame never evicts its own lookups.
 const CRASHED_MAX: usize = 32;
+/// The entries at the end of a plug-in's sequence that are drawn. A violation may be about earlier ones, so it gets all.
+const PLUGIN_ENTRIES_MAX: usize = 24;
 /// The recorded history starts at a multiple of this, so that stepping back seldom replays it.
 const HISTORY_ALIGNMENT: usize = 512;
 
@@ -53,6 +55,8 @@ impl Drawings {
         let columns = typed_columns(info);
         let now = self.table(timeline, &columns, position.frame);
         let was = self.table(timeline, &columns, since.min(position.frame));
+        let is_shortened = info.loaded.is_some() && !timeline.standings().iter().any(|standing| standing.is_broken);
+        let entries_max = if is_shortened { PLUGIN_ENTRIES_MAX } else { usize::MAX };
         let (mut rows, mut crashed) = (Vec::new(), 0);
         for ((node, machine), cells) in world.machines().zip(now.iter()) {
             let mut row = RowDrawings::new(node.0);
@@ -66,8 +70,8 @@ impl Drawings {
                 before_crash = last_key(timeline, node).map(|frame| self.table(timeline, &columns, frame - 1));
             }
             for (place, (cell, (column, _))) in cells.iter().zip(&columns).enumerate() {
-                let of = |table: &Table| table.get(node.index())?.get(place)?.clone();
-                let mut cell = cell.clone();
+                let of = |table: &Table| Some(end_of(table.get(node.index())?.get(place)?.as_ref()?, entries_max));
+                let mut cell = cell.as_ref().map(|cell| end_of(cell, entries_max));
                 keep_committed(cell.as_mut(), before_crash.as_deref().and_then(of));
                 let was = of(&was).filter(|was| Some(was) != cell.as_ref());
                 if cell.is_some() || was.is_some() {
@@ -142,14 +146,14 @@ impl Drawings {
 }
 
 /// The indices and ids of the columns whose kind needs a drawing.
-fn typed_columns(info: &ProtocolInfo) -> Vec<(usize, &'static str)> {
+pub(super) fn typed_columns(info: &ProtocolInfo) -> Vec<(usize, &'static str)> {
     let styles = info.appearance.columns.iter();
     let typed = styles.filter(|style| matches!(style.kind, CellKind::Tally | CellKind::Sequence | CellKind::Bytes));
     typed.filter_map(|style| Some((info.columns.iter().position(|column| column.id == style.id)?, style.id))).collect()
 }
 
 /// A crashed node is drawn as it would start from its disk.
-fn draw(world: &World<Erased>, columns: &[(usize, &str)]) -> Table {
+pub(super) fn draw(world: &World<Erased>, columns: &[(usize, &str)]) -> Table {
     let mut table = Table::new();
     for (node, machine) in world.machines() {
         let restored = if columns.is_empty() { None } else { on_disk(world, node, machine) };
@@ -157,6 +161,13 @@ fn draw(world: &World<Erased>, columns: &[(usize, &str)]) -> Table {
         table.push(columns.iter().map(|(_, id)| Erased::drawing(shown.as_ref()?, id)).collect());
     }
     table
+}
+
+/// A drawing with at most this many entries.
+fn end_of(drawing: &Drawing, entries_max: usize) -> Drawing {
+    let Drawing::Sequence { first, compacted, entries } = drawing else { return drawing.clone() };
+    let skipped = entries.len().saturating_sub(entries_max);
+    Drawing::Sequence { first: first + skipped as u64, compacted: *compacted, entries: entries[skipped..].to_vec() }
 }
 
 /// The node's last key frame up to the shown frame. For a crashed node that is its crash.

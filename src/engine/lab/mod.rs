@@ -10,6 +10,7 @@ pub mod checker;
 mod clients;
 #[cfg(not(without_aliases))]
 mod compat;
+mod difference;
 mod drawings;
 mod explanation;
 mod fault_kinds;
@@ -55,6 +56,8 @@ pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
 #[doc(hidden)]
 pub use caption::statement as caption_statement;
+#[doc(hidden)]
+pub use explanation::RequestWitness;
 #[doc(hidden)]
 #[doc(hidden)]
 pub use explanation::statement as chain_statement;

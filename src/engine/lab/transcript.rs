@@ -1,6 +1,9 @@
 //! Plays a scenario once, front to back, and returns its key frames or its notes as plain data.
 
 use super::caption;
+#[doc(hidden)]
+pub use super::difference::Difference;
+use super::difference::differences;
 use super::frame::{Contents, contents, rows};
 use super::key_frames::{self, failed_assertions};
 use super::listing::{Filled, compare, fill_sheet};
@@ -8,6 +11,7 @@ use super::words::mark_word;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Played, Scenario, play};
+use crate::timeline::KeyKind;
 use crate::view::{Listing, Row};
 
 /// The key frames of a run.
@@ -65,12 +69,26 @@ pub struct NoteLine {
 /// # Errors
 /// The scenario cannot be played.
 pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
+    key_frames_with_differences(scenario, seed, limit).map(|(keys, _)| keys)
+}
+
+/// As [`key_frames`], with the differences between the nodes' sequences at each one that has a violation.
+///
+/// # Errors
+/// The scenario cannot be played.
+#[doc(hidden)]
+pub fn key_frames_with_differences(
+    scenario: &Scenario,
+    seed: u64,
+    limit: usize,
+) -> Result<(KeyFrames, Vec<Difference>), Diagnostic> {
     let Played { mut timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
     let failed = failed_assertions("", scenario, &outcome, &timeline);
     let keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
     let (mut was, mut since) = (Contents::default(), 0);
     let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
     let mut frames = Vec::new();
+    let mut all_differences = Vec::new();
     for key in keys.iter().take(limit) {
         let caption = caption::of_run(&mut timeline, &failed, since, key.frame);
         let world = timeline.world();
@@ -85,18 +103,22 @@ pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFra
             *was = now;
         }
         let now = contents(world);
+        let rows = rows(world, &now, &was, timeline.standings(), key.node);
+        if matches!(key.kind, KeyKind::Failure(_)) || timeline.standings().iter().any(|standing| standing.is_broken) {
+            all_differences.extend(differences(key.frame, world, scenario.info()?, &rows));
+        }
         frames.push(KeyFrame {
             frame: key.frame,
             at_ms: key.at_ms,
             mark: mark_word(key.kind),
             sentence: caption.paragraph(),
-            rows: rows(world, &now, &was, timeline.standings(), key.node),
+            rows,
             sheets,
         });
         (was, since) = (now, key.frame);
     }
     let columns = scenario.info()?.columns.iter().map(|column| column.title.to_owned()).collect();
-    Ok(KeyFrames { columns, omitted: keys.len() - frames.len(), frames })
+    Ok((KeyFrames { columns, omitted: keys.len() - frames.len(), frames }, all_differences))
 }
 
 /// The first `limit` notes and answers of a scenario.

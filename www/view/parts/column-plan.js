@@ -252,7 +252,7 @@ export function indicesIn({ widths, scale }, { index, width }) {
  * @param {Wishes} wishes
  * @param {Row[]} rows
  */
-function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
+function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows) {
   const { expected, hasRequests, isScripted } = survey.script;
   const { isCompact, isNarrow, isNamed, choice = new Map() } = wishes;
   const isDeclared = appearance.columns.length > 0;
@@ -265,8 +265,10 @@ function rankColumns({ columns, appearance, endMs }, survey, wishes, rows) {
     let own = kind === 'sequence' && !hasRequests ? 6.5 : rank || Infinity;
     // Tallies belong together, so no other column is ranked between them.
     if (kind === 'tally') own = columns.find((one) => one.kind === kind)?.rank || Infinity;
-    // Who voted for whom matters less than how far a log is committed, unless votes are what commits it.
-    if (isAboutLog && isScripted && !isCrowded(columns)) own += kind === 'node' ? Infinity : kind === 'tally' ? 3 : 0;
+    // Who voted for whom matters less than how far a log is committed, unless votes are what commits it. A plug-in's
+    // columns keep the order that its author has given them.
+    if (isAboutLog && isScripted && !isCrowded(columns) && typeof core !== 'object')
+      own += kind === 'node' ? Infinity : kind === 'tally' ? 3 : 0;
     // The last assertions of a script tend to be its point.
     const recency = 1 - (expected.lastIndexOf(id) + 1) / (expected.length + 1);
     // A detail that the protocol styles repeats what a log or a role shows.

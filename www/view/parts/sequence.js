@@ -95,14 +95,47 @@ function conflictOf(rows, column) {
 }
 
 /**
+ * The first index at which two of these rows have different entries; Infinity if there is none.
+ * @param {Row[]} rows
+ * @param {number} column
+ */
+function firstMismatch(rows, column) {
+  /** @type {Map<number, Entry>} */
+  const seen = new Map();
+  let found = Infinity;
+  for (const { first, entries } of rows.flatMap(({ cells }) => sequenceOf(cells[column]?.drawing) ?? [])) {
+    for (const [place, entry] of entries.entries()) {
+      if (!seen.has(first + place)) seen.set(first + place, entry);
+      if (!isSame(seen.get(first + place), entry)) found = Math.min(found, first + place);
+    }
+  }
+  return found;
+}
+
+/**
+ * The index that tells most about a violation. That is where the entries of its nodes differ, or else those of any
+ * nodes; then the first overwritten one, and then the first that a node lacks.
+ * @param {Row[]} rows
+ * @param {number} column
+ * @param {number} overwritten
+ */
+function differenceOf(rows, column, overwritten) {
+  const failed = rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
+  const ends = rows.flatMap(({ cells }) => sequenceOf(cells[column]?.drawing) ?? []).map(lastOf);
+  const lacked = new Set(ends).size > 1 ? Math.min(...ends) + 1 : Infinity;
+  return [firstMismatch(failed, column), firstMismatch(rows, column), overwritten, lacked].find(Number.isFinite);
+}
+
+/**
  * Chooses the indices to show: the last ones, unless a violation or a change lies before them.
  * @param {Row[]} rows
  * @param {number} column
  * @param {number} capacity - how many slots there are
  * @param {number | null} [start] - the first index, if the user has paged
+ * @param {boolean} [isViolated] - the frame has a violation, which need not mark a cell of this column
  * @returns {Window}
  */
-export function windowOf(rows, column, capacity, start = null) {
+export function windowOf(rows, column, capacity, start = null, isViolated = false) {
   let [first, last, changed, overwritten] = [Infinity, -1, -1, Infinity];
   /** @type {Set<number>} */
   const wide = new Set();
@@ -133,7 +166,8 @@ export function windowOf(rows, column, capacity, start = null) {
     while (index > first && cost(index - 1) <= free) free -= cost(--index);
     return Math.max(first, index);
   };
-  const focus = conflict?.index ?? (overwritten < Infinity ? overwritten : changed);
+  const difference = isViolated ? differenceOf(rows, column, overwritten) : undefined;
+  const focus = conflict?.index ?? difference ?? (overwritten < Infinity ? overwritten : changed);
   const tail = startFor(last);
   const around = Math.max(startFor(focus), focus - 1);
   const from = start === null ? (focus >= 0 && focus < tail ? around : tail) : Math.max(first, Math.min(start, tail));

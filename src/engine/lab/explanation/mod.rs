@@ -56,6 +56,7 @@ use chain::Findings;
 use failure::Failure;
 use rerun::Reruns;
 use statement::Statements;
+use witness::Witnesses;
 use wording::Writer;
 
 /// What is wrong at a frame, and how it happened.
@@ -86,6 +87,11 @@ pub struct Explanation {
     pub columns: Vec<&'static str>,
     /// All frames that its events stand for, and those that sent their messages.
     pub frames: Vec<usize>,
+    /// The requests without which the property would not fail, if an answer is among its witnesses.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional))]
+    pub requests: Option<Vec<RequestWitness>>,
     /// What its sentences claim.
     #[doc(hidden)]
     #[serde(skip)]
@@ -112,6 +118,20 @@ pub struct ChainEvent {
     pub detail: String,
     /// What would have happened instead in a run that holds. Empty except at the turning point.
     pub instead: String,
+}
+
+/// A request, or its answer, that a failure needs.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct RequestWitness {
+    /// The frame of the answer, or else of the request.
+    pub frame: usize,
+    /// The node that was asked.
+    pub node: String,
+    /// The request in script syntax, without the node.
+    pub words: String,
 }
 
 impl ChainEvent {
@@ -211,7 +231,7 @@ impl Fuel {
 
 async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Failure, fuel: Fuel) -> Explanation {
     let past = record::replay(&scenario, &timeline, &failure, &fuel).await;
-    let witnesses = witness::find(&past, &failure, &fuel).await;
+    let Witnesses { steps: witnesses, requests } = witness::find(&past, &failure, &fuel).await;
     let mut reruns = Reruns::new(&scenario, &timeline, &failure, &past, &fuel);
     let fix = remedy::find_fix(&mut reruns).await;
     let mut turn = None;
@@ -233,5 +253,6 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
         failure.names = Arc::clone(&good.roster);
     }
     let good = findings.good_run().map_or(&[][..], |good| &good.records);
-    Writer { failure: &failure, records: &past.records, good }.explanation(statements)
+    let explanation = Writer { failure: &failure, records: &past.records, good }.explanation(statements);
+    Explanation { requests, ..explanation }
 }

@@ -8,9 +8,9 @@ use std::cell::OnceCell;
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use super::Fuel;
 use super::failure::{Failure, Test};
 use super::record::{Past, Record, index_of};
+use super::{Fuel, RequestWitness};
 use crate::collections::sort_by_key;
 use crate::erased::{Erased, Memory, Value};
 use crate::info::PropertyKind;
@@ -64,17 +64,34 @@ impl Observations {
     }
 }
 
-/// The indices of the witnesses' records, in order.
-pub(super) async fn find(past: &Past, failure: &Failure, fuel: &Fuel) -> Vec<usize> {
+pub(super) struct Witnesses {
+    /// The indices of their records, in order.
+    pub steps: Vec<usize>,
+    /// Those that are answers or requests. `None` if no answer is among them.
+    pub requests: Option<Vec<RequestWitness>>,
+}
+
+pub(super) async fn find(past: &Past, failure: &Failure, fuel: &Fuel) -> Witnesses {
+    let mut requests = None;
     let mut witnesses = match (&failure.found.property, &failure.test) {
         (Some(property), _) => {
             let log = &past.observations.log;
             let calls_left = if failure.info.loaded.is_some() { PLUGIN_CALLS_MAX } else { CALLS_MAX };
             let is_weakened = vec![false; log.len()];
-            let mut search = Search { failure, property: *property, why: None, log, is_weakened, fuel, calls_left };
+            let mut search = Search {
+                failure,
+                property: *property,
+                why: None,
+                log,
+                is_weakened,
+                needed: Vec::new(),
+                fuel,
+                calls_left,
+            };
             let mut frames = Vec::new();
             // If the calls run out, those found until then are still witnesses.
             search.run(&past.observations.initial, &mut frames).await;
+            requests = search.requests();
             frames.into_iter().filter_map(|frame| index_of(&past.records, frame)).collect()
         }
         (_, Test::Assertion(failed)) if failure.deadline_ms.is_none() => {
@@ -86,7 +103,7 @@ pub(super) async fn find(past: &Past, failure: &Failure, fuel: &Fuel) -> Vec<usi
     witnesses.dedup();
     // An answer names its request.
     let is_answered = |index: &usize| witnesses.iter().any(|other| past.records[*other].answers(&past.records[*index]));
-    witnesses.iter().copied().filter(|index| !is_answered(index)).collect()
+    Witnesses { steps: witnesses.iter().copied().filter(|index| !is_answered(index)).collect(), requests }
 }
 
 /// The last steps that an assertion has counted, or those that wrote its cells.
@@ -130,6 +147,8 @@ struct Search<'a> {
     log: &'a VecDeque<Observed>,
     /// For each observation: an answer is unknown, and anything else is left out.
     is_weakened: Vec<bool>,
+    /// The observations whose weakening changes the finding.
+    needed: Vec<usize>,
     fuel: &'a Fuel,
     calls_left: usize,
 }
@@ -163,6 +182,9 @@ impl<'a> Search<'a> {
                 _ => {}
             }
         }
+        if self.failure.info.loaded.is_some() && !answers.is_empty() && self.drops(initial, &running, &states).await? {
+            states.clear();
+        }
         self.weaken(initial, &running, &answers[answers.len().saturating_sub(ANSWERS_MAX)..], frames).await?;
         self.weaken(initial, &running, &states, frames).await?;
         // A node that shows the failure and has no witness yet may have been wrong from its start.
@@ -180,6 +202,38 @@ impl<'a> Search<'a> {
             (0..log.len()).rev().filter(|index| self.is_open(*index)).take(ANSWERS_MAX).collect();
         open.reverse();
         self.weaken(initial, &running, &open, frames).await
+    }
+
+    /// Leaves out all these states, if the finding needs none. Those of a long run would use up a plug-in's calls before
+    /// any answer is varied, so the calls that they have cost are given back.
+    async fn drops(&mut self, initial: &Memory, running: &[(NodeId, &Memory)], states: &[usize]) -> Option<bool> {
+        let calls_left = std::mem::replace(&mut self.calls_left, PLUGIN_CALLS_MAX);
+        self.set_weakened(states, true);
+        let seen = self.observer(initial, 0..self.log.len()).await?;
+        let is_same = self.verdict(&seen, running).await? == Verdict::Same;
+        self.set_weakened(states, is_same);
+        self.calls_left = calls_left + if is_same { states.len() } else { 0 };
+        Some(is_same)
+    }
+
+    /// The answers and requests that are needed. An answer that could not be varied may need a request of its own, so
+    /// requests count only if there is no such answer.
+    fn requests(&self) -> Option<Vec<RequestWitness>> {
+        let roster = self.failure.world.roster();
+        let is_answer = |index: &usize| matches!(self.log[*index].what, LoggedObservation::Answered { .. });
+        let is_decided = |index: usize| self.is_weakened[index] || self.needed.contains(&index);
+        let is_minimal = self.log.len() <= OBSERVATIONS_MAX && (0..self.log.len()).filter(is_answer).all(is_decided);
+        let mut requests = Vec::new();
+        for (index, Observed { frame, what }) in self.log.iter().enumerate() {
+            if let LoggedObservation::Asked { node, request } | LoggedObservation::Answered { node, request, .. } = what
+                && self.needed.contains(&index)
+                && (is_minimal || is_answer(&index))
+            {
+                let words = Erased::write_request(request, roster);
+                requests.push(RequestWitness { frame: *frame, node: roster.name(*node).to_owned(), words });
+            }
+        }
+        self.needed.iter().any(is_answer).then_some(requests)
     }
 
     /// Whether an observation is a request whose answer is missing or has been weakened.
@@ -216,6 +270,7 @@ impl<'a> Search<'a> {
                 groups.push((later, between));
             } else if verdict == Verdict::Changed {
                 frames.push(self.log[group[0]].frame);
+                self.needed.push(group[0]);
             }
         }
         Some(())
