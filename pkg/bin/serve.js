@@ -7,6 +7,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { portOf, serveFiles } from './file-server.js';
+import { SOURCES_FILE, readSources } from './sources.js';
 import { UsageError, requireBuilt } from './usage-error.js';
 
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
@@ -36,14 +37,30 @@ function readArguments(args) {
 /**
  * A file's address is its hash, which other users of a shared machine cannot guess.
  * @param {string} parameter  of the page's URL
- * @param {string} file
+ * @param {Buffer} body
  */
+function served(parameter, body) {
+  return { parameter, body, address: `/own/${createHash('sha256').update(body).digest('hex').slice(0, 20)}` };
+}
+
+/** @param {string} parameter @param {string} file */
 function ownFile(parameter, file) {
   try {
-    const body = readFileSync(file);
-    return { parameter, body, address: `/own/${createHash('sha256').update(body).digest('hex').slice(0, 20)}` };
+    return served(parameter, readFileSync(file));
   } catch (error) {
     throw new UsageError(`${file} cannot be read: ${messageOf(error)}\n${USAGE}`);
+  }
+}
+
+/** The sources beside a plug-in, if it has any. Its run opens without them too. @param {string} plugin */
+function sourcesOf(plugin) {
+  const file = path.join(path.dirname(plugin), SOURCES_FILE);
+  try {
+    const body = readSources(file);
+    return body ? [served('sources', body)] : [];
+  } catch (error) {
+    process.stderr.write(`The page shows no source, because ${file} cannot be used: ${messageOf(error)}.\n`);
+    return [];
   }
 }
 
@@ -60,6 +77,7 @@ export async function serveLab(args) {
   const { port: given, open, plugin, src } = readArguments(args);
   const port = portOf(given);
   const files = Object.entries({ plugin, src }).flatMap(([name, file]) => (file ? [ownFile(name, file)] : []));
+  if (plugin) files.push(...sourcesOf(plugin));
   requireBuilt(path.join(PACKAGE, HOME, 'index.html'));
   const home =
     HOME + files.map(({ parameter, address }, index) => `${index ? '&' : '?'}${parameter}=${address}`).join('');

@@ -103,7 +103,8 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       await exclusive(drawing.draw);
       reveal(layout.toolPanel);
     },
-    'follow-chain': async ({ failure, frame }) => {
+    'follow-chain': async ({ failure, frame, tab = shown.tab }) => {
+      shown.tab = tab;
       shown.followed = { branch: lab.status().branch, frame: failure };
       await walk.seek(frame);
       reveal(layout.main);
@@ -174,6 +175,7 @@ function viewing({ lab, exclusive, shown, layout }) {
     },
     // Every command is followed by a draw.
     redraw: () => {},
+    source: ({ draw }) => set({ drawSource: draw }),
     tool: ({ tool }) => {
       if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
       shown.tool = tool;

@@ -44,6 +44,7 @@ export function drawScene(scene) {
   drawNotice(scene);
   drawStory(scene, violation);
   drawTabs(scene);
+  shown.drawSource?.(scene);
   ({ state: drawTable, picture: drawPicture, ...loadedPanes() })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   drawBar(scene);

@@ -126,6 +126,8 @@ export function drawExplanation(scene, at) {
       names: frame.rows.map(({ name }) => name),
       targets: explanation?.chain.map((event) => targetOf(event, tables)) ?? [],
       isClosable: shown.isGuided || !isOverTime,
+      hasTabs: shown.controls === 'full',
+      hasSource: shown.drawSource !== undefined,
       shown: model.status.frame,
     },
     scene.send,

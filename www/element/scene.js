@@ -23,6 +23,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {number | undefined} failure - the frame of the failure that there is to explain
  * @property {boolean | null} isExplained - whether its explanation is open; null until it first opens or is put away
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
+ * @property {(scene: Scene) => void} [drawSource] - draws the Source view, if the page has the plug-in's sources
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain
  * @property {number | null} logFrom - the first frame of the event log; null to follow the current frame

@@ -5,7 +5,7 @@
 
 /**
  * @param {string} address - the page's URL
- * @param {'core' | 'plugin' | 'src'} [name] - of the parameter
+ * @param {'core' | 'plugin' | 'src' | 'sources'} [name] - of the parameter
  * @returns {{core: string, refusal: string}} at most one of the two is non-empty
  */
 export function readCoreQuery(address, name = 'core') {
@@ -15,8 +15,8 @@ export function readCoreQuery(address, name = 'core') {
   const url = URL.canParse(given, page) ? new URL(given, page) : null;
   // A blob: URL has its creator's origin, and all file: URLs share an opaque one.
   if (url && /^https?:$/.test(url.protocol) && url.origin === page.origin) return { core: url.href, refusal: '' };
-  if (name === 'src')
-    return { core: '', refusal: `${given} was not opened: ?src= accepts only URLs on ${page.origin}.` };
+  if (name === 'src' || name === 'sources')
+    return { core: '', refusal: `${given} was not opened: ?${name}= accepts only URLs on ${page.origin}.` };
   const rule = `?${name}= runs code, so it accepts only URLs on ${page.origin}`;
   return { core: '', refusal: `The module ${given} was not loaded: ${rule}.` };
 }

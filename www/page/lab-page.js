@@ -35,6 +35,7 @@ import { createPlugins } from './plugins.js';
 import { createRuns } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
 import { createSharing } from './sharing.js';
+import { createSources } from './sources.js';
 import { sendCommand } from '../view/guide.js';
 import {
   AGAIN,
@@ -157,6 +158,8 @@ const plugins = createPlugins({
   showError: (message) => editor.showError({ message, detail: null }),
 });
 
+const showSources = createSources(warn);
+
 const queried = new URLSearchParams(location.search).has('plugin') ? 'plugin' : 'core';
 const query = readCoreQuery(location.href, queried);
 // Later runs are clones of this element.
@@ -243,6 +246,7 @@ const OWN = 'own';
 async function showRun() {
   const opened = shown().lab;
   if (opened) plugins.show(opened.setup);
+  void showSources(shown());
   const scenarios = await catalog.listing;
   const { element, draft, isEdited } = runs.shown();
   const setup = element.lab?.setup;

@@ -12,7 +12,7 @@
  *   | {do: 'step', by: number, unit?: 'key' | 'all'}
  *   | {do: 'mark', by: -1 | 1}
  *   | {do: 'failure'}
- *   | {do: 'explain', isOpen: boolean} | {do: 'follow-chain', failure: number, frame: number}
+ *   | {do: 'explain', isOpen: boolean} | {do: 'follow-chain', failure: number, frame: number, tab?: Tab}
  *   | {do: 'dim', isOn: boolean, failure?: number}
  *   | {do: 'play'} | {do: 'pause'} | {do: 'toggle'}
  *   | {do: 'finish'}
@@ -58,6 +58,7 @@
  *   | {do: 'compare-close'}
  *   | {do: 'dismiss', notice: number}
  *   | {do: 'redraw'}
+ *   | {do: 'source', draw: (scene: any) => void}
  *   | {do: 'fullscreen'}
  *   | {do: 'help'}
  *   | {do: 'escape'}} PageCommand

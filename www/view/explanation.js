@@ -2,7 +2,7 @@
  * The explanation of a failure: what is wrong, how it happened, and what prevents it.
  */
 
-import { button, h, icon, once, setAttribute } from './dom.js';
+import { button, h, icon, onPress, once, setAttribute } from './dom.js';
 import { prose } from './parts/prose.js';
 import { cueScrolling } from './parts/scroll-cue.js';
 import { addendumOf } from './violation.js';
@@ -30,6 +30,8 @@ import { addendumOf } from './violation.js';
  * @property {{frame: number, table: number}[]} targets - where each event leads; `table` counts from 1, and is 0 where
  *   tables have no numbers
  * @property {boolean} isClosable
+ * @property {boolean} [hasTabs] - the user can change the view
+ * @property {boolean} [hasSource] - the places that its texts name become buttons
  * @property {number} shown - the shown frame
  */
 
@@ -39,8 +41,9 @@ import { addendumOf } from './violation.js';
  * @param {Send} send
  */
 export function renderExplanation(host, data, send) {
-  const { violation, explanation, remedy, targets, isClosable } = data;
-  once(host, JSON.stringify([violation, explanation ?? String(explanation), remedy, targets, isClosable]), () => {
+  const { violation, explanation, remedy, targets, isClosable, hasSource } = data;
+  const signature = [violation, explanation ?? String(explanation), remedy, targets, isClosable, hasSource];
+  once(host, JSON.stringify(signature), () => {
     const sections = [whatOf(data, send), howOf(data, send), needsOf(data), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
     const close = { class: 'explanation-close', 'aria-label': 'Close the explanation' };
@@ -53,18 +56,20 @@ export function renderExplanation(host, data, send) {
 }
 
 /** @param {ExplanationData} data @param {Send} send */
-function whatOf({ violation, names }, send) {
+function whatOf({ violation, explanation, names, hasTabs }, send) {
   const { kind, title, help, words, frame, when, summary } = violation;
   const verdict = `${kind === 'assertion' ? 'Assertion fails' : `“${title}” is violated`} at ${when.replace(/ /g, '\u00a0')}`;
   const requirement = kind === 'assertion' ? '' : (summary?.requirement ?? help);
   const rest = requirement + addendumOf({ ...violation, overdue: '' });
   const go = /** @type {const} */ ({ do: 'follow-chain', failure: frame, frame });
+  const history = { class: 'link to-clients', text: 'Show in Client history' };
   return h(
     'div',
     { class: 'explanation-what' },
     button(send, go, { class: 'status bad', title: 'Go there' }, icon('alert'), verdict),
     h('h3', {}, ...prose(summary?.headline ?? words.replace(/\.$/, ''), names)),
     rest !== '' && h('p', {}, ...prose(rest, names)),
+    hasTabs && explanation?.requests && button(send, { ...go, tab: 'clients' }, history),
   );
 }
 
@@ -80,10 +85,12 @@ function howOf(data, send) {
   const lines = (explanation?.chain ?? []).map((event, index) => {
     const { frame = event.frame, table = 0 } = data.targets[index] ?? {};
     const pin = table > 0 ? [h('span', { class: 'visually-hidden', text: 'Table ' }), String(table)] : [];
-    const go = button(
-      send,
-      { do: 'follow-chain', failure: violation.frame, frame },
-      { class: 'chain-go', 'data-frame': frame },
+    const time = h('time', { text: data.places[index] });
+    // A button cannot contain the buttons of places, so then the time stands in for the line.
+    const timeLook = { type: 'button', class: 'chain-time', title: 'Go there' };
+    const go = h(
+      data.hasSource ? 'div' : 'button',
+      { type: !data.hasSource && 'button', class: 'chain-go', 'data-frame': frame },
       h('span', { class: 'chain-pin' }, ...pin),
       ' ',
       h(
@@ -91,10 +98,11 @@ function howOf(data, send) {
         { class: 'chain-text' },
         ...prose(event.text, names),
         ' ',
-        h('time', { text: data.places[index] }),
+        data.hasSource ? h('button', timeLook, time) : time,
         event.instead !== '' && h('small', { class: 'instead' }, ' ', ...prose(event.instead, names)),
       ),
     );
+    onPress(go, send, { do: 'follow-chain', failure: violation.frame, frame });
     return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go);
   });
   const chain = explanation

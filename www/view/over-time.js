@@ -291,6 +291,7 @@ function fillCard(card, index, strip) {
   };
   const head = button(send, { do: 'seek', frame: data.tables[index] ?? 0 }, { class: 'moment-head' });
   card.className = 'card moment';
+  card.dataset['table'] = String(data.tables[index] ?? 0);
   const more = h('button', { type: 'button', class: 'more-rows' });
   more.addEventListener('click', () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows })));
   const rows = h('div', {}, cueScrolling(hosts.table), more);

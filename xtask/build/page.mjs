@@ -59,8 +59,9 @@ const CHUNKS = {
   ],
   diagrams: ['element/diagrams.js'],
   editor: ['engine/editor.js'],
+  source: ['element/source.js'],
 };
-const BASES = { extras: 'run', diagrams: 'run', editor: 'run' };
+const BASES = { extras: 'run', diagrams: 'run', editor: 'run', source: 'run' };
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));

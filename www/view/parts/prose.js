@@ -15,6 +15,8 @@ const AFTER_NAME = new RegExp(
     '(?!status |signed |crossed |forged |committed entry)\\p{L}+(?:s|ed))(?![\\p{L}-]))',
   'u',
 );
+/** The rest of a place in a file, such as `a.js:12`. */
+const AFTER_FILE = /^\.\w+:\d/;
 
 /**
  * Splits a text into plain parts, terms and short node names.
@@ -27,8 +29,9 @@ export function proseParts(text, names) {
   return tokens.map((token, index) => {
     if (/^term \d+$/.test(token)) return { text: token, kind: 'term' };
     const isName = token.length <= SHORT_NAME_MAX && names.includes(token) && !/^\d*$/.test(token);
-    const isArticle = /^a$/i.test(token) && !AFTER_NAME.test(tokens.slice(index + 1, index + 5).join(''));
-    return { text: token, kind: isName && !isArticle ? 'name' : '' };
+    const after = isName ? tokens.slice(index + 1, index + 7).join('') : '';
+    const isArticle = /^a$/i.test(token) && !AFTER_NAME.test(after);
+    return { text: token, kind: isName && !isArticle && !AFTER_FILE.test(after) ? 'name' : '' };
   });
 }
 
