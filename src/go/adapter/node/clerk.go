@@ -178,7 +178,7 @@ func serveRequest(request string) {
 	if answer == "ErrVersion" && tried.count > 1 {
 		suspect("returns ErrVersion after %d calls, of which an earlier one may have taken effect%s", tried.count, bracketed(t.returned))
 	}
-	note("Returns", "returns to its client%s", bracketed(t.returned))
+	note("Returns", "finishes its request%s", bracketed(t.returned))
 }
 
 // perform returns the answer in the words of the model.
