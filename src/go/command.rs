@@ -72,9 +72,11 @@ impl Go {
             } else {
                 let checked = Lab::load(environment, assignment, &mut report)
                     .and_then(|lab| lab.check(environment, self.is_fresh, &is_stopped, &mut report));
+                // A service that nobody has asked for does not take Raft's verdict away.
+                let is_extra = assignment.scope.has_service() && self.part.is_none();
                 match checked {
                     Ok(()) => {}
-                    Err(why) if report.failures.is_empty() => return Err(Error::Input(why)),
+                    Err(why) if report.failures.is_empty() && !is_extra => return Err(Error::Input(why)),
                     Err(why) => report.give_up(part, &why),
                 }
             }

@@ -90,7 +90,12 @@ impl Finding {
             faults: faults.names(),
             needs_harsh: faults.scope().is_harsh,
             differences,
-            code: excerpts(stage.sources, &hints, &violation.text, explanation.as_ref()),
+            code: excerpts(
+                stage.sources,
+                &hints,
+                &violation.text,
+                explanation.as_ref().filter(|_| !violation.is_liveness),
+            ),
             hints,
             answers: record.answers[record.answers.len().saturating_sub(ANSWERS_MAX)..].to_vec(),
             explanation,
@@ -118,7 +123,7 @@ impl Finding {
             writeln!(out)?;
         }
         if !self.hints.is_empty() {
-            writeln!(out, "Hints from your fields, which are no verdict:")?;
+            writeln!(out, "Hints, which are no verdict:")?;
             for Hint { time_ms, text, .. } in &self.hints {
                 writeln!(out, "  {}  {text}", seconds(*time_ms))?;
             }
@@ -174,6 +179,9 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
     let unknown = |why: &str| (Culprit::Unknown, format!("Raft or the service may be at fault: {why}."));
     match property {
         "no_mutual_wait" => unknown("Raft keeps its lock, and the service takes nothing from the apply channel"),
+        "compacted" if !record.has_snapshot && stage.built.unsupported.snapshot_indices.is_none() => {
+            (Culprit::Service, "The service is at fault: it has given Raft no snapshot.".to_owned())
+        }
         "compacted" => unknown("the service has to call Snapshot, and Raft to shorten its log"),
         "no_panic" => (
             Culprit::Raft,
@@ -197,7 +205,7 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
     }
 }
 
-/// The code at the places of the hints and of the failure. Without any, that at the chain's last place.
+/// The code at the places of the hints and of the failure. Without any, that at the last place of an explanation's chain.
 fn excerpts(sources: &Sources, hints: &[Hint], violation: &str, explanation: Option<&Explanation>) -> Vec<Excerpt> {
     let mut wanted: Vec<(&'static str, Mention)> = Vec::new();
     for (index, hint) in hints.iter().enumerate() {

@@ -134,6 +134,8 @@ pub struct Record {
     pub answers: Vec<Answered>,
     /// Whether a server has applied an index again.
     pub has_repeat: bool,
+    /// Whether a service has given its Raft a snapshot.
+    pub has_snapshot: bool,
     /// Whether the adapter could not check what Raft did with a snapshot.
     pub is_uncertain: bool,
 }
@@ -216,6 +218,7 @@ impl<'a> Run<'a> {
                 }
                 "StepsDown" => self.leading.retain(|other| *other != node),
                 "Repeats" => record.has_repeat = true,
+                "Snapshots" => record.has_snapshot = true,
                 "Uncertain" => record.is_uncertain = true,
                 "Hint" if record.hints.len() < HINTS_MAX => {
                     let hint = |text: String| Hint {

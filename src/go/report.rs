@@ -103,7 +103,7 @@ impl Report {
         self.totals.add(totals);
     }
 
-    /// Records why a lab's search has ended early, when there are failures to report anyway.
+    /// Records why a lab's search has ended early, when there is something to report anyway.
     pub fn give_up(&mut self, what: &'static str, error: &str) {
         self.warnings.push(error.to_owned());
         self.skipped.push(Skipped { what, why: "its search could not go on; see the warning".to_owned() });
@@ -163,7 +163,7 @@ impl Report {
             simulated_ms / 1_000
         )?;
         if !hints.is_empty() {
-            writeln!(out, "Hints from your fields, which have led to no failure:")?;
+            writeln!(out, "Hints, which have led to no failure:")?;
             for hint in hints {
                 writeln!(out, "  {hint}")?;
             }

@@ -58,13 +58,13 @@ test('the last stall that a failure needs is in its chain', () => {
 });
 
 test('--keep-going reports a bug for each line, and says which is gone after a fix', () => {
-  const first = inHandler('if len(args.Entries) == 1 { panic("one") }');
-  const second = ['reply.Success = true', 'if len(args.Entries) > 1 { panic("more") }'];
+  const first = inHandler('if rf.me == 4 { panic("fifth") }');
+  const second = ['reply.Success = true', 'if len(args.Entries) > 2 { panic("more") }'];
   const folder = student(first, second);
   const search = ['--keep-going', '--part', 'log', '--runs', '16'];
   const linesOf = ({ failures }) => failures.map(({ place }) => `${place.file}:${place.line}`);
   const both = check(folder, ...search);
-  assert.deepEqual(linesOf(both), [placeOf(PRINT), placeOf(second[0])]);
+  assert.deepEqual(linesOf(both).sort(), [placeOf(PRINT), placeOf(second[0])]);
   const counts = ({ failures, runs }) => [runs, ...failures.map((failure) => failure.runs)];
   assert.deepEqual(counts(check(folder, ...search, '--fresh', '--threads', '2')), counts(both));
 

@@ -1,6 +1,7 @@
 // The key/value lab: each of its checks fails for a planted bug, and none for the toy as it is.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { auditKept, keepForAudit } from './audit.mjs';
 import { check, inHandler, lab, placeOf, serviceFiles, toy, write } from './student.mjs';
@@ -93,6 +94,16 @@ for (const [name, property, atFault, place, edits] of [
       );
   });
 }
+
+test('the handbook shows what go prints for the service', () => {
+  const folder = write(serviceFiles({ server: [['kv.written[op.Value] = true', '']] }));
+  const chapter = readFileSync(new URL('../../docs/handbook/go.md', import.meta.url), 'utf8');
+  const { stdout } = lab(['go', folder, ...SEARCH]);
+  // The steps depend on the version of Go.
+  for (const part of [stdout.split('How it happened')[0], /^server.go:.*\n(.+\n){6}/m.exec(stdout)[0]]) {
+    assert.ok(chapter.includes(part.trim()), `The handbook should show:\n${stdout}`);
+  }
+});
 
 test('a log that is not compacted fails once maxraftstate is set', () => {
   const { failure } = check(

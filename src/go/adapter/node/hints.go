@@ -70,7 +70,7 @@ func checkRecovery() {
 	if termField != nil && (seen.term < ballotTerm || seen.term == ballotTerm && voteField != nil && seen.vote < 0) {
 		hint("has forgotten its vote for %s in term %d", nodeName(ballotFor), ballotTerm)
 	}
-	if logField != nil && max(seen.log.last(), covered) < len(everApplied) {
+	if logField != nil && seen.isLogAligned && max(seen.log.last(), covered) < len(everApplied) {
 		hint("has lost the applied index %d", len(everApplied))
 	}
 }
@@ -146,7 +146,7 @@ func castVote(term, candidate int) {
 func checkRemoval(was, now variables) {
 	switch from := firstDifference(was.log, now.log); {
 	case from > was.log.last() || was.log.first != now.log.first || savedIndex > 0 || len(now.log.entries) == 0 && handled.name == "":
-	case from <= was.commit && !isCommitRelative:
+	case from <= was.commit && !isCommitRelative && was.isLogAligned && now.isLogAligned:
 		hint("removes the committed entry at index %d%s", from, logField.at())
 	case was.hasSpareSlots:
 	case was.role == "leader" && now.role == "leader" && now.term == current.Term:
@@ -160,7 +160,7 @@ func checkRemoval(was, now variables) {
 }
 
 func checkLeader(was, now variables) {
-	if e, ok := now.log.at(now.commit); ok && !isCommitFromLeader && !isCommitRelative && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
+	if e, ok := now.log.at(now.commit); ok && now.isLogAligned && !isCommitFromLeader && !isCommitRelative && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
 		hint("commits index %d of term %d by counting replicas in term %d%s", now.commit, e.term, now.term, commitField.at())
 	}
 	if list := indirect(matchField.value()); was.role != "leader" && list.IsValid() && stalled == 0 {

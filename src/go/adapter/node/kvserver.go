@@ -24,6 +24,8 @@ type Service struct {
 	// Handlers are the method expressions of the servers, as Type.Method, and Operations those of the clerk.
 	Handlers, Operations map[string]any
 	HasVersions          bool
+	// SnapshotCall is a place at which it gives Raft a snapshot; empty if there is none.
+	SnapshotCall string
 }
 
 // task is what a handler or a clerk has done for one request. The goroutines that it starts share it.

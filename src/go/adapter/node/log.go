@@ -109,8 +109,9 @@ var (
 	commitOffset int
 	// endOffset is the value of endField for an empty log.
 	endOffset int
-	// keepsLastOfSnapshot is how the log was last seen to start.
-	keepsLastOfSnapshot bool
+	// isLogAligned is false while the indices of the log are only a guess, and lastShift is what the last guess was off by.
+	isLogAligned = true
+	lastShift    int
 	// logBytes is the memory of the slice from which allEntries and cachedLog were read.
 	logBytes   []byte
 	allEntries []entry
@@ -134,6 +135,9 @@ func logNow() raftLog {
 	}
 	allEntries = readEntries(allEntries, list)
 	log := raftLog{firstIndex(list, base), allEntries}
+	if hasService {
+		log = aligned(log)
+	}
 	if len(allEntries) > 0 && (log.first < 1 || dummies > 0 && !isCommand(allEntries[0].command)) {
 		log = raftLog{log.first + 1, allEntries[1:]}
 	}
@@ -171,9 +175,6 @@ func firstIndex(list reflect.Value, base int) int {
 	if baseField == nil {
 		base = snapshotIndex
 	}
-	if hasService && len(allEntries) > 0 && dummies > 0 && isLastOfSnapshot(allEntries[0].command, base) {
-		return base
-	}
 	// A command that the snapshot lacks is no placeholder for the snapshot's last entry.
 	if len(allEntries) == 0 || isCommand(allEntries[0].command) && len(applied) >= base {
 		return base + 1
@@ -181,13 +182,41 @@ func firstIndex(list reflect.Value, base int) int {
 	return base + 1 - dummies
 }
 
-// isLastOfSnapshot guesses whether the slice's first command is kept from the snapshot's last index.
-func isLastOfSnapshot(command string, base int) bool {
-	isAt := func(index int) bool {
-		return index >= 1 && index <= len(everApplied) && everApplied[index-1] == command
+// aligned moves the log of a server with a snapshot to where its commands are those that the service has received.
+// Solutions differ in whether they keep the snapshot's last entry, and a snapshot may stand for several indices.
+func aligned(log raftLog) raftLog {
+	if isLogAligned = len(stored.Snapshot) == 0; isLogAligned {
+		return log
 	}
-	if isAt(base) != isAt(base+1) {
-		keepsLastOfSnapshot = isAt(base)
+	firsts := []int{log.first, log.first - 1}
+	if o := originOf(stored.Snapshot); o != nil && baseField == nil {
+		for _, index := range o.Indices {
+			firsts = append(firsts, index+1, index)
+		}
 	}
-	return keepsLastOfSnapshot
+	for _, first := range firsts {
+		if moved := (raftLog{first, log.entries}); moved.agreesWithApplied() {
+			isLogAligned = true
+			if len(log.entries) > 0 && isCommand(log.entries[0].command) && baseField != nil {
+				lastShift = first - log.first
+			}
+			return moved
+		}
+	}
+	if len(log.entries) > 0 && isCommand(log.entries[0].command) {
+		log.first += lastShift
+	}
+	return log
+}
+
+// agreesWithApplied needs at least one command that both have.
+func (l raftLog) agreesWithApplied() (agrees bool) {
+	for i, e := range l.entries {
+		if index := l.first + i; index >= 1 && index <= len(everApplied) && everApplied[index-1] != "" && isCommand(e.command) {
+			if agrees = everApplied[index-1] == e.command; !agrees {
+				return false
+			}
+		}
+	}
+	return agrees
 }

@@ -73,16 +73,18 @@ func recordSnapshot(index int, data []byte, place string) {
 	lastMade = made
 	if index != len(applied) && !isPositionUnknown {
 		suspect("calls Snapshot for index %d when its service has received up to index %d (%s)", index, len(applied), place)
-	} else {
-		note("Snapshots", "gets a snapshot up to index %d from its service (%s)", index, place)
 	}
+	note("Snapshots", "gets a snapshot up to index %d from its service (%s)", index, place)
 }
 
 func describeLastSnapshot() string {
-	if lastMade == "" {
-		return "the lab has seen no call of Snapshot since it started"
+	switch {
+	case lastMade != "":
+		return lastMade
+	case service.SnapshotCall != "":
+		return "its service has not come to the call of Snapshot (" + service.SnapshotCall + ")"
 	}
-	return lastMade
+	return "the lab has seen no call of Snapshot"
 }
 
 func (o *origin) text() string {
@@ -174,7 +176,7 @@ func observeSnapshot(message reflect.Value, place string) {
 	} else {
 		note("Installs", "applies a snapshot up to index %d%s", index, place)
 	}
-	if mayRefuse {
+	if loading = nil; mayRefuse {
 		skippedFrom = 0
 	} else if o != nil && o.last() == index {
 		loading, mapsBefore = o, serviceMaps()

@@ -200,9 +200,6 @@ func finishStep() *byte {
 	if hasService {
 		checkApplyChannel()
 		narrateStore()
-		if stalled == 0 {
-			checkLoadedFields()
-		}
 	}
 	flushLateNotes()
 	answer = appendView(append(answer, `{"state":`...))

@@ -18,7 +18,7 @@ type variables struct {
 	log                raftLog
 	logVersion         int
 	// hasSpareSlots is set if the log may end before its slice does.
-	hasSpareSlots bool
+	hasSpareSlots, isLogAligned bool
 }
 
 var (
@@ -52,14 +52,14 @@ func roleNow() string {
 }
 
 func variablesNow() variables {
-	now := variables{roleNow(), current.Term, voteField.number(), commitField.number() + commitOffset, logNow(), 0, false}
+	now := variables{roleNow(), current.Term, voteField.number(), commitField.number() + commitOffset, logNow(), 0, false, false}
 	if termField != nil {
 		now.term = termField.number()
 	}
 	if now.vote < 0 || now.vote >= len(servers) {
 		now.vote = -1
 	}
-	now.logVersion = logVersion
+	now.logVersion, now.isLogAligned = logVersion, isLogAligned
 	now.hasSpareSlots = endField != nil && endField.number()-endOffset < now.log.last()
 	return now
 }

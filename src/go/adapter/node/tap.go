@@ -141,7 +141,10 @@ func checkApplyChannel() {
 // observeMessage takes in a message of the apply channel. The service has finished with the one before.
 func observeMessage(message reflect.Value) {
 	narrateStore()
-	checkLoadedFields()
+	// After a restart, a service may wait for Raft to send it the snapshot.
+	if numberIn(message, "commandvalid") == 1 {
+		checkLoadedFields()
+	}
 	index, place := numberIn(message, "commandindex", "index"), bracketed(applyPlace)
 	switch {
 	case numberIn(message, "snapshotvalid") == 1:

@@ -83,18 +83,30 @@ func (s service) findMissingParts(m *module, r *result) {
 	case !mentions(get, get.Type.Params):
 		r.Missing["kv"] = "the clerk's Get does not use its key"
 	case s.server == "":
-		r.Missing["kv"] = "the server's handlers are empty"
+		r.Missing["kv"] = "the server has no handler that does something, with the parameters (args, *reply) and no result"
 	case !hasName(files, "Start"):
 		r.Missing["kv"] = "the service never calls Start"
 	case r.Missing["log"] != "":
 		r.Missing["kv"] = "Raft's Start does not use its command"
 	}
-	if !hasName(files, "RaftStateSize", "PersistBytes", "ReadSnapshot", "SnapshotValid") && !comparesLimit(files) {
-		r.Missing["kvSnapshots"] = "the service neither compares anything with maxraftstate nor reads a snapshot"
+	if !hasName(files, "RaftStateSize", "PersistBytes") && !comparesLimit(files) && snapshotCall(files) == "" {
+		r.Missing["kvSnapshots"] = "the service neither looks at the size of Raft's state nor calls Snapshot"
 	}
 	if !hasName(m.ownFiles(false), "SnapshotValid") && !m.raft.has("SnapshotValid") {
 		r.Unsupported["snapshotIndices"] = "ApplyMsg has no SnapshotValid, so the lab cannot tell where a snapshot ends"
 	}
+}
+
+// snapshotCall is the first place at which the service gives Raft a snapshot.
+func snapshotCall(files []*source) (place string) {
+	for _, file := range files {
+		each(file.File, func(call *ast.CallExpr) {
+			if place == "" && lastName(call.Fun) == "Snapshot" && len(call.Args) == 2 {
+				place = strings.Trim(file.place(call), `"`)
+			}
+		})
+	}
+	return place
 }
 
 func comparesLimit(files []*source) (found bool) {
@@ -186,7 +198,9 @@ func init() {
 	%[2]s.RegisterService(%[2]s.Service{
 		Start: StartKVServer, MakeClerk: MakeClerk, Server: (*%[4]s)(nil), Clerk: (*%s)(nil),
 		Handlers: map[string]interface{}{%s}, Operations: map[string]interface{}{%s}, HasVersions: %t,
+		SnapshotCall: %q,
 	})
 }
-`, m.service.files[0].Name.Name, hooks, nodePath, s.server, s.clerk, &handlers, &clerk, s.hasVersions())
+`, m.service.files[0].Name.Name, hooks, nodePath, s.server, s.clerk, &handlers, &clerk, s.hasVersions(),
+		snapshotCall(m.ownFiles(true)))
 }

@@ -101,7 +101,7 @@ func (s solution) isCalled(m *module, name string) bool {
 		// Later testers do not call it, even if the skeleton still has it.
 		return raft.testerText == "" || strings.Contains(raft.testerText, "."+name+"(")
 	}
-	return name == "Start" || name == "Snapshot" || raft.has(s.server+"."+name) || raft.has(`"`+name+`"`) ||
+	return name == "Start" || name == "Snapshot" || raft.has(s.server+"."+name) || raft.has(`"`+name+`"`) || raft.has("."+name+`"`) ||
 		slices.Contains([]string{"RequestVote", "AppendEntries", "InstallSnapshot"}, name)
 }
 
