@@ -1,6 +1,7 @@
 //! One failure as the report has it: what has failed, whose fault it is, and the student's code at the deciding lines.
 
 use std::io::{self, Write};
+use std::path::Path;
 
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::read_with;
@@ -65,8 +66,8 @@ pub struct Finding {
 }
 
 impl Finding {
-    pub fn new(stage: Stage<'_>, failure: &Failure, runs: u64) -> Self {
-        let Failure { folder, script, record } = failure;
+    pub fn new(stage: Stage<'_>, failure: &Failure, folder: &Path, runs: u64) -> Self {
+        let Failure { script, record, .. } = failure;
         let violation = failure.violation();
         let faults = Faults::of(script);
         let mut differences = faults.differences();
@@ -183,6 +184,9 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
             (Culprit::Service, "The service is at fault: it has given Raft no snapshot.".to_owned())
         }
         "compacted" => unknown("the service has to call Snapshot, and Raft to shorten its log"),
+        "no_panic" | "snapshots_agree" | "applied_in_order" | "progress" if record.has_misuse => {
+            unknown("this is one of Raft's checks, but the service has called Snapshot wrongly")
+        }
         "no_panic" => (
             Culprit::Raft,
             "Raft is at fault, unless the service has called it wrongly: the panic is in Raft.".to_owned(),
@@ -191,8 +195,9 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
             Some(variable) => (
                 Culprit::Unknown,
                 format!(
-                    "This may be no bug under the course's tester: your code counts in the package variable {variable}, \
-                     which the nodes share there up to 2025. In the lab, as on real machines, each has its own."
+                    "Raft has passed its checks in this run, but this may be no bug under the course's tester: your code counts in the \
+                     package variable {variable}, which the nodes share there up to 2025. \
+                     In the lab, as on real machines, each has its own."
                 ),
             ),
             None if record.is_uncertain => unknown("the lab could not check all of Raft's snapshots in this run"),

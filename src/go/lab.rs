@@ -1,5 +1,6 @@
 //! Checks one lab: tries its saved failures, searches it, and shrinks and saves what fails.
 
+use std::path::Path;
 use std::time::Instant;
 
 use consensus_lab_api::registry::Registry;
@@ -130,8 +131,8 @@ impl<'a> Lab<'a> {
         report.add_search(self.assignment, totals);
         match limited {
             Some(failure) => {
-                failure.save(stage).unwrap_or_else(|why| report.warnings.push(why));
-                Err(limit_error(&failure, &report.warnings))
+                let folder = failure.save(stage, &mut report.warnings);
+                Err(limit_error(&failure, &folder, &report.warnings))
             }
             None if is_unchecked => Err(unchecked_error(runs, stage.scope)),
             None => Ok(()),
@@ -195,15 +196,15 @@ impl<'a> Lab<'a> {
             match report.failures[first..].iter_mut().find(|known| known.signature == signature) {
                 Some(known) => known.runs += group.runs,
                 None => {
-                    failure.save(stage).unwrap_or_else(|why| report.warnings.push(why));
-                    report.failures.push(Finding::new(stage, &failure, group.runs));
+                    let folder = failure.save(stage, &mut report.warnings);
+                    report.failures.push(Finding::new(stage, &failure, &folder, group.runs));
                 }
             }
         }
     }
 }
 
-fn limit_error(failure: &Failure, warnings: &[String]) -> String {
+fn limit_error(failure: &Failure, folder: &Path, warnings: &[String]) -> String {
     let advice = [
         ("out of memory", "\nLook for a slice or a number of goroutines that grows without end, or a huge buffer."),
         ("out of fuel", "\nLook for a goto, or for goroutines that wake each other without ever sleeping."),
@@ -213,7 +214,7 @@ fn limit_error(failure: &Failure, warnings: &[String]) -> String {
     let text = &failure.violation().text;
     let advice = advice.iter().find(|(sign, _)| text.contains(sign)).map_or("", |(_, advice)| advice);
     let warnings: String = warnings.iter().map(|warning| format!("warning: {warning}\n")).collect();
-    let [module, script] = [saved::MODULE, saved::SCRIPT].map(|name| failure.folder.join(name).display().to_string());
+    let [module, script] = [saved::MODULE, saved::SCRIPT].map(|name| folder.join(name).display().to_string());
     format!(
         "{warnings}The lab cannot go on with this code: {}{advice}\nThis is no verdict on your code. To see the run up to there:\n  {}",
         text.trim_start_matches("The plug-in failed: "),

@@ -238,6 +238,11 @@ impl Plan {
         Self { nodes: p.nodes, moves: p.finish(), ..self }
     }
 
+    /// Whether it is the plan that only makes the log grow.
+    pub fn only_fills(&self) -> bool {
+        matches!(self.moves.last(), Some(Move::Fill { count: FILL_COUNT, .. }))
+    }
+
     /// Moves after which there is a leader, and all clerks know it.
     pub fn opening(&self) -> Vec<Move> {
         let requests = (self.clerks > 0).then_some(Move::Submit { at: Target::Leader, count: self.clerks as u64 });

@@ -78,9 +78,9 @@ pub struct Hint {
 }
 
 pub fn class_of(hint: &str) -> u64 {
-    // A hint about the service quotes values and replies, so only its place is the same each time.
-    if let Some((_, place)) = hint.rsplit_once('(').filter(|_| hint.ends_with("suspicious).")) {
-        return fingerprint_of(place);
+    // A hint about the service quotes values and replies, so only its verb and its place are the same each time.
+    if let Some((start, place)) = hint.rsplit_once('(').filter(|_| hint.ends_with("suspicious).")) {
+        return fingerprint_of(&(start.split(' ').nth(1), place));
     }
     fingerprint_of(&hint.replace(|c: char| c.is_ascii_digit() || c == ' ', "").replace("to", ""))
 }
@@ -136,6 +136,8 @@ pub struct Record {
     pub has_repeat: bool,
     /// Whether a service has given its Raft a snapshot.
     pub has_snapshot: bool,
+    /// Whether one of those was empty, or for an index that the service had not received.
+    pub has_misuse: bool,
     /// Whether the adapter could not check what Raft did with a snapshot.
     pub is_uncertain: bool,
 }
@@ -219,6 +221,7 @@ impl<'a> Run<'a> {
                 "StepsDown" => self.leading.retain(|other| *other != node),
                 "Repeats" => record.has_repeat = true,
                 "Snapshots" => record.has_snapshot = true,
+                "Misuses" => record.has_misuse = true,
                 "Uncertain" => record.is_uncertain = true,
                 "Hint" if record.hints.len() < HINTS_MAX => {
                     let hint = |text: String| Hint {

@@ -1,6 +1,6 @@
 //! The result of `go`, as text and as JSON.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
 use serde::{Serialize, Serializer};
@@ -112,9 +112,16 @@ impl Report {
     pub fn finish(&mut self, is_interrupted: bool) {
         self.is_interrupted = is_interrupted;
         self.passed = self.verdict() == Verdict::Passed;
+        if self.totals.uncertain_runs > 0 && self.failures.is_empty() {
+            let why = format!(
+                "in {} runs, the lab could not tell where the service was after one",
+                self.totals.uncertain_runs
+            );
+            self.skipped.push(Skipped { what: "some of Raft's snapshots", why });
+        }
         if self.totals.undecided_runs > 0 && self.failures.is_empty() {
             let why = format!(
-                "in {}, there were too many steps or requests of unknown outcome, or no leader accepted a command",
+                "in {} of them, there were too many steps or requests of unknown outcome, or no leader accepted a command",
                 self.totals.undecided_runs
             );
             self.skipped.push(Skipped { what: "the end of some runs", why });
@@ -195,18 +202,21 @@ impl Report {
             };
             writeln!(out, "  {}: {runs}", finding.signature.described(finding.title))?;
         }
-        let mut gone: Vec<&str> = Vec::new();
-        for retried in self.saved.iter().filter(|it| !self.is_interrupted && it.status != Outcome::Skipped) {
-            let is_met = |finding: &Finding| finding.signature.described(finding.title) == retried.failed;
-            if retried.status != Outcome::Fails
-                && !self.failures.iter().any(is_met)
-                && !gone.contains(&&*retried.failed)
-            {
-                gone.push(&retried.failed);
-            }
+        if self.is_interrupted {
+            return Ok(());
         }
-        if !gone.is_empty() {
-            writeln!(out, "\nGone from their saved runs, and not met again at that line:\n  {}", gone.join("\n  "))?;
+        let lists = [
+            ("Gone from their saved runs, and not met again at that line:", &[Outcome::Passes, Outcome::Fails][..]),
+            ("Not met again at that line, but their saved runs now take another course:", &[Outcome::Differs]),
+        ];
+        for (heading, outcomes) in lists {
+            let is_met =
+                |retried: &Retried| self.failures.iter().any(|it| Some(&it.signature) == retried.signature.as_ref());
+            let gone = self.saved.iter().filter(|it| it.is_gone && outcomes.contains(&it.status) && !is_met(it));
+            let gone: BTreeSet<&str> = gone.map(|it| it.failed.as_str()).collect();
+            if !gone.is_empty() {
+                writeln!(out, "\n{heading}\n  {}", Vec::from_iter(gone).join("\n  "))?;
+            }
         }
         Ok(())
     }

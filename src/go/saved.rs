@@ -7,14 +7,17 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::faults::Faults;
-use crate::play::{Record, Stage, Violation, replay};
+use crate::play::{Record, Signature, Stage, Violation, replay};
 use crate::scope::Part;
 use crate::sources::SOURCES;
 use consensus_lab_host::system::{cannot_read, cannot_write};
 use consensus_lab_host::to_json;
 
-/// Version 1 has no sources and no `failed`, and its adapter drew other random numbers.
+/// Version 1 has no sources, `failed` or `signature`, and its adapter drew other random numbers.
 const VERSION: u32 = 2;
+/// The most seeds that are tried for such a failure, and the most frames in all.
+const OTHER_SEEDS_MAX: u64 = 40;
+const OTHER_SEEDS_FRAMES: u64 = 15_000;
 pub const SCRIPT: &str = "run.txt";
 pub const MODULE: &str = "node.wasm";
 const FACTS: &str = "failure.json";
@@ -30,21 +33,22 @@ struct Facts {
     leaders: Vec<usize>,
     /// The check and the line, in words.
     failed: Option<String>,
+    signature: Option<Signature>,
 }
 
 /// A failing run.
 pub struct Failure {
-    pub folder: PathBuf,
+    /// `None` until a new one is saved, and gets its number.
+    pub folder: Option<PathBuf>,
     pub script: String,
     pub record: Record,
 }
 
 impl Failure {
-    /// A failure in a new folder. Its script gets the title and the expectation of the record's violation.
+    /// A new failure. Its script gets the title and the expectation of the record's violation.
     pub fn new(work: &Path, script: &str, record: Record) -> Self {
         let violation = record.violation.as_ref().expect("the run has failed");
-        let number = numbers(work).first().map_or(1, |last| last.saturating_add(1));
-        let folder = if violation.is_limit() { work.join("stopped") } else { folder(work, number) };
+        let folder = violation.is_limit().then(|| work.join("stopped"));
         let lines = script.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("expect "));
         let lines: String = lines.flat_map(|line| [line, "\n"]).collect();
         let title = violation.title;
@@ -57,8 +61,18 @@ impl Failure {
         self.record.violation.as_ref().expect("the run has failed")
     }
 
-    /// Saves it with the module that it has just failed with, and that module's source.
-    pub fn save(&self, stage: Stage<'_>) -> Result<(), String> {
+    /// Saves it with the module that it has just failed with, and that module's source. A problem becomes a warning.
+    /// Returns its folder.
+    pub fn save(&self, stage: Stage<'_>, warnings: &mut Vec<String>) -> PathBuf {
+        let work = &stage.built.work;
+        let next = || folder(work, numbers(work).first().map_or(1, |last| last.saturating_add(1)));
+        let folder = self.folder.clone().unwrap_or_else(next);
+        warnings.extend(self.write(stage, &folder).err());
+        folder
+    }
+
+    fn write(&self, stage: Stage<'_>, folder: &Path) -> Result<(), String> {
+        let signature = self.record.signature(stage.sources);
         let scope = Faults::of(&self.script).scope();
         let facts = to_json(&Facts {
             version: VERSION,
@@ -66,16 +80,17 @@ impl Failure {
             is_harsh: scope.is_harsh,
             is_liveness: self.violation().is_liveness,
             leaders: self.record.leaders.clone(),
-            failed: Some(self.record.signature(stage.sources).described(self.violation().title)),
+            failed: Some(signature.described(self.violation().title)),
+            signature: Some(signature),
         });
         let read = |file: PathBuf| fs::read(&file).map_err(|error| cannot_read(&file, &error));
         let module = read(stage.built.module())?;
         let sources = read(stage.built.work.join(SOURCES))?;
-        fs::create_dir_all(&self.folder).map_err(|error| cannot_write(&self.folder, &error))?;
+        fs::create_dir_all(folder).map_err(|error| cannot_write(folder, &error))?;
         for (name, bytes) in
             [(MODULE, &module[..]), (SOURCES, &sources), (SCRIPT, self.script.as_bytes()), (FACTS, facts.as_bytes())]
         {
-            let file = self.folder.join(name);
+            let file = folder.join(name);
             fs::write(&file, bytes).map_err(|error| cannot_write(&file, &error))?;
         }
         Ok(())
@@ -116,6 +131,11 @@ pub struct Retried {
     /// The check and the line at which it failed when it was saved.
     pub failed: String,
     #[serde(skip)]
+    pub signature: Option<Signature>,
+    /// Whether its run has been played, and has not failed that check.
+    #[serde(skip)]
+    pub is_gone: bool,
+    #[serde(skip)]
     pub failure: Option<Failure>,
 }
 
@@ -124,7 +144,11 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
     let folder = folder(work, number);
     let played = play(stage, &folder);
     let failed = played.as_ref().ok().and_then(|(facts, ..)| facts.failed.clone());
+    let signature = played.as_ref().ok().and_then(|(facts, ..)| facts.signature.clone());
+    let is_gone = played.as_ref().is_ok_and(|(_, script, record)| !has_failed_again(script, record));
     let retried = |status, words: &str, failure| Retried {
+        signature,
+        is_gone,
         number,
         package: stage.built.package.clone(),
         status,
@@ -132,7 +156,7 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
         failed: failed.unwrap_or_else(|| format!("Saved failure {number}")),
         failure,
     };
-    let (Facts { leaders, version, .. }, script, record) = match played {
+    let (Facts { leaders, version, is_liveness, .. }, script, record) = match played {
         Ok(played) => played,
         Err(why) => return retried(Outcome::Skipped, &format!("was not tried: {why}"), None),
     };
@@ -142,13 +166,21 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
         Some(it) if it.is_limit() => {
             return retried(Outcome::Skipped, "was not played to its end.", Some(Failure::new(work, &script, record)));
         }
-        Some(it) if script.trim_end().ends_with(&format!("property {}", it.property)) => {
-            return retried(Outcome::Fails, "still fails.", Some(Failure { folder, script, record }));
+        Some(_) if !is_gone => {
+            return retried(Outcome::Fails, "still fails.", Some(Failure { folder: Some(folder), script, record }));
         }
         Some(_) => {
             return retried(Outcome::Fails, "now fails another check.", Some(Failure::new(work, &script, record)));
         }
-        None if version < VERSION => "is from an earlier version of the lab, whose runs differ",
+        None if version < VERSION => match with_other_seed(stage, &script, is_liveness, record.frames) {
+            Some(failure) => {
+                return Retried {
+                    is_gone: false,
+                    ..retried(Outcome::Fails, "still fails, with another seed.", Some(failure))
+                };
+            }
+            None => "is from an earlier version of the lab, whose runs differ",
+        },
         None if !record.leaders.starts_with(leaders) => "no longer applies: other servers are elected now",
         None if record.is_unsettled => "now ends before the servers have recovered",
         None => {
@@ -157,6 +189,21 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
         }
     };
     retried(Outcome::Differs, &format!("{differs}, so it says nothing about your fix."), None)
+}
+
+/// Whether a run violates the property that its saved script expects.
+fn has_failed_again(script: &str, record: &Record) -> bool {
+    record.violation.as_ref().is_some_and(|it| script.trim_end().ends_with(&format!("property {}", it.property)))
+}
+
+/// The same seed gives another run than it did when a failure of version 1 was saved, so its faults get a few more tries.
+fn with_other_seed(stage: Stage<'_>, script: &str, is_liveness: bool, frames: u64) -> Option<Failure> {
+    let seed_line = script.lines().find(|line| line.starts_with("seed "))?;
+    (1..=OTHER_SEEDS_MAX.min(OTHER_SEEDS_FRAMES / frames.max(1))).find_map(|seed| {
+        let script = script.replacen(seed_line, &format!("seed       {seed}"), 1);
+        let record = replay(stage, &script, is_liveness).ok()?;
+        has_failed_again(&script, &record).then(|| Failure::new(&stage.built.work, &script, record))
+    })
 }
 
 fn play(stage: Stage<'_>, folder: &Path) -> Result<(Facts, String, Record), String> {

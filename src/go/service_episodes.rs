@@ -13,11 +13,11 @@ const REQUESTS_PER_SNAPSHOT: u64 = 14;
 
 pub const EPISODES: [Episode; 7] = [
     Planner::lose_answer,
-    Planner::strike_waiting_leader,
+    Planner::remove_waiting_leader,
     Planner::strand_clerk,
     Planner::overwrite_request,
     Planner::return_to_waiter,
-    Planner::strike_waiting_leader,
+    Planner::remove_waiting_leader,
     Planner::read_from_former,
 ];
 
@@ -47,7 +47,7 @@ impl Planner {
     }
 
     /// The leader goes while its handler waits, before or after the others have the entry.
-    fn strike_waiting_leader(&mut self) {
+    fn remove_waiting_leader(&mut self) {
         let verb = self.verb();
         let kind = self.one_of(&["Starts", "Appends", "Appends", "Commits"]);
         self.settle();

@@ -84,6 +84,10 @@ struct Shrinker<'a> {
 
 /// `stages` stop the work on the plan, that on the script, and that on the stalls.
 pub fn shrunk(stages: [Stage<'_>; 3], failing: Trial) -> Trial {
+    // Such a script is short, and each try takes hundreds of requests.
+    if failing.plan.only_fills() {
+        return failing;
+    }
     let mut shrinker = Shrinker { stage: stages[0], best: failing, frames_left: PLAN_FRAMES_MAX, tries: 0 };
     shrinker.try_endings();
     for round in 0..ROUNDS_MAX {

@@ -14,6 +14,8 @@ pub struct Totals {
     pub runs: u64,
     /// The runs that grew too long, or that could not be judged at their end.
     pub undecided_runs: u64,
+    /// The runs with a snapshot that the adapter could not follow.
+    pub uncertain_runs: u64,
     pub simulated_ms: u64,
     pub frames: u64,
     pub elections: usize,
@@ -26,6 +28,7 @@ impl Totals {
         Self {
             runs: 1,
             undecided_runs: record.is_undecided.into(),
+            uncertain_runs: record.is_uncertain.into(),
             simulated_ms: record.end_ms,
             frames: record.frames,
             elections: record.leaders.len(),
@@ -36,6 +39,7 @@ impl Totals {
     pub fn add(&mut self, other: Self) {
         self.runs += other.runs;
         self.undecided_runs += other.undecided_runs;
+        self.uncertain_runs += other.uncertain_runs;
         self.simulated_ms += other.simulated_ms;
         self.frames += other.frames;
         self.elections += other.elections;

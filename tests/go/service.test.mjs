@@ -1,7 +1,8 @@
 // The key/value lab: each of its checks fails for a planted bug, and none for the toy as it is.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import test from 'node:test';
 import { auditKept, keepForAudit } from './audit.mjs';
 import { check, inHandler, lab, placeOf, serviceFiles, toy, write } from './student.mjs';
@@ -39,7 +40,7 @@ for (const [name, property, atFault, place, edits] of [
     'linearizable',
     'service',
     undefined,
-    { server: [['applied < index', 'applied < index-1']] },
+    { server: [['applied < index', 'applied < index*0']] },
   ],
   [
     'a handler that waits too long',
@@ -50,11 +51,11 @@ for (const [name, property, atFault, place, edits] of [
   ],
   ['a send to nobody', 'service_runs', 'service', inServer(APPLIED), { server: [[APPLIED, 'make(chan int) <- 1']] }],
   [
-    'a wrong type',
+    'an index out of range',
     'no_service_panic',
     'service',
     inServer(APPLIED),
-    { server: [[APPLIED, '_ = message.Command.(*Op)']] },
+    { server: [[APPLIED, '_ = op.Verb[9]']] },
   ],
   [
     'a gap in Raft',
@@ -191,6 +192,46 @@ test('with versions, a Put that may have taken effect has to return ErrMaybe', (
   assert.equal(`${failure.code[0].file}:${failure.code[0].line}`, 'client.go:13');
   const fixed = check(versioned('ErrMaybe'), '--part', 'kv', '--runs', '12');
   assert.deepEqual([fixed.status, fixed.undecidedRuns], [0, 0], fixed.stderr);
+});
+
+test('unformatted code, a hidden channel and a server with its own Get and Put are followed', () => {
+  const more = `func (kv *KVServer) Get(key string) {}; func (kv *KVServer) Put(key, value string) {}
+type link struct{ next chan link }
+func (kv *KVServer) unused(l link) { go func(){kv.rf.Snapshot(0, nil)}(); select {case l := <-l.next:<-l.next} }
+$&`;
+  const report = check(write(serviceFiles({ server: [['func (kv *KVServer) Do', more]] })), '--part', 'kv');
+  assert.equal(report.status, 0, report.stderr);
+});
+
+test('a command that gob does not know is the service’s fault', () => {
+  const { failure } = check(
+    write(serviceFiles({ server: [['gob.Register(Op{})', 'gob.Register(Reply{})']] })),
+    ...SEARCH,
+  );
+  assert.deepEqual([failure.property, failure.atFault], ['no_service_panic', 'service']);
+});
+
+test('a snapshot without the table of duplicates gets a hint, and a late apply meets a handler that has gone', () => {
+  const server = [
+    ['"encoding/gob"', '"bytes"; $&'],
+    ['kv.rf = raft.Make', 'gob.NewDecoder(bytes.NewReader(persister.ReadSnapshot())).Decode(&kv.data); $&'],
+    [
+      APPLIED,
+      '$&; var data bytes.Buffer; gob.NewEncoder(&data).Encode(kv.data); kv.rf.Snapshot(kv.applied, data.Bytes())',
+    ],
+    [SLEEP, '<-time.After(100 * time.Millisecond)'],
+  ];
+  const folder = write(serviceFiles({ server, client: [['return reply.Value', '$& + "?"']] }));
+  const { moduleFile } = check(folder, '--part', 'kv').failure;
+  const file = path.join(folder, 'restart.txt');
+  const lines = 'at 20ms append x+=a1 at c0\nat 1s crash s0\nat 1.1s restart s0\nat 1.2s append x+=a2 at c0\nrun 2s';
+  writeFileSync(
+    file,
+    `protocol go-kv\nnodes s0 c0\nnetwork latency=1ms\nspacing 3ms\nparams maxraftstate=1 late_applies=100\n${lines}\n`,
+  );
+  const { stdout } = lab(['run', '--notes', '--plugin', moduleFile, file]);
+  assert.match(stdout, /s0 has written = \[\] after a snapshot that was made when it was \[a1:true\]/);
+  assert.match(stdout, /s0 gets index 1 late by \d+ ms, just as the handler of c0’s Do wakes/);
 });
 
 test('a counter that the course’s clerks would share keeps a failure from being blamed on the service', () => {

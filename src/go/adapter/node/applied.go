@@ -26,9 +26,20 @@ var (
 	noOps = map[int]bool{}
 )
 
+// hasOwnSnapshots reports whether a snapshot has been saved by a Raft of 2020, which hands it on in its own way.
+func hasOwnSnapshots() bool {
+	if !hasService || len(stored.Snapshot) == 0 || !applyChannel.IsValid() {
+		return false
+	}
+	return !member(reflect.Zero(applyChannel.Type().Elem()), "snapshotvalid").IsValid()
+}
+
 // apply returns whether the command is the next one.
 func apply(index int, command, place string) bool {
-	if isPositionUnknown && index > 0 {
+	if index > 0 && (isPositionUnknown || hasOwnSnapshots() && index != len(applied)+1) {
+		if index != len(applied)+1 {
+			note("Uncertain", "goes on with index %d, which a snapshot may explain", index)
+		}
 		isPositionUnknown = false
 		moveTo(index - 1)
 	}

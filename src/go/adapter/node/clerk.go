@@ -136,7 +136,7 @@ func describeUnanswered() string {
 	}
 	switch {
 	case len(recent) > 0:
-		return fmt.Sprintf("%sit has called %s %d times in 5 s%s, and %s", start, tried.kind, tried.count, place, strings.Join(recent, " and "))
+		return fmt.Sprintf("%sit has called %s %d times%s, and %s", start, tried.kind, tried.count, place, strings.Join(recent, " and "))
 	case tried.count > 0 && tried.outcomes[tried.peer].at.Before(tried.since):
 		return start + "its call of " + tried.kind + " to " + servers[tried.peer] + place + " does not return"
 	}

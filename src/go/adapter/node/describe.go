@@ -53,7 +53,7 @@ func properties() []object {
 			"help": "Raft does not keep its lock while the service takes nothing from it."},
 		// These come after progress, which is the likelier cause if that fails too.
 		object{"id": "answered", "title": "Every request is answered", "withinMs": 22_000,
-			"help": "Once all nodes are connected, each request to a clerk returns within 27 s."},
+			"help": "Once all nodes are connected, each request to a clerk returns within 22 to 27 s."},
 		object{"id": "compacted", "title": "The log is compacted", "withinMs": 21_000,
 			"help": "With a maxraftstate, the saved Raft state does not stay above 8 times that, or 8000 bytes if that is more."},
 	)

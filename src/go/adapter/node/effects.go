@@ -65,7 +65,7 @@ var importance = map[string]string{
 	"Appends": "detail", "Rejects": "detail", "Truncates": "key", "Commits": "key", "Applies": "detail", "Snapshots": "key",
 	"Installs": "key", "Misapplies": "key", "Recovers": "key", "Hint": "major", "Stalls": "routine", "CallFails": "routine",
 	"LateReply": "routine", "Repeats": "trivial", "Changes": "trivial",
-	"Starts": "detail", "Stores": "key", "Answers": "detail", "Late": "key", "Returns": "key", "Uncertain": "routine",
+	"Starts": "detail", "Stores": "key", "Answers": "detail", "Late": "key", "Returns": "key", "Uncertain": "routine", "Misuses": "trivial",
 }
 
 func note(kind, format string, args ...any) {

@@ -33,7 +33,8 @@ type task struct {
 	// The runtime takes a task for a set of profiler labels. This is an empty one.
 	_ []struct{}
 	// what names the request, as in "c0’s Get".
-	what string
+	what   string
+	isFill bool
 	// index is what the last Start has returned for command, and 0 without one.
 	index   int
 	command string
@@ -125,6 +126,7 @@ func serviceArguments(signature reflect.Type) (args []reflect.Value) {
 
 func handleRequest(e event, h *handler, in []reflect.Value) {
 	t := &task{what: e.From + "’s " + e.Kind}
+	t.isFill = strings.Contains(text(in[1]), fillerKey)
 	isRead := operationLabel(in[1]) == readLabel
 	setTask(unsafe.Pointer(t))
 	handling.begin(t.what)
@@ -203,7 +205,7 @@ func updateServiceStatus() {
 		current.Handling = "the handler of " + handling.open[0].what + " does not return: " + blockedGoroutines("node.handleRequest")
 	}
 	if unanswered.isSuspect() {
-		current.Unanswered = describeUnanswered()
+		current.Unanswered, unanswered.renewedAt = describeUnanswered(), callTime
 	}
 	limit := stateFactorMax * max(courseStateMax, ctx.Params.MaxRaftState)
 	if ctx.Params.MaxRaftState == 0 || len(stored.State) <= limit {

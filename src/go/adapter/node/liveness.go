@@ -37,6 +37,8 @@ type waits struct {
 	open []wait
 	// report is the field of the status that describes the oldest.
 	report *string
+	// renewedAt is when a report that goes out of date was last written.
+	renewedAt time.Time
 }
 
 var (
@@ -70,7 +72,8 @@ func (w *waits) has(what string) bool {
 }
 
 func (w *waits) isSuspect() bool {
-	return len(w.open) > 0 && *w.report == "" && callTime.Sub(w.open[0].since) >= suspectAfter
+	isDue := *w.report == "" || !w.renewedAt.IsZero() && callTime.Sub(w.renewedAt) >= suspectAfter
+	return len(w.open) > 0 && isDue && callTime.Sub(w.open[0].since) >= suspectAfter
 }
 
 func isSuspect() bool {
@@ -130,7 +133,7 @@ func appendStatus(out []byte) []byte {
 	if waiting.isSuspect() {
 		current.Blocked = waiting.open[0].what + " does not return. Of its goroutines, " + blockedGoroutines("")
 	}
-	if current.Applied = len(applied); isPositionUnknown {
+	if current.Applied = len(applied); isPositionUnknown || hasOwnSnapshots() {
 		current.Applied = math.MaxInt32
 	}
 	if hasService {

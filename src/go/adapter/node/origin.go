@@ -28,6 +28,9 @@ type origin struct {
 
 var (
 	origins = map[uint32]*origin{}
+	// hasArrived has the snapshots whose origin has come from the disk or a leader. Of others, this node may have made the
+	// same bytes for another index.
+	hasArrived = map[uint32]bool{}
 	// lastMade describes the last call of Snapshot.
 	lastMade string
 	// isOriginStale is set if the disk may lack something of the saved snapshot's origin.
@@ -71,7 +74,12 @@ func recordSnapshot(index int, data []byte, place string) {
 		return
 	}
 	lastMade = made
-	if index != len(applied) && !isPositionUnknown {
+	if len(data) == 0 || index > len(applied) && !isPositionUnknown {
+		note("Misuses", "gives Raft a snapshot that its service cannot have")
+	}
+	if len(data) == 0 {
+		suspect("calls Snapshot without any data (%s)", place)
+	} else if index != len(applied) && !isPositionUnknown && !(isUnprocessed && index == len(applied)-1) {
 		suspect("calls Snapshot for index %d when its service has received up to index %d (%s)", index, len(applied), place)
 	}
 	note("Snapshots", "gets a snapshot up to index %d from its service (%s)", index, place)
@@ -99,20 +107,31 @@ func learnOrigin(text string) {
 	o := new(origin)
 	if data, _ := base64.RawStdEncoding.DecodeString(text); json.Unmarshal(data, o) == nil && len(o.Indices) > 0 {
 		addOrigin(o)
+		hasArrived[o.Checksum] = true
 	}
 }
 
 // appendOrigin adds that of a snapshot in the arguments of a call.
 func appendOrigin(out []byte, args reflect.Value) []byte {
-	if args = indirect(args); args.Kind() != reflect.Struct || len(origins) == 0 {
-		return out
-	}
-	for i := range args.NumField() {
-		if field := args.Field(i); isBytes(field) && originOf(field.Bytes()) != nil {
-			return append(append(out, originSeparator...), originOf(field.Bytes()).text()...)
-		}
+	if o := findOrigin(args, 0); o != nil {
+		return append(append(out, originSeparator...), o.text()...)
 	}
 	return out
+}
+
+func findOrigin(v reflect.Value, depth int) *origin {
+	if v = indirect(v); isBytes(v) {
+		return originOf(v.Bytes())
+	}
+	if v.Kind() != reflect.Struct || len(origins) == 0 || depth == nestingMax {
+		return nil
+	}
+	for i := range v.NumField() {
+		if o := findOrigin(v.Field(i), depth+1); o != nil {
+			return o
+		}
+	}
+	return nil
 }
 
 func saveOrigin() {
@@ -128,6 +147,9 @@ func saveOrigin() {
 
 // recoverPosition says where the service goes on after a restart.
 func recoverPosition() {
+	if solution.SkipsCovered {
+		skippedFrom = 0
+	}
 	learnOrigin(stored.Origin)
 	if len(stored.Snapshot) == 0 {
 		return
@@ -140,11 +162,8 @@ func recoverPosition() {
 	}
 	moveTo(o.last())
 	covered, snapshotIndex, loaded, loading = o.last(), o.last(), "restarting from its saved snapshot", o
-	if len(o.Indices) > 1 {
+	if len(o.Indices) > 1 && skippedFrom < 0 {
 		skippedFrom = o.Indices[0] + 1
-	}
-	if solution.SkipsCovered {
-		skippedFrom = 0
 	}
 }
 
@@ -162,7 +181,7 @@ func observeSnapshot(message reflect.Value, place string) {
 	switch {
 	case data.Len() == 0:
 		violate("snapshots_agree", "applied an empty snapshot for index %d%s", index, place)
-	case o == nil:
+	case o == nil || !hasArrived[o.Checksum] && !slices.Contains(o.Indices, index):
 		note("Uncertain", "applies a snapshot for index %d whose bytes the lab cannot trace%s", index, place)
 	case !slices.Contains(o.Indices, index):
 		violate("snapshots_agree", "applied a snapshot for index %d%s that a service has made for index %d", index, place, o.last())

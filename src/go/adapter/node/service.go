@@ -107,7 +107,7 @@ func install(message reflect.Value, place string) {
 // snapshots spares decoding those that this server has seen.
 var snapshots = map[string][]string{}
 
-// writeSnapshot has the format of the course's tester, because some solutions look into it.
+// writeSnapshot has the format of the course's tester since 2022, because some solutions look into it.
 func writeSnapshot() []byte {
 	commands := []any{nil}
 	for _, command := range applied {

@@ -137,7 +137,8 @@ func explainExit(output string) object {
 		return failure("a server has ended for an unknown reason: " + output[max(0, len(output)-300):])
 	}
 	property := "no_panic"
-	if isInService(place) {
+	// The types in a command are for the service to register.
+	if isInService(place) || hasService && strings.Contains(text, "gob: type not registered") {
 		property = "no_service_panic"
 	}
 	return object{"claims": []object{{"property": property, "text": text}}, "output": output}

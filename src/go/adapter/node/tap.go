@@ -12,6 +12,8 @@ import (
 var (
 	// hasServiceRun is set if the service's fields may have changed since they were last read.
 	hasServiceRun bool
+	// isUnprocessed is set while the service has assigned nothing since its last message from Raft.
+	isUnprocessed bool
 	// sendsBlocked counts Raft's sends on the apply channel that have not ended, and sendsUnseen those that have ended
 	// without a receive that the lab has seen.
 	sendsBlocked, sendsUnseen int
@@ -44,14 +46,13 @@ func Starting[F any](place string, method F) F {
 		text := commandText(reflect.ValueOf(command))
 		index, term, isLeader := start(command)
 		hasServiceRun = true
-		if isLeader && index > 0 {
-			if term > current.AcceptedIn || index > current.Accepted {
+		if t := ownTask(); t != nil && isLeader && index > 0 {
+			// While a fill goes on, the followers may always trail the latest command.
+			if !t.isFill && (term > current.AcceptedIn || index > current.Accepted) {
 				current.Accepted, current.AcceptedIn = index, term
 			}
-			if t := ownTask(); t != nil {
-				t.index, t.command, waiters[index] = index, text, t
-				note("Starts", "gives %s to Raft as %s and gets index %d%s", t.what, label(text), index, bracketed(place))
-			}
+			t.index, t.command, waiters[index] = index, text, t
+			note("Starts", "gives %s to Raft as %s, for index %d%s", t.what, label(text), index, bracketed(place))
 		}
 		return index, term, isLeader
 	}).(F)
@@ -111,13 +112,14 @@ func Received[T any](value T, isOpen bool, channel func() any, place string) {
 	message := reflect.ValueOf(value)
 	holdCommand(numberIn(message, "commandindex"))
 	observeMessage(message)
+	isUnprocessed = true
 	Stall(place)
 	hasServiceRun = true
 }
 
 // ServiceWrote is like Wrote, for the service's code.
 func ServiceWrote(name int, place string) {
-	hasServiceRun, hasNews = true, true
+	hasServiceRun, hasNews, isUnprocessed = true, true, false
 	if writePlaces[name] = place; storeName == "" || storeName == fieldNames[name] {
 		writePlaces[name] = withCallers(place)
 	}

@@ -7,6 +7,7 @@ import (
 	"go/ast"
 	"go/token"
 	"regexp"
+	"strings"
 )
 
 // repeatablePattern matches the expressions that can be evaluated once more: fields, and calls without arguments.
@@ -59,7 +60,10 @@ func (s instrumenter) followClause(clause *ast.CommClause, inSelect map[ast.Expr
 }
 
 func (s instrumenter) received(at token.Pos, value, channel ast.Expr, isOpen string) {
-	if name := s.textOf(value); name != "_" && selectorsPattern.MatchString(name) && repeatablePattern.MatchString(s.textOf(channel)) {
+	name := s.textOf(value)
+	// The new variable may hide the one through which the channel was reached.
+	isHidden := strings.HasPrefix(s.textOf(channel)+".", name+".")
+	if name != "_" && !isHidden && selectorsPattern.MatchString(name) && repeatablePattern.MatchString(s.textOf(channel)) {
 		s.insert(at, "%s.Received(%s, %s, func() any { return %s }, %s);", hooks, name, isOpen, s.textOf(channel), s.place(channel))
 	}
 }
@@ -69,8 +73,7 @@ func (s instrumenter) followReceive(receive *ast.UnaryExpr, hasOK bool) {
 	if hasOK {
 		hook = ".ReceiveOK("
 	}
-	s.edits = append(s.edits, edit{receive.OpPos, receive.OpPos + 2, hooks + hook + s.place(receive) + ", "})
-	s.insert(receive.End(), ")")
+	s.wrap(receive, 2, hooks+hook+s.place(receive)+", ")
 }
 
 func (s instrumenter) followCall(call *ast.CallExpr) {
@@ -88,6 +91,5 @@ func (s instrumenter) followCall(call *ast.CallExpr) {
 	default:
 		return
 	}
-	s.insert(call.Fun.Pos(), "%s.%s(%s, ", hooks, hook, s.place(call))
-	s.insert(call.Fun.End(), ")")
+	s.wrap(call.Fun, 0, hooks+"."+hook+"("+s.place(call)+", ")
 }

@@ -176,7 +176,11 @@ func (s instrumenter) refuseSystemCalls(statement ast.Stmt) {
 // libraryFunction is the name of the called function, if that is in an imported package.
 func (s *source) libraryFunction(call *ast.CallExpr) string {
 	name := s.textOf(call.Fun)
-	if slices.ContainsFunc(s.Imports, func(spec *ast.ImportSpec) bool { return strings.HasPrefix(name, importName(spec)+".") }) {
+	isCalled := func(spec *ast.ImportSpec) bool {
+		// The course has a package rpc of its own.
+		return strings.HasPrefix(name, importName(spec)+".") && (importName(spec) != "rpc" || importPath(spec) == "net/rpc")
+	}
+	if slices.ContainsFunc(s.Imports, isCalled) {
 		return name
 	}
 	return ""

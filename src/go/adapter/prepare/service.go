@@ -29,11 +29,15 @@ type serviceFacts struct {
 
 func inspectService(m *module) (service, error) {
 	s := service{methods: methodsByType(m.service)}
-	for _, owner := range append([]string{"KVServer", "Clerk"}, slices.Sorted(maps.Keys(s.methods))...) {
+	owners := slices.Sorted(maps.Keys(s.methods))
+	for _, owner := range append([]string{"Clerk"}, owners...) {
 		get, put := s.methods[owner]["Get"], s.methods[owner]["Put"]
 		if s.clerk == "" && get != nil && put != nil && get.Type.Params.NumFields() == 1 {
 			s.clerk = owner
-		} else if s.server == "" && owner != s.clerk && len(s.handlers(owner)) > 0 {
+		}
+	}
+	for _, owner := range append([]string{"KVServer"}, owners...) {
+		if s.server == "" && owner != s.clerk && len(s.handlers(owner)) > 0 {
 			s.server = owner
 		}
 	}
@@ -142,7 +146,7 @@ func counters(p *pkg) (found []string) {
 			})
 		}
 		for _, function := range file.functions() {
-			if file.isCourse || function.Name.Name == "MakeClerk" {
+			if file.isCourse || isPartOfMakeClerk(p, function) {
 				continue
 			}
 			for node := range ast.Preorder(function.Body) {
@@ -153,6 +157,21 @@ func counters(p *pkg) (found []string) {
 		}
 	}
 	return found
+}
+
+// isPartOfMakeClerk also holds for a function that nothing else calls.
+func isPartOfMakeClerk(p *pkg, function *ast.FuncDecl) bool {
+	var callers []string
+	for _, file := range p.files {
+		for _, caller := range file.functions() {
+			each(caller.Body, func(call *ast.CallExpr) {
+				if lastName(call.Fun) == function.Name.Name && !slices.Contains(callers, caller.Name.Name) {
+					callers = append(callers, caller.Name.Name)
+				}
+			})
+		}
+	}
+	return function.Name.Name == "MakeClerk" || slices.Equal(callers, []string{"MakeClerk"})
 }
 
 // incremented is x in x++, x += 1, x.Add(1) and atomic.AddInt64(&x, 1).

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -25,6 +26,8 @@ var positions = token.NewFileSet()
 type edit struct {
 	from, to token.Pos
 	text     string
+	// rank orders the edits at one position: what ends an expression is first, and what starts one last.
+	rank int
 }
 
 type source struct {
@@ -66,19 +69,24 @@ func (s *source) place(node ast.Node) string {
 }
 
 func (s *source) insert(at token.Pos, format string, args ...any) {
-	s.edits = append(s.edits, edit{at, at, fmt.Sprintf(format, args...)})
+	s.edits = append(s.edits, edit{from: at, to: at, text: fmt.Sprintf(format, args...)})
+}
+
+// wrap makes an expression the last argument of a call. opening replaces its first skipped bytes.
+func (s *source) wrap(e ast.Expr, skipped token.Pos, opening string) {
+	s.edits = append(s.edits, edit{e.Pos(), e.Pos() + skipped, opening, 1}, edit{e.End(), e.End(), ")", -1})
 }
 
 func (s *source) replace(node ast.Node, text string) {
-	s.edits = append(s.edits, edit{node.Pos(), node.End(), text + strings.Repeat("\n", strings.Count(s.textOf(node), "\n"))})
+	s.edits = append(s.edits, edit{node.Pos(), node.End(), text + strings.Repeat("\n", strings.Count(s.textOf(node), "\n")), 1})
 }
 
 func (s *source) edited() []byte {
 	edits := slices.Clone(s.edits)
 	if slices.ContainsFunc(edits, func(e edit) bool { return strings.Contains(e.text, hooks) }) {
-		edits = append(edits, edit{s.Name.End(), s.Name.End(), fmt.Sprintf("; import %s %q", hooks, nodePath)})
+		edits = append(edits, edit{s.Name.End(), s.Name.End(), fmt.Sprintf("; import %s %q", hooks, nodePath), 0})
 	}
-	slices.SortStableFunc(edits, func(a, b edit) int { return int(a.from - b.from) })
+	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Or(int(a.from-b.from), a.rank-b.rank) })
 	var out bytes.Buffer
 	done := s.FileStart
 	for _, e := range edits {
