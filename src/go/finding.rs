@@ -8,16 +8,17 @@ use consensus_lab_engine::scenario::read_with;
 use serde::Serialize;
 
 use crate::faults::Faults;
-use crate::play::{Answered, DEFAULT_SEED, Hint, LINEARIZABLE, Record, Signature, Stage};
+use crate::play::{Answered, DEFAULT_SEED, Hint, LINEARIZABLE, Record, Signature, Stage, Violation};
 use crate::saved::{Failure, MODULE, SCRIPT};
 use crate::sources::{Mention, Place, SOURCES, Sources};
 use crate::{Environment, page};
 
 const HINTS_MAX: usize = 4;
 const ANSWERS_MAX: usize = 12;
-const EXCERPTS_MAX: usize = 5;
+const EXCERPTS_MAX: usize = 6;
+const AT_FAILURE_MAX: usize = 3;
 /// The condition that has led to a line is usually above it.
-const LINES_BEFORE: usize = 4;
+const LINES_BEFORE: usize = 6;
 const LINES_AFTER: usize = 2;
 
 /// Whose code a failure is in.
@@ -32,7 +33,7 @@ enum Culprit {
 /// A few lines of the student's code.
 #[derive(Serialize)]
 struct Excerpt {
-    /// Why they are shown, as in "the first hint".
+    /// Why they are shown, as in "from a hint".
     reason: &'static str,
     #[serde(flatten)]
     place: Place,
@@ -91,12 +92,7 @@ impl Finding {
             faults: faults.names(),
             needs_harsh: faults.scope().is_harsh,
             differences,
-            code: excerpts(
-                stage.sources,
-                &hints,
-                &violation.text,
-                explanation.as_ref().filter(|_| !violation.is_liveness),
-            ),
+            code: excerpts(stage.sources, &hints, violation, explanation.as_ref()),
             hints,
             answers: record.answers[record.answers.len().saturating_sub(ANSWERS_MAX)..].to_vec(),
             explanation,
@@ -210,17 +206,25 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
     }
 }
 
-/// The code at the places of the hints and of the failure. Without any, that at the last place of an explanation's chain.
-fn excerpts(sources: &Sources, hints: &[Hint], violation: &str, explanation: Option<&Explanation>) -> Vec<Excerpt> {
-    let mut wanted: Vec<(&'static str, Mention)> = Vec::new();
-    for (index, hint) in hints.iter().enumerate() {
-        let reason = if index == 0 { "from the first hint" } else { "from a later hint" };
-        wanted.extend(sources.mentions(&hint.text).into_iter().take(2).map(|mention| (reason, mention)));
+/// The code at the places of the failure and of the hints. Without any, that at the last place of a safety violation's
+/// chain.
+fn excerpts(
+    sources: &Sources,
+    hints: &[Hint],
+    violation: &Violation,
+    explanation: Option<&Explanation>,
+) -> Vec<Excerpt> {
+    let at_failure = sources.mentions(&violation.text).into_iter().take(AT_FAILURE_MAX);
+    let mut wanted: Vec<(&'static str, Mention)> = at_failure.map(|mention| ("from the failure", mention)).collect();
+    let mut hints: Vec<&Hint> = hints.iter().collect();
+    // A wrong answer follows soon after its cause.
+    if violation.property == LINEARIZABLE {
+        hints.reverse();
     }
-    let at_failure = sources.mentions(violation);
-    wanted.truncate(EXCERPTS_MAX - at_failure.len().min(2));
-    wanted.extend(at_failure.into_iter().map(|mention| ("from the failure", mention)));
-    if wanted.is_empty() {
+    for hint in hints {
+        wanted.extend(sources.mentions(&hint.text).into_iter().take(2).map(|mention| ("from a hint", mention)));
+    }
+    if wanted.is_empty() && !violation.is_liveness {
         let mut lines = explanation.iter().flat_map(|it| it.chain.iter().rev());
         let last = lines.find_map(|line| sources.mentions(&line.text).pop());
         wanted.extend(last.map(|mention| ("from the last step with a line", mention)));

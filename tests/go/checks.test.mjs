@@ -79,7 +79,10 @@ test('a reply before the save and a busy loop are reported, and fail nothing', (
   const unsaved = ['rf.log = args.Entries\n\t\trf.save(rf.persister.ReadSnapshot())', 'rf.log = args.Entries\n'];
   const { status, hints, warnings } = check(student(unsaved, ['time.Sleep(80 * time.Millisecond)', '']));
   assert.equal(status, 0);
-  assert.match(hints[0], new RegExp(`answers Copy before its state is saved \\(${placeOf('func (rf *Raft) Copy')}`));
+  assert.match(
+    hints[0],
+    new RegExp(`answers Copy before it has saved a change of its log \\(${placeOf('rf.log = args.Entries')}`),
+  );
   assert.match(warnings[0], new RegExp(`^the loop at ${placeOf('for {')} is busy`));
 });
 

@@ -51,6 +51,8 @@ const LAYOUTS = {
     'src/labrpc/labrpc.go': toy('labrpc/labrpc.go'),
     'src/tester1/persister.go': toy('raft/persister.go', ['package raft', 'package tester']),
     'src/tester1/draw.go': 'package tester\nimport "example.org/absent"\nfunc Annotate(tag string) { absent.Draw() }\n',
+    'src/tester1/clnts.go':
+      'package tester\ntype Clnt int\nfunc (Clnt) Call(a, b string, c, d any) bool { return true }\n',
     'src/raft1/test.go': TESTER,
     'src/raft1/raft.go': toy(
       'raft/raft.go',

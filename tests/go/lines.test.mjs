@@ -15,7 +15,7 @@ test('a change in a helper has its caller, and both have their code', () => {
   const source = toy('raft/raft.go', truncates) + helper;
   const { failure } = check(write({ ...files(), 'src/raft/raft.go': source }), ...SEARCH, '--part', 'log');
   assert.ok(failure.hints[0].text.includes(`(raft.go:${END}, called from ${placeOf(COPY)};`), failure.hints[0].text);
-  const [own, caller] = failure.code;
+  const [own, caller] = failure.code.slice(failure.code.findIndex(({ line }) => line === END));
   assert.match(own.text, new RegExp(`> +${END}  func \\(rf \\*Raft\\) setLog`));
   assert.deepEqual([caller.reason, `${caller.file}:${caller.line}`], ['a caller', placeOf(COPY)]);
   assert.equal(JSON.parse(readFileSync(failure.sourcesFile, 'utf8')).files['raft.go'], source);

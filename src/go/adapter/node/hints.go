@@ -199,7 +199,11 @@ func (x exchange) check(was, now variables) {
 		hint("accepts %s of term %d in term %d%s", x.name, term, was.term, x.at())
 	}
 	if d := durableNow(); solution.Persists && (grants && d != atLastSave || d.logVersion != atLastSave.logVersion) {
-		hint("answers %s before its state is saved%s", x.name, x.at())
+		if d.logVersion != atLastSave.logVersion && logField.at() != "" {
+			hint("answers %s before it has saved a change of its log%s", x.name, logField.at())
+		} else {
+			hint("answers %s before its state is saved%s", x.name, x.at())
+		}
 	}
 	if grants && term == now.term && now.vote >= 0 {
 		castVote(term, now.vote)

@@ -24,8 +24,8 @@ type Service struct {
 	// Handlers are the method expressions of the servers, as Type.Method, and Operations those of the clerk.
 	Handlers, Operations map[string]any
 	HasVersions          bool
-	// SnapshotCall is a place at which it gives Raft a snapshot; empty if there is none.
-	SnapshotCall string
+	// These are places at which it gives Raft a snapshot, and seems to read the apply channel; empty if there is none.
+	SnapshotCall, ApplyReceive string
 }
 
 // task is what a handler or a clerk has done for one request. The goroutines that it starts share it.
@@ -188,6 +188,9 @@ func narrateAnswer(t *task, reply reflect.Value, isRead bool) {
 	case hasResult && t.index > len(applied):
 		suspect("%s before index %d is applied%s", answer, t.index, place)
 	case hasResult && applied[t.index-1] != "":
+		if lastNotice != "" {
+			place = bracketed(t.woke + ", after the send at " + lastNotice)
+		}
 		suspect("%s, although another command than its %s is at index %d%s", answer, label(t.command), t.index, place)
 	default:
 		note("Answers", "%s%s", answer, place)
@@ -199,7 +202,8 @@ func updateServiceStatus() {
 		current.Unread = "StartKVServer does not return. Of its goroutines, " + blockedGoroutines("")
 	}
 	if unread.isSuspect() {
-		current.Unread = "its service does not read the apply channel. Of the service's goroutines, " + blockedInService()
+		current.Unread = "its service does not read the apply channel" + bracketed(service.ApplyReceive) +
+			". Of the service's goroutines, " + blockedInService()
 	}
 	if handling.isSuspect() {
 		current.Handling = "the handler of " + handling.open[0].what + " does not return: " + blockedGoroutines("node.handleRequest")

@@ -182,6 +182,13 @@ func voteCell(v *view) object {
 	return words(nodeName(v.Vote))
 }
 
+func requestCell(v *view) object {
+	if v.Request == "" {
+		return words()
+	}
+	return words(v.Request)
+}
+
 type drawnEntry struct {
 	Label     string `json:"label"`
 	Term      int    `json:"term,omitempty"`
@@ -244,7 +251,7 @@ var columns = sync.OnceValue(func() (all []column) {
 		add("store", "Store", "text", "The keys of the service, from the map that seems to hold them.",
 			func(v *view) object { return words(strings.Fields(v.Store)...) })
 		add("answer", "Request", "text", "A clerk's open request, or its last one with the answer.",
-			func(v *view) object { return words(strings.Fields(v.Request)...) })
+			requestCell)
 	}
 	if own("log", logField, "sequence", logCell); logField == nil {
 		add("applied", "Applied", "sequence", "What the service has from the apply channel and from snapshots.", appliedCell)

@@ -14,6 +14,8 @@ var (
 	hasServiceRun bool
 	// isUnprocessed is set while the service has assigned nothing since its last message from Raft.
 	isUnprocessed bool
+	// lastNotice is where a goroutine of the service that is no handler has last sent on a channel or closed one.
+	lastNotice string
 	// sendsBlocked counts Raft's sends on the apply channel that have not ended, and sendsUnseen those that have ended
 	// without a receive that the lab has seen.
 	sendsBlocked, sendsUnseen int
@@ -83,6 +85,14 @@ func ReceiveOK[T any](place string, channel <-chan T) (T, bool) {
 	Woke(place)
 	Received(value, isOpen, func() any { return channel }, place)
 	return value, isOpen
+}
+
+// Notifying precedes each send and each close.
+func Notifying(place string) {
+	Stall(place)
+	if ownTask() == nil {
+		lastNotice = place
+	}
 }
 
 // Woke follows each receive.

@@ -89,7 +89,11 @@ func (s instrumenter) statements(list []ast.Stmt) {
 func (s instrumenter) send(before ast.Stmt, send *ast.SendStmt) bool {
 	// Only an expression without effects can be evaluated twice.
 	channel := s.textOf(send.Chan)
-	if !selectorsPattern.MatchString(channel) || s.isService {
+	if s.isService {
+		s.insert(before.Pos(), "%s.Notifying(%s);", hooks, s.place(send))
+		return false
+	}
+	if !selectorsPattern.MatchString(channel) {
 		s.insert(before.Pos(), "%s.Stall(%s);", hooks, s.place(send))
 		return false
 	}
@@ -136,6 +140,8 @@ func (s instrumenter) call(call *ast.CallExpr) {
 	switch name := lastName(call.Fun); {
 	case !ok && name == "delete" && len(call.Args) == 2:
 		s.wrote(call, call.Args[0])
+	case !ok && name == "close" && s.isService:
+		s.insert(call.Pos(), "%s.Notifying(%s);", hooks, s.place(call))
 	case !ok:
 	case name == "Lock" || name == "RLock":
 		s.insert(call.Pos(), "%s.Stall(%s);", hooks, s.place(call))

@@ -113,6 +113,20 @@ func snapshotCall(files []*source) (place string) {
 	return place
 }
 
+// applyReceive is the first place at which the service receives from a channel with the skeleton's name.
+func applyReceive(files []*source) string {
+	for _, file := range files {
+		for node := range ast.Preorder(file.File) {
+			loop, isLoop := node.(*ast.RangeStmt)
+			receive, isUnary := node.(*ast.UnaryExpr)
+			if isLoop && lastName(loop.X) == "applyCh" || isUnary && receive.Op == token.ARROW && lastName(receive.X) == "applyCh" {
+				return strings.Trim(file.place(node), `"`)
+			}
+		}
+	}
+	return ""
+}
+
 func comparesLimit(files []*source) (found bool) {
 	for _, file := range files {
 		each(file.File, func(e *ast.BinaryExpr) {
@@ -217,9 +231,9 @@ func init() {
 	%[2]s.RegisterService(%[2]s.Service{
 		Start: StartKVServer, MakeClerk: MakeClerk, Server: (*%[4]s)(nil), Clerk: (*%s)(nil),
 		Handlers: map[string]interface{}{%s}, Operations: map[string]interface{}{%s}, HasVersions: %t,
-		SnapshotCall: %q,
+		SnapshotCall: %q, ApplyReceive: %q,
 	})
 }
 `, m.service.files[0].Name.Name, hooks, nodePath, s.server, s.clerk, &handlers, &clerk, s.hasVersions(),
-		snapshotCall(m.ownFiles(true)))
+		snapshotCall(m.ownFiles(true)), applyReceive(m.ownFiles(true)))
 }

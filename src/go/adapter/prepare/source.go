@@ -83,9 +83,6 @@ func (s *source) replace(node ast.Node, text string) {
 
 func (s *source) edited() []byte {
 	edits := slices.Clone(s.edits)
-	if slices.ContainsFunc(edits, func(e edit) bool { return strings.Contains(e.text, hooks) }) {
-		edits = append(edits, edit{s.Name.End(), s.Name.End(), fmt.Sprintf("; import %s %q", hooks, nodePath), 0})
-	}
 	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Or(int(a.from-b.from), a.rank-b.rank) })
 	var out bytes.Buffer
 	done := s.FileStart
@@ -95,7 +92,12 @@ func (s *source) edited() []byte {
 			done = e.to
 		}
 	}
-	return append(out.Bytes(), s.between(done, s.FileEnd)...)
+	out.WriteString(s.between(done, s.FileEnd))
+	// An edit within a declaration that is removed does not count. None comes before the package's name.
+	if at := int(s.Name.End() - s.FileStart); bytes.Contains(out.Bytes(), []byte(hooks+".")) {
+		return slices.Insert(out.Bytes(), at, fmt.Appendf(nil, "; import %s %q", hooks, nodePath)...)
+	}
+	return out.Bytes()
 }
 
 func (s *source) functions() (all []*ast.FuncDecl) {
