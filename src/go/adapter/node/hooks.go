@@ -46,27 +46,40 @@ func Stall(place string) {
 		return
 	}
 	ms := stallsMs[draw(len(stallsMs))]
-	what := "stalls a goroutine at " + place + " for " + strconv.Itoa(ms) + " ms"
-	if ms == 0 {
-		what = "lets other goroutines overtake one at " + place
-	}
-	switch nowMs, lastMs := int(callTime.UnixMilli()-epochMs), ctx.Params.LastStall; {
-	case lastMs > 0 && nowMs > lastMs:
+	nowMs, lastMs := int(callTime.UnixMilli()-epochMs), ctx.Params.LastStall
+	if lastMs > 0 && nowMs > lastMs {
 		return
-	case lastMs > 0 && nowMs == lastMs:
-		// As a hint, it gets a line in the chain of a failure.
-		note("Hint", "%s", what)
-	case ms > 0:
-		noteLater("Stalls", what)
 	}
+	noteStall(place, ms, nowMs == lastMs && lastMs > 0)
 	if ms == 0 {
 		runtime.Gosched()
 		return
 	}
 	stalled++
 	time.Sleep(time.Duration(ms) * time.Millisecond)
-	noteLater("Stalls", "resumes a goroutine that has stalled at "+place+" for "+strconv.Itoa(ms)+" ms")
 	stalled--
+	noteResumption(place, ms)
+}
+
+// These two are apart from Stall, whose stack frame every new goroutine needs.
+
+//go:noinline
+func noteStall(place string, ms int, isLast bool) {
+	what := "stalls a goroutine at " + place + " for " + strconv.Itoa(ms) + " ms"
+	if ms == 0 {
+		what = "lets other goroutines overtake one at " + place
+	}
+	// As a hint, it gets a line in the chain of a failure.
+	if isLast {
+		noteText("Hint", what)
+	} else if ms > 0 {
+		noteLater("Stalls", what)
+	}
+}
+
+//go:noinline
+func noteResumption(place string, ms int) {
+	noteLater("Stalls", "resumes a goroutine that has stalled at "+place+" for "+strconv.Itoa(ms)+" ms")
 }
 
 // Sending precedes a send on a channel, and returns whether that is the apply channel.

@@ -77,6 +77,12 @@ func kindOf(method string) string {
 	if kind, isKnown := kinds[method]; isKnown {
 		return kind
 	}
+	endForUnknown(method)
+	return ""
+}
+
+// endForUnknown is apart from kindOf, whose stack frame every calling goroutine needs.
+func endForUnknown(method string) {
 	name := method[strings.LastIndexByte(method, '.')+1:]
 	for _, known := range slices.Sorted(maps.Keys(kinds)) {
 		if strings.HasSuffix(known, "."+name) {
@@ -84,7 +90,6 @@ func kindOf(method string) string {
 		}
 	}
 	refuse(callers() + " calls " + method + ", and no such handler was found. Check its name and its signature")
-	return ""
 }
 
 // Call takes the place of labrpc's.

@@ -58,8 +58,9 @@ type request struct {
 
 const (
 	idleDescriptor  = 3
-	callsPerHeapUse = 32
+	callsPerHeapUse = 128
 	garbageBytesMin = 4 << 20
+	stackBytesMin   = 8 << 10
 	stackBytesMax   = 4 << 20
 )
 
@@ -80,7 +81,14 @@ var (
 //go:wasmimport lab output
 func setOutput(buffer *byte, size uint32)
 
+// Growing the stacks of short-lived goroutines takes a twentieth of a search. Each collection resets this. With a
+// Go that lacks the variable, it has no effect.
+//
+//go:linkname startingStackSize runtime.startingStackSize
+var startingStackSize uint32
+
 func init() {
+	startingStackSize = stackBytesMin
 	setOutput(&printed[0], uint32(len(printed)))
 	debug.SetGCPercent(-1)
 	debug.SetMaxStack(stackBytesMax)
@@ -179,6 +187,7 @@ func begin() {
 	}
 	if runtime.ReadMemStats(&heapUse); heapUse.HeapAlloc > collectAt {
 		runtime.GC()
+		startingStackSize = stackBytesMin
 		runtime.ReadMemStats(&heapUse)
 		collectAt = max(garbageBytesMin, heapUse.HeapAlloc*3/2)
 	}

@@ -31,10 +31,11 @@ type shape struct {
 	atomic int
 }
 
-var shapes = map[reflect.Type]*shape{}
+// shapes are keyed by the address of the type, which is much faster to hash than an interface.
+var shapes = map[uintptr]*shape{}
 
 func shapeOf(t reflect.Type) *shape {
-	s := shapes[t]
+	s := shapes[*typeAddress(&t)]
 	if s == nil {
 		s = &shape{atomic: -1}
 		for i := range t.NumField() {
@@ -47,7 +48,7 @@ func shapeOf(t reflect.Type) *shape {
 		if t.PkgPath() == "sync/atomic" {
 			s.atomic = slices.Index(s.keys, "v")
 		}
-		shapes[t] = s
+		shapes[*typeAddress(&t)] = s
 	}
 	return s
 }

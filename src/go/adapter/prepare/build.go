@@ -126,7 +126,7 @@ func (b build) run(isInstrumented bool) error {
 	}
 	// Without paths and a build id, the same source gives the same module in any folder.
 	compiler := exec.Command("go", "build", "-buildmode=c-shared", "-trimpath", "-buildvcs=false", "-mod=mod",
-		"-ldflags=-s -w -buildid=", "-o", "node.wasm")
+		"-ldflags=-s -w -buildid= -checklinkname=0", "-o", "node.wasm")
 	compiler.Dir = folder
 	compiler.Env = append(compiler.Environ(), "GOOS=wasip1", "GOARCH=wasm")
 	if output, err := compiler.CombinedOutput(); err != nil && len(output) > 0 {
