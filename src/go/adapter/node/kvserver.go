@@ -202,8 +202,10 @@ func updateServiceStatus() {
 		current.Unread = "StartKVServer does not return. Of its goroutines, " + blockedGoroutines("")
 	}
 	if unread.isSuspect() {
-		current.Unread = "its service does not read the apply channel" + bracketed(service.ApplyReceive) +
-			". Of the service's goroutines, " + blockedInService()
+		current.Unread = "its service does not read the apply channel. Of the service's goroutines, " + blockedInService()
+		if service.ApplyReceive != "" {
+			current.Unread += "; the channel is read at " + service.ApplyReceive
+		}
 	}
 	if handling.isSuspect() {
 		current.Handling = "the handler of " + handling.open[0].what + " does not return: " + blockedGoroutines("node.handleRequest")
