@@ -176,9 +176,19 @@ func serveRequest(request string) {
 	shownRequest = request + " (" + answer + ")"
 	reply(request, status, answer)
 	if answer == "ErrVersion" && tried.count > 1 {
-		suspect("returns ErrVersion after %d calls, of which an earlier one may have taken effect%s", tried.count, bracketed(t.returned))
+		suspect("returns ErrVersion although one of its %d earlier calls may have taken effect%s%s", tried.count-1, earlierOutcomes(), bracketed(t.returned))
 	}
 	note("Returns", "finishes its request%s", bracketed(t.returned))
+}
+
+// earlierOutcomes says what came of the calls to the servers other than the last.
+func earlierOutcomes() (text string) {
+	for peer, last := range tried.outcomes {
+		if peer != tried.peer && last.text != "" {
+			text += "; before, " + servers[peer] + " " + last.text
+		}
+	}
+	return text
 }
 
 // perform returns the answer in the words of the model.

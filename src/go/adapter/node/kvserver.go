@@ -38,8 +38,8 @@ type task struct {
 	// index is what the last Start has returned for command, and 0 without one.
 	index   int
 	command string
-	// woke and returned are the places of its last receive and its last return.
-	woke, returned string
+	// These are the places of its last receive and its last two returns.
+	woke, returned, returnedBefore string
 	// release is set while its command is held back, and skipsPolls if that lasts until it does more than poll.
 	release    chan string
 	skipsPolls bool
@@ -180,6 +180,9 @@ func narrateAnswer(t *task, reply reflect.Value, isRead bool) {
 	isApplied := slices.Contains(applied, t.command)
 	switch {
 	case t.index == 0 && isRead:
+		if t.returnedBefore != "" && t.woke == t.returned {
+			place = bracketed(t.returned + ", after the return at " + t.returnedBefore)
+		}
 		suspect("%s without calling Start%s", answer, place)
 	case t.index == 0 || isApplied && hasResult:
 		note("Answers", "%s%s", answer, place)

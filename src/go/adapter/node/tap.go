@@ -106,7 +106,7 @@ func Woke(place string) {
 // Returning precedes each return.
 func Returning(place string) {
 	if t := ownTask(); t != nil {
-		t.returned = place
+		t.returnedBefore, t.returned = t.returned, place
 	}
 }
 
