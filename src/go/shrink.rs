@@ -23,17 +23,17 @@ const ENDING_SEEDS: u64 = 8;
 /// With other settings a failure may come this much later. A deadline is noticed only at a step, which a node takes
 /// every 2 s at least.
 const SLACK_MS: u64 = 2_500;
+const SHORTEST_SNAPSHOT_EVERY: u64 = 3;
 const ROUNDS_MAX: u64 = 12;
 
 /// Each makes a setting milder, or that of the course's tester.
-const SIMPLIFICATIONS: [fn(&mut Plan); 16] = [
+const SIMPLIFICATIONS: [fn(&mut Plan); 15] = [
     |plan| plan.late_applies = 0,
     |plan| plan.stalls = 0,
     |plan| plan.network = Network::Reliable,
     |plan| plan.network = plan.network.min(Network::Reordering),
     |plan| plan.snapshot_every = 0,
     |plan| plan.network = plan.network.min(Network::Unreliable),
-    use_snapshot_interval_of_course,
     |plan| plan.max_raft_state = 0,
     |plan| {
         if plan.max_raft_state > 0 {
@@ -89,6 +89,8 @@ pub fn shrunk(stages: [Stage<'_>; 3], failing: Trial) -> Trial {
         return failing;
     }
     let mut shrinker = Shrinker { stage: stages[0], best: failing, frames_left: PLAN_FRAMES_MAX, tries: 0 };
+    // Runs with frequent snapshots are short, and so shrink faster.
+    shrinker.try_plan(0, |plan| plan.snapshot_every = plan.snapshot_every.min(SHORTEST_SNAPSHOT_EVERY));
     shrinker.try_endings();
     for round in 0..ROUNDS_MAX {
         shrinker.shrink_plan(round);
@@ -97,6 +99,11 @@ pub fn shrunk(stages: [Stage<'_>; 3], failing: Trial) -> Trial {
         }
     }
     shrinker.stage = stages[1];
+    shrinker.frames_left = SCRIPT_FRAMES_MAX;
+    // The first try keeps the seed.
+    for attempt in 0..ENDING_SEEDS {
+        shrinker.try_plan(attempt.min(1), use_snapshot_interval_of_course);
+    }
     shrinker.frames_left = SCRIPT_FRAMES_MAX;
     // Without one of the lines that heal, a lack of progress would not be the student's fault.
     if shrinker.best.record.violation.as_ref().is_some_and(|it| !it.is_liveness) {

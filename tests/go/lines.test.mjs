@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { PRINT, UNORDERED, check, files, inHandler, lab, placeOf, student, toy, write } from './student.mjs';
+import { UNORDERED, check, files, lab, placeOf, student, toy, write } from './student.mjs';
 
 const SEARCH = ['--runs', '80'];
 const COPY = 'rf.log = args.Entries';
@@ -58,18 +58,21 @@ test('the last stall that a failure needs is in its chain', () => {
 });
 
 test('--keep-going reports a bug for each line, and says which is gone after a fix', () => {
-  const first = inHandler('if rf.me == 4 { panic("fifth") }');
+  const first = ['rf.commitIndex = rf.covered', '$&; if len(peers) == 5 { panic("five") }'];
   const second = ['reply.Success = true', 'if len(args.Entries) > 2 { panic("more") }'];
   const folder = student(first, second);
   const search = ['--keep-going', '--part', 'log', '--runs', '16'];
   const linesOf = ({ failures }) => failures.map(({ place }) => `${place.file}:${place.line}`);
   const both = check(folder, ...search);
-  assert.deepEqual(linesOf(both).sort(), [placeOf(PRINT), placeOf(second[0])]);
+  assert.deepEqual(linesOf(both).sort(), [placeOf(first[0]), placeOf(second[0])]);
   const counts = ({ failures, runs }) => [runs, ...failures.map((failure) => failure.runs)];
   assert.deepEqual(counts(check(folder, ...search, '--fresh', '--threads', '2')), counts(both));
 
   const { status, stdout } = lab(['go', write(files(second), folder), ...search]);
   assert.equal(status, 1);
   const [, left, gone] = stdout.split(/The failures in \d+ runs|Gone from/);
-  assert.deepEqual([left.match(/raft.go:\d+/g), gone.match(/raft.go:\d+/g)], [[placeOf(second[0])], [placeOf(PRINT)]]);
+  assert.deepEqual(
+    [left.match(/raft.go:\d+/g), gone.match(/raft.go:\d+/g)],
+    [[placeOf(second[0])], [placeOf(first[0])]],
+  );
 });
