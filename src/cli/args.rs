@@ -2,12 +2,9 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::module::Transport;
+pub use consensus_lab_host::args::{duration_ms, seed};
 
 pub fn transport() -> impl TypedValueParser<Value = Transport> {
     PossibleValuesParser::new(Transport::ALL.map(Transport::word))
         .map(|word| Transport::find(&word).expect("clap accepts only the possible values"))
-}
-
-pub fn seed(word: &str) -> Result<u64, String> {
-    word.parse().map_err(|_| format!("expected a whole number from 0 to {}", u64::MAX))
 }

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
-use super::search_options::{SearchOptions, TuningOptions, duration_ms};
+use super::search_options::{SearchOptions, TuningOptions};
 use super::supervisor::{Stop, Supervisor};
 use super::{CallError, Context, SEED, Status, args, explanation, lanes};
 
@@ -32,7 +32,7 @@ pub struct Find {
     #[arg(long = "json")]
     is_json: bool,
     /// The seed of the random timed runs and the wide walks
-    #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = 1)]
+    #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = SEED)]
     seed: u64,
     #[command(flatten)]
     options: SearchOptions,
@@ -50,7 +50,7 @@ pub struct Check {
     #[arg(long = "json")]
     is_json: bool,
     /// Stop each search after this much real time, such as 30s
-    #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms)]
+    #[arg(long = "time-limit", value_name = "TIME", value_parser = args::duration_ms)]
     time_limit_ms: Option<u64>,
     #[command(flatten)]
     tuning: TuningOptions,

@@ -3,7 +3,7 @@
 use std::io::Write;
 
 pub use consensus_lab_go::Go;
-use consensus_lab_go::{Environment, Error, Verdict};
+use consensus_lab_go::{Environment, Verdict};
 
 use crate::report::JSON_VERSION;
 use crate::{CallError, Context, Plugins, Status, explanation};
@@ -15,11 +15,9 @@ pub fn execute(command: &Go, cx: &Context, plugins: &dyn Plugins, out: &mut dyn 
         explanation_text: |explanation| explanation::text(explanation, ""),
         json_version: JSON_VERSION,
     };
-    match command.execute(&environment, out) {
-        Ok(Verdict::Passed) => Ok(Status::Passed),
-        Ok(Verdict::Failed) => Ok(Status::Failed),
-        Ok(Verdict::Interrupted) => Ok(Status::Invalid),
-        Err(Error::Input(message)) => Err(CallError::Usage(message)),
-        Err(Error::Output(error)) => Err(CallError::Output(error)),
-    }
+    Ok(match command.execute(&environment, out)? {
+        Verdict::Passed => Status::Passed,
+        Verdict::Failed => Status::Failed,
+        Verdict::Interrupted => Status::Invalid,
+    })
 }

@@ -41,13 +41,13 @@ use consensus_lab_api::registry::Registry;
 use consensus_lab_engine::lab::VERSION;
 use consensus_lab_host::{lanes, output, system};
 
+use consensus_lab_host::CallError;
+use consensus_lab_host::args::DEFAULT_SEED as SEED;
 use context::Context;
 pub use plugins::Plugins;
-use status::{CallError, Status};
+use status::Status;
 
 const NAME: &str = "consensus-lab";
-/// The default seed for scripts that name none. It is fixed so that output is reproducible.
-const SEED: u64 = 1;
 /// What a shell reports for a program that SIGPIPE has ended.
 const CLOSED_PIPE_STATUS: u8 = 141;
 

@@ -3,9 +3,9 @@
 use std::num::NonZeroUsize;
 
 use consensus_lab_api::module::Transport;
-use consensus_lab_api::node::read_duration_ms;
 use consensus_lab_check::{Budget, Reduction, Tuning};
 use consensus_lab_engine::lab::checker::Query;
+use consensus_lab_host::args::duration_ms;
 
 use super::{args, lanes};
 
@@ -140,8 +140,4 @@ impl SearchOptions {
 /// The items of lists that are separated by commas or spaces.
 fn split(lists: &[String]) -> Vec<String> {
     lists.iter().flat_map(|list| list.split([',', ' '])).filter(|item| !item.is_empty()).map(str::to_owned).collect()
-}
-
-pub fn duration_ms(word: &str) -> Result<u64, &'static str> {
-    read_duration_ms(word).ok_or("expected a duration like 2s")
 }

@@ -1,6 +1,5 @@
-//! Exit statuses, and the errors that end a command early.
+//! Exit statuses.
 
-use std::io;
 use std::process::ExitCode;
 
 /// The result of a command that ran to its end. Of several files, the worst result counts.
@@ -15,19 +14,5 @@ pub enum Status {
 impl From<Status> for ExitCode {
     fn from(done: Status) -> Self {
         Self::from(done as u8)
-    }
-}
-
-/// Why a command stopped early.
-pub enum CallError {
-    /// The arguments are wrong, or a file cannot be read or written.
-    Usage(String),
-    /// The standard output cannot be written.
-    Output(io::Error),
-}
-
-impl From<io::Error> for CallError {
-    fn from(error: io::Error) -> Self {
-        CallError::Output(error)
     }
 }

@@ -17,7 +17,6 @@ use serde::{Deserialize, Serialize};
 
 use super::files::read_only_script;
 use super::report::{JSON_VERSION, to_json};
-use super::search_options::duration_ms;
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable};
 use super::tally::{Tally, Tested};
@@ -56,7 +55,7 @@ pub struct Swarm {
     #[arg(long, value_name = "N")]
     seeds: Option<u64>,
     /// Start no further seed after this much real time, such as 30s
-    #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms, conflicts_with = "is_show")]
+    #[arg(long = "time-limit", value_name = "TIME", value_parser = args::duration_ms, conflicts_with = "is_show")]
     time_limit_ms: Option<u64>,
     /// The most threads; the output is the same with any number [default: one per CPU, or 1 with --shard]
     #[arg(long, value_name = "N")]

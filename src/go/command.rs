@@ -5,14 +5,14 @@ use std::time::Instant;
 
 use consensus_lab_host::output::print_error;
 use consensus_lab_host::system::Interrupt;
-use consensus_lab_host::{lanes, to_json};
+use consensus_lab_host::{CallError, lanes, to_json};
 
 use crate::lab::{self, Assignment, Lab};
 use crate::progress::ms_since;
 use crate::report::Report;
 use crate::scope::{Part, Scope, Skipped};
 use crate::toolchain::{Built, Toolchain};
-use crate::{Environment, Error, Go, Verdict, page, saved};
+use crate::{Environment, Go, Verdict, page, saved};
 
 /// For each lab.
 const TIME_LIMIT_MS: u64 = 60_000;
@@ -22,18 +22,18 @@ impl Go {
     ///
     /// # Errors
     /// The code cannot be built or simulated, or the report cannot be written.
-    pub fn execute(&self, environment: &Environment<'_>, out: &mut dyn Write) -> Result<Verdict, Error> {
+    pub fn execute(&self, environment: &Environment<'_>, out: &mut dyn Write) -> Result<Verdict, CallError> {
         if let Some(assignment) = lanes::assignment() {
             lab::help(environment, &assignment);
             return Ok(Verdict::Interrupted);
         }
         let report = match self.check(environment) {
             Ok(report) => report,
-            Err(Error::Input(message)) if self.is_json => {
+            Err(CallError::Usage(message)) if self.is_json => {
                 let error = serde_json::json!({ "message": message });
                 let line = serde_json::json!({ "version": environment.json_version, "kind": "go", "passed": false, "error": error });
                 writeln!(out, "{line}")?;
-                return Err(Error::Input(message));
+                return Err(CallError::Usage(message));
             }
             Err(error) => return Err(error),
         };
@@ -52,15 +52,15 @@ impl Go {
         Ok(report.verdict())
     }
 
-    fn check(&self, environment: &Environment<'_>) -> Result<Report, Error> {
+    fn check(&self, environment: &Environment<'_>) -> Result<Report, CallError> {
         let began = Instant::now();
         let interrupt = Interrupt::catch()?;
         let mut report = Report::new(self, environment.json_version);
         let assignments = self.assignments(&mut report);
         if interrupt.is_requested() {
-            return Err(Error::Input("The build was interrupted. Run the command again.".to_owned()));
+            return Err(CallError::Usage("The build was interrupted. Run the command again.".to_owned()));
         }
-        let assignments = assignments.map_err(Error::Input)?;
+        let assignments = assignments.map_err(CallError::Usage)?;
         report.real_ms.build = ms_since(began);
         let is_stopped = || interrupt.is_requested();
         for assignment in &assignments {
@@ -76,7 +76,7 @@ impl Go {
                 let is_extra = assignment.scope.has_service() && self.part.is_none();
                 match checked {
                     Ok(()) => {}
-                    Err(why) if report.failures.is_empty() && !is_extra => return Err(Error::Input(why)),
+                    Err(why) if report.failures.is_empty() && !is_extra => return Err(CallError::Usage(why)),
                     Err(why) => report.give_up(part, &why),
                 }
             }

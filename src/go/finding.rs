@@ -5,10 +5,11 @@ use std::path::Path;
 
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::read_with;
+use consensus_lab_host::args::DEFAULT_SEED;
 use serde::Serialize;
 
 use crate::faults::Faults;
-use crate::play::{Answered, DEFAULT_SEED, Hint, LINEARIZABLE, Record, Signature, Stage, Violation};
+use crate::play::{Answered, Hint, LINEARIZABLE, Record, Signature, Stage, Violation};
 use crate::saved::{Failure, MODULE, SCRIPT};
 use crate::sources::{Mention, Place, SOURCES, Sources};
 use crate::{Environment, page};

@@ -31,7 +31,6 @@ mod tester;
 mod toolchain;
 mod totals;
 
-use std::io;
 use std::path::Path;
 
 use consensus_lab_api::registry::Registry;
@@ -60,18 +59,4 @@ pub enum Verdict {
     Failed,
     /// It was stopped before it had found one.
     Interrupted,
-}
-
-/// Why there is no verdict.
-pub enum Error {
-    /// A message for the user.
-    Input(String),
-    /// The standard output cannot be written.
-    Output(io::Error),
-}
-
-impl From<io::Error> for Error {
-    fn from(error: io::Error) -> Self {
-        Self::Output(error)
-    }
 }

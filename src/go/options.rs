@@ -3,7 +3,7 @@
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::PathBuf;
 
-use consensus_lab_api::node::read_duration_ms;
+use consensus_lab_host::args::{DEFAULT_SEED, duration_ms, seed};
 
 use crate::scope::Part;
 
@@ -33,7 +33,7 @@ pub struct Go {
     #[arg(long, value_name = "N")]
     pub(crate) runs: Option<NonZeroU64>,
     /// Another seed gives other runs
-    #[arg(long, value_name = "N", value_parser = seed, default_value_t = 1, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = seed, default_value_t = DEFAULT_SEED, allow_negative_numbers = true)]
     pub(crate) seed: u64,
     /// The most threads; the same failure is found with any number [default: one per CPU]
     #[arg(long, value_name = "N")]
@@ -50,14 +50,6 @@ pub struct Go {
     /// Print the result as one line of JSON
     #[arg(long = "json")]
     pub(crate) is_json: bool,
-}
-
-fn duration_ms(word: &str) -> Result<u64, &'static str> {
-    read_duration_ms(word).ok_or("expected a duration like 2s")
-}
-
-fn seed(word: &str) -> Result<u64, String> {
-    word.parse().map_err(|_| format!("expected a whole number from 0 to {}", u64::MAX))
 }
 
 fn pair(word: &str) -> Result<(String, String), String> {

@@ -7,14 +7,13 @@ use consensus_lab_api::node::{NodeId, fingerprint_of};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_engine::scenario::stepper::Stepper;
 use consensus_lab_engine::scenario::{Diagnostic, read_with};
+use consensus_lab_host::args::DEFAULT_SEED;
 use serde::{Deserialize, Serialize};
 
 use crate::scope::Scope;
 use crate::sources::{Place, Sources};
 use crate::toolchain::Built;
 
-/// As in the other commands, for a script that names none.
-pub const DEFAULT_SEED: u64 = 1;
 /// The invariant that fails if the lab cannot go on. That is no finding about Raft.
 pub const LAB_LIMIT: &str = "plugin_runs";
 pub const LINEARIZABLE: &str = "linearizable";

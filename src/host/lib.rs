@@ -1,12 +1,16 @@
-//! What the commands need from the system: other cores, other programs, signals and the terminal. Each works in the
-//! native program and in the WASI build, whose host is `pkg/bin`.
+//! What the commands share: option values, errors, and what they need from the system, which is other cores, other
+//! programs, signals and the terminal. Each works in the native program and in the WASI build, whose host is `pkg/bin`.
 //!
 //! This crate is a part of the command line, and has no stable API of its own.
 
+pub mod args;
+mod error;
 pub mod lanes;
 pub mod output;
 pub mod process;
 pub mod system;
+
+pub use error::CallError;
 
 /// Serializes a value as one line of JSON, without a trailing newline.
 pub fn to_json(value: &impl serde::Serialize) -> String {
