@@ -115,7 +115,7 @@ impl Go {
             labs.reverse();
         }
         let limit_ms = match (self.time_limit_ms, self.runs) {
-            (Some(limit_ms), _) => limit_ms / labs.len() as u64,
+            (Some(limit_ms), _) => limit_ms,
             (None, Some(_)) => u64::MAX,
             (None, None) => TIME_LIMIT_MS,
         };

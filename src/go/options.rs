@@ -26,7 +26,7 @@ pub struct Go {
     /// Search on after a failure, and report one for each check and line
     #[arg(long = "keep-going")]
     pub(crate) keeps_going: bool,
-    /// Search for this long in all [default: 60s for each lab, or no limit with --runs]
+    /// Search each lab for this long [default: 60s, or no limit with --runs]
     #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms)]
     pub(crate) time_limit_ms: Option<u64>,
     /// Stop the search of each lab once this many runs are done
