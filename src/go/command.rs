@@ -124,6 +124,7 @@ impl Go {
             scope,
             seed: self.seed,
             limit_ms,
+            shrink_limit_ms: self.shrink_limit_ms,
             runs_max: self.runs.map_or(u64::MAX, Into::into),
             threads: self.threads.map_or_else(lanes::available, Into::into).min(lanes::LANES_MAX),
             keeps_going: self.keeps_going,

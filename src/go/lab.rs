@@ -1,6 +1,7 @@
 //! Checks one lab: tries its saved failures, searches it, and shrinks and saves what fails.
 
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use consensus_lab_api::registry::Registry;
@@ -22,8 +23,8 @@ use crate::toolchain::Built;
 use crate::totals::Totals;
 use crate::{Environment, page, shrink};
 
-/// When the shrinking of the plan, that of the script, and that of the stalls end on a slow machine.
-const SHRINK_MS_MAX: [u64; 3] = [30_000, 40_000, 45_000];
+/// The percentages of the time limit at which the shrinking of the plan, that of the script, and that of the stalls end.
+const SHRINK_ENDS_PERCENT: [u64; 3] = [65, 90, 100];
 
 type IsStopped<'a> = &'a (dyn Fn() -> bool + Sync);
 
@@ -34,6 +35,7 @@ pub struct Assignment {
     pub scope: Scope,
     pub seed: u64,
     pub limit_ms: u64,
+    pub shrink_limit_ms: u64,
     pub runs_max: u64,
     pub threads: usize,
     pub keeps_going: bool,
@@ -178,8 +180,21 @@ impl<'a> Lab<'a> {
     fn shrunk(&self, stage: Stage<'_>, trial: Trial, run: u64, report: &mut Report) -> Failure {
         print_error(&format!("Run {run} fails. Shrinking it; Ctrl-C shows it as it is."));
         let began = Instant::now();
-        let ends = SHRINK_MS_MAX.map(|ms| move || ms_since(began) >= ms || (stage.is_stopped)());
+        let has_timed_out = &AtomicBool::new(false);
+        let ends = SHRINK_ENDS_PERCENT.map(|percent| {
+            let end_ms = self.assignment.shrink_limit_ms.saturating_mul(percent) / 100;
+            move || {
+                let is_late = ms_since(began) >= end_ms;
+                has_timed_out.fetch_or(is_late, Ordering::Relaxed);
+                is_late || (stage.is_stopped)()
+            }
+        });
         let trial = shrink::shrunk(ends.each_ref().map(|is_stopped| Stage { is_stopped, ..stage }), trial);
+        if has_timed_out.load(Ordering::Relaxed) {
+            print_error(
+                "Shrinking has run out of time. A longer --shrink-limit, with --fresh, may give a shorter run.",
+            );
+        }
         report.real_ms.shrink += ms_since(began);
         self.failure(trial)
     }

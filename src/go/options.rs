@@ -32,6 +32,9 @@ pub struct Go {
     /// Stop the search of each lab once this many runs are done
     #[arg(long, value_name = "N")]
     pub(crate) runs: Option<NonZeroU64>,
+    /// Shrink each failure for at most this long
+    #[arg(long = "shrink-limit", value_name = "TIME", value_parser = duration_ms, default_value = "45s")]
+    pub(crate) shrink_limit_ms: u64,
     /// Another seed gives other runs
     #[arg(long, value_name = "N", value_parser = seed, default_value_t = DEFAULT_SEED, allow_negative_numbers = true)]
     pub(crate) seed: u64,

@@ -20,6 +20,8 @@ const LONG_LINES: usize = 16;
 /// The numbers of last moves that are tried alone, each with this many seeds.
 const ENDING_LENS: [usize; 3] = [8, 14, 24];
 const ENDING_SEEDS: u64 = 8;
+/// The number of seeds that are tried with the course's snapshot interval.
+const INTERVAL_SEEDS: u64 = 8;
 /// With other settings a failure may come this much later. A deadline is noticed only at a step, which a node takes
 /// every 2 s at least.
 const SLACK_MS: u64 = 2_500;
@@ -101,7 +103,7 @@ pub fn shrunk(stages: [Stage<'_>; 3], failing: Trial) -> Trial {
     shrinker.stage = stages[1];
     shrinker.frames_left = SCRIPT_FRAMES_MAX;
     // The first try keeps the seed.
-    for attempt in 0..ENDING_SEEDS {
+    for attempt in 0..INTERVAL_SEEDS {
         shrinker.try_plan(attempt.min(1), use_snapshot_interval_of_course);
     }
     shrinker.frames_left = SCRIPT_FRAMES_MAX;

@@ -60,6 +60,15 @@ test('a race needs an interleaving, and says so', () => {
   assert.deepEqual([failure.faults, failure.needsHarsh], [['goroutine interleavings'], false]);
 });
 
+test('shrinking says when its time is up, and the failure is reported as it is', () => {
+  const [hurried, whole] = ['0s', '1h'].map((limit) => check(student(UNORDERED), ...SEARCH, '--shrink-limit', limit));
+  assert.match(hurried.stderr, /Shrinking has run out of time/);
+  assert.doesNotMatch(whole.stderr, /out of time/);
+  assert.deepEqual([hurried.status, hurried.failure.property], [1, whole.failure.property]);
+  assert.equal(hurried.failure.explanation.frame, hurried.failure.frame);
+  assert.ok(hurried.failure.script.length > whole.failure.script.length, hurried.failure.script);
+});
+
 test('only --harsh delays a request', () => {
   const folder = student(
     ['type CopyArgs struct {', 'type CopyArgs struct { Sent time.Time;'],

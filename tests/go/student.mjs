@@ -56,7 +56,13 @@ export const inHandler = (code) => [PRINT, `${PRINT}; ${code}`];
 export const importing = (name) => ['"time"\n', `"time"; ${name.includes('"') ? name : `"${name}"`}\n`];
 export const UNORDERED = ['applyCh <- message', 'go func() { applyCh <- message }()'];
 
-export const lab = (args, options) => spawnSync(PROGRAM, args, { encoding: 'utf8', env: ENV, ...options });
+/** Lets shrinking finish, so that its result does not depend on the machine's speed. */
+export const UNHURRIED = ['--shrink-limit', '1h'];
+
+export function lab(args, options) {
+  const limit = args[0] === 'go' && !args.includes('--shrink-limit') ? UNHURRIED : [];
+  return spawnSync(PROGRAM, [...args, ...limit], { encoding: 'utf8', env: ENV, ...options });
+}
 
 /** The report of `go --json`, with the exit status and the standard error. */
 export function check(folder, ...args) {

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { NO_GO, ensureGo } from '../../xtask/test/go.mjs';
 import { fullTest } from '../../xtask/test/tier.mjs';
-import { ENV, PROGRAM, UNORDERED, student } from '../go/student.mjs';
+import { ENV, PROGRAM, UNHURRIED, UNORDERED, student } from '../go/student.mjs';
 import { MANIFEST, NPX, call, createFolder, publishedProject, succeed, withoutRust } from '../install/projects.mjs';
 
 /** Installs as docs/install.md tells a student to. Returns the program. */
@@ -43,7 +43,8 @@ fullTest('go finds the same after a global install as natively, on two threads',
   for (const [status, cwd] of [student(), student(UNORDERED)].entries()) {
     const reports = [];
     for (const program of [PROGRAM, installed]) {
-      const result = await call([program, 'go', '--json', '--fresh', '--runs', '16', '--threads', '2'], { cwd, env });
+      const search = ['--fresh', '--runs', '16', '--threads', '2', ...UNHURRIED];
+      const result = await call([program, 'go', '--json', ...search], { cwd, env });
       assert.equal(result.status, status, result.stderr);
       reports.push({ ...JSON.parse(result.stdout.replaceAll(/failure-\d+/g, '')), realMs: null });
     }
