@@ -139,7 +139,7 @@ impl Go {
             return None;
         }
         let Ok(built) = toolchain.build(self, true) else {
-            report.skipped.push(Skipped::part(Part::Kv, "it cannot be built, and --part kv says why"));
+            report.skipped.push(Skipped::part(Part::Kv, "the lab cannot compile or follow it, and --part kv says why"));
             return None;
         };
         if let Some(why) = built.missing.get(&Part::Kv) {

@@ -240,8 +240,12 @@ fn limit_error(failure: &Failure, folder: &Path, warnings: &[String]) -> String 
 fn unchecked_error(runs: u64, scope: Scope) -> String {
     let why = match runs {
         0 => "the time was up. Give it a longer --time-limit",
-        _ if scope.has_service() => "the nodes sent without pause. Look for a loop that calls without waiting",
-        _ => "no leader accepted a command, or the servers sent without pause. Check Start, or try --part elections",
+        _ if scope.has_service() => {
+            "each had too many steps, or too many requests of unknown outcome. Look for a loop that calls without waiting, or that gives up too often"
+        }
+        _ => {
+            "in each, no leader accepted a command, or there were too many steps. Check Start, or try --part elections"
+        }
     };
     format!("No run was checked to its end: {why}.")
 }

@@ -17,7 +17,7 @@ const FILL_PERIOD: u64 = 100;
 /// For each of three clerks. Together they go well beyond the Raft state that the course allows.
 const FILL_COUNT: u64 = 70;
 /// The adapter's shortest, which needs a network without jitter.
-pub const QUICK_TIMEOUT_MS: u64 = 20;
+const QUICK_TIMEOUT_MS: u64 = 20;
 /// The kinds of endings that the follow-ups of a hint take in turn.
 pub const ENDINGS: u64 = 4;
 

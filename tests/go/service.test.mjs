@@ -266,7 +266,7 @@ for (const [name, pattern, edits] of [
 test('a service that does not compile leaves Raft to be checked, and is in the last line', () => {
   const { status, stdout } = lab(['go', write(serviceFiles({ server: [[APPEND, 'nothing++']] })), '--runs', '1']);
   assert.equal(status, 0);
-  assert.match(stdout, /\nNot checked: kv \(it cannot be built, and --part kv says why\)\.\n$/);
+  assert.match(stdout, /\nNot checked: kv \(the lab cannot compile or follow it, and --part kv says why\)\.\n$/);
 });
 
 // This comes last, as the tests above find the failures.
