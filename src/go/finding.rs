@@ -21,6 +21,9 @@ const AT_FAILURE_MAX: usize = 3;
 /// The condition that has led to a line is usually above it.
 const LINES_BEFORE: usize = 6;
 const LINES_AFTER: usize = 2;
+/// What has led to a wrong answer is spread over the function that gave it, such as a clerk's loop with its count of
+/// tries. So that function is shown from its start, up to this many lines.
+const FUNCTION_LINES_MAX: usize = 40;
 
 /// Whose code a failure is in.
 #[derive(Clone, Copy, PartialEq, Serialize)]
@@ -233,7 +236,11 @@ fn excerpts(
     let mut all: Vec<Excerpt> = Vec::new();
     for (reason, Mention { place, is_caller }) in wanted {
         if all.len() < EXCERPTS_MAX && all.iter().all(|known| known.place != place) {
-            let text = sources.excerpt(&place, LINES_BEFORE, LINES_AFTER);
+            let lines_before = match sources.lines_into_function(&place) {
+                Some(lines) if all.is_empty() && violation.property == LINEARIZABLE => lines.min(FUNCTION_LINES_MAX),
+                _ => LINES_BEFORE,
+            };
+            let text = sources.excerpt(&place, lines_before, LINES_AFTER);
             all.push(Excerpt { reason: if is_caller { "a caller" } else { reason }, place, text });
         }
     }

@@ -62,6 +62,12 @@ impl Sources {
         found
     }
 
+    /// How many lines above a place its function begins. `None` if no line above it starts with `func`.
+    pub fn lines_into_function(&self, place: &Place) -> Option<usize> {
+        let above: Vec<&str> = self.files.get(&place.file)?.lines().take(place.line).collect();
+        above.iter().rev().position(|line| line.starts_with("func "))
+    }
+
     /// The numbered lines around a place, with `>` at the place itself.
     pub fn excerpt(&self, place: &Place, lines_before: usize, lines_after: usize) -> String {
         let text = self.files.get(&place.file).map_or("", String::as_str);
@@ -88,7 +94,7 @@ mod tests {
     use super::*;
 
     fn sources() -> Sources {
-        let files = [("util.go", "a\r\n\tb\r\n\t\tc\r\n"), ("kv/util.go", "")];
+        let files = [("util.go", "a\r\n\tb\r\n\t\tc\r\n"), ("kv/util.go", "x\nfunc f() {\n\tfunc () {\n\t\tg()\n")];
         Sources { files: files.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect() }
     }
 
@@ -97,6 +103,12 @@ mod tests {
         let mentions = sources().mentions("x: 1 (kv/util.go:12, called from util.go:3; other.go:4) util.go:");
         let found: Vec<_> = mentions.iter().map(|it| (it.place.to_string(), it.is_caller)).collect();
         assert_eq!(found, [("kv/util.go:12".to_owned(), false), ("util.go:3".to_owned(), true)]);
+    }
+
+    #[test]
+    fn a_function_begins_at_the_top_level() {
+        let lines = [1, 2, 4].map(|line| sources().lines_into_function(&Place { file: "kv/util.go".to_owned(), line }));
+        assert_eq!(lines, [None, Some(0), Some(2)]);
     }
 
     #[test]

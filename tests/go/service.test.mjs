@@ -101,7 +101,7 @@ test('the handbook shows what go prints for the service', () => {
   const chapter = readFileSync(new URL('../../docs/handbook/go.md', import.meta.url), 'utf8');
   const { stdout } = lab(['go', folder, ...SEARCH]);
   // The steps depend on the version of Go.
-  for (const part of [stdout.split('How it happened')[0], /^server.go:.*\n(.+\n){8}/m.exec(stdout)[0]]) {
+  for (const part of [stdout.split('How it happened')[0], /^server.go:.*\n(.+\n){10}/m.exec(stdout)[0]]) {
     assert.ok(chapter.includes(part.trim()), `The handbook should show:\n${stdout}`);
   }
 });
