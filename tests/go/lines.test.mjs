@@ -48,6 +48,25 @@ test('a log that reuses its slots gets no hint for overwriting a spare one', () 
   assert.deepEqual(hintsWith('logLen'), []);
 });
 
+test('a commit index that is one past the committed entries does not make the next one committed', () => {
+  const overwrites = 'rf.log = append(rf.log, Entry{1, 0}); rf.mu.Unlock(); time.Sleep(time.Microsecond); rf.mu.Lock()';
+  const folder = student(
+    ['type Raft struct {', '$& uncommitted int;'],
+    [
+      'rf.log = append(rf.log, Entry{1, command})',
+      `rf.uncommitted = len(rf.log) + 1; ${overwrites}; rf.log[len(rf.log)-1].Command = command`,
+    ],
+  );
+  const { hints } = check(folder, '--field', 'commitIndex=uncommitted');
+  assert.match(hints[0], /removes index 1 from its own log as leader/);
+});
+
+test('a log whose entries are saved gets no hint when only their indices seem to move', () => {
+  const moves = ['reply.Success = true', '$&; rf.lastIncludedIndex++'];
+  const { hints } = check(student(['type Raft struct {', '$& lastIncludedIndex int;'], moves), '--part', 'log');
+  assert.deepEqual(hints, []);
+});
+
 test('the last stall that a failure needs is in its chain', () => {
   const { failure } = check(student(UNORDERED), ...SEARCH);
   const stall = new RegExp(`(stalls a goroutine|overtake one) at ${placeOf(UNORDERED[0])}`);

@@ -20,7 +20,17 @@ type exchange struct {
 	args, reply, method reflect.Value
 }
 
-type durable struct{ term, vote, logVersion int }
+// durable is what Raft has to save before it answers.
+type durable struct {
+	term, vote int
+	entries    []entry
+}
+
+// hasLogOf ignores the entries' indices, which are a guess, and entries that were dropped at the front, as for a snapshot.
+func (saved durable) hasLogOf(now durable) bool {
+	dropped := len(saved.entries) - len(now.entries)
+	return dropped >= 0 && slices.Equal(saved.entries[dropped:], now.entries)
+}
 
 var (
 	handled exchange
@@ -62,7 +72,7 @@ func noteHint(remark, text string) {
 
 func durableNow() durable {
 	logNow()
-	return durable{termField.number(), voteField.number(), logVersion}
+	return durable{termField.number(), voteField.number(), allEntries}
 }
 
 func checkRecovery() {
@@ -146,7 +156,8 @@ func castVote(term, candidate int) {
 func checkRemoval(was, now variables) {
 	switch from := firstDifference(was.log, now.log); {
 	case from > was.log.last() || was.log.first != now.log.first || savedIndex > 0 || len(now.log.entries) == 0 && handled.name == "":
-	case from <= was.commit && !isCommitRelative && was.isLogAligned && now.isLogAligned:
+	// In some solutions, the commit index is that of the first entry that is not committed.
+	case (from < was.commit || from == was.commit && from <= len(applied)) && !isCommitRelative && was.isLogAligned && now.isLogAligned:
 		hint("removes the committed entry at index %d%s", from, logField.at())
 	case was.hasSpareSlots:
 	case was.role == "leader" && now.role == "leader" && now.term == current.Term:
@@ -198,8 +209,11 @@ func (x exchange) check(was, now variables) {
 	if term >= 0 && term < was.term {
 		hint("accepts %s of term %d in term %d%s", x.name, term, was.term, x.at())
 	}
-	if d := durableNow(); solution.Persists && (grants && d != atLastSave || d.logVersion != atLastSave.logVersion) {
-		if d.logVersion != atLastSave.logVersion && logField.at() != "" {
+	d := durableNow()
+	isLogSaved := atLastSave.hasLogOf(d)
+	isVoteSaved := d.term == atLastSave.term && d.vote == atLastSave.vote
+	if solution.Persists && (!isLogSaved || grants && !isVoteSaved) {
+		if !isLogSaved && logField.at() != "" {
 			hint("answers %s before it has saved a change of its log%s", x.name, logField.at())
 		} else {
 			hint("answers %s before its state is saved%s", x.name, x.at())
