@@ -21,8 +21,8 @@ const AT_FAILURE_MAX: usize = 3;
 /// The condition that has led to a line is usually above it.
 const LINES_BEFORE: usize = 6;
 const LINES_AFTER: usize = 2;
-/// What has led to a wrong answer is spread over the function that gave it, such as a clerk's loop with its count of
-/// tries. So that function is shown from its start, up to this many lines.
+/// What has led to a wrong answer, or has kept the service from its call of Snapshot, is spread over that function, such
+/// as a clerk's loop with its count of tries. So it is shown from its start, up to this many lines.
 const FUNCTION_LINES_MAX: usize = 40;
 
 /// Whose code a failure is in.
@@ -230,19 +230,26 @@ fn excerpts(
     }
     if wanted.is_empty() && !violation.is_liveness {
         let mut lines = explanation.iter().flat_map(|it| it.chain.iter().rev());
-        let last = lines.find_map(|line| sources.mentions(&line.text).pop());
+        let last = lines.find_map(|line| deciding_mention(sources, &line.text));
         wanted.extend(last.map(|mention| ("from the last step with a line", mention)));
     }
     let mut all: Vec<Excerpt> = Vec::new();
     for (reason, Mention { place, is_caller }) in wanted {
         if all.len() < EXCERPTS_MAX && all.iter().all(|known| known.place != place) {
-            let lines_before = match sources.lines_into_function(&place) {
-                Some(lines) if all.is_empty() && violation.property == LINEARIZABLE => lines.min(FUNCTION_LINES_MAX),
-                _ => LINES_BEFORE,
+            let needs_function = all.is_empty() && [LINEARIZABLE, "compacted"].contains(&violation.property);
+            let text = match sources.lines_into_function(&place) {
+                // The place stands for a whole function, so the lines above it belong to another.
+                Some(0) => sources.excerpt(&place, 0, LINES_BEFORE + LINES_AFTER),
+                Some(lines) if needs_function => sources.excerpt(&place, lines.min(FUNCTION_LINES_MAX), LINES_AFTER),
+                _ => sources.excerpt(&place, LINES_BEFORE, LINES_AFTER),
             };
-            let text = sources.excerpt(&place, lines_before, LINES_AFTER);
             all.push(Excerpt { reason: if is_caller { "a caller" } else { reason }, place, text });
         }
     }
     all
+}
+
+/// The last place of a sentence. A statement goes before the head of a function, which says less.
+fn deciding_mention(sources: &Sources, text: &str) -> Option<Mention> {
+    sources.mentions(text).into_iter().max_by_key(|mention| sources.lines_into_function(&mention.place) != Some(0))
 }
