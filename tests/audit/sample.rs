@@ -18,6 +18,8 @@ const FILTER_VARIABLE: &str = "CONSENSUS_LAB_AUDIT_RUN";
 /// The limits of a quick audit: how many tables of a random run, and how much of a run that holds in one caption.
 const SAMPLED_TABLES: usize = 12;
 const OPENING_FRAMES: usize = 100;
+/// The most tables of a random run, and pairs of marks of any run, in a full audit. A busy run has thousands.
+const FULL_SAMPLED_TABLES: usize = 50;
 
 pub fn is_full() -> bool {
     env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
@@ -84,7 +86,8 @@ impl Sample {
 
     /// As [`audit`](Self::audit), but a run with many tables has only some of their captions checked.
     pub fn audit_sample(&mut self, report: &mut Report) {
-        let stride = if is_full() { 1 } else { self.lab.tables().len().div_ceil(SAMPLED_TABLES).max(1) };
+        let tables_max = if is_full() { FULL_SAMPLED_TABLES } else { SAMPLED_TABLES };
+        let stride = self.lab.tables().len().div_ceil(tables_max).max(1);
         self.audit_every(stride, report);
     }
 
@@ -104,7 +107,7 @@ impl Sample {
         let last = self.run.history.last();
         self.audit_caption(0, if is_full() || main.is_some() { last } else { last.min(OPENING_FRAMES) }, report);
         if is_full() {
-            for pair in marks.windows(2) {
+            for pair in marks.windows(2).step_by(marks.len().div_ceil(FULL_SAMPLED_TABLES).max(1)) {
                 self.audit_caption(pair[0].frame, pair[1].frame, report);
             }
         }

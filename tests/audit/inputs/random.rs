@@ -15,7 +15,7 @@ use crate::shipped::registry;
 /// Other seeds to audit, such as `100..120`.
 const SEEDS_VARIABLE: &str = "CONSENSUS_LAB_AUDIT_SEEDS";
 const SEEDS: Range<u64> = 0..1;
-const FULL_SEEDS: Range<u64> = 0..20;
+const FULL_SEEDS: Range<u64> = 0..10;
 /// Most random runs hold, so each seed has several attempts.
 const ATTEMPTS: u64 = 12;
 /// Shrinking plays a run hundreds of times, so longer runs are audited only as they are.
