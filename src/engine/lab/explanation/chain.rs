@@ -42,7 +42,7 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<
         repeated: if has_cause { None } else { liveness::repeated(past, failure, turn) },
         needed_faults: indices(&findings.faults.needed),
         spare_faults: indices(&findings.faults.spare),
-        has_extra_line: extra.is_some(),
+        extra_line_after: extra.as_ref().map(|(after_frame, _)| *after_frame),
     };
     let flow = Dataflow::new(records, failure);
     let mut groups = select::choose(&flow, &known);

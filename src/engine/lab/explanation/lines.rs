@@ -1,4 +1,4 @@
-//! Groups chosen steps into lines. Steps share a line only if no other chosen step, fault or repair lies between them.
+//! Groups chosen steps into lines. Steps share a line only if no other line, fault or repair lies between them.
 
 use super::record::{Kind, Record};
 use crate::world::Action;
@@ -13,12 +13,14 @@ const OUTSIDE_MAX: usize = 6;
 /// The indices of the records that share a line, in order.
 pub(super) type Group = Vec<usize>;
 
-/// `chosen` are sorted indices of records.
-pub(super) fn group(records: &[Record], chosen: &[usize]) -> Vec<Group> {
+/// `chosen` are sorted indices of records. `extra_line_after` is the frame after which a line stands that is no step.
+pub(super) fn group(records: &[Record], chosen: &[usize], extra_line_after: Option<usize>) -> Vec<Group> {
+    let follows_extra_line = |index: usize| extra_line_after.is_some_and(|frame| records[index].frame > frame);
     let mut groups: Vec<Group> = Vec::new();
     for &index in chosen {
+        let is_on_same_side = |group: &Group| follows_extra_line(group[0]) == follows_extra_line(index);
         match groups.last_mut() {
-            Some(group) if continues(records, group, index) => group.push(index),
+            Some(group) if is_on_same_side(group) && continues(records, group, index) => group.push(index),
             _ => groups.push(vec![index]),
         }
     }

@@ -73,8 +73,8 @@ pub(super) struct Known {
     pub needed_faults: Vec<usize>,
     /// The faults without all of which the run still fails.
     pub spare_faults: Vec<usize>,
-    /// Whether a line goes to something other than a step, besides the failure's own.
-    pub has_extra_line: bool,
+    /// The frame after which a line goes to something other than a step, besides the failure's own.
+    pub extra_line_after: Option<usize>,
 }
 
 /// The lines before the failure's own, in the order of time.
@@ -87,7 +87,8 @@ pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> Vec<Group> {
         records: before,
         cause: known.cause.map(|index| &records[index]),
         chosen: Vec::new(),
-        reserved: 1 + usize::from(known.has_extra_line),
+        reserved: 1 + usize::from(known.extra_line_after.is_some()),
+        extra_line_after: known.extra_line_after,
     };
     // If the witnesses do not all fit, the first stays: it is the other side of the conflict.
     let witnesses = known.witnesses.first().into_iter().chain(known.witnesses.iter().rev());
@@ -102,7 +103,7 @@ pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> Vec<Group> {
     }
     chain.fill(candidates(flow, known));
     chain.add_companions();
-    lines::group(before, &chain.chosen)
+    lines::group(before, &chain.chosen, known.extra_line_after)
 }
 
 /// Whether an action only sets the stage, as a held timer does, with which a script decides who wins an election.
@@ -306,11 +307,12 @@ struct Chain<'a> {
     chosen: Vec<usize>,
     /// The number of lines that are not chosen here.
     reserved: usize,
+    extra_line_after: Option<usize>,
 }
 
 impl Chain<'_> {
     fn lines(&self) -> usize {
-        lines::group(self.records, &self.chosen).len() + self.reserved
+        lines::group(self.records, &self.chosen, self.extra_line_after).len() + self.reserved
     }
 
     /// Adds a step if there is room for it.
