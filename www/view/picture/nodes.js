@@ -29,6 +29,8 @@ const TERM_CHORD = 1.2;
 const TERM_SIZE = { usual: 0.8, least: 0.62 };
 /** A longer role is set smaller. */
 const ROLE_CHARS_MAX = 10;
+/** The font sizes of `.node-role` in cluster.css, in em. */
+const ROLE_SIZE = { usual: 0.88, long: 0.74 };
 /** How many columns may stand in for a role, and the width that they may take, in em. */
 const [SUMMARY_COLUMNS, SUMMARY_WIDTH] = [2, 9.2];
 /** Smaller discs are too small as touch targets; the table has the same menus. */
@@ -63,17 +65,38 @@ export function roleOf({ status, cells }) {
  * What stands in for the role in a plug-in or a custom core that has none: those of the first values that fit.
  * @param {Pick<Row, 'cells'>} row
  * @param {ClusterData['setup']} setup
+ * @param {number} gap - the distance to the next label in its row, in em
  */
-function summaryOf({ cells }, setup) {
+function summaryOf({ cells }, setup, gap) {
   if (!setup?.core || setup.columns.some(({ kind }) => kind === 'role')) return '';
   const parts = setup.columns.flatMap(({ title, kind, isDetail }, index) => {
     if (isDetail || kind === 'term') return [];
     const { text = '', values = [] } = cells[index] ?? {};
-    if (values.length === 0 || text === 'false') return '';
-    return text === 'true' ? title.toLowerCase() : `${title.toLowerCase()} ${text}`;
+    if (values.length === 0 || text === 'false') return { whole: '', brief: '' };
+    const name = title.toLowerCase();
+    return text === 'true' ? { whole: name, brief: name } : { whole: `${name} ${text}`, brief: text };
   });
-  const first = parts.slice(0, SUMMARY_COLUMNS).filter(Boolean);
-  return [first.join(', '), ...first].find((text) => textWidth(text) <= SUMMARY_WIDTH) ?? '';
+  const first = parts.slice(0, SUMMARY_COLUMNS).filter(({ whole }) => whole !== '');
+  const wholes = first.map(({ whole }) => whole);
+  const texts = [wholes.join(', '), ...wholes].filter((text) => textWidth(text) <= SUMMARY_WIDTH);
+  if (texts.length === 0) return '';
+  const fits = (/** @type {string} */ text) =>
+    textWidth(text) * (text.length > ROLE_CHARS_MAX ? ROLE_SIZE.long : ROLE_SIZE.usual) <= gap;
+  return [...texts, ...first.map(({ brief }) => brief)].find(fits) ?? '';
+}
+
+/**
+ * The distance from a node to the nearest one whose label is at the same height, in em.
+ * @param {Layout['places']} places
+ * @param {number} index
+ */
+function labelGap(places, index) {
+  const own = places[index];
+  if (!own) return Infinity;
+  const beside = places.filter(
+    (other) => other !== own && other.isLabelAbove === own.isLabelAbove && Math.abs(other.y - own.y) < ROLE_SIZE.usual,
+  );
+  return Math.min(...beside.map((other) => Math.abs(other.x - own.x)));
 }
 
 /** The colour class of a term; the first colour if there are no terms. @param {number | null} [term] */
@@ -119,7 +142,7 @@ export function drawNodes(list, data, layout, send) {
       const [name, sub] = disc?.children ?? [];
       if (!name || !sub || !badge || !role) return;
       const { word: roleWord, tone } = roleOf(row);
-      const word = roleWord || summaryOf(row, setup);
+      const word = roleWord || summaryOf(row, setup, labelGap(layout.places, index));
       const number = Number(row.cells[termAt]?.values[0]);
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
