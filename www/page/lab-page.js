@@ -223,7 +223,9 @@ const autosave = createAutosave({
 const past = autosave.past();
 shown().past = past;
 if (shown().hidden) void openFirstGuide();
-if (location.hash === '' && past === null && !query.core && !shown().src) void guideFirstSteps(guided);
+// The tour would write its address, and the next reload would then open it in place of the user's script.
+const isNewVisit = location.hash === '' && past === null && !restoredDraft?.isShown;
+if (isNewVisit && !query.core && !shown().src) void guideFirstSteps(guided);
 
 /** Opens the tour or mission that the page's address names, unless a reload continues the tab's own run. */
 async function openFirstGuide() {
@@ -409,7 +411,10 @@ async function openFile(text, name) {
     else stopAtFailure(shown());
   }
   // The next keys are for the run, and not for an editor that is open beside it.
-  /** @type {HTMLElement | null} */ (document.activeElement)?.blur();
+  let focused = document.activeElement;
+  // In Firefox, blurring a shadow host leaves the focus inside it.
+  while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
+  /** @type {HTMLElement | null} */ (focused)?.blur();
 }
 
 /** @param {import('../element.js').ConsensusLab} element */
