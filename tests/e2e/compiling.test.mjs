@@ -73,5 +73,6 @@ eachBrowser(
     build.fail();
     await until(page, () => document.querySelector('#compiling')?.textContent?.includes('could not be built'));
   },
-  { allowed: [STATUS, /500/] },
+  // Firefox reports the error page as a module of the wrong type.
+  { allowed: [STATUS, /500/, /editor\/core\.js” was blocked because of a disallowed MIME type/] },
 );

@@ -57,7 +57,10 @@ eachBrowser.short('five errors are shown at once, and each has a one-click fix',
   await assertAccessible(page);
   for (let left = 5; left > 0; left -= 1) {
     await problems(page, left);
-    await page.locator('#problems li button:nth-of-type(2)').click();
+    const fix = '#problems li button:nth-of-type(2)';
+    // Firefox's driver does not scroll to a button that its panel hides, as long as that lies within the window.
+    await page.$eval(fix, (button) => button.scrollIntoView({ block: 'center' }));
+    await page.locator(fix).click();
   }
   await problems(page, 0);
   await chord(page, 'Control', 'Enter');
