@@ -283,7 +283,8 @@ async function showRun() {
   checking.fill();
   // An old link has the story with other nodes than the card names.
   const story = scenarios.find((one) => one.id === STORY)?.text ?? '';
-  if (id === STORY && nodesOf(setup.script).join() === nodesOf(story).join()) void guideFirstSteps(guided);
+  const isStory = id === STORY && nodesOf(setup.script).join() === nodesOf(story).join();
+  if (isStory && draft === null) void guideFirstSteps(guided);
 }
 
 /** Adds the tours and missions to the picker. */
