@@ -12,6 +12,8 @@ use serde::{Deserialize, Serialize};
 pub const SOURCES: &str = "sources.json";
 /// What the adapter writes between a place in a helper and that of its caller.
 const CALLED_FROM: &str = ", called from ";
+/// An excerpt ends a longer line, such as one with embedded data, with an ellipsis.
+const LINE_CHARS_MAX: usize = 240;
 
 #[derive(Deserialize)]
 pub struct Sources {
@@ -83,6 +85,10 @@ impl Sources {
         for (number, line) in &lines {
             let sign = if *number == place.line { '>' } else { ' ' };
             let code = line.get(indent.unwrap_or(0)..).unwrap_or_default();
+            let code = match code.char_indices().nth(LINE_CHARS_MAX) {
+                Some((end, _)) => format!("{}…", &code[..end]),
+                None => code.to_owned(),
+            };
             _ = writeln!(excerpt, "{}", format!("  {sign} {number:>4}  {code}").trim_end());
         }
         excerpt
@@ -109,6 +115,13 @@ mod tests {
     fn a_function_begins_at_the_top_level() {
         let lines = [1, 2, 4].map(|line| sources().lines_into_function(&Place { file: "kv/util.go".to_owned(), line }));
         assert_eq!(lines, [None, Some(0), Some(2)]);
+    }
+
+    #[test]
+    fn an_excerpt_shortens_a_long_line_visibly() {
+        let sources = Sources { files: [("data.go".to_owned(), "é".repeat(LINE_CHARS_MAX + 1))].into() };
+        let excerpt = sources.excerpt(&Place { file: "data.go".to_owned(), line: 1 }, 0, 0);
+        assert_eq!(excerpt, format!("  >    1  {}…\n", "é".repeat(LINE_CHARS_MAX)));
     }
 
     #[test]
