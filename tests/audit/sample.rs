@@ -18,7 +18,7 @@ const FILTER_VARIABLE: &str = "CONSENSUS_LAB_AUDIT_RUN";
 /// The limits of a quick audit: how many tables of a random run, and how much of a run that holds in one caption.
 const SAMPLED_TABLES: usize = 12;
 const OPENING_FRAMES: usize = 100;
-/// The most tables of a random run, and pairs of marks of any run, in a full audit. A busy run has thousands.
+/// The most tables of a random run, and pairs of marks of any run, in a full audit.
 const FULL_SAMPLED_TABLES: usize = 50;
 
 pub fn is_full() -> bool {
