@@ -9,7 +9,7 @@ use consensus_lab_host::args::DEFAULT_SEED;
 use serde::Serialize;
 
 use crate::faults::Faults;
-use crate::play::{Answered, Hint, LINEARIZABLE, Record, Signature, Stage, Violation};
+use crate::play::{Answered, COMPACTED, Hint, LINEARIZABLE, Record, Signature, Stage, Violation};
 use crate::saved::{Failure, MODULE, SCRIPT};
 use crate::sources::{Mention, Place, SOURCES, Sources};
 use crate::{Environment, page};
@@ -180,10 +180,10 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
     let unknown = |why: &str| (Culprit::Unknown, format!("Raft or the service may be at fault: {why}."));
     match property {
         "no_mutual_wait" => unknown("Raft keeps its lock, and the service takes nothing from the apply channel"),
-        "compacted" if !record.has_snapshot && stage.built.unsupported.snapshot_indices.is_none() => {
+        COMPACTED if !record.has_snapshot && stage.built.unsupported.snapshot_indices.is_none() => {
             (Culprit::Service, "The service is at fault: it has given Raft no snapshot.".to_owned())
         }
-        "compacted" => unknown("the service has to call Snapshot, and Raft to shorten its log"),
+        COMPACTED => unknown("the service has to call Snapshot, and Raft to shorten its log"),
         "no_panic" | "snapshots_agree" | "applied_in_order" | "progress" if record.has_misuse => {
             unknown("this is one of Raft's checks, but the service has called Snapshot wrongly")
         }
@@ -236,7 +236,7 @@ fn excerpts(
     let mut all: Vec<Excerpt> = Vec::new();
     for (reason, Mention { place, is_caller }) in wanted {
         if all.len() < EXCERPTS_MAX && all.iter().all(|known| known.place != place) {
-            let needs_function = all.is_empty() && [LINEARIZABLE, "compacted"].contains(&violation.property);
+            let needs_function = all.is_empty() && [LINEARIZABLE, COMPACTED].contains(&violation.property);
             let text = match sources.lines_into_function(&place) {
                 // The place stands for a whole function, so the lines above it belong to another.
                 Some(0) => sources.excerpt(&place, 0, LINES_BEFORE + LINES_AFTER),

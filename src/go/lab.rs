@@ -192,7 +192,8 @@ impl<'a> Lab<'a> {
         let trial = shrink::shrunk(ends.each_ref().map(|is_stopped| Stage { is_stopped, ..stage }), trial);
         if has_timed_out.load(Ordering::Relaxed) {
             print_error(
-                "Shrinking has run out of time. A longer --shrink-limit, with --fresh, may give a shorter run.",
+                "A step of shrinking has used up its share of --shrink-limit. \
+                 A longer limit, with --fresh, may give a shorter run.",
             );
         }
         report.real_ms.shrink += ms_since(began);

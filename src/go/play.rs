@@ -17,6 +17,7 @@ use crate::toolchain::Built;
 /// The invariant that fails if the lab cannot go on. That is no finding about Raft.
 pub const LAB_LIMIT: &str = "plugin_runs";
 pub const LINEARIZABLE: &str = "linearizable";
+pub const COMPACTED: &str = "compacted";
 /// A longer run is given up. A saved run could not hold much more.
 const FRAMES_MAX: u64 = 80_000;
 /// By then all nodes have started. A script cannot end before that.

@@ -62,8 +62,8 @@ test('a race needs an interleaving, and says so', () => {
 
 test('shrinking says when its time is up, and the failure is reported as it is', () => {
   const [hurried, whole] = ['0s', '1h'].map((limit) => check(student(UNORDERED), ...SEARCH, '--shrink-limit', limit));
-  assert.match(hurried.stderr, /Shrinking has run out of time/);
-  assert.doesNotMatch(whole.stderr, /out of time/);
+  assert.match(hurried.stderr, /A step of shrinking has used up its share of --shrink-limit/);
+  assert.doesNotMatch(whole.stderr, /--shrink-limit/);
   assert.deepEqual([hurried.status, hurried.failure.property], [1, whole.failure.property]);
   assert.equal(hurried.failure.explanation.frame, hurried.failure.frame);
   assert.ok(hurried.failure.script.length > whole.failure.script.length, hurried.failure.script);

@@ -65,9 +65,10 @@ export function roleOf({ status, cells }) {
  * What stands in for the role in a plug-in or a custom core that has none: those of the first values that fit.
  * @param {Pick<Row, 'cells'>} row
  * @param {ClusterData['setup']} setup
- * @param {number} gap - the distance to the next label in its row, in em
+ * @param {Layout['places']} places
+ * @param {number} place - the node's index in `places`
  */
-function summaryOf({ cells }, setup, gap) {
+function summaryOf({ cells }, setup, places, place) {
   if (!setup?.core || setup.columns.some(({ kind }) => kind === 'role')) return '';
   const parts = setup.columns.flatMap(({ title, kind, isDetail }, index) => {
     if (isDetail || kind === 'term') return [];
@@ -80,6 +81,7 @@ function summaryOf({ cells }, setup, gap) {
   const wholes = first.map(({ whole }) => whole);
   const texts = [wholes.join(', '), ...wholes].filter((text) => textWidth(text) <= SUMMARY_WIDTH);
   if (texts.length === 0) return '';
+  const gap = labelGap(places, place);
   const fits = (/** @type {string} */ text) =>
     textWidth(text) * (text.length > ROLE_CHARS_MAX ? ROLE_SIZE.long : ROLE_SIZE.usual) <= gap;
   return [...texts, ...first.map(({ brief }) => brief)].find(fits) ?? '';
@@ -142,7 +144,7 @@ export function drawNodes(list, data, layout, send) {
       const [name, sub] = disc?.children ?? [];
       if (!name || !sub || !badge || !role) return;
       const { word: roleWord, tone } = roleOf(row);
-      const word = roleWord || summaryOf(row, setup, labelGap(layout.places, index));
+      const word = roleWord || summaryOf(row, setup, layout.places, index);
       const number = Number(row.cells[termAt]?.values[0]);
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
