@@ -10,7 +10,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { spawn } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
-import { targetFolder } from '../build/index.mjs';
+import { commandLine } from '../build/cargo.mjs';
 import { ROOT, Stop, announced, command, must, run, say } from '../shell.mjs';
 
 const JOBS = path.join(ROOT, 'docs', 'jobs');
@@ -181,11 +181,10 @@ async function killed(folder, env, whole) {
 
 /** Creates a folder for PATH that contains `consensus-lab`. @param {string} folder */
 async function programFolder(folder) {
-  const given = process.env['PROGRAM'];
-  if (!given) await must('Building the command line', 'cargo', ['build', '--release', '--features', 'cli']);
+  const program = process.env['PROGRAM'] || (await commandLine());
   const bin = path.join(folder, 'bin');
   mkdirSync(bin);
-  symlinkSync(given ?? path.join(await targetFolder(), 'release', 'consensus-lab'), path.join(bin, 'consensus-lab'));
+  symlinkSync(program, path.join(bin, 'consensus-lab'));
   return bin;
 }
 
