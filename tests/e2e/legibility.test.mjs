@@ -10,7 +10,12 @@ const LAPTOP = { width: 1366, height: 700 };
 const PHONE = { width: 390, height: 800 };
 /** So many runs share a page and a test's timeout. */
 const RUNS_PER_TEST = 25;
-const SAMPLE = ['raft/fig-8', 'pocket/p-31a-eight-all', 'counterexamples/vr/keep_log.txt'];
+const SAMPLE = [
+  'raft/fig-8',
+  'pocket/p-07c-at-the-writer',
+  'pocket/p-31a-eight-all',
+  'counterexamples/vr/keep_log.txt',
+];
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const FAILURES = [

@@ -167,17 +167,20 @@ function draw(host, state) {
   const { table, data, survey } = state;
   const { setup, frame, isCompact = false } = data;
   const hostWidth = state.hostWidth || (isCompact ? DEFAULT_WIDTH.compact : DEFAULT_WIDTH.usual);
-  const measured = new Set([...data.columns, ...state.slots.map(({ index }) => index)]);
+  const everyColumn = [...setup.columns.keys()];
+  const shown = new Set([...data.columns, ...state.slots.map(({ index }) => index)]);
+  const measured = isCompact || !state.layout ? everyColumn : [...shown];
   const sampled = isCompact ? (data.samples?.() ?? []).flatMap(({ rows }) => rows) : [];
-  observe(
-    survey,
-    setup,
-    [...sampled, ...frame.rows],
-    isCompact || !state.layout ? [...setup.columns.keys()] : [...measured],
-  );
+  observe(survey, setup, [...sampled, ...frame.rows], measured);
   const failed = frame.rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
   const planned = sampled.length > 0 ? [...sampled, ...failed] : frame.rows;
-  const { nameWidth, slots } = planColumns(setup, survey, data, planned, hostWidth);
+  let plan = planColumns(setup, survey, data, planned, hostWidth);
+  // A column that a failure or an explanation brings in has not been measured in this frame.
+  if (plan.slots.some(({ index }) => index !== TIMER && !measured.includes(index))) {
+    observe(survey, setup, frame.rows, everyColumn);
+    plan = planColumns(setup, survey, data, planned, hostWidth);
+  }
+  const { nameWidth, slots } = plan;
   const layout = JSON.stringify([nameWidth, slots, survey.names, isCompact, data.isNarrow]);
   if (layout !== state.layout) {
     Object.assign(state, { layout, slots, labels: chipLabels(survey.names), drawn: new WeakMap() });
