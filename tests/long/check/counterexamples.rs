@@ -92,6 +92,7 @@ fn each_scenario_fails_as_its_row_says() {
 
 #[test]
 fn quick_counterexamples_are_found_and_proved_again() {
+    let mut stale = Vec::new();
     // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
     for (module, rows) in tables().into_iter().filter(|(module, _)| protocol::KEYS.contains(&module.protocol)) {
         for Row { rule, found, .. } in &rows {
@@ -110,9 +111,14 @@ fn quick_counterexamples_are_found_and_proved_again() {
                     && (!is_proved || known.ending == Ending::Shortest)
             };
             while !search.advance() && !is_as_listed(search.known()) {}
-            assert!(is_as_listed(search.known()), "{} without {rule}: {:?}", module.protocol, search.known());
+            let SearchStatus { found, ending, .. } = search.known();
+            if !is_as_listed(search.known()) {
+                let steps = found.map(|found| found.lines.len());
+                stale.push(format!("{} without {rule}: {steps:?} steps, {ending:?}; listed: {lines}", module.protocol));
+            }
         }
     }
+    assert!(stale.is_empty(), "the search no longer gives these rows:\n{}", stale.join("\n"));
 }
 
 /// Without those start states, each of these takes more than a hundred slices.
