@@ -128,7 +128,8 @@ fn no_strategy_leaves_a_random_declaration() {
         let mut json = declared.json.clone();
         json["workload"]["excludedProperties"] = others.filter(|id| !declared.invariants.contains(id)).collect();
         let swarm = out(&command("declared", &spy(&json), "swarm --protocol spy --transport direct --seeds 4"));
-        assert!(swarm.ends_with("# 4 passed, 0 failed\n"), "{json}: {swarm}");
+        // If all faults are excluded, the line goes on to say that not everything was tested.
+        assert!(swarm.lines().last().is_some_and(|last| last.starts_with("# 4 passed, 0 failed")), "{json}: {swarm}");
     }
     assert!(counterexamples >= 8, "only {counterexamples} counterexamples were inspected");
 }

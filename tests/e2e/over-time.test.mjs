@@ -63,7 +63,7 @@ eachBrowser('a long run builds only the tables in view, and fits a phone', async
   assert.match(await textOf(page, '.table-range'), /^Table \d+ of \d\d$/);
   const cards = await textsOf(page, '.moment');
   assert.ok(cards.length <= 4, `${cards.length} cards are built`);
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
+  assert.equal(await page.$eval('html', (root) => root.scrollWidth - root.clientWidth), 0);
 });
 
 eachBrowser('all tables of a run have the same columns', async ({ open }) => {

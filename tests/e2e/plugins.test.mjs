@@ -382,6 +382,9 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   await until(page, ({ shadowRoot }) =>
     shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
   );
+  // The failure's explanation takes the tools' place.
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
+  await press(page, '[data-tool="faults"]');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));
