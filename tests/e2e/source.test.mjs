@@ -83,7 +83,7 @@ eachBrowser('on a phone, a place of the chain scrolls to its line', async ({ ope
     const page = await openFailure(open, url, { width: 360, height: 740 });
     await press(page, placeIn('.causes', 90));
     await untilLine(page, 'kv/store.go:90');
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+    assert.equal(await page.$eval('html', (root) => root.scrollWidth - root.clientWidth), 0);
   });
 });
 
