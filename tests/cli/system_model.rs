@@ -129,7 +129,8 @@ fn no_strategy_leaves_a_random_declaration() {
         json["workload"]["excludedProperties"] = others.filter(|id| !declared.invariants.contains(id)).collect();
         let swarm = out(&command("declared", &spy(&json), "swarm --protocol spy --transport direct --seeds 4"));
         // If all faults are excluded, the line goes on to say that not everything was tested.
-        assert!(swarm.lines().last().is_some_and(|last| last.starts_with("# 4 passed, 0 failed")), "{json}: {swarm}");
+        let endings = ["# 4 passed, 0 failed\n", "# 4 passed, 0 failed; not everything was tested\n"];
+        assert!(endings.iter().any(|ending| swarm.ends_with(ending)), "{json}: {swarm}");
     }
     assert!(counterexamples >= 8, "only {counterexamples} counterexamples were inspected");
 }
