@@ -54,6 +54,7 @@ eachBrowser.short('a place opens the source beside the table, with the lines of 
 
     await press(page, placeIn('.causes', 40));
     await untilLine(page, 'server.go:40');
+    await until(page, ({ shadowRoot }) => shadowRoot?.activeElement?.matches('.source-code'));
     assert.match(await ask(page, ({ lab }) => lab?.frame().sentence), /s0 writes/);
     assert.deepEqual(await textsOf(page, '.is-caller .source-note'), ['The caller of kv/store.go:90']);
     await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-caller button')?.focus());
@@ -75,6 +76,24 @@ eachBrowser.short('a place opens the source beside the table, with the lines of 
     await press(page, placeIn('.moment', 90));
     await untilLine(page, 'kv/store.go:90');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current] [data-line="90"]'));
+  });
+});
+
+eachBrowser('the source does not take the focus from a user who has moved on', async ({ open }) => {
+  await withServed('clerks', SOURCES, async (url) => {
+    const page = await openFailure(open, url);
+    await untilLine(page, 'client.go:7');
+    await ask(page, async ({ shadowRoot }) => {
+      const lines = shadowRoot.querySelector('.source-code');
+      const redrawn = new Promise((done) =>
+        new MutationObserver(done).observe(lines, { subtree: true, attributes: true }),
+      );
+      shadowRoot.querySelector('.story .caption .source-place').click();
+      await redrawn;
+      shadowRoot.querySelector('.source-head button').focus();
+      for (let turn = 0; turn < 2; turn += 1) await new Promise(requestAnimationFrame);
+    });
+    assert.equal(await focused(page), 'button: Close the source');
   });
 });
 

@@ -127,9 +127,18 @@ function createView(first, files, sheet) {
   };
 }
 
-/** Moves the focus to the code. In a narrow frame it may be out of view. @param {HTMLElement} host @param {boolean} isWide */
+/**
+ * Moves the focus to the code with the next frame, unless the user has moved it by then. In a narrow frame the code may
+ * be out of view.
+ * @param {HTMLElement} host
+ * @param {boolean} isWide
+ */
 function reveal(host, isWide) {
+  const root = /** @type {ShadowRoot} */ (host.getRootNode());
+  const before = root.activeElement;
   requestAnimationFrame(() => {
+    // A redraw may have removed the element that had the focus.
+    if (root.activeElement !== null && root.activeElement !== before) return;
     /** @type {HTMLElement | null} */ (host.querySelector('.source-code'))?.focus({ preventScroll: true });
     if (!isWide) host.scrollIntoView({ block: 'nearest' });
   });
