@@ -2,7 +2,7 @@
 
 import { Stop, collected, heading, say, seconds } from '../shell.mjs';
 import { prepare } from './needs.mjs';
-import { LANES, PARTS, quickParts } from './parts.mjs';
+import { PARTS, lanes, quickParts } from './parts.mjs';
 import { summary } from './results.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
@@ -27,10 +27,10 @@ export async function main({ values: { quick, long, all }, positionals }) {
 
   const parts = quick ? quickParts(positionals) : chosenParts(positionals, tier);
   const ready = prepare(new Set(Object.values(parts).flatMap(({ needs }) => needs)));
-  const lanes = (quick ? [Object.keys(parts)] : LANES)
-    .map((names) => Object.entries(parts).filter(([name]) => names.includes(name)))
+  const used = (quick ? [Object.keys(parts)] : lanes())
+    .map((names) => names.filter((name) => name in parts))
     .filter((lane) => lane.length > 0);
-  const results = await Promise.all(lanes.map((lane) => runLane(lane, ready, lanes.length > 1)));
+  const results = await Promise.all(used.map((lane) => runLane(lane, parts, ready, used.length > 1)));
 
   heading(`Total (${seconds(began)})`);
   const { text, status } = summary(results.flat(), leftOut(parts, tier));
@@ -75,13 +75,15 @@ function leftOut(parts, tier) {
 }
 
 /**
- * @param {[string, Part][]} lane
+ * @param {string[]} lane  names of `parts`, in order
+ * @param {Record<string, Part>} parts
  * @param {Ready} ready
  * @param {boolean} isShared  another lane prints too, so a part's output is held back until it ends
  */
-async function runLane(lane, ready, isShared) {
+async function runLane(lane, parts, ready, isShared) {
   const results = [];
-  for (const [name, part] of lane) {
+  for (const name of lane) {
+    const part = /** @type {Part} */ (parts[name]);
     await Promise.allSettled(part.needs.map(ready));
     const began = Date.now();
     const work = () => {

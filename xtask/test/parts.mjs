@@ -141,8 +141,17 @@ const PAGE = {
   },
 };
 
+/** In a full run these use one processor at most times, so they run while the other lane is still busy. */
+const MOSTLY_SERIAL = ['libraries', 'hosts', 'package'];
+
 /** The parts of one lane run in order, and the lanes side by side. */
-export const LANES = [Object.keys(NATIVE), Object.keys(PAGE)];
+export function lanes() {
+  const page = Object.keys(PAGE);
+  if (!isFull()) return [Object.keys(NATIVE), page];
+  const others = page.filter((name) => !MOSTLY_SERIAL.includes(name));
+  return [Object.keys(NATIVE), others.toSpliced(others.indexOf('e2e'), 0, ...MOSTLY_SERIAL)];
+}
+
 export const PARTS = { ...NATIVE, ...PAGE };
 
 /** The parts of the edit loop. @param {string[]} crates @returns {Record<string, Part>} */
