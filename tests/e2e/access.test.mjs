@@ -8,6 +8,7 @@ import {
   choose,
   drawn,
   focused,
+  pageOverflow,
   pauseLed,
   playbackOption,
   press,
@@ -322,9 +323,7 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       await setStage(page);
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'logs']) {
         await view(page, tab);
-        const over = await page.evaluate(
-          () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-        );
+        const over = await pageOverflow(page);
         assert.equal(over, 0, tab);
       }
       await view(page, 'state');
@@ -358,9 +357,7 @@ eachBrowser('nothing overflows on any screen with 120 % text and a wide font', a
     for (const prepare of [TEXTS['a wide fallback font'], TEXTS['text of 120 %']]) {
       await prepare?.(page);
       await drawn(page);
-      const over = await page.evaluate(
-        () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-      );
+      const over = await pageOverflow(page);
       assert.equal(over, 0, `${width} × ${height}`);
       const cut = await ask(page, (element) =>
         [...(element.shadowRoot?.querySelectorAll('button, .sentence, .title') ?? [])]

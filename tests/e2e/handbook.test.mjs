@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { addressOf, chapters } from '../../xtask/docs/chapters.mjs';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn } from './lab.mjs';
+import { ask, drawn, pageOverflow } from './lab.mjs';
 
 const BOOK = '/pkg/handbook/';
 const PHONE = { width: 390, height: 800 };
@@ -15,8 +15,6 @@ const before = (page) => page.setJavaScriptEnabled(false);
 
 const follow = (page, selector) => Promise.all([page.waitForNavigation(), page.click(selector)]);
 const heading = (page) => page.$eval('h1', (h1) => h1.textContent);
-const overflow = (page) =>
-  page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
 
 eachBrowser('the handbook’s search is loaded on demand, and finds a section', async ({ open, asked }) => {
   const page = await open(`${BOOK}handbook/troubleshooting.html`);
@@ -70,7 +68,7 @@ eachBrowser.slow(
     for (const { file } of chapters()) {
       const address = url + BOOK + addressOf(file);
       await page.goto(address);
-      assert.equal(await overflow(page), 0, file);
+      assert.equal(await pageOverflow(page), 0, file);
       targets.add(address);
       for (const id of await page.$$eval('[id]', (all) => all.map(({ id }) => id))) targets.add(`${address}#${id}`);
       for (const href of await page.$$eval('a', (all) => all.map(({ href }) => href))) links.add(decodeURI(href));
@@ -97,7 +95,7 @@ eachBrowser.short(
     await page.click('consensus-lab >>> .clock');
     await page.keyboard.press('ArrowRight');
     await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
-    assert.equal(await overflow(page), 0);
+    assert.equal(await pageOverflow(page), 0);
   },
 );
 

@@ -298,6 +298,11 @@ export function focused(page) {
   });
 }
 
+/** By how many pixels the page is wider than the window without its scrollbar. @param {Page} page */
+export function pageOverflow(page) {
+  return page.$eval('html', (root) => root.scrollWidth - root.clientWidth);
+}
+
 /**
  * Drops a file on the lab's page.
  * @param {Page} page

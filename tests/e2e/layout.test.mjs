@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { BUDGETS, SMALL } from './budgets.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
+import { ask, drawn, explore, pageOverflow, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -170,7 +170,7 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
     await page.waitForSelector('#share-menu:popover-open');
     assert.equal(await isInside('#share-menu'), 'inside', `the share menu at ${width} px`);
     await page.keyboard.press('Escape');
-    const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    const over = await pageOverflow(page);
     assert.equal(over, 0, `${width} px`);
   }
   // Its preview starts a separate run, so open it only once; its position depends on CSS alone.
@@ -223,7 +223,7 @@ eachBrowser('a scenario’s verdict does not widen a narrow window', async ({ op
   for (const scenario of ['raft/fig-8', 'raft/r-vote-once', 'itchain/r-terms']) {
     const page = await open(`${PAGE}#${scenario}`, { width: 360, height: 740 });
     await until(page, (element) => element.shadowRoot?.querySelector('.about .claim'));
-    const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    const over = await pageOverflow(page);
     assert.equal(over, 0, scenario);
   }
 });

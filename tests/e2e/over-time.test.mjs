@@ -2,7 +2,20 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, press, resize, settle, textOf, textsOf, tool, until, view } from './lab.mjs';
+import {
+  ask,
+  drawn,
+  explore,
+  pageOverflow,
+  press,
+  resize,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  view,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -63,7 +76,7 @@ eachBrowser('a long run builds only the tables in view, and fits a phone', async
   assert.match(await textOf(page, '.table-range'), /^Table \d+ of \d\d$/);
   const cards = await textsOf(page, '.moment');
   assert.ok(cards.length <= 4, `${cards.length} cards are built`);
-  assert.equal(await page.$eval('html', (root) => root.scrollWidth - root.clientWidth), 0);
+  assert.equal(await pageOverflow(page), 0);
 });
 
 eachBrowser('all tables of a run have the same columns', async ({ open }) => {

@@ -9,7 +9,7 @@ import { commandLine, targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
 import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, openChecker, press, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
+import { ask, choose, drawn, openChecker, press, textOf, tool, until, untilHead, untilStoredRun } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -384,7 +384,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   );
   // The failure's explanation takes the tools' place.
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
-  await press(page, '[data-tool="faults"]');
+  await tool(page, 'faults');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { inflateRawSync } from 'node:zlib';
 import { withServed } from '../fixture/served.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, focused, openExports, press, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, drop, focused, openExports, pageOverflow, press, textOf, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -102,7 +102,7 @@ eachBrowser('on a phone, a place of the chain scrolls to its line', async ({ ope
     const page = await openFailure(open, url, { width: 360, height: 740 });
     await press(page, placeIn('.causes', 90));
     await untilLine(page, 'kv/store.go:90');
-    assert.equal(await page.$eval('html', (root) => root.scrollWidth - root.clientWidth), 0);
+    assert.equal(await pageOverflow(page), 0);
   });
 });
 

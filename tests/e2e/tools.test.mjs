@@ -9,6 +9,7 @@ import {
   drawn,
   explore,
   openExports,
+  pageOverflow,
   press,
   runOn,
   settle,
@@ -98,7 +99,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   await pressIn('Next hint (3 of 3)');
   assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with a timeout at Michel.');
   await assertAccessible(page, '.mission');
-  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'nothing overflows');
+  assert.equal(await pageOverflow(page), 0);
   const lines = [
     'force no_leader at Michel',
     'deliver RequestVote Michel -> Jean-Pierre',

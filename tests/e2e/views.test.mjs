@@ -6,6 +6,7 @@ import {
   ask,
   choose,
   drawn,
+  pageOverflow,
   pauseLed,
   playAtTop,
   press,
@@ -271,11 +272,7 @@ eachBrowser('a long message is truncated in the list and can be expanded, also o
   );
   // While it is in flight, it fits in every part of the page.
   for (let at = 0; at < 8; at += 1) {
-    assert.equal(
-      await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
-      0,
-      await textOf(page, '.story'),
-    );
+    assert.equal(await pageOverflow(page), 0, await textOf(page, '.story'));
     await runOn(page, 15);
   }
   // It stays unfolded when the message arrives.
