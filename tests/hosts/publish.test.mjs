@@ -34,8 +34,10 @@ test('the package has no duplicate files', () => {
   ];
   const files = filesUnder(PACKAGE).filter((file) => !known.some((it) => it.test(path.relative(PACKAGE, file))));
   const contents = files.map((file) => readFileSync(file, 'latin1'));
+  // Each bundle also gets a chunk of one short line with esbuild's own helper for exports.
+  const isHelper = (text) => /^var \w=Object\.defineProperty;.{1,100}\n$/.test(text);
   assert.deepEqual(
-    files.filter((_, place) => contents.indexOf(contents[place]) !== place),
+    files.filter((_, place) => contents.indexOf(contents[place]) !== place && !isHelper(contents[place])),
     [],
   );
 });
