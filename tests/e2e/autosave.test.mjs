@@ -9,13 +9,14 @@ import {
   choose,
   drop,
   early,
+  openExports,
+  reload,
   storedRuns,
   textOf,
   until,
   untilHead,
   untilStoredRun,
   untilToast,
-  openExports,
 } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -152,7 +153,7 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
     assert.equal(before.protocol, protocol);
     assert.equal(before.branches.length, 3);
     await untilStored(page);
-    await page.reload();
+    await reload(page);
     assert.deepEqual(await standing(page), before);
     assert.equal(await noticeText(page), '');
     // Open without the fragment, as from a bookmark.
@@ -166,7 +167,7 @@ eachBrowser('the page as it stands in www/, not bundled, is live and goes on wit
   await actByHand(page);
   const before = await standing(page);
   await untilStored(page);
-  await page.reload();
+  await reload(page);
   assert.deepEqual(await standing(page), before);
 });
 
@@ -194,12 +195,12 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
   await page.locator('#kept-download').click();
   await page.waitForFunction(() => 'downloaded' in window);
   assert.equal(await page.evaluate(() => /** @type {any} */ (window).downloaded), run.replace('crash', 'smash'));
-  await page.reload();
+  await reload(page);
   // It stays until it is discarded.
   await untilNotice(page, /cannot be continued/);
   await page.locator('#kept-forget').click();
   await page.waitForFunction(() => document.querySelector('#kept')?.checkVisibility() === false);
-  await page.reload();
+  await reload(page);
   await untilHead(page);
   assert.equal(await noticeText(page), '');
 });
@@ -281,18 +282,18 @@ eachBrowser('an edited run behind the shown one survives a reload, until it is d
   const before = await standing(page);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
-  await page.reload();
+  await reload(page);
   assert.match(await ask(page, ({ lab }) => lab.setup.title), /Figure 8/);
   assert.match((await listed(page, 1))[0], /3 branches, 4 actions/);
   await openListed(page, '3 branches');
   assert.deepEqual(await standing(page), before);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
-  await page.reload();
+  await reload(page);
   await listed(page, 1);
   await page.locator('#scenarios .discard').click();
   await untilStoredRun(page, (text, _, all) => all.length === 1 && text.includes('Figure 8'));
-  await page.reload();
+  await reload(page);
   await listed(page, 0);
 });
 
@@ -321,11 +322,11 @@ eachBrowser.slow(
     assert.equal(await ask(second, ({ lab }) => lab.setup.title), 'First steps', 'the other tab’s run stays there');
     await ask(second, (element) => element.seek(30).then(() => element.act('crash Tom')));
     const ofSecond = await standing(second);
-    await second.reload();
+    await reload(second);
     assert.deepEqual(await standing(second), ofSecond);
     await listed(second, 0);
     await first.bringToFront();
-    await first.reload();
+    await reload(first);
     assert.deepEqual(await standing(first), ofFirst);
 
     await untilStored(first);
@@ -378,7 +379,7 @@ eachBrowser.slow(
     };
     const assertKept = async () => {
       const before = await place();
-      await page.reload();
+      await reload(page);
       assert.deepEqual(await place(), before);
       return before.card;
     };
@@ -408,7 +409,7 @@ eachBrowser.slow(
     await until(page, (element) => element.lab && !element.querySelector('.guide'));
     await page.click('#present');
     await page.waitForSelector('#lab[data-present]');
-    await page.reload();
+    await reload(page);
     await page.waitForSelector(':root[data-present] #lab[data-present][ready]');
   },
   { browsers: ['chromium'] /* Firefox cannot emulate reduced motion. */ },
@@ -484,6 +485,6 @@ eachBrowser('a reload straight after an action keeps it', async ({ open }) => {
     IDBObjectStore.prototype.put = () => {};
     return element.lab.script();
   });
-  await page.reload();
+  await reload(page);
   assert.equal((await standing(page)).script, script);
 });

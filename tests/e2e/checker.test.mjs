@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, explore, openChecker, press, settle, textOf, textsOf, tool, until, view } from './lab.mjs';
+import { ask, explore, openChecker, press, reload, settle, textOf, textsOf, tool, until, view } from './lab.mjs';
 
 /**
  * Opens the lab page with the checker panel and turns off a rule there.
@@ -101,7 +101,7 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
     textsOf(one, '.compare h3, .compare-place, .place, .differences, .rules-off b');
   const recipient = await open(PAGE + new URL(await ask(page, (element) => element.toURL())).hash);
   for (const visit of ['link', 'reload']) {
-    if (visit === 'reload') await recipient.reload();
+    if (visit === 'reload') await reload(recipient);
     await until(recipient, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
     await settle(recipient);
     assert.deepEqual(await seen(recipient), await seen(page), visit);

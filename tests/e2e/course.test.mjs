@@ -6,7 +6,7 @@ import { allMissions } from '../../xtask/build/missions.mjs';
 import { allTours } from '../../xtask/build/tours.mjs';
 import { publishedAddresses } from '../fixture/addresses.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, press, until, untilHead, untilToast } from './lab.mjs';
+import { ask, drop, press, reload, until, untilHead, untilToast } from './lab.mjs';
 
 const [tours, missions] = [allTours(), allMissions()];
 const LESSON = '#raft/4-one-vote-each';
@@ -142,7 +142,7 @@ eachBrowser('Back, Forward and a reload keep to the chapters, and a wrong addres
     await page.evaluate((steps) => history.go(steps), by);
     await untilCard(page, ...cards[at]);
   }
-  await page.reload();
+  await reload(page);
   await untilCard(page, ...cards[2]);
 
   const warning = (one) =>

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { choose, early, pauseLed, until, untilHead, write } from './lab.mjs';
+import { choose, early, pauseLed, reload, until, untilHead, write } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -176,7 +176,7 @@ eachBrowser.slow(
   async ({ open, url }) => {
     const page = await open();
     const reloaded = async () => {
-      await page.reload();
+      await reload(page);
       await page.waitForSelector('#editor:not([hidden]) #code >>> .cm-content');
       return scriptOf(page);
     };

@@ -67,6 +67,16 @@ async function poll(page, question, word = '') {
   throw new Error(`Timed out waiting for: ${word} ${question}`, { cause });
 }
 
+/**
+ * Reloads a page. In Firefox, `page.reload()` alone returns in the old document if that updates its address meanwhile.
+ * @param {Page} page
+ */
+export async function reload(page) {
+  const loaded = new Promise((resolve) => page.once('load', resolve));
+  await page.reload();
+  await loaded;
+}
+
 /** Waits until the lab page has rendered its header and guide for the first run. @param {Page} page */
 export async function untilHead(page) {
   await until(page, () => document.querySelector('#scenario:not([disabled])'));

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, choose, textOf, until, untilHead } from './lab.mjs';
+import { ask, choose, reload, textOf, until, untilHead } from './lab.mjs';
 
 const diagnostic = (page) =>
   page.waitForSelector('#diagnostic:not([hidden])').then((one) => one.evaluate((line) => line.textContent));
@@ -34,7 +34,7 @@ eachBrowser('exploring drops the tour’s script, survives a reload, and Back re
   await page.waitForSelector('#lab > .guide');
   await page.evaluate(() => history.forward());
   await assertFree();
-  await page.reload();
+  await reload(page);
   await untilHead(page);
   await assertFree();
 });

@@ -9,7 +9,19 @@ import { commandLine, targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
 import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, openChecker, press, textOf, tool, until, untilHead, untilStoredRun } from './lab.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  openChecker,
+  press,
+  reload,
+  textOf,
+  tool,
+  until,
+  untilHead,
+  untilStoredRun,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -156,7 +168,7 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   assert.deepEqual(await shown(), [frame, 'crashed', good]);
 
   await untilStoredRun(page, (text) => text.includes('chief'));
-  await page.reload();
+  await reload(page);
   await untilHead(page);
   assert.deepEqual(await shown(), [frame, 'crashed', good]);
   assert.equal(await textOf(page, '.foreign-code'), '');
@@ -201,7 +213,7 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
     scene.asked.filter((file) => file.includes('checker')),
     [],
   );
-  await reader.reload();
+  await reload(reader);
   await untilHead(reader);
   assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
   await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
