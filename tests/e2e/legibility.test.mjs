@@ -100,6 +100,19 @@ for (let first = 0; first < runs.length; first += RUNS_PER_TEST) {
   });
 }
 
+eachBrowser(
+  'Over time comes to rest where a tall card at its edge brings a scrollbar',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
+    await explore(page);
+    await showFailure(page, read('docs/counterexamples/itchain/durable_pool.txt'));
+    for (const view of ['table', 'over-time']) await showView(page, view);
+    assert.deepEqual(await illegibleTexts(page), []);
+  },
+  // Only its scrollbars take room in a headless window.
+  { browsers: ['firefox'] },
+);
+
 eachBrowser('the search for illegible text finds each kind, and accepts a cue', async ({ open }) => {
   assert.equal(FAILURES.filter(({ id }) => SAMPLE.includes(id)).length, SAMPLE.length, 'the sample exists');
   const page = await open('/tests/fixture/blank.html');

@@ -33,7 +33,8 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
 /**
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
- *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, isWidening: boolean}} Strip
+ *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, isWidening: boolean,
+ *   redraws: number}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -43,6 +44,8 @@ const ROWS_MIN = 5;
 const TREE_ROWS_MIN = 3;
 /** With at most this many nodes, the cards always keep their pictures. */
 const PICTURED_NODES = 5;
+/** How often the cards are redrawn for a new width within one frame. */
+const REDRAWS_MAX = 8;
 
 /** @type {WeakMap<Element, Card & {index: number}>} */
 const cards = new WeakMap();
@@ -69,7 +72,7 @@ export function cardsInView({ left, width, pitch }, total) {
 export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
   if (!strip) {
-    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, isWidening: false };
+    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, isWidening: false, redraws: 0 };
     const made = { ...build(host, send), ...fitting, data, send, pitch: 0, inset: 0, width: 0, revealed: '' };
     made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
     const sizes = new ResizeObserver(() =>
@@ -237,10 +240,26 @@ function fit(strip) {
       row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
   if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
   measure(strip);
-  if (strip.revealed === '') draw(strip);
+  if (strip.revealed === '') redraw(strip);
 
   updateCue(scroller);
   saveHeight(strip, heights[0]?.at(-1) || 1);
+}
+
+/**
+ * Draws the cards for a new width. A tall card can bring a scrollbar, with which that card is out of view and the
+ * scrollbar goes again. `saveHeight` ends this in a later frame, so the redraws must let that frame come.
+ * @param {Strip} strip
+ */
+function redraw(strip) {
+  if (strip.redraws === 0)
+    requestAnimationFrame(() => {
+      const wasPostponed = strip.redraws > REDRAWS_MAX;
+      strip.redraws = 0;
+      if (wasPostponed) fit(strip);
+    });
+  strip.redraws += 1;
+  if (strip.redraws <= REDRAWS_MAX) draw(strip);
 }
 
 /**
