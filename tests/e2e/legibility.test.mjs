@@ -109,7 +109,7 @@ eachBrowser(
     for (const view of ['table', 'over-time']) await showView(page, view);
     assert.deepEqual(await illegibleTexts(page), []);
   },
-  // Only its scrollbars take room in a headless window.
+  // Only Firefox's scrollbars take room in a headless window.
   { browsers: ['firefox'] },
 );
 

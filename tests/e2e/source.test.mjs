@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { inflateRawSync } from 'node:zlib';
 import { withServed } from '../fixture/served.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, focused, openExports, pageOverflow, press, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, drawn, drop, focused, openExports, pageOverflow, press, textOf, textsOf, until, view } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -91,8 +91,8 @@ eachBrowser('the source does not take the focus from a user who has moved on', a
       shadowRoot.querySelector('.story .caption .source-place').click();
       await redrawn;
       shadowRoot.querySelector('.source-head button').focus();
-      for (let turn = 0; turn < 2; turn += 1) await new Promise(requestAnimationFrame);
     });
+    await drawn(page);
     assert.equal(await focused(page), 'button: Close the source');
   });
 });
