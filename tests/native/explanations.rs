@@ -109,6 +109,17 @@ fn the_faults_have_lines_and_the_needed_ones_are_counted() {
 }
 
 #[test]
+fn a_partition_that_another_one_replaces_does_not_seem_to_leave_the_network_whole() {
+    let script = "protocol raft\nnodes a b c\nseed 1\nrules -log_term_vote\n\
+                  at 3s partition a | b c\nat 4s write x=0 at c\n\
+                  at 5s partition c | a b\nat 6s write x=1 at c\n\
+                  run 20s\nexpect store everyone is x=1";
+    let explanation = explain(&*played(script));
+    let partition = texts(&explanation)[0];
+    assert!(partition.ends_with("is healed at 5.00 s, when a new partition begins."), "{partition}");
+}
+
+#[test]
 fn an_assertion_may_carry_its_headline_which_an_export_keeps() {
     for quoted in ["\"The write is \"lost\", or else late.\"", "“The write is \"lost\", or else late”  # why"] {
         let lab = played(&format!("{NO_MAJORITY}expect store c is x=1 else {quoted}"));

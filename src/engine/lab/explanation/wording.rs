@@ -191,7 +191,13 @@ impl Writer<'_> {
             }
             Remark::Lost { kind, to, .. } => self.sentence(None, say("its $0 to $1 ^be lost", &[kind, to])),
             Remark::Ends { frame, end_frame, end_ms, is_partial } => {
-                self.end_of_fault(record_at(self.records, *frame), &place(*end_frame, *end_ms), *is_partial, is_alone)
+                let mut when = place(*end_frame, *end_ms);
+                let end = record_at(self.records, *end_frame);
+                // Otherwise the network would seem to be whole from then on.
+                if matches!(end.step.action, Action::Partition { .. }) && !end.network.cuts.is_empty() {
+                    when += ", when a new partition begins";
+                }
+                self.end_of_fault(record_at(self.records, *frame), &when, *is_partial, is_alone)
             }
             Remark::Repeats { frame, count, last_frame, last_ms, is_identical } => {
                 let record = record_at(self.records, *frame);
