@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { publint } from 'publint';
-import { filesUnder } from '../../xtask/build/index.mjs';
+import { filesUnder, targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
 import { BUILT, assertLive, installPackage, succeed, writeProject } from './projects.mjs';
@@ -17,7 +17,10 @@ const PACKAGE = installPackage(FOLDER);
 test('publint, npm and cargo report no warnings', async () => {
   assert.deepEqual((await publint({ pkgDir: PACKAGE, pack: false })).messages, []);
   const npm = succeed('npm publish --dry-run --ignore-scripts', path.join(ROOT, 'pkg'));
-  const cargo = succeed('cargo publish --workspace --dry-run --allow-dirty', ROOT);
+  // Cargo compiles each packed crate. A folder of its own leaves the lock of target/debug to the native tests.
+  const target = path.join(await targetFolder(), 'publish');
+  const build = `--target-dir "${target}" --config profile.dev.opt-level=0`;
+  const cargo = succeed(`cargo publish --workspace --dry-run --allow-dirty ${build}`, ROOT);
   const warnings = `${npm.words}${cargo.words}`.match(/^(npm warn|warning).*/gm) ?? [];
   assert.deepEqual(
     warnings.filter((line) => !/dry.run/.test(line)),

@@ -29,9 +29,9 @@ export async function rustdocJson() {
   const documented = [...packages.keys()].filter((name) => name.startsWith('consensus-lab'));
   const unlocked = documented.map((name) => name.replaceAll('-', '_'));
   const env = { RUSTC_BOOTSTRAP: unlocked.join(','), RUSTDOCFLAGS: '-Zunstable-options --output-format=json' };
-  await must('rustdoc', 'cargo', [...DOC_ARGUMENTS, '--quiet'], { env });
-  const documents = crates.map((name) =>
-    JSON.parse(readFileSync(path.join(metadata.target_directory, 'doc', `${name}.json`), 'utf8')),
-  );
+  // In target/debug, this environment would make cargo rebuild the procedural macros and all that uses them.
+  const target = path.join(metadata.target_directory, 'api');
+  await must('rustdoc', 'cargo', [...DOC_ARGUMENTS, '--quiet', '--target-dir', target], { env });
+  const documents = crates.map((name) => JSON.parse(readFileSync(path.join(target, 'doc', `${name}.json`), 'utf8')));
   return { library: documents[0], members: documents.slice(1) };
 }

@@ -64,7 +64,6 @@ const NATIVE = {
     needs: ['program', 'target'],
     run: wasmtimeTests,
   },
-  // After the parts above, because its environment makes cargo rebuild the procedural macros and all that uses them.
   api: { title: 'The Rust API has grown only on purpose', tiers: [], needs: ['rust'], run: apiGrowth },
   install: {
     title: 'Installing from git, with npm and with cargo',
