@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chaptersDone, noteChapter, noteStars, starsWon } from '../../www/page/guide-progress.js';
+import { allTours } from '../../xtask/build/tours.mjs';
 
 let stored = 'damaged';
 const setItem = (/** @type {string} */ _, /** @type {string} */ text) => {
@@ -19,6 +20,11 @@ test('progress from an earlier release counts, unless the tour has a new edition
   noteChapter({ id: 'raft/4', edition: 2 }, 0);
   assert.deepEqual(chaptersDone({ id: 'vr/1-views', edition: 1 }), [0, 1]);
   assert.deepEqual(chaptersDone({ id: 'raft/4', edition: 2 }), [0]);
+});
+
+test('a lesson’s progress as 605524bd stored it counts', () => {
+  stored = '{"raft/1-first-steps 2":[0,6]}';
+  assert.deepEqual(chaptersDone(allTours().find(({ id }) => id === 'raft/1-first-steps')), [0, 6]);
 });
 
 test('a mission keeps its best score', () => {
