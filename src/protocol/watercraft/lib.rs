@@ -139,8 +139,10 @@ impl Protocol for WaterCraft {
     }
 
     fn observe(seen: &mut Met, observation: Observation<'_, Self>) {
-        if let Observation::State { node, state } = observation {
-            seen.look(node, state);
+        match observation {
+            Observation::State { node, state } => seen.look(node, state),
+            Observation::Ended { node } => seen.forget_register(node),
+            Observation::Asked { .. } | Observation::Answered { .. } => {}
         }
     }
 

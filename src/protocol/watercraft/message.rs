@@ -27,7 +27,7 @@ pub struct List {
     pub host: Option<NodeId>,
 }
 
-/// The shared key-value register. The host's copy is authoritative.
+/// The shared key-value register. The host's values are authoritative.
 pub type Register = SortedMap<String, String>;
 
 /// A message between WaterCraft nodes.
@@ -47,7 +47,7 @@ pub enum Message {
     User(User),
     /// A member asks its host to set a key of the register.
     Set { key: String, value: String },
-    /// The host's complete register.
+    /// The sender's complete register: from the host, or from a member that has keys which the host lacks.
     Register(Arc<Register>),
     /// How often each host was replaced. Sent with every peer list once any host has been replaced.
     Replaced(Arc<Counts>),

@@ -21,6 +21,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::Learns { .. }
         | Note::Drops { .. }
         | Note::Hears(_)
+        | Note::RecoversKeys(_)
         | Note::SetsKey { .. } => Importance::Key,
         Note::Pings(1..) | Note::Redials(_) | Note::StillNew | Note::RepeatsList(_) | Note::RepeatsRegister(_) => {
             Importance::Routine
@@ -141,6 +142,8 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]),
         Note::RepeatsRegister(to) => say("@ ~resend ~its register to $0: their registers *differ", &[to]),
         Note::IgnoresRegister(from) => say("@ ~ignore the register from $0: only the host’s ^count", &[from]),
+        Note::ReturnsKeys(host) => say("@ ~send the missing keys to host $0", &[host]),
+        Note::RecoversKeys(from) => say("@ ~recover missing keys from $0", &[from]),
         Note::Refuses => say("@ ~refuse a request", &[]),
 
         Note::TwoHosts { one, one_host, other, other_host } => {
@@ -176,5 +179,6 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::OtherRegister { node, host } => {
             say("$0’s register ^differ from that of its host $1", &[node, host]).label("registers differ")
         }
+        Note::LostKey { node, key } => say("$0 lost the key $1 from its register", &[node, key]).label("key lost"),
     }
 }

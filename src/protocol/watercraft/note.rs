@@ -151,6 +151,10 @@ pub enum Note {
     /// Resends the register to a member whose copy differs.
     RepeatsRegister(NodeId),
     IgnoresRegister(NodeId),
+    /// Sends its register to its host, which lacks some of the keys.
+    ReturnsKeys(NodeId),
+    /// As host, adds the keys that only this peer had.
+    RecoversKeys(NodeId),
     Refuses,
     // ---- properties ----
     TwoHosts {
@@ -186,5 +190,9 @@ pub enum Note {
     OtherRegister {
         node: NodeId,
         host: NodeId,
+    },
+    LostKey {
+        node: NodeId,
+        key: String,
     },
 }

@@ -1,4 +1,4 @@
-//! WaterCraft's invariant and convergence properties, and the observer that tracks which nodes have met.
+//! WaterCraft's invariants and convergence properties, and the observer that records the history they need.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,9 +8,11 @@ use crate::node::{ClusterView, Connection, Finding, NodeId, Property, Requiremen
 use super::WaterCraft;
 use super::addresses::address::WAIT_ROUNDS_MAX;
 use super::addresses::redial::REDIAL_TICKS;
+use super::message::KEYS_MAX;
 use super::note::Note;
 use super::params::Params;
 use super::state::{Role, State};
+use super::users::held::Held;
 
 /// The number of STEPs to converge after one fault. Measured: losing the host takes up to 5, and healing a partition up
 /// to 7, because redialling runs every 5. Several hosts leaving in a row can exceed this bound.
@@ -57,21 +59,34 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         demand: Requirement::Settles(&settle_ms),
         check: &same_register,
     },
+    Property {
+        id: "no_lost_key",
+        title: "No key is lost",
+        help: "A running node never loses a key of its register, whichever node becomes host, unless the register \
+               is full.",
+        demand: Requirement::Always,
+        check: &no_lost_key,
+    },
 ];
 
 /// Tracks which nodes have ever met, directly or transitively. The properties apply only within these groups, because
-/// networks that were never joined are not a split brain.
+/// networks that were never joined are not a split brain. Also watches each register for lost keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Met {
     /// For each node id, the smallest id in its network.
     network: Vec<NodeId>,
     /// The digest of each node's peer table when it was last observed.
     seen: SortedMap<NodeId, u64>,
+    /// For each node id, its register when it was last observed; empty while the node is down.
+    registers: Vec<Held>,
+    /// The first key that a running node lost.
+    lost_key: Option<(NodeId, String)>,
 }
 
 impl Met {
-    /// Merges a node's network with those of its peers.
+    /// Merges a node's network with those of its peers, and compares its register with the previous one.
     pub fn look(&mut self, node: NodeId, state: &State) {
+        self.watch_register(node, &state.register);
         if self.seen.insert(node, state.peers_digest()) == Some(state.peers_digest()) {
             return;
         }
@@ -80,6 +95,28 @@ impl Met {
                 self.join(node, peer);
             }
         }
+    }
+
+    /// Forgets the register of a node that has stopped. It is not on disk, so the node restarts without it.
+    pub(crate) fn forget_register(&mut self, node: NodeId) {
+        if let Some(register) = self.registers.get_mut(node.index()) {
+            *register = Held::default();
+        }
+    }
+
+    fn watch_register(&mut self, node: NodeId, register: &Held) {
+        while self.registers.len() <= node.index() {
+            self.registers.push(Held::default());
+        }
+        let before = &mut self.registers[node.index()];
+        if before.digest() == register.digest() {
+            return;
+        }
+        if self.lost_key.is_none() && register.len() < KEYS_MAX {
+            let lost = before.iter().find(|(key, _)| register.get(key).is_none());
+            self.lost_key = lost.map(|(key, _)| (node, key.clone()));
+        }
+        *before = register.clone();
     }
 
     /// The representative of a node's network.
@@ -292,5 +329,12 @@ fn same_register(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
             let why = Note::OtherRegister { node, host };
             Finding::Broken { why, cells: vec![(node, "register"), (host, "register")] }
         }
+    }
+}
+
+fn no_lost_key(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
+    match cluster.seen.lost_key.clone() {
+        None => Finding::Holds,
+        Some((node, key)) => Finding::Broken { why: Note::LostKey { node, key }, cells: vec![(node, "register")] },
     }
 }

@@ -90,7 +90,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
     Column {
         id: "register",
         title: "Register",
-        help: "The shared register, as last received from the host.",
+        help: "This node’s copy of the shared register.",
         is_durable: false,
         cell: &|node| {
             let entries = node.state.register.iter();

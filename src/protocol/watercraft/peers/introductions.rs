@@ -37,10 +37,12 @@ pub fn handle_intro(
     dial_all(state, &unknown, out);
     if was_new == Phase::Settled {
         out.note(if unknown.is_empty() { Note::WasIntroduced(from) } else { Note::Learns { from, unknown } });
+        // The first introduction may have come from a node that had no register yet.
+        register::merge_as_host(ctx, state, from, &register, out);
         return;
     }
     out.note(Note::IsIntroduced { by: from });
-    register::adopt_from_intro(state, from, register, out);
+    register::adopt_from_intro(ctx, state, from, register, out);
     let named = list.host.filter(|host| *host == ctx.me || state.knows(*host));
     if let (HostPolicy::KeepFirst, Phase::Joining, Some(host)) = (state.policy, was_new, named) {
         state.host = host;

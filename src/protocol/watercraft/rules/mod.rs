@@ -40,5 +40,5 @@ rule_set! {
     mod compare_lists;
     mod repair_register;
     mod notice_closed;
-    mod replace_unreached_host + leave_silent_contact + await_first_ping;
+    mod replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers;
 }

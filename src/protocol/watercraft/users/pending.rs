@@ -96,7 +96,7 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
 }
 
 /// Applies the sets that this host forwarded while it was a member. Called only after a member has answered its ping,
-/// because an isolated node also becomes host, and loses its register when it rejoins.
+/// because an isolated node also becomes host, and its values may be overwritten when it rejoins.
 pub fn apply_as_host(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     for pending in std::mem::take(&mut state.pending) {
         if set(state, ctx.me, pending.key.clone(), pending.value.clone(), out) {

@@ -1,5 +1,5 @@
-//! The shared register. The host's copy is authoritative and is broadcast to the members. Pings carry its digest, so a
-//! lost update is detected and resent.
+//! The shared register. The host broadcasts its copy, and its values are authoritative. A member keeps the keys that
+//! the host lacks, and sends them back. Pings carry a digest, so a message that is lost either way is sent again.
 
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ pub fn handle_set(
     }
 }
 
-/// Handles a register update, which is accepted only from the host.
+/// Handles a peer's register. A member adopts only its host's, and a host takes only the keys that it lacks.
 pub fn handle_register(
     ctx: &Context<WaterCraft>,
     state: &mut State,
@@ -45,19 +45,56 @@ pub fn handle_register(
     } else if state.role(ctx.me) != Role::Host && state.host == from {
         out.note(Note::TakesRegister(from));
         pending::confirm(ctx, state, &register, out);
-        state.register.replace(register);
-    } else {
+        if adopt(ctx, state, register) && send(state, from, Message::Register(state.register.entries()), out) {
+            out.note(Note::ReturnsKeys(from));
+        }
+    } else if !merge_as_host(ctx, state, from, &register, out) {
         out.note(Note::IgnoresRegister(from));
     }
 }
 
-/// Adopts the register from a newcomer's introduction, so that its contents survive if the newcomer becomes host.
-pub fn adopt_from_intro(state: &mut State, from: NodeId, register: Arc<Register>, out: &mut Effects<WaterCraft>) {
+/// Adopts the register from a newcomer's introduction, so that it has the contents at once if it becomes host.
+pub fn adopt_from_intro(
+    ctx: &Context<WaterCraft>,
+    state: &mut State,
+    from: NodeId,
+    register: Arc<Register>,
+    out: &mut Effects<WaterCraft>,
+) {
     if !is_valid(&register) {
         out.note(Note::MakesNoSense(from));
     } else if !register.is_empty() {
-        state.register.replace(register);
+        adopt(ctx, state, register);
     }
+}
+
+/// Takes all entries of `register`. Returns whether this node has kept further keys of its own.
+fn adopt(ctx: &Context<WaterCraft>, state: &mut State, mut register: Arc<Register>) -> bool {
+    let has_kept_keys = ctx.rules.add_missing_keys(&mut register, &state.register.entries());
+    state.register.replace(register);
+    has_kept_keys
+}
+
+/// On a host, adds the keys that only a peer has, and broadcasts the result. Returns whether there were any.
+pub fn merge_as_host(
+    ctx: &Context<WaterCraft>,
+    state: &mut State,
+    from: NodeId,
+    theirs: &Register,
+    out: &mut Effects<WaterCraft>,
+) -> bool {
+    // An unknown sender may belong to a network that this one keeps apart from.
+    if state.role(ctx.me) != Role::Host || !state.knows(from) || !is_valid(theirs) {
+        return false;
+    }
+    let mut register = state.register.entries();
+    if !ctx.rules.add_missing_keys(&mut register, theirs) {
+        return false;
+    }
+    state.register.replace(register);
+    broadcast(state, &Message::Register(state.register.entries()), None, out);
+    out.note(Note::RecoversKeys(from));
+    true
 }
 
 /// Sends a member the whole register, unless it is empty.
