@@ -33,6 +33,68 @@ fn a_lost_set_is_sent_again_and_one_that_never_arrives_has_an_unknown_outcome() 
     assert_holds(&script("at 3.9s cut d\nat 15s heal d\nexpect register everyone is k=1"));
 }
 
+/// Nodes a, b and c with `k=1`, whose host a loses everything at 4 s. The registers must end up equal.
+fn after_host_is_wiped(lines: &str) -> String {
+    format!(
+        "protocol watercraft\nnodes a b c\nat 3s set k 1 at c\nat 4s wipe a\n{lines}\nrun 30s\n\
+         expect host everyone is a\nexpect from 0s property no_lost_key\nexpect property same_register"
+    )
+}
+
+#[test]
+fn the_register_survives_however_and_whenever_an_empty_host_returns() {
+    let returns = [
+        "restart a",
+        "restart a through c",
+        "spawn d through c; spawn e through d; restart a through e",
+        "crash b; restart b; restart a through b",
+        "wipe b; restart b; restart a through b",
+    ];
+    for transport in ["direct", "sockets"] {
+        for actions in returns {
+            for at_ms in (4_001..12_000).step_by(1_300) {
+                let lines: Vec<String> = actions.split("; ").map(|action| format!("at {at_ms}ms {action}")).collect();
+                let script = after_host_is_wiped(&lines.join("\n"));
+                assert_holds(&format!("{script}\ntransport {transport}\nexpect register everyone is k=1"));
+            }
+        }
+    }
+}
+
+#[test]
+fn keys_that_are_lost_on_their_way_to_the_host_are_sent_again() {
+    assert_holds(&after_host_is_wiped(
+        "at 9s restart a\nat 9s drop next WC_REGISTER b -> a\nat 9s drop next WC_REGISTER c -> a\n\
+         expect register everyone is k=1",
+    ));
+}
+
+#[test]
+fn a_new_host_takes_the_register_from_its_second_introduction() {
+    assert_holds(
+        "protocol watercraft\nnodes a b c\nat 3s set k 1 at c\nat 4s crash a\nat 4s wipe b\n\
+         at 4.1s restart b\nat 4.1s restart a\nat 4.3s leave c\nrun 10s\nexpect register a b is k=1",
+    );
+}
+
+#[test]
+fn registers_with_too_many_keys_to_merge_still_converge() {
+    let sets: Vec<String> = (1..32).map(|n| format!("at 3s set x{n:02} 1 at a")).collect();
+    assert_holds(&after_host_is_wiped(&format!(
+        "{}\nat 9s restart a\nat 10.5s set z 1 at a\n\
+         expect register everyone has k=1 x30=1 z=1\nexpect register everyone lacks x31=1",
+        sets.join("\n")
+    )));
+}
+
+#[test]
+fn a_healed_partition_keeps_the_keys_of_both_sides_and_the_values_of_the_host() {
+    assert_holds(
+        "protocol watercraft\nnodes b c d e\nat 3s partition b c | d e\nat 12s set k 1 at c\nat 12s set x 1 at c\n\
+         at 13s set k 2 at e\nat 13s set y 2 at e\nat 14s merge\nrun 30s\nexpect register everyone is k=1 x=1 y=2",
+    );
+}
+
 #[test]
 fn one_host_says_why_it_is_not_checked_and_is_checked_again_after_the_link_heals() {
     let one_host = |lines: &str| {
