@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { crc32, readLink, writeLink } from '../../www/run/link.js';
+import { crc32 } from '../../www/engine/crc32.js';
+import { readLink, writeLink } from '../../www/run/link.js';
 
 const kept = {
   version: '0.1.0',

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crc32 } from '../../www/run/link.js';
+import { crc32 } from '../../www/engine/crc32.js';
 import { CHARS_MAX, FRAMES_MAX, readRecord, writeRecord } from '../../www/run/record.js';
 
 /** @type {import('../../www/run/record.js').Record} */

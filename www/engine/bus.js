@@ -17,6 +17,7 @@
  */
 
 import { WORKER, WORKER_TYPE } from './files.js';
+import { openWorker, scriptOf } from './open-worker.js';
 
 /** A node that takes longer than this for one batch is considered dead. */
 const RESPONSE_TIMEOUT_MS = 10_000;
@@ -28,41 +29,13 @@ const START_MS = 8_000;
 const RESERVE_MAX = 8;
 
 /**
- * Returns a URL that a worker can be started from. Worker scripts must be same-origin, so a cross-origin script is
- * wrapped in a blob that imports it.
- * @param {URL | string} url
- * @returns {{href: string, release: () => void}} call `release` after the last worker has been started
- */
-function scriptOf(url) {
-  const { href, origin, protocol } = new URL(url, location.href);
-  // Blob URLs are always same-origin, although browsers report their origin inconsistently on file: pages.
-  if (origin === location.origin || protocol === 'blob:') return { href, release: () => {} };
-  const shim = URL.createObjectURL(new Blob([`import ${JSON.stringify(href)};`], { type: 'text/javascript' }));
-  return { href: shim, release: () => URL.revokeObjectURL(shim) };
-}
-
-/** @type {{createScriptURL: (url: string) => string} | undefined} */
-let policy;
-
-/**
- * Starts a worker. Under Trusted Types, worker URLs must come from a named policy; a page allows this one with
- * `trusted-types consensus-lab`.
- * @param {string} href
- */
-function openWorker(href) {
-  const { trustedTypes } = /** @type {any} */ (globalThis);
-  policy ??= trustedTypes?.createPolicy('consensus-lab', { createScriptURL: (/** @type {string} */ url) => url });
-  return new Worker(policy?.createScriptURL(href) ?? href, { type: WORKER_TYPE });
-}
-
-/**
  * Starts a worker and waits for its `hello` message.
  * @param {string} href
  * @returns {Promise<Worker>} rejects if module workers are unavailable
  */
 function firstWorker(href) {
   return new Promise((resolve, reject) => {
-    const worker = openWorker(href);
+    const worker = openWorker(href, WORKER_TYPE);
     /** @param {string} why */
     const giveUp = (why) => {
       worker.terminate();
@@ -121,7 +94,7 @@ export function reserveWorkers(nodes, url = WORKER) {
   let waiting = [];
   let isEnded = false;
   const add = () => {
-    const one = { worker: openWorker(href), isStarted: false };
+    const one = { worker: openWorker(href, WORKER_TYPE), isStarted: false };
     one.worker.onmessage = () => {
       one.isStarted = true;
     };
@@ -223,7 +196,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
   /** @param {number} node @returns {Slot} */
   function start(node) {
     const reserved = spare ? undefined : options.reserve?.take();
-    const worker = spare ?? reserved?.worker ?? openWorker(href);
+    const worker = spare ?? reserved?.worker ?? openWorker(href, WORKER_TYPE);
     /** @type {Slot} */
     const slot = { worker, isReady: spare !== null, early: [], awaited: new Map() };
     slots.set(node, slot);

@@ -4,6 +4,7 @@
  * truncated link from a mistyped one. docs/links.md specifies the format.
  */
 
+import { crc32 } from '../engine/crc32.js';
 import { isTrail } from './fingerprints.js';
 
 /**
@@ -224,14 +225,4 @@ function fromBase64Url(text) {
   // A single trailing character holds no complete byte; it is left over from truncation.
   const whole = text.length % 4 === 1 ? text.slice(0, -1) : text;
   return Uint8Array.from(atob(whole.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0));
-}
-
-/** @param {Uint8Array} bytes */
-export function crc32(bytes) {
-  let crc = 0xffffffff;
-  for (const byte of bytes) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit += 1) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
-  }
-  return (crc ^ 0xffffffff) >>> 0;
 }

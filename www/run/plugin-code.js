@@ -4,7 +4,7 @@
  */
 
 import { readText } from '../engine/text-file.js';
-import { crc32 } from './link.js';
+import { crc32 } from '../engine/crc32.js';
 
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
 /** @typedef {{name: string, js?: string, crc32?: number, from?: Plugin['from']}} StoredPlugin */

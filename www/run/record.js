@@ -5,7 +5,8 @@
  */
 
 import { isTrail } from './fingerprints.js';
-import { PLUGIN_FORMAT, crc32, formatOf, hasValidPlugin } from './link.js';
+import { crc32 } from '../engine/crc32.js';
+import { PLUGIN_FORMAT, formatOf, hasValidPlugin } from './link.js';
 
 /**
  * A user action, with the branch and frame at which it happened and the recorded length of the branch at that time.
