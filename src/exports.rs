@@ -1,6 +1,6 @@
-//! What the built-in wasm modules export. The features select the checker, the editor, the host of a plug-in, a core
-//! that runs scripts, or one that shows traces. Without any of them this crate exports nothing, so that a dependent
-//! crate can.
+//! What the built-in wasm modules export. The features select the checker, the editor, the host of a plug-in, a
+//! node's step function, a core that runs scripts, or one that shows traces. Without any of them this crate exports
+//! nothing, so that a dependent crate can.
 
 #[cfg(all(feature = "plugin-host", not(feature = "runs")))]
 pub mod wasm_plugin {
@@ -20,6 +20,48 @@ mod wasm_plugin_core {
     pub fn protocols() -> Result<Array, JsValue> {
         protocols_of(&registry())
     }
+}
+
+#[cfg(feature = "step")]
+mod wasm_step {
+    use consensus_lab_wasm::step::{Stepped, start};
+    use consensus_lab_wasm::support::*;
+
+    struct Start<'a>(&'a str);
+
+    impl crate::protocol::Visitor for Start<'_> {
+        type Out = Result<Stepped, String>;
+
+        fn visit<P: crate::view::Exhibit>(self) -> Self::Out {
+            start::<P>(self.0, None)
+        }
+    }
+
+    fn start_built_in(module: &str, config: &str) -> Result<Stepped, String> {
+        crate::protocol::visit(module, Start(config)).ok_or_else(|| format!("This module does not have “{module}”."))?
+    }
+
+    consensus_lab_wasm::export_step!(start_built_in);
+}
+
+#[cfg(all(feature = "plugin-step", not(any(feature = "plugin-host", feature = "plugin-core", feature = "step"))))]
+mod wasm_plugin_step {
+    use consensus_lab_plugin::Plugged;
+    use consensus_lab_wasm::step::{Stepped, start};
+
+    consensus_lab_wasm::export_plugin_loader!();
+
+    fn start_plugin(module: &str, config: &str) -> Result<Stepped, String> {
+        let registry = registry();
+        let info = registry.info(module).ok_or("This plug-in cannot run over sockets: it uses one of their words.")?;
+        if info.key == module {
+            start::<Plugged>(config, Some(info))
+        } else {
+            start::<crate::protocol::pocket::Socketed<Plugged>>(config, Some(info))
+        }
+    }
+
+    consensus_lab_wasm::export_step!(start_plugin);
 }
 
 #[cfg(feature = "check")]
@@ -46,7 +88,7 @@ pub mod wasm_editor {
 
 #[cfg(all(
     any(feature = "runs", all(feature = "trace", not(feature = "program"))),
-    not(any(feature = "check", feature = "editor", feature = "explainer"))
+    not(any(feature = "check", feature = "editor", feature = "explainer", feature = "step"))
 ))]
 pub mod wasm {
     use consensus_lab_wasm::support::*;
@@ -75,7 +117,7 @@ pub mod wasm {
 
 #[cfg(all(
     any(feature = "runs", all(feature = "trace", not(feature = "program"))),
-    not(any(feature = "check", feature = "editor", feature = "explainer"))
+    not(any(feature = "check", feature = "editor", feature = "explainer", feature = "step"))
 ))]
 pub mod wasm_node {
     use consensus_lab_wasm::support::*;

@@ -8,6 +8,8 @@
 
 #![deny(missing_docs)]
 
+#[doc(hidden)]
+pub mod checksum;
 pub mod collections;
 pub mod erased;
 pub mod info;

@@ -49,6 +49,10 @@ pub struct Gaps {
 /// that have started, and a loaded protocol addresses the others by name too. No script can write this id.
 pub const FOUNDERS_PARAM: &str = "founding nodes";
 
+/// The kind of the note with which a loaded protocol reports that its code has failed.
+#[doc(hidden)]
+pub const FAILURE_NOTE_KIND: &str = "PluginFails";
+
 /// What a compiled protocol provides through `Default` and function pointers.
 pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     /// The default rules and parameters, as a pair of the registered protocol's types.

@@ -22,7 +22,7 @@ pub const INTERFACE_VERSION: u32 = 1;
 /// The id of the invariant that every plug-in has: none of its calls fails.
 pub const PLUGIN_RUNS: &str = "plugin_runs";
 /// The kind of a note that names none, and that of a failure.
-pub const NOTE_KINDS: [&str; 2] = ["Note", "PluginFails"];
+pub const NOTE_KINDS: [&str; 2] = ["Note", consensus_lab_api::loaded::FAILURE_NOTE_KIND];
 /// The kind of a note that is debug output or a warning. Scripts cannot count it.
 pub const LOG_KIND: &str = "Log";
 /// The only timer of a WASI program, which stands for all of its own.

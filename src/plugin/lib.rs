@@ -49,6 +49,8 @@ pub use loader::{Loader, QUICKJS_PACKAGE, metered_engine};
 #[cfg(not(target_arch = "wasm32"))]
 pub use native_script::running_calls;
 pub use plugin::Plugin;
+#[doc(hidden)]
+pub use protocol::Plugged;
 pub use register::register_deferred;
 pub use runtime::{Compiled, Instance, Runtime};
 

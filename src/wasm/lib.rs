@@ -15,6 +15,8 @@ mod node;
 mod object;
 mod plugin;
 mod run;
+#[doc(hidden)]
+pub mod step;
 
 /// The names that the macro expansions use.
 #[doc(hidden)]
