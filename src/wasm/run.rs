@@ -290,6 +290,25 @@ macro_rules! export_core {
                 self.taken as f64
             }
 
+            /// Appends a line to the recording of a real-time cluster, for `run` to follow.
+            #[doc(hidden)]
+            pub fn record(&mut self, line: &str) -> Result<(), JsValue> {
+                self.lab.record(line).map_err(|error| diagnostic(&error))
+            }
+
+            /// Whether the current frame is one that a real-time cluster has recorded.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = isRecorded)]
+            pub fn is_recorded(&self) -> bool {
+                self.lab.is_recorded()
+            }
+
+            /// Checks an action line at the current frame, and returns it with names in place of roles.
+            #[doc(hidden)]
+            pub fn resolve(&self, line: &str) -> Result<String, JsValue> {
+                self.lab.resolve(&composed(line)).map_err(|error| diagnostic(&error))
+            }
+
             /// Lets the run get ahead of its workers. A wrong or missing reply then rolls it back. After `run` has
             /// returned `"events"`, call it with a limit of 0 events while it is `"waiting"` to confirm the last frames.
             #[wasm_bindgen(js_name = runAhead)]

@@ -156,6 +156,7 @@ pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             let template = "random faults *begin. they *last $0, with seed $1";
             (None, say(template, &[&write_duration_ms(*for_ms), seed]).label("random faults"))
         }
+        Action::Follow { .. } => (None, say("a real-time cluster ^start", &[]).label("real time")),
         Action::Calm => (None, say("the random faults *end", &[]).label("faults end")),
         Action::Repeat { repeat } => {
             let template = "a client ^start to send “$0” every $1. the last request ^be number $2";

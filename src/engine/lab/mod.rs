@@ -330,6 +330,26 @@ pub trait Lab {
         0
     }
 
+    // ---- Following a real-time cluster (optional) ----
+
+    /// Appends a line to the script's recording, for [`run`](Self::run) to follow.
+    #[doc(hidden)]
+    fn record(&mut self, _line: &str) -> Result<(), Diagnostic> {
+        Err(Diagnostic::plain(READ_ONLY))
+    }
+
+    /// Whether the current frame is one that a real-time cluster has recorded.
+    #[doc(hidden)]
+    fn is_recorded(&self) -> bool {
+        false
+    }
+
+    /// Checks an action line at the current frame, and returns its canonical form, with names in place of roles.
+    #[doc(hidden)]
+    fn resolve(&self, _line: &str) -> Result<String, Diagnostic> {
+        Err(Diagnostic::plain(READ_ONLY))
+    }
+
     // ---- Nodes in workers (optional) ----
 
     /// Lets the run get ahead of its workers, which is many times faster. By default a step is taken only after its

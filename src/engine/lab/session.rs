@@ -162,6 +162,8 @@ impl<P: Presentation> Session<P> {
         let progress = &self.progress[self.timeline.position().branch];
         let coming = progress.plan.clone().next(&self.scenario, &self.timeline);
         let next_ms = coming.ok().and_then(|next| next.at_ms()).unwrap_or(TIME_MS_MAX);
+        // Simulated events take the place of the recorded ones, and may be due at once.
+        let at_ms = at_ms.filter(|_| !world.is_recorded());
         let at_ms = at_ms.unwrap_or(0).min(next_ms).min(TIME_MS_MAX).max(world.now_ms());
         world.check(&action).map_err(plain)?;
         let position = self.timeline.position();
@@ -368,7 +370,8 @@ impl<P: Presentation> Session<P> {
                 Err(diagnostic) => {
                     // A planned action may have become impossible on a branch. Skip it with a notice.
                     progress.plan.skip();
-                    self.notice(format!("Skipped: {diagnostic}"));
+                    let lead = if diagnostic.line.is_some() { "Skipped: " } else { "" };
+                    self.notice(format!("{lead}{diagnostic}"));
                 }
             }
         };

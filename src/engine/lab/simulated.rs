@@ -47,7 +47,8 @@ impl Open {
         let Self { scenario, text, seed, seed_was_drawn, is_remote } = self;
         let beginning = scenario.beginning::<Erased>(seed)?;
         let write_call = || scenario.registry().write_call(scenario.module.key).ok_or_else(|| scenario.absent());
-        let write_call = is_remote.then(write_call).transpose()?;
+        // The steps of a recording have been taken in workers already.
+        let write_call = (is_remote && !scenario.has_recording()).then(write_call).transpose()?;
         Ok(Box::new(SimulatedLab {
             info: Erased::info(&beginning.rules),
             session: Session::new(scenario, Timeline::new(beginning), write_call),
@@ -460,6 +461,22 @@ impl Lab for SimulatedLab {
 
     fn taken(&self) -> usize {
         self.session.taken()
+    }
+
+    fn record(&mut self, line: &str) -> Result<(), Diagnostic> {
+        self.session.scenario.record(line)
+    }
+
+    fn is_recorded(&self) -> bool {
+        let world = self.session.timeline.world();
+        world.is_recorded() || (world.frame() == 0 && self.session.scenario.has_recording())
+    }
+
+    fn resolve(&self, line: &str) -> Result<String, Diagnostic> {
+        let world = self.session.timeline.world();
+        let action = self.session.scenario.read_line(world, line)?;
+        world.check(&action).map_err(super::session::plain)?;
+        Ok(write_action(world, &action))
     }
 
     fn run_ahead(&mut self) {

@@ -208,6 +208,7 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             let settings = chaos.settings().into_iter().map(|(id, value)| format!(" {id}={value}")).collect::<String>();
             format!("chaos seed={seed}{settings} for {}", write_duration_ms(*for_ms))
         }
+        Action::Follow { .. } => super::recording::FOLLOW_LINE.to_owned(),
         Action::Calm => "calm".to_owned(),
         Action::Repeat { repeat } => {
             let end = repeat.for_ms.map_or_else(String::new, |for_ms| format!(" for {}", write_duration_ms(for_ms)));

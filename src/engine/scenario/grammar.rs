@@ -8,7 +8,7 @@ use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_s
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
 use super::switches::{is_on, read_switches};
 use super::vocabulary::Vocabulary;
-use super::{LINES_MAX, TEXT_BYTES_MAX};
+use super::{LINES_MAX, TEXT_BYTES_MAX, recording};
 use crate::collections::{SortedMap, SortedSet, sort_by_key};
 use crate::module::Transport;
 use crate::node::{Roster, write_duration_ms};
@@ -76,21 +76,34 @@ pub(super) struct Draft<'a> {
     plan: Vec<Line<'a>>,
     expects: Vec<Line<'a>>,
     sentences: Vec<(u32, String)>,
+    /// The lines of the recording with their numbers. They have a size limit of their own.
+    recorded: Vec<(u32, &'a str)>,
     last_line: u32,
 }
 
 impl<'a> Draft<'a> {
     /// Splits a script into lines and groups them; `None` if it exceeds the size limits.
     pub fn cut(text: &'a str, errors: &mut Errors) -> Option<Self> {
-        if text.len() > TEXT_BYTES_MAX {
+        let has_recording = recording::is_in(text);
+        if has_recording && text.len() > recording::BYTES_MAX {
+            let message = format!("The recording is too long: the limit is {} MiB.", recording::BYTES_MAX >> 20);
+            errors.push(Diagnostic::plain(message));
+            return None;
+        }
+        let is_recorded = |line: &&str| has_recording && line.starts_with(recording::MARK);
+        if text.split_inclusive('\n').filter(|line| !is_recorded(line)).map(str::len).sum::<usize>() > TEXT_BYTES_MAX {
             let message = format!("The script is too long: the limit is {} KiB.", TEXT_BYTES_MAX >> 10);
             errors.push(Diagnostic::plain(message));
             return None;
         }
         let (heads, plan, expects, sentences) = (SortedMap::new(), Vec::new(), Vec::new(), Vec::new());
-        let mut draft = Self { heads, plan, expects, sentences, last_line: 1 };
+        let mut draft = Self { heads, plan, expects, sentences, recorded: Vec::new(), last_line: 1 };
         for (number, text) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
-            if number > LINES_MAX {
+            if is_recorded(&text) {
+                draft.recorded.push((number, text));
+                continue;
+            }
+            if number > LINES_MAX + draft.recorded.len() as u32 {
                 errors.push(Diagnostic::at_line(number, format!("A script has at most {LINES_MAX} lines.")));
                 return None;
             }
@@ -166,7 +179,7 @@ impl<'a> Draft<'a> {
         let expectations = self.expectations(known, errors);
         let switches = errors.note(self.rules(known));
         let verdict = errors.note(self.verdict(known, switches.as_deref())).flatten();
-        let scenario = Scenario {
+        let mut scenario = Scenario {
             title: self.title(),
             module,
             registry: registry.clone(),
@@ -186,7 +199,10 @@ impl<'a> Draft<'a> {
             network,
             timed,
             framed,
+            recording: None,
+            recorded_ms: 0,
         };
+        errors.note(scenario.read_recording(&self.recorded));
         if errors.found.is_empty() {
             errors.note(self.check_marks(&scenario));
         }

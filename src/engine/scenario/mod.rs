@@ -69,6 +69,7 @@ mod module_choice;
 mod opening;
 mod parsed_action;
 mod plan;
+mod recording;
 mod redundancy;
 mod request_status;
 mod roles;

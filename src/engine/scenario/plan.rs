@@ -20,7 +20,7 @@ use crate::network::Options;
 use crate::node::{NodeId, ParamSet, Roster};
 use crate::registry::Registry;
 use crate::timeline;
-use crate::world::{Action, World, WorldConfig};
+use crate::world::{Action, Recording, World, WorldConfig};
 
 /// How long a headless run without a `run` line continues after its last planned action.
 const RUN_ON_MS: u64 = 10_000;
@@ -53,6 +53,9 @@ pub struct Scenario {
     pub(super) network: Vec<(String, String)>,
     pub(super) timed: Vec<PlannedAction>,
     pub(super) framed: Vec<PlannedAction>,
+    pub(super) recording: Option<Arc<Recording>>,
+    /// When the recording ends, as far as it is in the script.
+    pub(super) recorded_ms: u64,
 }
 
 /// The outcome that a script declares.
@@ -245,8 +248,12 @@ impl Scenario {
         self.expectations.iter().filter(|expected| expected.is_to_break).map(|expected| expected.line).collect()
     }
 
-    /// The end time of the run. Without a `run` line, this is ten seconds after the last planned action.
+    /// The end time of the run. Without a `run` line, this is ten seconds after the last planned action, or the
+    /// end of a recording that no action follows.
     pub fn end_ms(&self) -> u64 {
+        if self.has_recording() && self.timed.len() + self.framed.len() == 1 {
+            return self.run_ms.unwrap_or(self.recorded_ms);
+        }
         self.run_ms.unwrap_or_else(|| self.last_planned_ms().saturating_add(RUN_ON_MS).min(TIME_MS_MAX))
     }
 
@@ -256,6 +263,9 @@ impl Scenario {
     /// # Errors
     /// As `read_line`.
     pub fn read_line<P: Presentation>(&self, world: &World<P>, line: &str) -> Result<Action<P>, Diagnostic> {
+        if let Some(action) = self.read_recorded(world, line) {
+            return Ok(action);
+        }
         let starts_later = |name: &str| self.cast(world.roster()).find(name).is_some();
         let mut action = read_choosing(world, line, Choice::First, &starts_later)?;
         if let Action::Spawn { name, cluster, .. } = &mut action
@@ -282,7 +292,7 @@ impl Scenario {
 
     /// The time of the last action that is scheduled by time.
     pub fn last_planned_ms(&self) -> u64 {
-        self.timed.iter().map(PlannedAction::time_ms).max().unwrap_or_default()
+        self.timed.iter().map(PlannedAction::time_ms).fold(self.recorded_ms, u64::max)
     }
 }
 

@@ -6,7 +6,7 @@ use super::plan::{At, PlannedAction, Scenario};
 use crate::model::Presentation;
 use crate::schedule::{Upcoming, earliest};
 use crate::timeline::{Line, Timeline};
-use crate::world::Action;
+use crate::world::{Action, RecordedInput, World};
 
 /// The next action of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,12 +43,16 @@ pub struct ScriptCursor {
     /// Actions scheduled up to this frame are completed or skipped.
     framed_after: usize,
     offered: Option<Offer>,
+    /// The last frame at which a difference from the recording was reported.
+    reported_frame: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Offer {
     Timed(usize),
     Framed(usize),
+    /// The error that the run differs from its recording at this frame.
+    Difference(u64),
 }
 
 impl ScriptCursor {
@@ -64,7 +68,13 @@ impl ScriptCursor {
     ) -> Result<Next<P>, Diagnostic> {
         self.offered = None;
         let event = earliest(timeline.world());
-        let Some((offer, planned)) = self.due(scenario, timeline, event.as_ref().map(|event| event.due_ms)) else {
+        let due = self.due(scenario, timeline, event.as_ref().map(|event| event.due_ms));
+        if !matches!(due, Some((Offer::Framed(_), _)))
+            && let Some(next) = self.next_recorded(timeline.world())?
+        {
+            return Ok(next);
+        }
+        let Some((offer, planned)) = due else {
             return Ok(event.map_or(Next::End, Next::Event));
         };
         self.offered = Some(offer);
@@ -77,11 +87,38 @@ impl ScriptCursor {
         Ok(Next::PlannedAction { at_ms, action, line: Line { words: planned.words.clone(), planned: number } })
     }
 
+    /// The next action of the recording that the world follows, or an error at the frame where the two differ.
+    fn next_recorded<P: Presentation>(&mut self, world: &World<P>) -> Result<Option<Next<P>>, Diagnostic> {
+        let Some(following) = world.following().filter(|it| !it.has_left) else { return Ok(None) };
+        let frame = world.frame();
+        let record = world.next_record();
+        let action = record.as_ref().and_then(|record| world.recorded_action(record));
+        let is_stuck = record.is_some() && action.is_none();
+        // Another version may lay out the same state differently.
+        let differs =
+            following.state_differs_at == Some(frame) && following.recording.version == env!("CARGO_PKG_VERSION");
+        if (is_stuck || differs) && self.reported_frame != frame {
+            self.offered = Some(Offer::Difference(frame));
+            let how =
+                if is_stuck { "and cannot follow it any further" } else { "where a node has another fingerprint" };
+            return Err(Diagnostic::plain(format!("The simulator differs from the recording at step {frame}, {how}.")));
+        }
+        let (Some(record), Some(action)) = (record, action) else { return Ok(None) };
+        let at_ms = record.at_ms.max(world.now_ms());
+        Ok(Some(match &record.input {
+            RecordedInput::Line { words, .. } => {
+                Next::PlannedAction { at_ms, action, line: Line::by_hand(words.clone()) }
+            }
+            _ => Next::Event(Upcoming { due_ms: at_ms, action }),
+        }))
+    }
+
     /// Skips the planned action that [`next`](Self::next) returned or failed on.
     pub fn skip(&mut self) {
         match self.offered.take() {
             Some(Offer::Timed(place)) => self.timed_from = place + 1,
             Some(Offer::Framed(frame)) => self.framed_after = frame,
+            Some(Offer::Difference(frame)) => self.reported_frame = frame,
             None => {}
         }
     }
@@ -91,6 +128,7 @@ impl ScriptCursor {
         match self.offered? {
             Offer::Timed(place) => scenario.timed.get(place),
             Offer::Framed(frame) => scenario.framed.iter().find(|planned| planned.frame() == frame),
+            Offer::Difference(_) => None,
         }
     }
 

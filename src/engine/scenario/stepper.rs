@@ -23,6 +23,7 @@ impl Stepper {
     /// # Errors
     /// The protocol is not loaded, or an action is scheduled by frame.
     pub fn new(scenario: Scenario, seed: u64) -> Result<Self, Diagnostic> {
+        scenario.refuse_recording("A search")?;
         if let Some(planned) = scenario.framed.first() {
             return Err(Diagnostic::at_line(planned.line, "Expected a time in place of a frame."));
         }

@@ -6,6 +6,7 @@ use super::expectation::{BROKEN_MARK, Expectation};
 use super::lexer as text;
 use super::parsed_action::{Known, ParsedAction};
 use super::plan::{At, Scenario, Verdict};
+use super::recording::{self, FOLLOW_LINE};
 use super::script_cursor::ScriptCursor;
 use super::switches::is_on;
 use super::vocabulary::Vocabulary;
@@ -14,6 +15,7 @@ use crate::model::Presentation;
 use crate::module::Transport;
 use crate::node::{Roster, RuleInfo, write_duration_ms};
 use crate::timeline::{Line, Position, Timeline};
+use crate::world::Action;
 
 /// Writes a script that replays the timeline's current branch.
 ///
@@ -81,6 +83,10 @@ pub fn write_script<P: Presentation>(
         Some(verdict) => line("verdict", verdict.declared_word()),
         None => {}
     }
+    if let Some(recording) = scenario.recording.as_ref().filter(|_| !transcript.starting.is_empty()) {
+        let left = timeline.world().following().filter(|following| following.has_left);
+        recording::write(&mut script, recording, left.map_or(usize::MAX, |following| following.taken));
+    }
     script
 }
 
@@ -127,11 +133,16 @@ fn transcript<P: Presentation>(scenario: &Scenario, timeline: &Timeline<P>, plan
             line: line.clone(),
         });
     };
+    let mut last_recorded = 0;
     for frame in 1..=last {
         let Some(entry) = timeline.entry(frame) else { continue };
         match &entry.line {
+            Some(_) if frame <= last_recorded => {}
             Some(line) => carry(frame, entry.at_ms, before_ms, event_ms, line),
             None => event_ms = Some(entry.at_ms),
+        }
+        if let (Action::Follow { .. }, Some(following)) = (&entry.action, timeline.world().following()) {
+            last_recorded = frame + following.taken;
         }
         before_ms = entry.at_ms;
     }
@@ -182,6 +193,12 @@ fn placed(scenario: &Scenario, executed: &[Executed]) -> (SortedSet<String>, Vec
     // The time of the last line scheduled by time.
     let mut written_ms = None;
     for (place, one) in executed.iter().enumerate() {
+        if *one.line.words == *FOLLOW_LINE && scenario.has_recording() {
+            for name in scenario.networks.iter().flatten() {
+                starting.insert(name.clone());
+            }
+            continue;
+        }
         let start = one.line.words.split(' ').nth(1).filter(|_| one.is_start && one.is_first_then);
         if let Some(name) = start.filter(|_| written_ms != Some(one.at_ms)) {
             starting.insert(name.to_owned());
@@ -226,7 +243,7 @@ impl Names {
             Ok(ParsedAction::Spawn { name, .. }) => {
                 self.waiting.remove(name.text) || self.roster.add(name.text).is_ok()
             }
-            parsed => parsed.is_ok(),
+            parsed => parsed.is_ok() || words == FOLLOW_LINE,
         }
     }
 

@@ -12,6 +12,7 @@ mod links;
 mod options;
 mod ordered;
 mod overrides;
+mod recorded;
 mod rng;
 mod sending;
 mod trap;
@@ -232,6 +233,8 @@ impl<M: Clone + Hash> Network<M> {
     pub fn resume(&mut self, node: NodeId, now_ms: u64) {
         self.paused.remove(&node);
         for envelope in self.envelopes.values_mut().filter(|envelope| envelope.to == node) {
+            // A recorded message can be overdue although its receiver was not paused.
+            self.queue.remove(&(envelope.due_ms, envelope.id));
             envelope.due_ms = envelope.due_ms.max(now_ms);
             self.queue.insert((envelope.due_ms, envelope.id));
         }

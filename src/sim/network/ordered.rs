@@ -38,7 +38,7 @@ impl<M: Clone + Hash> Network<M> {
         self.last_due_ms.insert(link, last_ms);
     }
 
-    fn on_link(&self, link: (NodeId, NodeId)) -> impl Iterator<Item = &Envelope<M>> {
+    pub(super) fn on_link(&self, link: (NodeId, NodeId)) -> impl Iterator<Item = &Envelope<M>> {
         self.envelopes().filter(move |envelope| (envelope.from, envelope.to) == link)
     }
 }

@@ -38,6 +38,16 @@ impl<P: Model> Cursor<P> {
         Ok(())
     }
 
+    /// Switches a rule now. Unlike the action, this does not leave a recording: the run follows that until the rule
+    /// makes a difference.
+    #[doc(hidden)]
+    pub fn switch_rule(&mut self, rule: usize, on: bool) -> Result<(), ActionError> {
+        let following = self.observed.world.following.take();
+        let switched = self.take(self.world().now_ms(), Action::Switch { rule, on });
+        self.observed.world.following = following;
+        switched
+    }
+
     /// Applies a valid action and moves to the frame that it leads to.
     pub(super) fn take_checked(&mut self, at_ms: u64, action: Action<P>, run: &mut RunStep<'_, P>) -> Turns {
         let step = self.step.get_or_insert_with(Step::blank);

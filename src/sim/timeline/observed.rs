@@ -241,7 +241,7 @@ impl<P: Model> ObservedWorld<P> {
             (_, Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. }) => {
                 is_manual.then_some(KeyKind::Action)
             }
-            (_, Action::Befall | Action::Skip { .. }) => None,
+            (_, Action::Befall | Action::Skip { .. } | Action::Follow { .. }) => None,
             _ => Some(KeyKind::Action),
         };
         if outside.is_some() {

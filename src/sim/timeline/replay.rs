@@ -47,6 +47,7 @@ impl<P: Model> Timeline<P> {
         }
         let fork = Position { frame: frame - 1, ..self.position() };
         let Cursor { mut observed, step, .. } = self.branches.cursor(fork);
+        observed.world.leave_recording();
         let name = format!("without “{}”", omitted.words);
         observed.planned_done = omitted.planned.map_or(observed.planned_done, |planned| planned + 1);
         let branch = self.branches.forked(name, fork, observed.clone());

@@ -7,6 +7,7 @@ use thiserror::Error;
 
 use super::disk::LOST_WRITES_MAX;
 use super::fault_weights::Chaos;
+use super::following::Following;
 use super::machine::CLOCK_NOMINAL;
 use super::repeat::{REPEATS_MAX, Repeat};
 use crate::model::Model;
@@ -256,6 +257,9 @@ pub enum Action<P: Model> {
     /// Several settings in one step: all `Switch`, all `Param`, all `Network`, or all `ParamAt` of one node.
     #[doc(hidden)]
     Settings { settings: Vec<Action<P>> },
+    /// The world begins to follow the recording of a real-time cluster.
+    #[doc(hidden)]
+    Follow { following: Box<Following<P>> },
 }
 
 /// What an action does to the conditions of a run.
@@ -314,6 +318,7 @@ impl<P: Model> Action<P> {
             | Self::Flush { .. }
             | Self::Request { .. }
             | Self::Spawn { .. }
+            | Self::Follow { .. }
             | Self::Befall
             | Self::Repeat { .. }
             | Self::Cancel { .. }

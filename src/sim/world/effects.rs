@@ -20,11 +20,16 @@ impl<P: Model> World<P> {
 
     /// Stores a node's new state and performs its effects.
     pub(super) fn finish_step(&mut self, node: NodeId, state: P::State, effects: Effects<P>, step: &mut Step<P>) {
+        let mut effects = if self.is_recorded() {
+            self.lose_stale_controls(step);
+            self.verify_recorded(&state, effects)
+        } else {
+            effects.into()
+        };
         let machine = self.machine_mut(node);
         machine.key_fields = P::key_fields(&state);
         machine.state = Some(state);
         step.key_fields.1 = Some(machine.key_fields);
-        let mut effects = Vec::from(effects);
         let mut has_flushes = !machine.flushes.is_empty();
         if effects.iter().any(|effect| matches!(effect, Effect::Save(_))) {
             let saves = effects.extract_if(.., |effect| matches!(effect, Effect::Save(_)));
@@ -98,7 +103,9 @@ impl<P: Model> World<P> {
         let posting = self.posting();
         match effect {
             Effect::Send { to, over, message } => {
-                let posted = if self.machine(to).is_some() {
+                let posted = if self.is_recorded() {
+                    self.network.send_recorded(posting, (node, to), over, message, &mut self.rng)
+                } else if self.machine(to).is_some() {
                     self.network.send(posting, (node, to), over, message, &mut self.rng)
                 } else {
                     let envelope = self.network.undeliverable(posting, (node, to), over, Payload::Message(message));

@@ -89,6 +89,7 @@ impl<P: Model> World<P> {
                     FaultInjector::new(*chaos, seed, self.now_ms, for_ms, number).after(self.injector.as_deref());
                 self.injector = Some(Box::new(injector));
             }
+            Action::Follow { following } => self.following = Some(following),
             Action::Calm => self.injector = None,
             Action::Spawn { name, contact, cluster } => return self.spawn(&name, contact, &cluster),
             Action::Cut { links } => links.into_iter().for_each(|(from, to)| _ = self.network.cut(from, to)),

@@ -12,11 +12,13 @@ mod disk;
 mod effects;
 mod fault_model;
 mod fault_weights;
+mod following;
 mod interventions;
 mod machine;
 mod parts;
 mod preview;
 mod random_faults;
+mod recording;
 mod repeat;
 mod timers;
 mod validate;
@@ -38,9 +40,13 @@ pub use action::Intervention;
 pub use action::{Action, ActionError, COUNTED_MAX, CrashCause};
 pub use disk::{Flush, LOST_WRITES_MAX};
 pub use fault_weights::{Chaos, Weights};
+#[doc(hidden)]
+pub use following::Following;
 pub use machine::{CLOCK_NOMINAL, CLOCK_RANGE, Machine, Overrides, Status, TimerState};
 pub use parts::InFlight;
 pub use random_faults::{Faults, next_repair};
+#[doc(hidden)]
+pub use recording::{Record, RecordedInput, Recording};
 pub use repeat::{REPEATS_MAX, REPETITIONS_MAX, ReadRepeated, Repeat};
 
 #[doc(hidden)]
@@ -96,6 +102,8 @@ pub struct World<P: Model> {
     repeats: Vec<Repeating<P>>,
     /// The state that a node had reached in the latest step that a crash cut short.
     pub(crate) cut_short_state: Option<P::State>,
+    /// Its position in the recording of a real-time cluster, if the run began with one.
+    pub(crate) following: Option<Box<Following<P>>>,
 }
 
 /// The record of one applied action.
@@ -238,6 +246,7 @@ impl<P: Model> World<P> {
             injector: None,
             repeats: Vec::new(),
             cut_short_state: None,
+            following: None,
         }
     }
 
@@ -344,7 +353,8 @@ impl<P: Model> World<P> {
         {
             (first, action) = (due, Action::Befall);
         }
-        if first == NEVER { None } else { Some((first.0, action)) }
+        let simulated = if first == NEVER { None } else { Some((first.0, action)) };
+        if self.following.is_some() { self.first_recorded(simulated) } else { simulated }
     }
 
     /// The current context of a node.
@@ -361,7 +371,7 @@ impl<P: Model> World<P> {
         ctx.disk_generation = machine.disk_generation;
         ctx.is_disk_slow = machine.own.disk_ms.unwrap_or(self.disk_ms) > 0 || !machine.flushes.is_empty();
         ctx.buggify = self.injector.as_ref().map(|injector| injector.buggify()).unwrap_or_default();
-        ctx
+        if self.is_recorded() { self.recorded_context(ctx) } else { ctx }
     }
 
     /// A fingerprint of everything except the clock, the RNG and sequence numbers.
@@ -428,6 +438,9 @@ impl<P: Model> World<P> {
 
     /// Applies a valid action up to the node's step. Returns the node and its input, if one takes a step.
     fn begin_step(&mut self, at_ms: u64, mut action: Action<P>, step: &mut Step<P>) -> Option<(NodeId, NodeInput<P>)> {
+        if self.is_recorded() {
+            self.follow(at_ms, &action);
+        }
         self.now_ms = self.now_ms.max(at_ms);
         self.frame += 1;
         if matches!(action, Action::Befall) {
@@ -435,6 +448,7 @@ impl<P: Model> World<P> {
         }
         step.reset(self.frame, self.now_ms, &action);
         let event = match action {
+            Action::Deliver { envelope } if self.is_recorded() => self.deliver_recorded(envelope, step),
             Action::Deliver { envelope } => self.deliver(envelope, step),
             // A measured timer cannot fire early, so it keeps running.
             Action::Fire { node, timer } if self.is_too_early(node, &timer, self.now_ms) => None,

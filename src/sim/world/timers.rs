@@ -40,6 +40,7 @@ impl<P: Model> World<P> {
     pub(crate) fn extend_quiet_timers(&mut self, horizon_ms: u64) {
         self.horizon_ms = horizon_ms;
         while self.clock_seed.is_some()
+            && self.following.is_none()
             && let Some((due_ms, Action::Fire { node, timer })) = self.first_event().filter(|it| it.0 < horizon_ms)
         {
             let machine = self.machine_mut(node);
@@ -58,6 +59,7 @@ impl<P: Model> World<P> {
     pub(super) fn is_too_early(&self, node: NodeId, timer: &P::Timer, now_ms: u64) -> bool {
         let timer_state = || self.machine(node)?.timers.get(timer);
         P::is_measured(&self.rules, timer)
+            && !self.is_recorded()
             && timer_state().is_some_and(|timer_state| !timer_state.runs() || timer_state.due_ms > now_ms)
     }
 

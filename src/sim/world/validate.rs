@@ -24,6 +24,7 @@ impl<P: Model> World<P> {
             timers.get(timer).copied().ok_or_else(|| ActionError::NoSuchTimer(name_of(node)))
         };
         match action {
+            Action::Deliver { .. } if self.is_recorded() && self.is_next_recorded(action) => Ok(()),
             Action::Duplicate { .. } if !self.network.has_room() => Err(ActionError::NoRoom(ENVELOPES_MAX)),
             Action::Deliver { envelope } | Action::Drop { envelope } | Action::Duplicate { envelope } => {
                 let envelope = self.network.envelope(*envelope).ok_or(ActionError::NoSuchEnvelope)?;
@@ -181,7 +182,7 @@ impl<P: Model> World<P> {
                     if seen.insert(*node) { Ok(()) } else { Err(ActionError::InTwoGroups(name_of(*node))) }
                 })
             }
-            Action::Merge => Ok(()),
+            Action::Merge | Action::Follow { .. } => Ok(()),
             Action::Switch { rule, .. } => {
                 if *rule < P::rule_count(&self.rules) {
                     Ok(())

@@ -51,6 +51,7 @@ pub(super) struct Violation {
 
 impl<P: Presentation> StartPoint<P> {
     pub fn new(scenario: &Scenario, seed: u64, config: &SearchConfig) -> Result<Self, Diagnostic> {
+        scenario.refuse_recording("A search")?;
         let fix = config.fix.clone();
         let (timeline, scenario) = match config.frame {
             Some(frame) => play_up_to(scenario, seed, frame)?,

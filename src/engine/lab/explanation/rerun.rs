@@ -180,7 +180,7 @@ impl<'a> Reruns<'a> {
     ) -> Option<Outcome> {
         let Fork { mut cursor, mut judge, mut recorder } = self.fork_at(variation.from_frame).clone();
         for &(rule, on) in &variation.switches {
-            cursor.take(cursor.world().now_ms(), Action::Switch { rule, on }).ok()?;
+            cursor.switch_rule(rule, on).ok()?;
         }
         let later = &self.script[self.script.partition_point(|line| line.frame <= variation.from_frame)..];
         // A fork other than frame 0 is just before a scripted action.

@@ -1,0 +1,73 @@
+//! The recording of a real-time cluster: the inputs of its nodes, in an order in which causes come first.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use consensus_lab_api::checksum::Checksum;
+
+use crate::network::Cause;
+use crate::node::{Connection, NodeId, Roster};
+
+/// It only grows, so all worlds of a timeline share one while the cluster still runs.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct Recording {
+    /// Real nodes know all names from the start.
+    pub members: Arc<Roster>,
+    /// The version of the lab that made it.
+    pub version: String,
+    records: Mutex<Vec<Arc<Record>>>,
+}
+
+/// One frame of a recording.
+#[doc(hidden)]
+#[derive(Debug, PartialEq, Eq)]
+pub struct Record {
+    /// The line that it was read from.
+    pub text: String,
+    /// The time on the node's own clock. It may be a little earlier than that of the record before.
+    pub at_ms: u64,
+    pub input: RecordedInput,
+    /// `None` if no node took a step.
+    pub checksum: Option<Checksum>,
+    /// The durations that the node drew for its timers with a range.
+    pub drawn_ms: Vec<u32>,
+}
+
+#[doc(hidden)]
+#[derive(Debug, PartialEq, Eq)]
+pub enum RecordedInput {
+    /// A message arrives or is lost. `index` counts the messages in flight on its link, oldest first.
+    Message { from: NodeId, to: NodeId, index: usize, loss: Option<Cause> },
+    /// `index` counts the node's timers, in their own order.
+    Timer { node: NodeId, index: usize },
+    /// A connection opens or closes at `node`.
+    Connection { peer: NodeId, node: NodeId, over: Connection, is_open: bool },
+    /// A start, a fault or a request, as a line of a script.
+    Line { words: Arc<str>, is_request: bool },
+}
+
+impl Recording {
+    pub fn new(members: Roster, version: String) -> Self {
+        Self { members: Arc::new(members), version, records: Mutex::default() }
+    }
+
+    pub fn push(&self, record: Record) {
+        self.records.lock().unwrap_or_else(PoisonError::into_inner).push(Arc::new(record));
+    }
+
+    pub fn get(&self, index: usize) -> Option<Arc<Record>> {
+        self.records.lock().unwrap_or_else(PoisonError::into_inner).get(index).cloned()
+    }
+
+    pub fn records(&self) -> impl Iterator<Item = Arc<Record>> {
+        (0..).map_while(|index| self.get(index))
+    }
+}
+
+impl PartialEq for Recording {
+    fn eq(&self, other: &Self) -> bool {
+        self.members == other.members && self.records().eq(other.records())
+    }
+}
+
+impl Eq for Recording {}
