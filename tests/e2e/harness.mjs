@@ -34,6 +34,7 @@ import { limitFrameRate } from './frame-rate.mjs';
  * @typedef {object} Options
  * @property {RegExp[]} [allowed]  errors that this test provokes on purpose
  * @property {BrowserName[]} [browsers]  restricts the test to these browsers; give the reason in a comment
+ * @property {number} [takesMs]  how long it runs on purpose
  */
 
 /** The lab page as `npm start` serves it, bundled. */
@@ -106,10 +107,10 @@ eachBrowser.slow = (name, body, options) => {
  * @param {(scene: Scene) => Promise<void>} body
  * @param {Options} [options]
  */
-function register(name, body, { allowed = [], browsers: names = BROWSER_NAMES } = {}) {
+function register(name, body, { allowed = [], browsers: names = BROWSER_NAMES, takesMs = 0 } = {}) {
   describe(name, { concurrency: names.length }, () => {
     for (const browserName of names) {
-      it(browserName, { timeout: TEST_HANG_MS }, ({ signal }) => play(browserName, body, allowed, signal));
+      it(browserName, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) => play(browserName, body, allowed, signal));
     }
   });
 }

@@ -31,7 +31,6 @@ const SERVED_PAGE_MS = 90_000;
 const IMPORTS = `${resolving('default')}
 import 'consensus-lab';
 import { protocols, version } from 'consensus-lab/protocols';
-globalThis.fetch = async (url) => readFileSync(url);
 const modules = [];
 for (const { key } of protocols) {
   const { default: init, Core } = await import('consensus-lab/core/' + key);

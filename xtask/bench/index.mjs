@@ -33,6 +33,7 @@ import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
 import { checkerInPage } from './checker.mjs';
 import { goRows } from './go.mjs';
+import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
 import { sizeRows } from './sizes.mjs';
 import { RESPONSIVENESS } from './feel.mjs';
@@ -107,6 +108,7 @@ const IN_WASM = [
 const GROUPS = {
   'in-page': { about: 'the element without workers, against the native command line', rows: inPageRows },
   workers: { about: 'the element with workers, against bare echo messages', rows: workerRows },
+  runtime: { about: 'a real-time cluster, against a bare relay', rows: runtimeRows },
   search: { about: 'the checker natively', rows: searchRows, isNative: true },
   'search-page': { about: 'the checker in the page', rows: checkerInPage },
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
@@ -114,6 +116,7 @@ const GROUPS = {
   embed: { about: 'an embed on a slow connection', rows: embedRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
+  soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
   bugs: { about: 'searches for planted bugs', rows: bugRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },

@@ -14,6 +14,8 @@ import { whatRuns } from '../../www/engine/script-head.js';
 const PLUGIN_FILES = path.join(WWW, 'engine', 'plugin-files.js');
 /** The entry point for every protocol that has no core of its own. */
 const PLUGINS = 'plugins';
+/** Every protocol's real-time nodes need it. */
+const NODE_WORKER = 'worker-step';
 
 /** @param {string[][]} entries - pairs of a key and the source code of its value */
 const objectOf = (entries) => `{${entries.map(([name, code]) => `${JSON.stringify(name)}: ${code}`).join(',\n')}}`;
@@ -35,6 +37,9 @@ export function withAddresses(modules) {
     ...modules.map((key) => [key, addressOf(`wasm/${key}/core_bg.wasm`)]),
     [`${CHECKER}-module`, addressOf(`${CHECKER}/core_bg.wasm`)],
     [`${CHECKER}-glue`, addressOf(`${CHECKER}/core.js`)],
+    ...modules.flatMap((key) => (key === TRACE ? [] : [[`${key}-step`, addressOf(`runtime/${key}/core_bg.wasm`)]])),
+    [`${PLUGINS}-step`, addressOf('runtime/plugin/core_bg.wasm')],
+    [NODE_WORKER, addressOf('runtime/node-worker.js')],
     ...pluginFiles.map(([, name, file = '']) => [`${PLUGINS}-${name}`, addressOf(file)]),
   ]);
   const transports = JSON.stringify(Object.fromEntries(all.map(({ id, text }) => [id, whatRuns(text).transport])));
@@ -55,6 +60,10 @@ export const pluginFiles = () => (${objectOf(pluginFiles.map(([, name = '']) => 
       plugin.onLoad({ filter: /[\\/]engine[\\/]checker-files\.js$/ }, () => ({
         contents: `import { addressOf } from './bundled-address.js';
 export const checkerFiles = () => ({ glue: addressOf('${CHECKER}-glue').href, module: addressOf('${CHECKER}-module').href });`,
+      }));
+      plugin.onLoad({ filter: /[\\/]runtime[\\/]step-files\.js$/ }, () => ({
+        contents: `import { addressOf } from '../engine/bundled-address.js';
+export const stepFile = (key) => addressOf((key === 'plugin' ? '${PLUGINS}' : key) + '-step');`,
       }));
       plugin.onResolve({ filter: /^folder:/ }, ({ path: name }) => ({ path: name.split(':')[1], namespace: 'folder' }));
       plugin.onLoad({ filter: /./, namespace: 'folder' }, ({ path: folder }) => {
@@ -80,9 +89,9 @@ export function writeSingleProtocolEntries(modules) {
       const owner = protocols.find((one) => one === key.split('-')[0]) ?? PLUGINS;
       // Plug-ins have tools of their own.
       if (key.startsWith(`${CHECKER}-`)) return kept === PLUGINS ? '' : whole;
-      return owner === kept || key === TRACE ? whole : '';
+      return owner === kept || key === TRACE || key === NODE_WORKER ? whole : '';
     });
-    if (protocols.some((other) => other !== kept && new RegExp(`"\\./(wasm/)?${other}`).test(only))) {
+    if (protocols.some((other) => other !== kept && new RegExp(`"\\./(wasm/|runtime/)?${other}`).test(only))) {
       throw new Stop(`The entry point for ${kept} still refers to another protocol: see xtask/build/addresses.mjs.`);
     }
     writeFileSync(path.join(PKG, `only-${kept}.js`), only);

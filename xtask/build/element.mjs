@@ -14,6 +14,7 @@ import { TRACE } from './module-list.mjs';
 import { ALL, moduleOf } from './modules.mjs';
 import { PLUGIN } from './plugins.mjs';
 import { PREVIEWS, writePreviews } from './previews.mjs';
+import { buildRuntime } from './runtime.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 import { filesInside } from './single.mjs';
 
@@ -30,8 +31,16 @@ const CHUNKS = {
   workbench: ['element/workbench.js'],
   diagrams: ['element/diagrams.js'],
   extras: ['element/extras.js', 'run/capture.js', 'run/record.js'],
+  'real-time': ['element/real-time.js', 'run/real-time.js'],
 };
-const BASES = { stage: 'open', panes: 'stage', workbench: 'panes', diagrams: 'stage', extras: 'stage' };
+const BASES = {
+  stage: 'open',
+  panes: 'stage',
+  workbench: 'panes',
+  diagrams: 'stage',
+  extras: 'stage',
+  'real-time': 'stage',
+};
 
 /** The code that decides what a preview shows. */
 const PREVIEW_SOURCES = [
@@ -43,6 +52,7 @@ const PREVIEW_SOURCES = [
 ];
 
 export async function buildElement() {
+  await buildRuntime();
   const keys = await moduleKeys();
   const inRoot = (/** @type {string} */ name) => path.join(ROOT, name);
   const played = [SCENARIOS, ...[...keys, PLUGIN].map(moduleOf)];

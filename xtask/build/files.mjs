@@ -12,6 +12,8 @@ export const PKG = path.join(ROOT, 'pkg');
 export const MODULES = path.join(PKG, 'wasm');
 export const LIST = path.join(MODULES, 'protocols.js');
 export const GLUE = path.join(MODULES, 'glue.js');
+/** One folder per step module, and the bundles that use them. */
+export const RUNTIME = path.join(PKG, 'runtime');
 
 /** The text with LF line ends. A checkout may have CRLF, and must build the same. @param {string} text */
 export function withLf(text) {

@@ -50,7 +50,13 @@ import { createGlue } from '${from}';
 
 const glue = createGlue();
 export const { ${names} } = glue;
-export default (given = { module_or_path: new URL('./core_bg.wasm', import.meta.url) }) => glue.default(given);
+export default (given = { module_or_path: read(new URL('./core_bg.wasm', import.meta.url)) }) => glue.default(given);
+
+// Node.js cannot fetch a file.
+function read(url, files = 'node:fs/promises') {
+  if (url.protocol !== 'file:' || !globalThis.process) return url;
+  return import(/* webpackIgnore: true */ /* @vite-ignore */ files).then(({ readFile }) => readFile(url));
+}
 `;
 }
 

@@ -9,12 +9,13 @@ import path from 'node:path';
 import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, announced, must } from '../shell.mjs';
 import { toolProgram, workspace } from './cargo.mjs';
-import { MODULES, PKG, modifiedMs, newest } from './files.mjs';
+import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listRuleResults } from './rule-results.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
 import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
 import { workQueue } from './queue.mjs';
+import { writeStepGlue } from './runtime.mjs';
 import { listScenarios } from './scenarios.mjs';
 import { shrink } from './shrink.mjs';
 
@@ -39,6 +40,8 @@ export const ALL = 'all-protocols';
 export const CHECKER = 'checker';
 /** The modules whose folders are directly in pkg/. */
 const OTHERS = [PLUGIN, EDITOR, CHECKER, PLUGIN_TOOLS, ALL];
+/** Starts the key of a module that has only a node's step function. The key of the protocol's own module follows. */
+export const STEP = 'step-';
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 /** Further inputs of a `dist` module. */
@@ -46,11 +49,13 @@ const SHRINKERS = ['shrink', 'wasm-layout', 'wasm-binary'].map((name) => `xtask/
 
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
 function buildOrder({ modules }) {
-  return [...new Set([OPENING, ...modules, TRACE, ...OTHERS])];
+  return [...new Set([OPENING, ...modules, TRACE, ...OTHERS, ...[...modules, PLUGIN].map((key) => STEP + key)])];
 }
 
 /** @param {string} key @param {Workspace} workspace */
 function featuresOf(key, { modules }) {
+  if (key === STEP + PLUGIN) return ['plugin-step'];
+  if (key.startsWith(STEP)) return ['step', key.slice(STEP.length)];
   if (key === PLUGIN) return ['plugin-core'];
   if (key === PLUGIN_TOOLS) return ['plugin-wasi'];
   if (key === CHECKER) return ['check', ...modules];
@@ -61,6 +66,7 @@ function featuresOf(key, { modules }) {
 
 /** @param {string} key */
 export function folderOf(key) {
+  if (key.startsWith(STEP)) return path.join(RUNTIME, key.slice(STEP.length));
   return path.join(OTHERS.includes(key) ? PKG : MODULES, key);
 }
 
@@ -207,6 +213,8 @@ async function bind(key, workspace, stamp, tool) {
     writeFileSync(path.join(folder, 'glue.js'), factoryOf(glue));
     rmSync(script);
     if (key === PLUGIN) await completePluginModule();
+  } else if (key.startsWith(STEP)) {
+    writeStepGlue(folder, key !== STEP + PLUGIN);
   } else if (workspace.modules.includes(key)) {
     writeFileSync(script, stubOf(glue));
   }

@@ -60,8 +60,9 @@ const CHUNKS = {
   diagrams: ['element/diagrams.js'],
   editor: ['engine/editor.js'],
   source: ['element/source.js'],
+  'real-time': ['element/real-time.js', 'run/real-time.js'],
 };
-const BASES = { extras: 'run', diagrams: 'run', editor: 'run', source: 'run' };
+const BASES = { extras: 'run', diagrams: 'run', editor: 'run', source: 'run', 'real-time': 'run' };
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));

@@ -5,8 +5,8 @@ import path from 'node:path';
 import { ROOT } from '../shell.mjs';
 
 export const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
-/** These come first, beginning with what courses teach. Any other folder with a GROUPS file follows in alphabetical order. */
-const FIRST = ['raft', 'paxos', '2pc', 'vr', 'watercraft', 'itchain', 'pocket'];
+/** The protocols in Rust come first, then the plug-ins. Any other folder with a GROUPS file follows in alphabetical order. */
+const FIRST = ['raft', 'watercraft', 'itchain', 'pocket', 'paxos', '2pc', 'vr'];
 
 export function protocolFolders() {
   const found = readdirSync(SCENARIOS).filter((name) => existsSync(path.join(SCENARIOS, name, 'GROUPS')));

@@ -3,8 +3,10 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { LIST } from '../build/files.mjs';
-import { folderOf } from '../build/modules.mjs';
+import { LIST, PKG, RUNTIME } from '../build/files.mjs';
+import { OPENING, STEP, folderOf } from '../build/modules.mjs';
+import { PLUGIN } from '../build/plugins.mjs';
+import { buildRuntime } from '../build/runtime.mjs';
 import { ROOT } from '../shell.mjs';
 
 const STATUS = '/compiling.json';
@@ -28,17 +30,11 @@ const urlOf = (file) => `/${path.relative(ROOT, file).replaceAll(path.sep, '/')}
 export function whileCompiling({ pending, request }) {
   /** The notice for each pending module that the page has requested. @type {Map<string, string>} */
   const notices = new Map();
-  return async (pathname) => {
-    if (pathname === STATUS) {
-      const body = JSON.stringify({ isDone: pending.size === 0, notice: [...notices.values()].join(' ') });
-      return { status: 200, contentType: 'application/json', body };
-    }
-    if (pathname === urlOf(LIST) && pending.size > 0) {
-      const body = `${readFileSync(LIST, 'utf8')}(${inPage})([...protocols, traces], '${STATUS}');\n`;
-      return { status: 200, contentType: 'text/javascript; charset=utf-8', body };
-    }
-    const key = [...pending].find((one) => pathname.startsWith(`${urlOf(folderOf(one))}/`));
-    if (key === undefined) return undefined;
+  /** @type {Promise<void> | undefined} */
+  let runtime;
+  /** @param {string} key @returns {Promise<import('../serve.mjs').Reply | undefined>} a reply if it cannot be built */
+  const waitFor = async (key) => {
+    if (!pending.has(key)) return undefined;
     const title = TITLES[key] ?? `The module “${key}”`;
     if (!notices.has(key)) notices.set(key, `${title} is still compiling. The page will continue when it is ready.`);
     try {
@@ -50,6 +46,26 @@ export function whileCompiling({ pending, request }) {
       notices.set(key, body);
       return { status: 500, body };
     }
+  };
+  return async (pathname) => {
+    if (pathname === STATUS) {
+      const body = JSON.stringify({ isDone: pending.size === 0, notice: [...notices.values()].join(' ') });
+      return { status: 200, contentType: 'application/json', body };
+    }
+    if (pathname === urlOf(LIST) && pending.size > 0) {
+      const body = `${readFileSync(LIST, 'utf8')}(${inPage})([...protocols, traces], '${STATUS}');\n`;
+      return { status: 200, contentType: 'text/javascript; charset=utf-8', body };
+    }
+    const key = [...pending].find((one) => pathname.startsWith(`${urlOf(folderOf(one))}/`));
+    if (
+      pending.size > 0 &&
+      [RUNTIME, path.join(PKG, 'examples')].some((one) => pathname.startsWith(`${urlOf(one)}/`))
+    ) {
+      const failure = (await waitFor(STEP + OPENING)) ?? (await waitFor(STEP + PLUGIN));
+      if (failure) return failure;
+      await (runtime ??= buildRuntime());
+    }
+    return key === undefined ? undefined : waitFor(key);
   };
 }
 

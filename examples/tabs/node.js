@@ -1,0 +1,29 @@
+// One WaterCraft node. It posts the texts that its page shows, by the ids of their elements.
+
+// With a bundler, import these from 'consensus-lab/runtime'.
+import { broadcastTransport, memoryStore, runNode } from '../../runtime/index.js';
+
+/** @param {Error} error */
+const showError = (error) => postMessage({ status: error.message });
+
+/** @param {import('consensus-lab/runtime').Step} step */
+function showCells({ cells: { host, knows, register } }) {
+  postMessage({ host: host?.text, knows: knows?.text, register: register?.values.join(', ') });
+}
+
+async function start() {
+  const node = await runNode({
+    protocol: 'watercraft',
+    name: self.name,
+    members: ['a', 'b', 'c'],
+    transport: broadcastTransport('watercraft-in-tabs'),
+    store: memoryStore(),
+    onStep: showCells,
+  });
+  self.onmessage = ({ data }) => {
+    node.request(data).then(({ status, text }) => postMessage({ status: `${status}: ${text}` }), showError);
+  };
+  postMessage({ name: node.name });
+}
+
+start().catch(showError);

@@ -1,0 +1,143 @@
+/** `consensus-lab/runtime`: runs the nodes of `consensus-lab/step` on real timers, with a transport and a store. */
+
+import type { Answer, Cells, Effect, NodeEvent, Protocol, ProtocolSource, Settings } from './step.js';
+
+export type { Answer, Cells, Effect, NodeEvent, Protocol, ProtocolSource, Settings };
+export { loadProtocol } from './step.js';
+
+/**
+ * Carries packets between named nodes. A packet is one line of text. It may be lost, but the packets from one node to
+ * another must keep their order and arrive at most once. A node also sends packets to its own name.
+ */
+export interface Transport {
+  /** Starts to pass the packets for `name` to `receive`. It should throw if that name is in use. */
+  open(name: string, receive: (packet: string) => void): Endpoint | Promise<Endpoint>;
+}
+
+export interface Endpoint {
+  /** Sends a packet or drops it, without waiting. */
+  send(to: string, packet: string): void;
+  close(): void;
+}
+
+/**
+ * One node's list of entries, each one line of text. A write must happen whole or not at all, and return only when it
+ * is durable. A node makes one call at a time, and its first write after `read` is a `replace`.
+ */
+export interface Store {
+  read(): readonly string[] | Promise<readonly string[]>;
+  append(entry: string): void | Promise<void>;
+  /** Replaces all entries by this one. */
+  replace(entry: string): void | Promise<void>;
+}
+
+/** A store that outlives a node and its worker, but not the page. */
+export function memoryStore(): Store;
+/** A store in the IndexedDB database of this name. Each node needs its own. */
+export function indexedDbStore(database: string): Store;
+/** A transport between the tabs and workers of one origin that use this channel. */
+export function broadcastTransport(channel: string): Transport;
+/** The in-page bus. */
+export function createBus(conditions?: BusConditions): Bus;
+
+/** All are 0 at first. */
+export interface BusConditions {
+  latencyMs?: number;
+  /** The most that is added to the latency at random. */
+  jitterMs?: number;
+  /** The probability that a packet is lost, from 0 to 1. */
+  loss?: number;
+}
+
+export interface Bus extends Transport {
+  /** Changes the conditions that are given. */
+  configure(conditions: BusConditions): void;
+  /** Lets packets pass only within each group. A node in no group is alone. */
+  partition(groups: readonly (readonly string[])[]): void;
+  /** Cuts the links from the first node of each pair to the second. */
+  cut(links: readonly (readonly [from: string, to: string])[]): void;
+  /** Heals these links, or all. */
+  heal(links?: readonly (readonly [from: string, to: string])[]): void;
+}
+
+/** A step whose writes are durable. `event` is null for the node's start. */
+export interface Step {
+  name: string;
+  event: NodeEvent | null;
+  effects: Effect[];
+  cells: Cells;
+}
+
+export interface Problem {
+  /** The node that reports it; empty for the cluster. */
+  name: string;
+  /** `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster. */
+  kind: 'malformed' | 'overflow' | 'refused' | 'transport' | 'stopped' | 'recording-full';
+  message: string;
+}
+
+export interface RunOptions extends Settings {
+  protocol: Protocol | ProtocolSource;
+  onStep?: (step: Step) => void;
+  /** The default writes a warning to the console. */
+  onProblem?: (problem: Problem) => void;
+}
+
+export interface NodeOptions extends RunOptions {
+  name: string;
+  transport: Transport;
+  store: Store;
+  /** How long the node listens for its peers before it starts. The default is 500. */
+  joinMs?: number;
+  /** The default is a peer that has answered in that time. */
+  contact?: string | null;
+}
+
+export interface RequestOptions {
+  /** The default is 10,000. */
+  timeoutMs?: number;
+}
+
+/** Runs one node in this thread. Rejects if an option is invalid, its store cannot be used, or its peers refuse it. */
+export function runNode(options: NodeOptions): Promise<RunningNode>;
+
+export interface RunningNode {
+  readonly name: string;
+  /** Rejects only if the request is invalid. After a timeout or a stop, the answer is `failed` or `unknown`. */
+  request(request: string, options?: RequestOptions): Promise<Answer>;
+  /** The cells after the latest step whose writes are durable. */
+  cells(): Cells;
+  /** Resolves once the store and the name are free for another node. */
+  stop(): Promise<void>;
+  /** Resolves with the error that has stopped the node, or with null after `stop`. */
+  readonly stopped: Promise<Error | null>;
+}
+
+export interface ClusterOptions extends RunOptions {
+  bus?: BusConditions;
+  /** Called once for each node. The default is `memoryStore`. */
+  store?: (name: string) => Store;
+  /** Records the run, up to a million characters by default. The stores must be empty. */
+  record?: boolean | { charsMax: number };
+}
+
+/** Starts one worker for each member, connected by a new bus. */
+export function startCluster(options: ClusterOptions): Promise<Cluster>;
+
+export interface Cluster {
+  readonly members: readonly string[];
+  readonly bus: Bus;
+  /** As the `request` of a single node. At a node that is down, the answer is `failed`. */
+  request(name: string, request: string, options?: RequestOptions): Promise<Answer>;
+  /** Resolves with null if the node is down. */
+  cells(name: string): Promise<Cells | null>;
+  isUp(name: string): boolean;
+  /** Terminates the node's worker. */
+  crash(name: string): Promise<void>;
+  /** Starts a new worker from the node's store. */
+  restart(name: string, options?: { contact?: string }): Promise<void>;
+  /** The run so far, as a script that the lab's page and `consensus-lab run` replay. It needs the option `record`. */
+  recording(): string;
+  /** Terminates all workers for good. */
+  stop(): Promise<void>;
+}

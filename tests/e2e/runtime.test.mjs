@@ -1,0 +1,85 @@
+// Clusters of Web Workers in a page without the element. For the long form of the test under faults:
+//
+//   CONSENSUS_LAB_SECONDS=600 node --test tests/e2e/runtime.test.mjs
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { commandLine } from '../../xtask/build/cargo.mjs';
+import { eventually, sleep } from '../fixture/real-time.mjs';
+import { eachBrowser } from './harness.mjs';
+
+/** A page with no script of its own. */
+const EMPTY = '/tests/fixture/blank.html';
+const SECONDS = Number(process.env['CONSENSUS_LAB_SECONDS'] ?? 0);
+
+eachBrowser.main('no node hears another while the bus is cut', async ({ open, asked }) => {
+  const page = await open(EMPTY);
+  const seen = await page.evaluate(async () => {
+    const { startCluster } = await import('/pkg/runtime/index.js');
+    const { MEMBERS, QUICK_RAFT, eventually, insist } = await import('/tests/fixture/real-time.mjs');
+    const steps = [];
+    const onStep = (step) => steps.push(step);
+    const cluster = await startCluster({ protocol: 'raft', members: MEMBERS, params: QUICK_RAFT, onStep });
+    await insist(() => cluster.request('a', 'write x=1'));
+    const hasSent = (name) =>
+      steps.filter((one) => one.name === name && one.effects.some(({ type }) => type === 'send'));
+    const heard = () => steps.splice(0).filter(({ event }) => event?.type === 'message').length;
+    cluster.bus.partition([]);
+    // A request queues behind the packets that the bus has already delivered.
+    await Promise.all(MEMBERS.map((name) => cluster.request(name, 'read x')));
+    const before = heard();
+    await eventually(() => MEMBERS.every((name) => hasSent(name).length >= 2));
+    const during = heard();
+    cluster.bus.heal();
+    const after = await insist(() => cluster.request('c', 'read x'));
+    await cluster.stop();
+    return { hadHeard: before > 0, during, after };
+  });
+  assert.deepEqual(seen, { hadHeard: true, during: 0, after: '1' });
+  const loaded = [...new Set(asked.filter((file) => file.startsWith('/pkg/')))].sort();
+  assert.deepEqual(
+    loaded,
+    ['index.js', 'node-worker.js', 'raft/core_bg.wasm'].map((file) => `/pkg/runtime/${file}`),
+  );
+});
+
+/** Runs tests/fixture/torture.mjs, and gives its history and its recording to the command line. */
+async function tortured(open, options) {
+  const page = await open(EMPTY);
+  await page.evaluate(async (given) => {
+    const { torture } = await import('/tests/fixture/torture.mjs');
+    void torture(given).then((outcome) => Object.assign(window, { outcome }));
+  }, options);
+  await sleep(options.seconds * 1000);
+  const { history, recording, ...rest } = JSON.parse(
+    await eventually(() => page.evaluate(() => JSON.stringify(window.outcome))),
+  );
+  const program = await commandLine();
+  const call = (command, input) => {
+    const { stdout, stderr } = spawnSync(program, [command, '-'], { input, encoding: 'utf8' });
+    return stdout + stderr;
+  };
+  const steps = recording.split('\n').length;
+  if (options.seconds > 0) console.log({ ...rest, requests: history.length / 2, steps });
+  const [, endMs] = recording.trimEnd().split('\n').at(-1).split(' ');
+  const script = `${recording}run ${Number(endMs) + 1000}ms\nexpect from 0s property state_machine_safety\nverdict holds\n`;
+  return { ...rest, checked: call('linearizability', JSON.stringify(history)), replayed: call('run', script) };
+}
+
+eachBrowser(
+  'Raft is linearizable and loses no write while its workers are killed, and its recording replays',
+  async ({ open }) => {
+    const { checked, missing, replayed, problems } = await tortured(open, { seconds: SECONDS, isDurable: true });
+    assert.match(checked, /^1 linearizable, 0 not/m);
+    assert.deepEqual([missing, problems], [[], []]);
+    assert.match(replayed, /^1 passed, 0 failed/m);
+  },
+  { takesMs: SECONDS * 1000 },
+);
+
+eachBrowser('without durability, each of those three checks fails', async ({ open }) => {
+  const { checked, missing, replayed } = await tortured(open, { seconds: 0, isDurable: false });
+  assert.match(checked, /not linearizable/);
+  assert.notDeepEqual(missing, []);
+  assert.match(replayed, /The simulator differs from the recording/);
+});

@@ -1,0 +1,112 @@
+// The runtime's examples, the code in its chapter and its types, from the installed tarball.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { cpSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { test } from 'node:test';
+import { serveFiles } from '../../pkg/bin/file-server.js';
+import { ROOT } from '../../xtask/shell.mjs';
+import { HANG_MS, eachBrowser } from '../e2e/harness.mjs';
+import { MEMBERS, eventually } from '../fixture/real-time.mjs';
+import { publishedProject, start, succeed, writeFiles } from '../install/projects.mjs';
+
+const installed = async () => path.join(await publishedProject(), 'node_modules', 'consensus-lab');
+
+async function freePorts() {
+  const servers = MEMBERS.map(() => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => String(server.address().port));
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}
+
+test('Raft in three processes keeps a write when all are killed', { timeout: HANG_MS }, async (t) => {
+  const cwd = path.join(await publishedProject(), 'tcp');
+  cpSync(path.join(await installed(), 'examples', 'tcp'), cwd, { recursive: true });
+  const launch = async (name, ports) => {
+    const { child, closed } = start(['node', 'node.mjs', name, ...ports], { cwd });
+    const kill = () => child.kill('SIGKILL') && closed;
+    t.after(kill);
+    const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    assert.equal((await lines.next()).value, `${name} is running.`);
+    const insist = (request) =>
+      eventually(async () => {
+        child.stdin.write(`${request}\n`);
+        return /^done.*/.exec((await lines.next()).value)?.[0];
+      });
+    return { insist, kill };
+  };
+  const launchAll = (names) => freePorts().then((ports) => Promise.all(names.map((name) => launch(name, ports))));
+  const first = await launchAll(MEMBERS);
+  await first[0].insist('write x=41');
+  await first[0].kill();
+  await first[1].insist('write y=42');
+  await Promise.all(first.map(({ kill }) => kill()));
+  const [a] = await launchAll(['a', 'c']);
+  assert.deepEqual([await a.insist('read x'), await a.insist('read y')], ['done: 41', 'done: 42']);
+});
+
+eachBrowser('WaterCraft’s values outlive the host’s tab, and its empty return', async ({ open }) => {
+  const site = await serveFiles({ root: await installed(), home: '/page/' }, { port: 0 });
+  try {
+    const chapter = await open('/tests/fixture/blank.html');
+    await chapter.goto(`${site.url}/handbook/handbook/real-time.html`);
+    const url = await chapter.$eval('main a[href*="examples/tabs"]', (link) => link.href);
+    const shows = (tab, id, pattern) =>
+      eventually(async () => pattern.test(await tab.$eval(`#${id}`, (cell) => cell.textContent)));
+    const openTab = async (name) => {
+      const tab = await chapter.browserContext().newPage();
+      await tab.goto(`${url}?name=${name}`);
+      return tab;
+    };
+    const tabs = [];
+    for (const name of MEMBERS) {
+      tabs.push(await openTab(name));
+      await shows(tabs.at(-1), 'host', /^a$/);
+    }
+    const [a, b, c] = tabs;
+    await c.$eval('form', (form) => form.requestSubmit());
+    for (const tab of tabs) await shows(tab, 'register', /^colour=red$/);
+    await shows(await openTab('b'), 'status', /The name b is in use/);
+    await a.close();
+    for (const tab of [b, c]) await shows(tab, 'host', /^b$/);
+    for (const tab of [await openTab('a'), b, c]) {
+      await shows(tab, 'host', /^a$/);
+      await shows(tab, 'register', /^colour=red$/);
+    }
+  } finally {
+    await site.close();
+  }
+});
+
+test('the programs in the README and the chapter have valid types, and print what they say', {
+  timeout: HANG_MS,
+}, async () => {
+  const cwd = await publishedProject();
+  const text = ['README.md', 'docs/handbook/real-time.md']
+    .map((file) => readFileSync(path.join(ROOT, file), 'utf8'))
+    .join('');
+  const programs = [...text.matchAll(/```js\r?\n(import .*?)```/gs)].map(([, code], index) => [
+    `program-${index}.js`,
+    code,
+  ]);
+  assert.ok(programs.length >= 3);
+  writeFiles(cwd, Object.fromEntries(programs));
+  const tsc = [
+    'node',
+    path.join(ROOT, 'node_modules/typescript/bin/tsc'),
+    '--noEmit',
+    '--strict',
+    '--allowJs',
+    '--checkJs',
+  ];
+  await succeed([...tsc, '--module', 'nodenext', '--target', 'es2022', ...programs.map(([file]) => file)], { cwd });
+  for (const [file, code] of programs) {
+    const promised = [...code.matchAll(/^console\.log.*; \/\/ (.*)/gm)].map(([, line]) => `${line}\n`).join('');
+    // The others need a browser.
+    if (promised) assert.equal(await succeed(['node', file], { cwd }), promised);
+  }
+});

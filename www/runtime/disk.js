@@ -1,0 +1,74 @@
+/**
+ * Keeps a node's durable state in a store, with one entry for each step that writes. The first entry names the node and
+ * has a snapshot. docs/links.md specifies the format.
+ */
+
+import { checkTexts, messageOf } from './checks.js';
+
+/** @typedef {{protocol: string, name: string, members: readonly string[]}} Owner */
+
+const FORMAT = 1;
+/** A snapshot replaces the entries once they are this long, and longer than the last snapshot. */
+const COMPACT_CHARS = 64_000;
+
+/**
+ * @param {import('../../pkg/runtime.js').Store} store
+ * @param {Owner} owner
+ * @param {number} firstAttempt - the number of the first dial, if the store is empty
+ */
+export async function openDisk(store, owner, firstAttempt) {
+  let stored;
+  try {
+    stored = parse(checkTexts('result of read()', await store.read()), owner);
+  } catch (error) {
+    throw new Error(`The store of ${owner.name} cannot be used. ${messageOf(error)}`, { cause: error });
+  }
+  const { records, dials = owner.members.map(() => firstAttempt) } = stored;
+  /** The first write after a start is a snapshot. */
+  let charsLeft = 0;
+  const disk = {
+    /** Numbers a dial. The next `write` stores the count. @param {string} peer */
+    nextAttempt(peer) {
+      const index = owner.members.indexOf(peer);
+      const attempt = dials[index] ?? 0;
+      dials[index] = (attempt + 1) & 0xffff;
+      return attempt;
+    },
+    /** @param {string[]} saved - a step's records @param {() => string[]} snapshot - of the disk after that step */
+    async write(saved, snapshot) {
+      const entry = JSON.stringify({ dials, records: saved });
+      charsLeft -= entry.length;
+      if (charsLeft > 0) return store.append(entry);
+      const whole = JSON.stringify({ format: FORMAT, ...owner, dials, records: snapshot() });
+      charsLeft = Math.max(COMPACT_CHARS, whole.length);
+      return store.replace(whole);
+    },
+  };
+  return { disk, records };
+}
+
+/** @param {Owner} owner */
+const describe = ({ protocol, name, members }) => `${name} of the ${protocol} cluster ${members}`;
+
+/** @param {string[]} texts @param {Owner} owner @returns {{records: string[], dials?: number[]}} */
+function parse(texts, owner) {
+  const damaged = (/** @type {number} */ index) => new Error(`Its entry ${index + 1} is damaged.`);
+  const entries = texts.map((text, index) => {
+    try {
+      return Object(JSON.parse(text));
+    } catch {
+      throw damaged(index);
+    }
+  });
+  const [first] = entries;
+  if (!first) return { records: [] };
+  if (first.format > FORMAT) throw new Error(`It has format ${first.format}, which needs a newer version of the lab.`);
+  if (first.format !== FORMAT) throw damaged(0);
+  if (describe(first) !== describe(owner))
+    throw new Error(`It belongs to ${describe(first)}, not to ${describe(owner)}.`);
+  for (const [index, { records, dials }] of entries.entries()) {
+    const hasDials = Array.isArray(dials) && dials.every((count) => count === (count & 0xffff));
+    if (!hasDials || !Array.isArray(records)) throw damaged(index);
+  }
+  return { records: entries.flatMap(({ records }) => records), dials: entries.at(-1).dials };
+}

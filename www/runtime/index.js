@@ -1,0 +1,46 @@
+/** The entry point `consensus-lab/runtime`. `pkg/runtime.d.ts` documents it. */
+
+import { checkObject } from './checks.js';
+import { openCluster } from './cluster.js';
+import { openNode } from './node.js';
+import { loadProtocol } from './step.js';
+
+export { broadcastTransport } from './broadcast.js';
+export { createBus } from './bus.js';
+export { indexedDbStore, memoryStore } from './stores.js';
+export { loadProtocol };
+
+/** @import { RunOptions } from '../../pkg/runtime.js' */
+
+const RUN_OPTIONS = ['protocol', 'members', 'rules', 'params', 'onStep', 'onProblem'];
+
+/** @param {RunOptions} options */
+async function protocolOf({ protocol }) {
+  if (typeof protocol !== 'object' || !protocol || !('start' in protocol)) return loadProtocol(protocol);
+  return /** @type {import('./protocol.js').LoadedProtocol} */ (protocol);
+}
+
+/** @type {typeof import('../../pkg/runtime.js').runNode} */
+export async function runNode(options) {
+  checkObject('options', options, [...RUN_OPTIONS, 'name', 'transport', 'store', 'joinMs', 'contact']);
+  return openNode(await protocolOf(options), options);
+}
+
+/** @type {typeof import('../../pkg/runtime.js').startCluster} */
+export async function startCluster(options) {
+  checkObject('options', options, [...RUN_OPTIONS, 'bus', 'store', 'record']);
+  const { program, version, start } = await protocolOf(options);
+  const { members, rules, params } = options;
+  // This reports an invalid setting before any worker starts.
+  const { node } = start({ name: members?.[0] ?? '', members, rules, params });
+  const script = [
+    'title A real-time cluster',
+    `protocol ${program.name}`,
+    ...(program.sockets ? ['transport sockets'] : []),
+    `nodes ${members.join(' ')}`,
+    node.settings(),
+    'seed 1',
+  ];
+  node.free();
+  return openCluster(program, options, { script: script.join('\n'), version: version.replace(/\+.*/, '') });
+}

@@ -1,0 +1,322 @@
+/**
+ * Runs one node: turns packets, timers and requests into events, and performs the effects of each step. Nothing of a
+ * step can be seen before its writes are durable, and a failed write stops the node.
+ */
+
+import { createAdmission } from './admission.js';
+import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, plainRequest, timeoutOf } from './checks.js';
+import { Connections } from './connections.js';
+import { openDisk } from './disk.js';
+import { Inbox } from './inbox.js';
+import { listenersOf } from './listeners.js';
+import { packetWriter, readPacket } from './packet.js';
+import { Requests } from './requests.js';
+import { Timers } from './timers.js';
+
+/** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
+/** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
+/** @import { Greeting, Header, Traffic } from './packet.js' */
+/** @import { LoadedProtocol, Output, WasmNode } from './protocol.js' */
+/** @import { Cause, Report } from './recorder.js' */
+/** @typedef {Omit<NodeOptions, 'protocol'>} Options */
+
+/**
+ * What a cluster changes about its nodes.
+ * @typedef {object} Hosting
+ * @property {number} [originMs] - the Unix time at which the node's clock is 0
+ * @property {number} [startMs] - the time of its start on that clock, in place of the measured one
+ * @property {number} [firstAttempt] - the number of the first dial from an empty store
+ * @property {number} [roundTripMs] - the longest on the transport; it may change
+ * @property {(packet: string) => void} [onFarewell] - gets the packet that tells a peer that this node has stopped
+ * @property {(report: Report) => void} [onReport] - called for each step, before its write
+ * @property {(id: string, cause: Cause) => void} [onLoss]
+ */
+
+/** A step's effect, with the number that the runtime chose for it: a timer's duration, a dial's attempt or a message's serial. @typedef {{effect: Effect, chosen: number}} Decided */
+
+const JOIN_MS = 500;
+/** As in the simulator. */
+const DIAL_TIMEOUT_MS = 1000;
+
+/** @param {number} min @param {number} max - inclusive */
+const between = (min, max) => min + Math.floor(Math.random() * (max - min + 1));
+
+/**
+ * @param {LoadedProtocol} protocol
+ * @param {Options} options
+ * @param {Hosting} [hosting]
+ * @returns {Promise<RunningNode>}
+ */
+export async function openNode(protocol, options, hosting = {}) {
+  checkMethods('transport', options.transport, ['open']);
+  checkMethods('store', options.store, ['read', 'append', 'replace']);
+  checkNumber('joinMs', options.joinMs ?? JOIN_MS, DELAY_MS_MAX);
+  const runner = new Runner(protocol, options, hosting);
+  try {
+    await runner.start(protocol, options);
+  } catch (error) {
+    await runner.halt(null);
+    throw error;
+  }
+  return {
+    name: options.name,
+    request: (request, how) => runner.request(request, how),
+    cells: () => runner.cells(),
+    stop: () => runner.halt(null),
+    stopped: runner.stopped,
+  };
+}
+
+class Runner {
+  #name;
+  #hosting;
+  #listeners;
+  #admission;
+  #writePacket;
+  #boot = Math.random().toString(36).slice(2).padEnd(1, '0');
+  #inbox = new Inbox((error) => void this.halt(error instanceof Error ? error : new Error(messageOf(error))));
+  #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
+  #connections = new Connections((to, body) => this.#post(to, body), this.#timers);
+  #requests = new Requests();
+  /** The node after its latest durable step. @type {WasmNode} */
+  #node;
+  /** @type {Awaited<ReturnType<typeof openDisk>>['disk'] | undefined} */
+  #disk;
+  /** @type {Endpoint | undefined} */
+  #endpoint;
+  /** The peers to tell when it stops; null until it runs. @type {string[] | null} */
+  #peers = null;
+  #sentCount = 0;
+  #isOverflowing = false;
+  /** @type {{error: Error | null} | null} */
+  #end = null;
+  /** @type {(error: Error | null) => void} */
+  #onStopped = () => {};
+  /** @type {Promise<Error | null>} */
+  stopped = new Promise((resolve) => {
+    this.#onStopped = resolve;
+  });
+
+  /** @param {LoadedProtocol} protocol @param {Options} options @param {Hosting} hosting */
+  constructor(protocol, options, hosting) {
+    const { name, members, rules, params, contact } = options;
+    // This reports an invalid setting before the node takes its name. `start` replaces it.
+    this.#node = protocol.start({ name, members, rules, params, contact }).node;
+    this.#name = name;
+    this.#hosting = hosting;
+    this.#listeners = listenersOf(options);
+    const { version } = protocol;
+    const header = { protocol: protocol.name, version, members: members.join(' '), from: name, boot: this.#boot };
+    this.#writePacket = packetWriter(header);
+    this.#admission = createAdmission(header, {
+      post: (to, body) => this.#post(to, body),
+      report: (message) => this.#report('refused', message),
+      halt: (error) => void this.halt(error),
+    });
+    hosting.onFarewell?.(this.#writePacket({ type: 'gone' }));
+  }
+
+  /** @param {LoadedProtocol} protocol @param {Options} options */
+  async start(protocol, { name, members: given, rules, params, transport, store, joinMs = JOIN_MS, contact: wanted }) {
+    const members = [...given];
+    const endpoint = await transport.open(name, (packet) => this.#receive(packet));
+    checkMethods('result of open()', endpoint, ['send', 'close']);
+    this.#endpoint = endpoint;
+    const found = await this.#admission.join(joinMs);
+    const owner = { protocol: protocol.name, name, members };
+    // A node that has lost its store must not repeat the numbers of its last connections.
+    const stored = await openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff));
+    if (this.#end) throw this.#end.error;
+    this.#disk = stored.disk;
+    const nowMs = this.#hosting.startMs ?? this.#nowMs();
+    const contact = wanted === undefined ? found : wanted;
+    const { node } = protocol.start({ name, members, rules, params, contact, disk: stored.records, nowMs });
+    await this.#commit(node, node.output(), { event: null, atMs: nowMs });
+    if (this.#end) throw await this.stopped;
+    this.#peers = members.filter((member) => member !== name);
+    this.#inbox.open();
+  }
+
+  cells() {
+    return this.#node.cells();
+  }
+
+  /** @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
+  async request(text, options = {}) {
+    const request = plainRequest(text);
+    const timeoutMs = timeoutOf(options);
+    const canonical = this.#node.canonical(request);
+    if (this.#end) return { status: 'failed', text: `${this.#name} has stopped` };
+    if (this.#inbox.isFull()) return { status: 'failed', text: `${this.#name} is overloaded` };
+    return this.#requests.add(canonical, timeoutMs, (reject) =>
+      this.#inbox.push(() => this.#step({ type: 'request', request }, { onInvalid: reject })),
+    );
+  }
+
+  /** @param {Error | null} error */
+  async halt(error) {
+    if (this.#end) return void (await this.stopped);
+    for (const peer of this.#peers ?? []) this.#post(peer, { type: 'gone' });
+    this.#end = { error };
+    this.#timers.cancelAll();
+    this.#requests.abandon(`${this.#name} has stopped`);
+    if (error && this.#peers) this.#report('stopped', `${this.#name} has stopped. ${error.message}`);
+    // The name stays taken until a write in progress has ended.
+    await this.#inbox.close();
+    try {
+      await this.#endpoint?.close();
+    } catch (thrown) {
+      this.#report('transport', `${this.#name} could not close its transport: ${messageOf(thrown)}`);
+    }
+    this.#onStopped(error);
+  }
+
+  #nowMs() {
+    return Math.max(0, Math.floor(performance.timeOrigin + performance.now() - (this.#hosting.originMs ?? 0)));
+  }
+
+  /** @param {Problem['kind']} kind @param {string} message */
+  #report(kind, message) {
+    this.#listeners.onProblem({ name: this.#name, kind, message });
+  }
+
+  /** @param {string} to @param {Greeting | Traffic} body */
+  #post(to, body) {
+    if (this.#end) return;
+    const fail = (/** @type {unknown} */ error) =>
+      this.#report('transport', `${this.#name} could not send a packet to ${to}: ${messageOf(error)}`);
+    try {
+      const sending = /** @type {unknown} */ (this.#endpoint?.send(to, this.#writePacket(body)));
+      if (sending instanceof Promise) sending.catch(fail);
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  /** @param {string} text */
+  #receive(text) {
+    if (this.#end) return;
+    let packet;
+    try {
+      packet = readPacket(text, this.#name);
+    } catch (error) {
+      return this.#report('malformed', `${this.#name} drops a malformed packet. ${messageOf(error)}`);
+    }
+    if (!this.#admission.admits(packet)) return;
+    const isFull = this.#inbox.isFull();
+    if (isFull && !this.#isOverflowing) this.#report('overflow', `${this.#name} drops packets: its queue is full.`);
+    this.#isOverflowing = isFull;
+    if (!isFull) this.#inbox.push(() => this.#handle(packet), text.length);
+    else if (packet.type === 'message') this.#hosting.onLoss?.(packet.id, 'full');
+  }
+
+  /** @param {Header & Traffic} packet */
+  async #handle(packet) {
+    if (packet.type !== 'message') {
+      for (const event of this.#connections.receive(packet)) await this.#step(event);
+      return;
+    }
+    const [event] = this.#connections.receive(packet);
+    if (!event) return this.#hosting.onLoss?.(packet.id, 'closed');
+    const onInvalid = (/** @type {unknown} */ error) => {
+      this.#hosting.onLoss?.(packet.id, 'dropped');
+      this.#report('malformed', `${this.#name} drops a message from ${packet.from}. ${messageOf(error)}`);
+    };
+    await this.#step(event, { onInvalid, messageId: packet.id });
+  }
+
+  /** @param {NodeEvent | null} event */
+  async #fire(event) {
+    if (event) await this.#step(event);
+  }
+
+  /**
+   * @param {NodeEvent} event
+   * @param {{onInvalid?: (error: unknown) => void, messageId?: string}} [more] - without `onInvalid`, an event that
+   *   the protocol rejects stops the node
+   */
+  async #step(event, { onInvalid, messageId } = {}) {
+    if (this.#end) return;
+    event.nowMs = this.#nowMs();
+    const next = this.#node.copy();
+    let output;
+    try {
+      output = next.advance(event);
+    } catch (error) {
+      next.free();
+      if (!onInvalid) throw error;
+      return onInvalid(error);
+    }
+    await this.#commit(next, output, { event, atMs: event.nowMs, messageId });
+  }
+
+  /**
+   * Makes a step durable, and then performs its effects.
+   * @param {WasmNode} next
+   * @param {Output} output
+   * @param {Pick<Report, 'event' | 'atMs' | 'messageId'>} input
+   */
+  async #commit(next, { effects, checksum, timerIndex }, input) {
+    const { event } = input;
+    const decided = effects.map((effect) => ({ effect, chosen: this.#choose(effect) }));
+    const hasWrite = effects.some(({ type }) => type === 'save' || type === 'connect');
+    this.#hosting.onReport?.({ ...input, ...this.#choices(decided), checksum, timerIndex, hasWrite });
+    if (hasWrite) {
+      const records = effects.flatMap((effect) => (effect.type === 'save' ? [effect.record] : []));
+      await this.#disk
+        ?.write(records, () => next.disk())
+        .catch((error) => {
+          throw new Error(`A write to the store of ${this.#name} failed: ${messageOf(error)}`, { cause: error });
+        });
+    }
+    this.#node.free();
+    this.#node = next;
+    if (event?.type === 'connected' && event.connection.dialler !== this.#name)
+      this.#post(event.peer, { type: 'accept', connection: event.connection });
+    for (const one of decided) if (!this.#end) this.#perform(one);
+    if (!this.#end) this.#listeners.onStep?.({ name: this.#name, event, effects, cells: next.cells() });
+  }
+
+  /** @param {Effect} effect */
+  #choose(effect) {
+    if (effect.type === 'setTimer') return between(effect.minMs, effect.maxMs);
+    if (effect.type === 'connect') return this.#disk?.nextAttempt(effect.peer) ?? 0;
+    if (effect.type === 'send') this.#sentCount += 1;
+    return this.#sentCount;
+  }
+
+  /** @param {Decided[]} decided */
+  #choices(decided) {
+    const sent = [];
+    const drawnMs = [];
+    for (const { effect, chosen } of decided) {
+      if (effect.type === 'send') sent.push({ id: `${this.#boot}.${chosen}`, to: effect.to });
+      if (effect.type === 'setTimer' && effect.minMs < effect.maxMs) drawnMs.push(chosen);
+    }
+    return { sent, drawnMs };
+  }
+
+  /** @param {Decided} decided */
+  #perform({ effect, chosen }) {
+    switch (effect.type) {
+      case 'send': {
+        const { to, message, connection } = effect;
+        const id = `${this.#boot}.${chosen}`;
+        if (connection && !this.#connections.isOpen(to, connection)) return this.#hosting.onLoss?.(id, 'closed');
+        return this.#post(to, { type: 'message', id, message, connection });
+      }
+      case 'connect': {
+        const timeoutMs = DIAL_TIMEOUT_MS + (this.#hosting.roundTripMs ?? 0);
+        return this.#connections.dial(effect.peer, { dialler: this.#name, attempt: chosen }, timeoutMs);
+      }
+      case 'disconnect':
+        return this.#connections.close(effect.peer, effect.connection);
+      case 'setTimer':
+        return this.#timers.set(effect.timer, chosen, () => ({ type: 'timer', timer: effect.timer }));
+      case 'cancelTimer':
+        return this.#timers.cancel(effect.timer);
+      case 'reply':
+        return this.#requests.answer(effect.request, { status: effect.status, text: effect.text });
+    }
+  }
+}

@@ -1,0 +1,62 @@
+/** The packets that nodes exchange, as JSON. Each names its sender's cluster, so that no stranger is ever misread. */
+
+/** @import { Connection } from '../../pkg/step.js' */
+
+/**
+ * `members` are separated by spaces. `boot` is drawn at each start, and tells two nodes with one name apart.
+ * @typedef {{protocol: string, version: string, members: string, from: string, boot: string}} Header
+ */
+
+/**
+ * `about` is the boot of the node that is answered. `gone` says that the sender has stopped.
+ * @typedef {{type: 'hello'} | {type: 'welcome', about: string, isRunning: boolean}
+ *   | {type: 'refuse', about: string, reason: string}} Greeting
+ * @typedef {{type: 'message', id: string, message: string, connection?: Connection}
+ *   | {type: 'dial' | 'accept' | 'close', connection: Connection} | {type: 'gone'}} Traffic
+ * @typedef {Header & (Greeting | Traffic)} Packet
+ */
+
+const CHARS_MAX = 16 << 20;
+const HEADER = ['protocol', 'version', 'members', 'from', 'boot'];
+/** The text fields of each type. */
+const FIELDS = new Map([
+  ['hello', []],
+  ['welcome', ['about']],
+  ['refuse', ['about', 'reason']],
+  ['message', ['id', 'message']],
+  ['dial', []],
+  ['accept', []],
+  ['close', []],
+  ['gone', []],
+]);
+
+/** @param {Header} header @returns {(body: Greeting | Traffic) => string} */
+export function packetWriter(header) {
+  const start = `${JSON.stringify(header).slice(0, -1)},`;
+  return (body) => start + JSON.stringify(body).slice(1);
+}
+
+/**
+ * Throws if the packet is malformed.
+ * @param {unknown} text
+ * @param {string} me - the receiver
+ * @returns {Packet}
+ */
+export function readPacket(text, me) {
+  if (typeof text !== 'string') throw new Error('It is not a string.');
+  if (text.length > CHARS_MAX) throw new Error(`It has more than ${CHARS_MAX} characters.`);
+  const packet = Object(JSON.parse(text));
+  const { type, from, connection } = packet;
+  const fields = FIELDS.get(type);
+  if (!fields) throw new Error('It has no known type.');
+  const isMissing = (/** @type {string} */ field) => typeof packet[field] !== 'string';
+  const missing = HEADER.find(isMissing) ?? fields.find(isMissing);
+  if (missing) throw new Error(`It has no field “${missing}”.`);
+  if (connection !== undefined || ['dial', 'accept', 'close'].includes(type)) {
+    const { dialler, attempt } = Object(connection);
+    const hasDialler = (dialler === from && type !== 'accept') || (dialler === me && type !== 'dial');
+    if (!hasDialler || from === me || !Number.isInteger(attempt) || attempt !== (attempt & 0xffff))
+      throw new Error('It has no valid connection.');
+  }
+  return packet;
+}

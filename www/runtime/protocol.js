@@ -1,0 +1,201 @@
+/** A protocol's step function over the bindings of `src/wasm/step`. It checks the types of all that it passes on. */
+
+import { createGlue } from '../../pkg/runtime/glue.js';
+import { createGlue as createPluginGlue } from '../../pkg/runtime/plugin/glue.js';
+import { crc32 } from '../engine/crc32.js';
+import { runtime } from '../engine/plugin-runtime.js';
+import {
+  checkNumber,
+  checkObject,
+  checkText,
+  checkTexts,
+  checkWhole,
+  invalid,
+  messageOf,
+  plainRequest,
+} from './checks.js';
+
+/** @import { Cells, Effect, NodeEvent, StartOptions, StepNode } from '../../pkg/step.js' */
+/** @typedef {InstanceType<ReturnType<typeof createGlue>['Step']>} Binding */
+
+/**
+ * A protocol's compiled code, which can be posted to a worker. A plug-in's name comes from its code.
+ * @typedef {{name: string, sockets: boolean, module: WebAssembly.Module,
+ *   plugin?: {engine: WebAssembly.Module | null, code: Uint8Array}}} Program
+ */
+/** A step's effects, and what a recording needs of it. @typedef {{effects: Effect[], checksum: number, timerIndex: number}} Output */
+/** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
+
+const START_OPTIONS = ['name', 'members', 'contact', 'rules', 'params', 'disk', 'diskGeneration', 'nowMs'];
+
+/** @param {WebAssembly.Module} module */
+export async function pluginGlue(module) {
+  const glue = createPluginGlue();
+  await glue.default({ module_or_path: module });
+  return glue;
+}
+
+/** @param {Program} program */
+export async function instantiate(program) {
+  const { module, plugin, sockets } = program;
+  let { name } = program;
+  let glue;
+  if (plugin) {
+    const host = await pluginGlue(module);
+    name = inWasm(() => host.loadPlugin(runtime, plugin.engine, plugin.code), 'The plug-in cannot be loaded: ');
+    glue = host;
+  } else {
+    glue = createGlue();
+    await glue.default({ module_or_path: module });
+  }
+  const key = sockets ? `${name}-sockets` : name;
+  return {
+    name: key,
+    version: glue.stepVersion() + (plugin ? `+${crc32(plugin.code).toString(16)}` : ''),
+    program: { ...program, name },
+    /** @param {StartOptions} options */
+    start(options) {
+      const config = configOf(options);
+      const node = new WasmNode(inWasm(() => new glue.Step(key, config)));
+      return { node, effects: node.output().effects };
+    },
+  };
+}
+
+/** @template T @param {() => T} call */
+function inWasm(call, lead = '') {
+  try {
+    return call();
+  } catch (thrown) {
+    // The bindings throw plain values, so an `Error` is a panic or a trap.
+    if (thrown instanceof Error) throw new Error(`The protocol cannot handle this input: ${thrown.message}`);
+    throw new Error(lead + messageOf(thrown));
+  }
+}
+
+/** @param {StartOptions} options @returns {string} JSON */
+function configOf(options) {
+  checkObject('options', options, START_OPTIONS);
+  const { name, members, contact = null, rules = {}, params = {}, disk = [], diskGeneration = 0, nowMs = 0 } = options;
+  checkObject('rules', rules);
+  checkObject('params', params);
+  for (const [id, isOn] of Object.entries(rules)) {
+    if (typeof isOn !== 'boolean') throw invalid(`rule ${id}`, 'true or false', isOn);
+  }
+  for (const member of checkTexts('members', members)) {
+    if (member !== member.normalize()) throw invalid('member', 'a name in Unicode’s composed form (NFC)', member);
+  }
+  if (members.length === 0) throw new TypeError('Invalid members: expected at least one name.');
+  const textOf = (/** @type {string} */ id, /** @type {unknown} */ value) =>
+    typeof value === 'number' ? String(value) : checkText(`parameter ${id}`, value);
+  return JSON.stringify({
+    name: checkText('name', name),
+    members,
+    contact: contact === null ? null : checkText('contact', contact),
+    rules: Object.entries(rules),
+    params: Object.entries(params).map(([id, value]) => [id, textOf(id, value)]),
+    disk: checkTexts('disk', disk),
+    diskGeneration: checkWhole('diskGeneration', diskGeneration, 2 ** 32 - 1),
+    nowMs: Math.floor(checkNumber('nowMs', nowMs, Number.MAX_SAFE_INTEGER)),
+  });
+}
+
+/** @param {NodeEvent} event @returns {{text?: string, peer?: string, dialler?: string, attempt?: number}} */
+function fieldsOf(event) {
+  checkObject('event', event);
+  switch (event.type) {
+    case 'message': {
+      const connection = event.connection === undefined ? {} : connectionOf(event.connection);
+      return { text: checkText('message', event.message), peer: checkText('from', event.from), ...connection };
+    }
+    case 'timer':
+      return { text: checkText('timer', event.timer) };
+    case 'request':
+      return { text: plainRequest(event.request) };
+    case 'connected':
+    case 'disconnected':
+      return { peer: checkText('peer', event.peer), ...connectionOf(event.connection) };
+    default:
+      throw invalid('type of event', 'message, timer, request, connected or disconnected', Object(event).type);
+  }
+}
+
+/** @param {import('../../pkg/step.js').Connection} connection */
+function connectionOf(connection) {
+  checkObject('connection', connection);
+  return {
+    dialler: checkText('dialler', connection.dialler),
+    attempt: checkWhole('attempt', connection.attempt, 0xffff),
+  };
+}
+
+/**
+ * The methods beyond those of `StepNode` are for the runtime.
+ * @implements {StepNode}
+ */
+export class WasmNode {
+  /** @type {Binding | null} */
+  #binding;
+
+  /** @param {Binding} binding */
+  constructor(binding) {
+    this.#binding = binding;
+  }
+
+  /** @template T @param {(binding: Binding) => T} call */
+  #call(call) {
+    const binding = this.#binding;
+    if (!binding) throw new Error('The node has been freed.');
+    return inWasm(() => call(binding));
+  }
+
+  /** @param {NodeEvent} event */
+  step(event) {
+    return this.advance(event).effects;
+  }
+
+  /** As `step`, with the whole output. @param {NodeEvent} event */
+  advance(event) {
+    const { text = '', peer = '', dialler, attempt = 0 } = fieldsOf(event);
+    if (event.nowMs !== undefined) checkNumber('nowMs', event.nowMs, Number.MAX_SAFE_INTEGER);
+    this.#call((binding) => binding.step(event.type, text, peer, dialler, attempt, event.nowMs));
+    return this.output();
+  }
+
+  /** @returns {Output} of the latest step */
+  output() {
+    return JSON.parse(this.#call((binding) => binding.output()));
+  }
+
+  /** @returns {Cells} */
+  cells() {
+    return Object.fromEntries(JSON.parse(this.#call((binding) => binding.cells())));
+  }
+
+  disk() {
+    return [this.#call((binding) => binding.snapshot())];
+  }
+
+  copy() {
+    return new WasmNode(this.#call((binding) => binding.copy()));
+  }
+
+  /** All rules and parameters, as the lines of a script. */
+  settings() {
+    return this.#call((binding) => binding.settings());
+  }
+
+  /** A request as its `reply` will name it. @param {string} request */
+  canonical(request) {
+    return this.#call((binding) => binding.canonical(request));
+  }
+
+  free() {
+    try {
+      this.#binding?.free();
+    } catch {
+      // A call that has trapped still counts as using the node, whose memory then stays.
+    }
+    this.#binding = null;
+  }
+}

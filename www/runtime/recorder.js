@@ -1,0 +1,129 @@
+/**
+ * Writes what a cluster's nodes report as the lines of a recording, which `src/engine/scenario/recording.rs` reads.
+ * Reports and packets pass through one thread, so their order there has every message sent before it is received.
+ */
+
+/** @typedef {'cut' | 'chance' | 'down' | 'closed' | 'full' | 'dropped'} Cause */
+
+/**
+ * One step of a node. `event` is null for its start.
+ * @typedef {object} Report
+ * @property {import('../../pkg/step.js').NodeEvent | null} event
+ * @property {string} [messageId]
+ * @property {number} timerIndex
+ * @property {number} atMs
+ * @property {number} checksum
+ * @property {{id: string, to: string}[]} sent
+ * @property {number[]} drawnMs
+ * @property {boolean} hasWrite - the step has happened only once its write is durable
+ */
+
+/** `holder` is the node whose worker has the message, and null while it is on the bus. @typedef {{from: string, to: string, holder: string | null}} Flight */
+
+/** The first line of a recording. @param {string} version - the lab's */
+export const recordingHead = (version) => `> recording 1 ${version}`;
+
+export class Recorder {
+  /** The Unix time at which the recording begins. */
+  originMs = performance.timeOrigin + performance.now();
+  /** @type {string[]} */
+  lines = [];
+  isClosed = false;
+  #members;
+  #charsLeft;
+  #onFull;
+  /** The messages without a fate, oldest first. @type {Map<string, Flight>} */
+  #flights = new Map();
+  /** The first starts, by node. The simulator numbers nodes as they start, so these go first and in order. @type {Map<string, string>} */
+  #spawns = new Map();
+  /** The lines that wait for those. @type {string[]} */
+  #early = [];
+
+  /** @param {readonly string[]} members @param {number} charsMax @param {() => void} onFull */
+  constructor(members, charsMax, onFull) {
+    this.#members = members;
+    this.#charsLeft = charsMax;
+    this.#onFull = onFull;
+  }
+
+  nowMs() {
+    return Math.floor(performance.timeOrigin + performance.now() - this.originMs);
+  }
+
+  /** @param {string} name @param {Report} report @param {string | null} contact - the one that the node started with */
+  step(name, { event, messageId = '', timerIndex, atMs, checksum, sent, drawnMs }, contact) {
+    if (this.isClosed) return;
+    const start = `> ${atMs} ${[checksum, ...drawnMs].join()}`;
+    const through = contact === null ? '' : ` through ${contact}`;
+    if (!event && !this.#spawns.has(name)) this.#spawn(name, `${start} spawn ${name}${through}`);
+    else if (!event) this.#add(`${start} restart ${name}${through}`);
+    else if (event.type === 'message') this.#add(`${start} message ${this.#land(messageId)}`);
+    else if (event.type === 'timer') this.#add(`${start} timer ${name} ${timerIndex}`);
+    else if (event.type === 'request') this.#add(`${start} request ${event.request} at ${name}`);
+    else
+      this.#add(`${start} ${event.type} ${event.peer} ${name} ${event.connection.dialler} ${event.connection.attempt}`);
+    for (const { id, to } of sent) this.#flights.set(id, { from: name, to, holder: name });
+  }
+
+  /** @param {string} line - a fault or a repair, as in a script */
+  action(line) {
+    this.#add(`> ${this.nowMs()} - ${line}`);
+  }
+
+  /** @param {string} name @param {boolean} hasStarted - whether its worker has got as far as its first step */
+  crash(name, hasStarted) {
+    if (hasStarted) this.action(`crash ${name}`);
+    for (const [id, { to, holder }] of this.#flights)
+      if (holder === name) this.lose(id, to === name ? 'down' : 'closed');
+  }
+
+  /** @param {string} packet @param {Flight['holder']} holder */
+  move(packet, holder) {
+    const flight = this.#flights.get(this.idOf(packet));
+    if (flight) flight.holder = holder;
+  }
+
+  /** @param {string} id @param {Cause} cause */
+  lose(id, cause) {
+    if (this.#flights.has(id)) this.action(`lost ${this.#land(id)} ${cause}`);
+  }
+
+  /** @param {string} packet @returns {string} empty unless it has a protocol's message */
+  idOf(packet) {
+    return /"type":"message","id":"([^"]+)"/.exec(packet)?.[1] ?? '';
+  }
+
+  /** Removes a message from those in flight, and names it by its link and its position there. @param {string} id */
+  #land(id) {
+    const { from, to } = this.#flights.get(id) ?? {};
+    let index = 0;
+    for (const [other, flight] of this.#flights) {
+      if (other === id) break;
+      if (flight.from === from && flight.to === to) index += 1;
+    }
+    this.#flights.delete(id);
+    return `${from} ${to} ${index}`;
+  }
+
+  /** @param {string} name @param {string} line */
+  #spawn(name, line) {
+    this.#spawns.set(name, line);
+    if (this.#spawns.size < this.#members.length) return;
+    for (const member of this.#members) this.#add(this.#spawns.get(member) ?? '');
+    for (const early of this.#early.splice(0)) this.#add(early);
+  }
+
+  /** @param {string} line */
+  #add(line) {
+    if (this.isClosed) return;
+    if (this.#spawns.size < this.#members.length) {
+      this.#early.push(line);
+    } else if (line.length < this.#charsLeft) {
+      this.#charsLeft -= line.length + 1;
+      this.lines.push(line);
+    } else {
+      this.isClosed = true;
+      this.#onFull();
+    }
+  }
+}

@@ -1,0 +1,227 @@
+/**
+ * The page's side of one node's worker, from its start to its termination. It connects the worker to the bus and the
+ * store, and passes its reports to the recorder.
+ *
+ * The store is on this side because a worker can be terminated at any instruction. Here a write has either arrived or
+ * not, so the recording has a step exactly if the store has its write.
+ */
+
+import { DELAY_MS_MAX, checkTexts, messageOf } from './checks.js';
+import { spawnWorker } from './platform.js';
+import { REQUESTS_MAX, TOO_MANY } from './requests.js';
+import { stepFile } from './step-files.js';
+
+/** @import { Answer, Cells, Endpoint, Problem, Settings, Step, Store } from '../../pkg/runtime.js' */
+/** @import { Cause, Recorder, Report } from './recorder.js' */
+
+/**
+ * @typedef {{type: 'start', settings: Settings & {name: string, contact: string | null}, entries: string[],
+ *   recordedFromMs?: number, isFirstStart: boolean, reportsSteps: boolean}} Start
+ * @typedef {Start | {type: 'load', program: import('./protocol.js').Program} | {type: 'cells'}
+ *   | {type: 'request', request: string, timeoutMs: number}} Call
+ * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}} ToWorker
+ * @typedef {string | {type: 'result', id: number, value?: unknown, error?: string}
+ *   | {type: 'write', method: 'append' | 'replace', entry: string} | {type: 'farewell', packet: string}
+ *   | {type: 'report', report: Report} | {type: 'loss', id: string, cause: Cause}
+ *   | {type: 'step', step: Step} | {type: 'problem', problem: Problem}} FromWorker
+ */
+
+/**
+ * What the nodes of a cluster share.
+ * @typedef {ReturnType<typeof import('./listeners.js').listenersOf> & {program: import('./protocol.js').Program,
+ *   settings: Settings, bus: import('./bus.js').PageBus, recorder: Recorder | null}} Shared
+ */
+
+/** A worker that is this late with a result is taken for dead. */
+const SILENCE_MS_MAX = 30_000;
+
+export class WorkerHandle {
+  /** @type {'starting' | 'up' | 'down'} */
+  status = 'starting';
+  #name;
+  #store;
+  #shared;
+  /** @type {{postMessage: (message: ToWorker) => void, terminate: () => void} | undefined} */
+  #worker;
+  /** @type {Endpoint | undefined} */
+  #endpoint;
+  /** What the store had before the start. @type {string[]} */
+  #entries = [];
+  /** @type {string | null} */
+  #contact = null;
+  #farewell = '';
+  #failure = 'it was stopped';
+  /** @type {Map<number, (result: {value?: unknown, error?: string}) => void>} */
+  #calls = new Map();
+  #lastCall = 0;
+  /** The step whose write has not arrived or is not durable yet. @type {Report | null} */
+  #unwritten = null;
+  #isRecorded = false;
+  #isFirstStart;
+  /** What the store is busy with: the end of the previous worker, a write, or this worker's end. */
+  #pending;
+
+  /** @param {string} name @param {Store} store @param {Shared} shared @param {Promise<void>} [previous] - the end of the node's last worker */
+  constructor(name, store, shared, previous) {
+    this.#isFirstStart = previous === undefined;
+    this.#pending = previous ?? Promise.resolve();
+    this.#name = name;
+    this.#store = store;
+    this.#shared = shared;
+  }
+
+  /** Reads the store and loads the worker, so that `start` is quick. @returns {Promise<boolean>} whether the store is empty */
+  async prepare() {
+    await this.#pending;
+    this.#entries = checkTexts('result of read()', await this.#store.read());
+    const onMessage = (/** @type {FromWorker} */ message) => this.status !== 'down' && this.#onMessage(message);
+    this.#worker = await spawnWorker(stepFile('worker'), onMessage, (reason) => this.#fail(reason));
+    if (this.status === 'down') this.#worker.terminate();
+    await this.#resultOf(0);
+    await this.#call({ type: 'load', program: this.#shared.program });
+    this.#requireAlive();
+    return this.#entries.length === 0;
+  }
+
+  /** @param {string | null} contact */
+  async start(contact) {
+    this.#requireAlive();
+    const { bus, settings, recorder, onStep } = this.#shared;
+    this.#contact = contact;
+    this.#endpoint = bus.open(this.#name, (packet) => {
+      recorder?.move(packet, this.#name);
+      this.#worker?.postMessage(packet);
+    });
+    this.updateRoundTrip();
+    await this.#call({
+      type: 'start',
+      settings: { ...settings, name: this.#name, contact },
+      entries: this.#entries.splice(0),
+      recordedFromMs: recorder?.originMs,
+      isFirstStart: this.#isFirstStart,
+      reportsSteps: onStep !== undefined,
+    });
+    this.#requireAlive();
+    this.status = 'up';
+  }
+
+  updateRoundTrip() {
+    const { latencyMs, jitterMs } = this.#shared.bus.conditions;
+    this.#worker?.postMessage({ type: 'round-trip', ms: 2 * (latencyMs + jitterMs) });
+  }
+
+  /** @param {string} request @param {number} timeoutMs @returns {Promise<Answer>} */
+  async request(request, timeoutMs) {
+    if (this.status !== 'up') return { status: 'failed', text: `${this.#name} is down` };
+    if (this.#calls.size >= REQUESTS_MAX) return { ...TOO_MANY };
+    const answer = /** @type {Answer | null} */ (await this.#call({ type: 'request', request, timeoutMs }, timeoutMs));
+    return answer ?? { status: 'unknown', text: `${this.#name} has stopped` };
+  }
+
+  async cells() {
+    return /** @type {Cells | null} */ (this.status === 'up' ? await this.#call({ type: 'cells' }) : null);
+  }
+
+  /** Terminates the worker at once, and resolves when its store is free. */
+  terminate() {
+    if (this.status === 'down') return this.#pending;
+    this.status = 'down';
+    this.#worker?.terminate();
+    for (const settle of this.#calls.values()) settle({ value: null });
+    this.#pending = this.#pending.then(() => {
+      this.#shared.recorder?.crash(this.#name, this.#isRecorded);
+      // As an operating system closes the sockets of a process that has died.
+      const peers = this.#shared.settings.members.filter((name) => name !== this.#name);
+      if (this.#farewell) for (const peer of peers) this.#endpoint?.send(peer, this.#farewell);
+      this.#endpoint?.close();
+    });
+    return this.#pending;
+  }
+
+  #requireAlive() {
+    if (this.status === 'down') throw new Error(`The worker of ${this.#name} did not start: ${this.#failure}.`);
+  }
+
+  /** @param {string} reason */
+  #fail(reason) {
+    const wasUp = this.status === 'up';
+    this.#failure = reason;
+    void this.terminate();
+    const message = `The worker of ${this.#name} has failed: ${reason}.`;
+    if (wasUp) this.#shared.onProblem({ name: this.#name, kind: 'stopped', message });
+  }
+
+  /** @param {Call} call @param {number} [takesMs] */
+  #call(call, takesMs) {
+    this.#lastCall += 1;
+    this.#worker?.postMessage({ ...call, id: this.#lastCall });
+    return this.#resultOf(this.#lastCall, takesMs);
+  }
+
+  /** @param {number} id @returns {Promise<unknown>} null if the worker ends first */
+  #resultOf(id, takesMs = 0) {
+    if (this.status === 'down') return Promise.resolve(null);
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(
+        () => this.#fail('it does not answer'),
+        Math.min(takesMs + SILENCE_MS_MAX, DELAY_MS_MAX),
+      );
+      this.#calls.set(id, ({ value, error }) => {
+        clearTimeout(timer);
+        this.#calls.delete(id);
+        if (error === undefined) resolve(value);
+        else reject(new Error(error));
+      });
+    });
+  }
+
+  /** @param {FromWorker} message */
+  #onMessage(message) {
+    const { recorder, onStep, onProblem } = this.#shared;
+    if (typeof message === 'string') {
+      const space = message.indexOf(' ');
+      recorder?.move(message, null);
+      return this.#endpoint?.send(message.slice(0, space), message.slice(space + 1));
+    }
+    switch (message.type) {
+      case 'result':
+        return this.#calls.get(message.id)?.(message);
+      case 'write':
+        // The store is called in a later turn, so that `terminate` sees this write even from within it.
+        this.#pending = this.#pending.then(() => this.#write(message.method, message.entry));
+        return;
+      case 'report':
+        if (message.report.hasWrite) this.#unwritten = message.report;
+        else this.#record(message.report);
+        return;
+      case 'loss':
+        return recorder?.lose(message.id, message.cause);
+      case 'farewell':
+        this.#farewell = message.packet;
+        return;
+      case 'step':
+        return onStep?.(message.step);
+      case 'problem':
+        if (message.problem.kind === 'stopped') void this.terminate();
+        return onProblem(message.problem);
+    }
+  }
+
+  /** @param {'append' | 'replace'} method @param {string} entry */
+  async #write(method, entry) {
+    try {
+      await this.#store[method](entry);
+    } catch (error) {
+      return this.#worker?.postMessage({ type: 'written', error: messageOf(error) });
+    }
+    if (this.#unwritten) this.#record(this.#unwritten);
+    this.#unwritten = null;
+    this.#worker?.postMessage({ type: 'written' });
+  }
+
+  /** @param {Report} report */
+  #record(report) {
+    this.#isRecorded = true;
+    this.#shared.recorder?.step(this.#name, report, this.#contact);
+  }
+}

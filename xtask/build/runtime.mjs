@@ -1,0 +1,60 @@
+// Bundles `consensus-lab/step`, `consensus-lab/runtime` and the nodes' worker into pkg/runtime, beside the step modules,
+// and copies the examples that use them.
+
+import { cpSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { ensureNodeModules } from '../setup.mjs';
+import { ROOT, Stop } from '../shell.mjs';
+import { bundle, bundleInputs } from './bundler.mjs';
+import { PKG, RUNTIME, WWW, filesUnder, isUpToDate, writeIfChanged } from './files.mjs';
+import { factoryOf } from './glue.mjs';
+
+const ENTRIES = ['step.js', 'index.js', 'node-worker.js'];
+const EXAMPLES = ['tabs', 'tcp'];
+
+/** The glue of each step module that this process has built for a built-in protocol. @type {Set<string>} */
+const builtGlues = new Set();
+
+/**
+ * Replaces wasm-bindgen's glue of a step module by a factory. The built-in protocols share one.
+ * @param {string} folder - the module's
+ * @param {boolean} isShared
+ */
+export function writeStepGlue(folder, isShared) {
+  const script = path.join(folder, 'core.js');
+  // The caller always passes the module, and a bundler would try to follow this URL.
+  const glue = readFileSync(script, 'utf8').replace("new URL('core_bg.wasm', import.meta.url)", 'undefined');
+  if (isShared && builtGlues.add(glue).size > 1) throw new Stop('The step modules must share one glue, but differ.');
+  const to = isShared ? RUNTIME : folder;
+  writeIfChanged(path.join(to, 'glue.js'), factoryOf(glue));
+  writeIfChanged(path.join(to, 'glue.d.ts'), "export function createGlue(): typeof import('./core.js');\n");
+  writeIfChanged(path.join(to, 'core.d.ts'), readFileSync(path.join(folder, 'core.d.ts'), 'utf8'));
+  rmSync(script);
+}
+
+/** It needs the step modules of the plug-ins and of one built-in protocol. */
+export async function buildRuntime() {
+  const examples = EXAMPLES.map((name) => path.join(ROOT, 'examples', name));
+  const glues = ['glue.js', 'plugin/glue.js'].map((name) => path.join(RUNTIME, name));
+  const outputs = ENTRIES.map((name) => path.join(RUNTIME, name));
+  if (isUpToDate(outputs, [...bundleInputs(), ...glues, ...examples.flatMap(filesUnder)])) return;
+  await ensureNodeModules();
+  rmSync(path.join(PKG, 'examples'), { recursive: true, force: true });
+  for (const folder of examples) cpSync(folder, path.join(PKG, 'examples', path.basename(folder)), { recursive: true });
+  const entryPoints = ENTRIES.map((name) => path.join(WWW, 'runtime', name));
+  await bundle({ entryPoints, outdir: RUNTIME, plugins: [urlsInPackage()] });
+}
+
+/** Rewrites the URLs of the package's files for a bundle in pkg/runtime. @returns {import('esbuild').Plugin} */
+function urlsInPackage() {
+  return {
+    name: 'urls-in-package',
+    setup(plugin) {
+      plugin.onLoad({ filter: /[\\/]www[\\/]runtime[\\/]/ }, ({ path: file }) => ({
+        contents: readFileSync(file, 'utf8')
+          .replaceAll("new URL('../../pkg/runtime/", "new URL('./")
+          .replaceAll("new URL('../../pkg/", "new URL('../"),
+      }));
+    },
+  };
+}
