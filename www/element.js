@@ -255,7 +255,7 @@ export class ConsensusLab extends withProperties(Base) {
     signal.throwIfAborted();
     const isPlain = this.#isPlain();
     const options = this.#options();
-    if (isPlain && !this.frames) void showPrerendered(this, options.wanted, signal);
+    if (isPlain && !this.frames && !this.realTime) void showPrerendered(this, options.wanted, signal);
     const opened = await openRun(this, options, (stop) => this.#showProgress(stop), signal);
     if (isPlain && !hasDrawn) await showOpened(this, opened.lab, signal);
     const { createStage, sheet } = await loaded(loadStage());
@@ -370,6 +370,7 @@ export class ConsensusLab extends withProperties(Base) {
         seed: this.seed || null,
         transport: this.transport || null,
         engine: engine === 'workers' || engine === 'in-page' ? engine : null,
+        isRealTime: this.realTime,
         rules,
         frame: readFrame(this.getAttribute('frame')),
         startAt,

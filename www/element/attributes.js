@@ -19,6 +19,7 @@ export const ATTRIBUTES = /** @type {const} */ ({
   seed: { changes: 'run' },
   transport: { changes: 'run' },
   engine: { changes: 'run' },
+  'real-time': { changes: 'run', property: 'realTime', isFlag: true },
   hash: { changes: 'run' },
   'start-at': { changes: 'run', property: 'startAt' },
   frame: { changes: 'look' },
@@ -147,6 +148,12 @@ export const WORDS = {
     words: 'The message transport. Overrides the scenario’s, but not a link’s.',
   },
   engine: { values: "'workers' | 'in-page'", words: '`in-page` runs the nodes without workers.' },
+  'real-time': {
+    values: 'boolean',
+    words:
+      'Runs the script’s nodes on real timers, each in a Web Worker that hears the others over the in-page bus. ' +
+      'The tables follow them from the moment that the element opens.',
+  },
   hash: {
     values: "'own' | 'none'",
     words: '`own` stores the current run and frame in the page’s URL fragment, and opens such links.',

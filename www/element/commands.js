@@ -21,7 +21,7 @@ import { show } from '../view/dom.js';
 
 /**
  * @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'player' | 'walk' |
- *   'actions' | 'menus' | 'drawing' | 'send'>} needs
+ *   'actions' | 'menus' | 'drawing' | 'send' | 'showError'>} needs
  * @returns {(command: import('../view/dom.js').Command) => Promise<void>} runs a command, or a script line at the shown
  *   frame
  */
@@ -34,6 +34,7 @@ export function createCommands(needs) {
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
     ...viewing({ lab, exclusive, shown, layout }),
+    ...realTime({ host, signal, lab, exclusive, shown, playback, player, drawing, showError: needs.showError }),
     ...popups({ host, layout, menus, send }),
     ...tools({ root, signal, lab, exclusive, shown, layout, playback, walk, actions, drawing, send }),
   };
@@ -264,6 +265,19 @@ function tools({ root, signal, lab, exclusive, shown, layout, playback, walk, ac
     compare: async ({ a, b, search, at }) => (await comparison()).compare(a, b, search, at),
     'compare-at': async ({ at }) => (await comparison()).goTo(at),
     shake: lazily(({ buildRandomFaults }) => buildRandomFaults({ ...run, actions, drawing, send, signal })),
+  });
+}
+
+/** Its code is loaded on first use. @param {Parameters<typeof import('./real-time.js').createRealTime>[0]} needs */
+function realTime(needs) {
+  /** @type {ReturnType<typeof import('./real-time.js').createRealTime> | undefined} */
+  let created;
+  return /** @satisfies {Partial<Handlers>} */ ({
+    'real-time': async ({ what }) => {
+      const { createRealTime } = await import('./real-time.js');
+      created ??= createRealTime(needs);
+      await created[what]();
+    },
   });
 }
 

@@ -6,6 +6,7 @@ import { drawBar } from './bar.js';
 import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
 import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
+import { drawMode } from './mode.js';
 import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
 import { suggest } from './suggest.js';
@@ -48,6 +49,7 @@ export function drawScene(scene) {
   ({ state: drawTable, picture: drawPicture, ...loadedPanes() })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   drawBar(scene);
+  drawMode(scene);
   drawColumnMenu(scene);
   if (shown.controls === 'full') loadedWorkbench()?.draw(scene);
 }

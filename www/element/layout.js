@@ -149,7 +149,9 @@ function barOf() {
   const notices = h('div', { class: 'notices' });
   const labLook = { class: 'button quiet lab-link', target: '_blank', title: 'Open in the lab', hidden: true };
   const labLink = h('a', labLook, h('span', { text: 'Open in the lab' }), icon('out'));
-  return { notices, player, timeline, labLink, bar: h('footer', { class: 'bar' }, notices, player, timeline, labLink) };
+  const mode = h('p', { class: 'run-mode', hidden: true });
+  const bar = h('footer', { class: 'bar' }, notices, player, timeline, labLink, mode);
+  return { notices, player, timeline, labLink, mode, bar };
 }
 
 /** @param {Send} send */

@@ -71,6 +71,8 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
     },
     /** Pauses a run that is out of sight, and terminates its workers. */
     async rest() {
+      // A real-time cluster cannot wait. It runs until its recording is full.
+      if (lab.realTime?.isRunning) return;
       isInterrupted = playback.isPlaying();
       if (isInterrupted) playback.pause('unseen');
       await exclusive(lab.rest);

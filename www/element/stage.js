@@ -122,7 +122,8 @@ export function createStage(host, root, given, opened, signal) {
     Object.assign(shown, { comparison: { a, b, at, search }, isComparing: true });
     void send({ do: 'compare', ...comparison }).then(() => Object.assign(shown, { isComparing: false }));
   }
-  if (host.autoplay && !opened.isPlaced && !isStill()) player.play();
+  if (lab.realTime || (host.autoplay && !opened.isPlaced && !isStill())) player.play();
+  if (lab.realTime) void send({ do: 'real-time', what: 'watch' });
   return {
     lab,
     isFree,
@@ -204,7 +205,7 @@ function assemble(host, root, options, opened, signal) {
   const menus = createMenus({ ...view, drawing });
   const actions = createActions({ lab, exclusive, playback, shown, forks, emit });
   const parts = { playback, player, walk, actions, menus, drawing };
-  const runCommand = createCommands({ ...view, ...parts, host, lab, exclusive, send });
+  const runCommand = createCommands({ ...view, ...parts, host, lab, exclusive, send, showError });
 
   /** @param {Command} command @returns {Promise<unknown>} the error, if the command was refused */
   async function send(command) {

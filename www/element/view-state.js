@@ -61,7 +61,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isGuided: false,
     isExplored: false,
     isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
-    hasActions: isLinked,
+    hasActions: isLinked || Boolean(lab.follower?.recording),
     hasKeys: options.hasKeys,
     isFree,
     about: aboutOf(lab, isFree),

@@ -118,8 +118,11 @@ async function listAt(url) {
  * @returns {Promise<Lab & {alive: () => number}>}
  */
 export async function openLab(script, given = {}) {
-  // A trace has no nodes to run, so it needs no workers.
-  const options = isTrace(script) ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' } : given;
+  // A trace or a recording has no nodes to run, so it needs no workers.
+  const options =
+    isTrace(script) || script.includes('\n> recording ')
+      ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' }
+      : given;
   if (options.engine === 'in-page') return openWith(script, options);
   const nodes = nodesOf(script).length;
   const reserve = reserveWorkers(nodes > WORKERS_MAX ? 0 : nodes, options.workerUrl);
@@ -185,6 +188,9 @@ async function openWith(script, options) {
     engine: bus.engine,
     alive: bus.alive,
     warnings: restored.warnings,
+    ...(!own &&
+      !plugin?.source.wasm &&
+      setup.module !== 'trace' && { follower: followerOf(core, setup, plugin?.program) }),
     ...(plugin && { pluginFailure: plugin.glue.pluginFailure, pluginWarnings: plugin.glue.pluginWarnings }),
     settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
     parseMoment: (text) => loaded.glue.parseMoment(text),
@@ -202,6 +208,26 @@ async function openWith(script, options) {
       return rest(drive);
     },
     dispose: () => dispose(drive),
+  };
+}
+
+/**
+ * Also moves a recording out of `setup.script`, which the views search on every draw.
+ * @param {import('./drive.js').Core} core
+ * @param {import('./messages.js').Setup} setup
+ * @param {import('./plugin-host.js').Program} [program]
+ * @returns {import('./messages.js').Follower}
+ */
+function followerOf(core, setup, program) {
+  const recorded = /\n> [^\n]*/g;
+  const recording = setup.script.match(recorded)?.join('') ?? '';
+  setup.script = setup.script.replace(recorded, '');
+  return {
+    recording,
+    record: (line) => guarded(() => core.record(line)),
+    isRecorded: () => core.isRecorded(),
+    resolve: (line) => guarded(() => core.resolve(line)),
+    plugin: program && { engine: program.engine, code: program.code },
   };
 }
 

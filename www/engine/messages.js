@@ -130,8 +130,19 @@
  * @property {(branch: number, columns: string[], frames: number[]) => number[]} [viewFingerprints] - a hash of the
  *   given columns at each of the frames; stable across versions
  * @property {string[]} [warnings] - the parts of an opened link or saved run that could not be restored
+ * @property {Follower} [follower] - for the element's own use; a trace, a custom core and a wasm plug-in have none
  * @property {() => Promise<void>} rest - terminates the workers; each is respawned on its node's next step
  * @property {() => void} dispose - terminates all workers and timers
+ */
+
+/**
+ * How a lab follows a real-time cluster.
+ * @typedef {object} Follower
+ * @property {string} recording - the recording that the lab was opened with, which `setup.script` leaves out; or empty
+ * @property {(line: string) => void} record - appends a line to it
+ * @property {() => boolean} isRecorded - whether the current frame is one of the recording
+ * @property {(line: string) => string} resolve - checks an action, and returns it with names in place of roles
+ * @property {{engine: WebAssembly.Module | null, code: Uint8Array}} [plugin] - what a worker needs to run the plug-in
  */
 
 /** @typedef {import('./shapes.js').Hit} Hit */

@@ -15,7 +15,7 @@ import { CATALOGUE_SEED, notFound } from '../run/open.js';
 import { freePlayFrom } from '../run/free-play.js';
 import { isGuideAddress } from '../run/address.js';
 import { isLink } from '../run/link.js';
-import { restorePlugin } from '../run/plugin-code.js';
+import { ownPlugin, restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
 import {
   dropAddressIfChanged,
@@ -357,6 +357,13 @@ function run(text, options = {}) {
     shown().scrollIntoView();
 }
 
+/** @param {string} script - of the shown run's protocol */
+function runInRealTime(script) {
+  const { lab } = shown();
+  run(script, { scenario: OWN, plugin: (lab && ownPlugin(lab.setup)) ?? undefined });
+  shown().realTime = true;
+}
+
 /** Continues the shown moment as a run without a script. */
 function playFreely() {
   const { lab, shownView } = shown();
@@ -690,8 +697,9 @@ document.addEventListener('lab-address', (event) => {
 document.addEventListener('lab-open', (event) => {
   // The run that is shown stays open, too.
   event.preventDefault();
-  const { scenario, script, tour } = /** @type {CustomEvent} */ (event).detail;
+  const { scenario, script, tour, realTime } = /** @type {CustomEvent} */ (event).detail;
   if (tour) void takeTour(guided, tour);
+  else if (realTime) runInRealTime(script);
   else if (scenario === null) checking.play(script);
   else void choose(scenario);
 });

@@ -55,6 +55,7 @@ const REFLECTED = [
   'plugin',
   'frame',
   'start-at',
+  'real-time',
 ];
 
 /**
@@ -170,7 +171,8 @@ export function hasWork(run) {
     lines === null ||
     (action.do === 'act' ? !(lines.includes(action.line) || action.line.startsWith('rule ')) : action.do === 'strike');
   const actions = given === null ? [] : actionsOf(run).slice(given);
-  return run.hasWork || run.isEdited || run.draft !== null || actions.some(isOwn);
+  const { realTime } = /** @type {import('../run/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
+  return run.hasWork || realTime?.hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);
 }
 
 /** @param {Run} run @returns {About} */
@@ -197,6 +199,7 @@ function release(element) {
 function putAside(element) {
   const stop = async (/** @type {import('../engine/messages.js').Lab} */ lab) => {
     await element.pause();
+    await /** @type {import('../run/journal.js').JournalledLab} */ (lab).realTime?.stop();
     // A few large clusters would exhaust the browser's memory for workers. Workers are respawned on demand.
     if (element.hidden && lab.frame().rows.length > NODES_KEPT_MAX) await lab.rest();
   };

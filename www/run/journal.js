@@ -14,7 +14,7 @@ import { isDecided } from './verdict.js';
 /**
  * `lastSeen` returns the last known state without fingerprints. It does not call the core, which may have crashed.
  * @typedef {Lab & {actions: () => Action[], lastSeen: () => Omit<Record, 'isFree' | 'address'>,
- *   fingerprints: ReturnType<typeof createFingerprints>}} JournalledLab
+ *   fingerprints: ReturnType<typeof createFingerprints>, realTime?: import('./real-time.js').Watch}} JournalledLab
  */
 
 /**
@@ -38,7 +38,7 @@ export function withJournal(lab) {
   /** @type {Action[]} */
   const actions = [];
   // An imported trace has no `setup.script`.
-  const text = lab.setup.script || lab.script();
+  const text = (lab.setup.script || lab.script()) + (lab.follower?.recording ?? '');
   const settings = lab.settingsOf?.(text) ?? '';
   let seen = lab.status();
   /** @param {import('../engine/messages.js').Status} status */

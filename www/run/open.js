@@ -39,6 +39,7 @@ import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
  * @property {string | null} seed
  * @property {string | null} transport - overrides the scenario's transport, but not that of a link or saved run
  * @property {'workers' | 'in-page' | null} engine
+ * @property {boolean} [isRealTime] - the script's cluster runs in real time; a link or a saved run is replayed anyway
  * @property {string} rules - "persist:off log_length:on"
  * @property {number | null} frame
  * @property {string} startAt - "", "first-failure", "end", "4s", "when role some is leader"
@@ -175,22 +176,17 @@ async function openPlain(engine, wanted, signal) {
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
-  const lab = withJournal(await engine.openLab(script, { ...engineOptions({ ...wanted, seed }, signal), ...over }));
+  const options = engineOptions({ ...wanted, seed, engine: wanted.isRealTime ? 'in-page' : wanted.engine }, signal);
+  const lab = withJournal(await engine.openLab(script, { ...options, ...over }));
   const isFree = script.trim() === '' || (lab.setup.endMs === null && lab.setup.verdict === null);
   try {
     for (const [, id, , state] of wanted.rules.matchAll(/([\w-]+)(:(on|off))?/g))
       await lab.act(`rule ${id} ${state ?? 'on'}`);
-    const isPlaced = await place(lab, wanted, signal);
-    return {
-      lab,
-      notices: /** @type {string[]} */ ([]),
-      unit: null,
-      tab: '',
-      isPlaced,
-      isLinked: false,
-      isFree,
-      traces: null,
-    };
+    /** @type {Opened} */
+    const opened = { lab, notices: [], unit: null, tab: '', isPlaced: false, isLinked: false, isFree, traces: null };
+    if (!wanted.isRealTime) return { ...opened, isPlaced: await place(lab, wanted, signal) };
+    const { openRealTime } = await withTimeout(import('./real-time.js'), 'The lab could not be loaded.');
+    return { ...opened, isFree: true, ...(await openRealTime(lab, (text) => engine.openLab(text, options), signal)) };
   } catch (error) {
     lab.dispose();
     throw error;

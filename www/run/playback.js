@@ -74,7 +74,7 @@ const NEXT = {
 /**
  * The part of a lab that playback uses.
  * @typedef {Pick<Lab, 'status' | 'seek' | 'frameAt' | 'neighbour' | 'advance' | 'finish'>
- *   & {setup: {endMs: number | null}}} PlayedLab
+ *   & {setup: {endMs: number | null}, realTime?: import('./real-time.js').Watch}} PlayedLab
  */
 
 /**
@@ -224,7 +224,11 @@ function work(player, passedMs) {
 /** @param {Player} player @param {number} passedMs */
 async function go(player, passedMs) {
   const status = player.lab.status();
-  const speed = player.speed === FOLLOW ? player.pace(status, passedMs) : player.speed;
+  // The present of a real-time cluster has only one speed.
+  const presentMs = status.frame < status.frames ? undefined : player.lab.realTime?.presentMs(status);
+  let speed = 1;
+  if (presentMs !== undefined) player.positionMs = presentMs - passedMs;
+  else speed = player.speed === FOLLOW ? player.pace(status, passedMs) : player.speed;
   player.rate = speed;
   const isAtHit =
     status.frame < status.frames ? walk(player, passedMs, status, speed) : await runOn(player, passedMs, status, speed);
@@ -282,7 +286,8 @@ async function runOn(player, passedMs, status, speed) {
   let wantedMs = Math.min(speed === Infinity ? limitMs : player.positionMs + passedMs * speed, limitMs);
   const began = ticker.now();
   // As in recorded playback, stop at the first event, so that a message is seen before it arrives.
-  const first = player.speed === FOLLOW ? await lab.advance({ untilMs: Math.floor(wantedMs), eventsMax: 1 }) : null;
+  const isPaced = player.speed === FOLLOW && lab.realTime?.presentMs(status) === undefined;
+  const first = isPaced ? await lab.advance({ untilMs: Math.floor(wantedMs), eventsMax: 1 }) : null;
   if (first && first.frames > status.frames) wantedMs = Math.max(player.positionMs, first.timeMs);
   const untilMs = Math.floor(wantedMs);
   const after = first?.isFound ? first : await lab.advance({ untilMs, eventsMax });

@@ -26,6 +26,7 @@
  *   | {do: 'hit', by: -1 | 1}
  *   | {do: 'ruleResults'}
  *   | {do: 'shake'}
+ *   | {do: 'real-time', what: 'start' | 'watch' | 'present' | 'stop'}
  *   | {do: 'open', scenario: string | null, script: string, tour?: string}
  *   | {do: 'speed', speed: number}
  *   | {do: 'switch-follow'}

@@ -99,7 +99,7 @@ export const EVENTS = [
   { name: 'lab-ruleschange', detail: '{ line: string }', words: 'A rule was switched.' },
   {
     name: 'lab-open',
-    detail: '{ scenario: string | null; script: string; tour: string | null }',
+    detail: '{ scenario: string | null; script: string; tour: string | null; realTime?: true }',
     words: 'Another run is about to replace this one. `preventDefault()` cancels that.',
   },
   {

@@ -1,0 +1,128 @@
+// The tables watching a real-time cluster, in the lab page and in an embed.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { eventually } from '../fixture/real-time.mjs';
+import { assertAccessible, eachBrowser } from './harness.mjs';
+import { ask, drop, press, reload, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
+
+const untilMode = (page, words) => eventually(async () => (await textOf(page, '.run-mode span')) === words);
+const LIVE = 'Real time: one worker for each node';
+
+/** Runs in the page: keeps the set of real-time workers that have not been terminated. */
+function countWorkers() {
+  window.nodeWorkers = new Set();
+  window.Worker = class extends Worker {
+    constructor(url, options) {
+      super(url, options);
+      if (String(url).includes('node-worker')) window.nodeWorkers.add(this);
+    }
+    terminate() {
+      window.nodeWorkers.delete(this);
+      super.terminate();
+    }
+  };
+}
+const COUNTING = { before: (page) => page.evaluateOnNewDocument(countWorkers) };
+const workersOf = (page) => page.evaluate(() => window.nodeWorkers.size);
+
+async function embed(open, script, properties = {}) {
+  const page = await open('/tests/fixture/blank.html', COUNTING);
+  await page.evaluate(
+    async (given) => {
+      await import('/pkg/element.js');
+      const element = Object.assign(document.createElement('consensus-lab'), given);
+      element.setAttribute('real-time', '');
+      document.body.append(element);
+    },
+    { script, ...properties },
+  );
+  return page;
+}
+
+eachBrowser.main('free play goes to real time, where the past branches and a reload keeps it all', async ({ open }) => {
+  const page = await open(undefined, COUNTING);
+  await untilHead(page);
+  await untilMode(page, 'Simulated');
+  await press(page, '.run-mode button');
+  await untilMode(page, LIVE);
+  const names = await ask(page, ({ lab }) => lab.setup.cast);
+  assert.equal(await workersOf(page), names.length);
+  await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.run-mode'] } });
+  const act = (line) => ask(page, (element, one) => element.act(one).then(() => element.branch), line);
+  assert.equal(await act(`crash ${names[0]}`), 0);
+  assert.equal(await workersOf(page), names.length - 1);
+  assert.equal(await act(`restart ${names[0]}`), 0);
+  assert.equal(await workersOf(page), names.length);
+  assert.equal(await act(`isolate ${names[1]}`), 0);
+  await until(page, ({ lab }) => lab.messages(50).some(({ cause }) => cause === 'the link is cut'));
+  await assert.rejects(act(`pause ${names[1]}`), /Only the simulator can/);
+
+  await ask(page, (element) => element.step(-1));
+  await untilMode(page, 'Real time, looking back');
+  const { frame, frames } = await ask(page, ({ status }) => status);
+  await eventually(async () => (await ask(page, ({ status }) => status.frames)) > frames);
+  assert.equal(await ask(page, (element) => element.frame), frame);
+  await ask(page, (element) => element.step(1, { key: false }));
+  assert.equal(await act(`crash ${names[2]}`), 1);
+  await untilMode(page, 'Simulated branch of a real-time run');
+  assert.equal(await workersOf(page), names.length);
+  await press(page, '.run-mode button');
+  await untilMode(page, LIVE);
+
+  await press(page, '.run-mode button');
+  await untilMode(page, 'Recorded in real time');
+  assert.equal(await workersOf(page), 0);
+  const summary = async ({ lab, status, shadowRoot }) => ({
+    chain: await lab.chain(),
+    frames: status.branches.map((branch) => branch.frames),
+    notices: [...status.notices, shadowRoot.querySelector('.notices').textContent].filter(Boolean),
+  });
+  const before = await ask(page, summary);
+  assert.deepEqual(before.notices, []);
+  await untilStoredRun(page, (text) => text.includes(`"branches":[{"frames":${before.frames[0]},`));
+  await reload(page);
+  await untilMode(page, 'Recorded in real time');
+  assert.deepEqual(await ask(page, summary), before);
+});
+
+const CLOCK = `export default { name: 'clock', timing: { clock: true }, init: () => ({ at: 0 }),
+  requests: { stamp(ctx, state, _, request) { state.at = ctx.now; ctx.reply(request, 'ok'); } } };`;
+
+for (const [protocol, lines, properties] of [
+  ['raft', 'transport sockets\nparams heartbeat=200ms no_leader=1s spread=1s\nevery 300ms write x={n} to a'],
+  ['itchain', 'every 1s tx mint alice {n} to b'],
+  ['pocket', 'every 500ms ping b at a'],
+  ['clock', 'at 100ms stamp at b', { pluginCode: { js: CLOCK } }],
+]) {
+  eachBrowser(`an embed runs ${protocol} in real time, until it is removed`, async ({ open }) => {
+    const page = await embed(open, `protocol ${protocol}\nnodes a b c\n${lines}`, properties);
+    await untilMode(page, LIVE);
+    await until(page, async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
+    assert.deepEqual(await ask(page, ({ status }) => status.notices), []);
+    assert.equal(await workersOf(page), 3);
+    await ask(page, (element) => element.remove());
+    assert.equal(await workersOf(page), 0);
+  });
+}
+
+eachBrowser('a full recording stops the cluster, and the page says so', async ({ open }) => {
+  const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;
+  const lines = [...'123456789'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
+  const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
+  await untilMode(page, 'Recorded in real time');
+  assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);
+  assert.equal(await workersOf(page), 0);
+});
+
+eachBrowser('a failure in a recording is explained, with the rule that prevents it', async ({ open }) => {
+  const page = await open();
+  await drop(page, readFileSync(new URL('../fixture/real-time/lost-write.txt', import.meta.url), 'utf8'));
+  await untilMode(page, 'Recorded in real time');
+  const { rules, chain } = await ask(page, async (element) => {
+    await element.seek(element.lab.follower.recording.split('\n').length - 1);
+    return element.lab.explain(element.lab.mainFailure());
+  });
+  assert.deepEqual(rules, ['durable_log']);
+  assert.ok(chain.some(({ text }) => text.includes('crash')));
+});

@@ -1,0 +1,150 @@
+// Clusters of worker threads, and the simulator following their recordings.
+
+import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { loadProtocol, memoryStore, startCluster } from 'consensus-lab/runtime';
+import { openLab } from '../fixture/core.mjs';
+import { MEMBERS, QUICK_RAFT, eventually, insist, sleep } from '../fixture/real-time.mjs';
+import { REQUESTS } from '../fixture/step-network.mjs';
+
+const PARAMS = { raft: QUICK_RAFT, watercraft: { step: '200ms' } };
+const STORED = new URL('../fixture/real-time/', import.meta.url);
+const stored = (name) => readFileSync(new URL(name, STORED), 'utf8');
+const far = (eventsMax) => ({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax });
+
+/** A lab at the last frame of a recording. */
+async function replayed(script) {
+  const lab = await openLab(script);
+  await lab.advance(far(script.match(/^> /gm).length));
+  return lab;
+}
+
+function assertFollowed(lab) {
+  assert.deepEqual(lab.status().notices, []);
+  assert.ok(lab.follower.isRecorded());
+}
+
+/** Continues the shown branch, and checks that its script plays the same. */
+async function assertReproducible(lab) {
+  const { frames } = await lab.advance(far(60));
+  const again = await openLab(lab.script());
+  await again.advance(far(frames));
+  assert.deepEqual([await again.chain(), again.status().timeMs], [await lab.chain(), lab.status().timeMs]);
+}
+
+describe('the simulator follows a real cluster through faults', { concurrency: 3 }, () => {
+  for (const key of ['raft', 'watercraft', 'itchain', 'pocket', 'paxos', 'raft-sockets', 'watercraft-sockets']) {
+    test(key, async (t) => {
+      const [name, over] = key.split('-');
+      const protocol = await loadProtocol(name, { sockets: over !== undefined });
+      const cluster = await startCluster({ protocol, members: MEMBERS, params: PARAMS[name], record: true });
+      t.after(() => cluster.stop());
+      await insist(() => cluster.request('a', REQUESTS[name]));
+      for (const fault of [
+        () => cluster.bus.configure({ latencyMs: 10, jitterMs: 10, loss: 0.1 }),
+        () => cluster.bus.partition([['a', 'c']]),
+        () => cluster.crash('a'),
+        () => cluster.bus.heal(),
+        () => cluster.restart('a'),
+        () => cluster.bus.cut([['b', 'a']]),
+      ]) {
+        void cluster.request('c', REQUESTS[name], { timeoutMs: 100 });
+        await fault();
+        await sleep(300);
+      }
+      await cluster.stop();
+      const lab = await replayed(cluster.recording());
+      assertFollowed(lab);
+      assert.ok(lab.marks(0).some(({ words }) => words === 'crash a'));
+
+      const { frames } = lab.status();
+      lab.seek(frames >> 1);
+      assert.equal((await lab.act('pause b')).branch, 1);
+      assert.equal(lab.follower.isRecorded(), false);
+      await assertReproducible(lab);
+      lab.seek(frames, 0);
+      await lab.strike(lab.marks(0).find(({ words }) => words.startsWith('partition')).frame);
+      await assertReproducible(lab);
+    });
+  }
+});
+
+test('a worker that dies during a write is recorded as its store has it', async (t) => {
+  let crashing;
+  const store = () => {
+    const inner = memoryStore();
+    const append = async (entry) => {
+      if (entry.includes('4711')) crashing = cluster.crash('a');
+      await sleep(10);
+      inner.append(entry);
+    };
+    return { ...inner, append };
+  };
+  const cluster = await startCluster({ protocol: 'raft', members: ['a'], params: QUICK_RAFT, store, record: true });
+  t.after(() => cluster.stop());
+  await insist(() => cluster.request('a', 'write x=1'));
+  assert.equal((await cluster.request('a', 'write x=4711')).status, 'unknown');
+  assert.equal((await cluster.request('a', 'read x')).status, 'failed');
+  await Promise.all([crashing, cluster.restart('a')]);
+  assert.equal(await insist(() => cluster.request('a', 'read x')), '4711');
+  assertFollowed(await replayed(cluster.recording()));
+});
+
+test('a full recording says so and still replays, while the cluster goes on', async (t) => {
+  const problems = [];
+  const options = { record: { charsMax: 1000 }, onProblem: ({ kind }) => problems.push(kind) };
+  const cluster = await startCluster({ protocol: 'raft', members: MEMBERS, params: QUICK_RAFT, ...options });
+  t.after(() => cluster.stop());
+  await eventually(() => problems.length > 0);
+  const full = cluster.recording();
+  await insist(() => cluster.request('b', 'write x=1'));
+  assert.deepEqual([problems, cluster.recording()], [['recording-full'], full]);
+  assertFollowed(await replayed(full));
+
+  const [, start, checksum] = /^(> \d+ )(\d+)/m.exec(full);
+  const altered = await replayed(full.replace(start + checksum, start + (Number(checksum) + 65_536)));
+  assert.match(altered.status().notices.join(), /differs from the recording at step 2, where a node has another/);
+});
+
+test('the recordings of format 1 replay to their ends', async () => {
+  const names = readdirSync(STORED).filter((name) => name.endsWith('.txt'));
+  assert.ok(names.length > 0);
+  for (const name of names) assertFollowed(await replayed(stored(name)));
+});
+
+test('a recording that is damaged, too new or made with other settings says so', async () => {
+  const text = stored('lost-write.txt');
+  await assert.rejects(openLab(text.replace(' timer ', ' timer z')), /recording is damaged/);
+  await assert.rejects(openLab(text.replace('> recording 1', '> recording 2')), /has format “2”/);
+  await assert.rejects(openLab(`${text}at 1ms crash a`), /before the end of the recording/);
+  const other = await replayed(text.replace('spread=600ms', 'spread=900ms'));
+  assert.match(other.status().notices.join(), /at step 2, and cannot follow it any further/);
+  assert.equal(other.follower.isRecorded(), false);
+});
+
+// Real messages and timers can be overdue, which those of the simulator never are.
+test('the simulator takes over from any step of a recording, after any kind of action', async () => {
+  const actions = ['crash a', 'crash c', 'pause a', 'partition a', 'clock a 200%', 'network latency=1ms'];
+  for (const name of ['lost-write.txt', 'connections.txt']) {
+    const lines = stored(name).split('\n');
+    const first = lines.findLastIndex((line) => / spawn /.test(line)) + 1;
+    const last = lines.findIndex((line) => / crash /.test(line));
+    for (let count = first; count < last; count += 1) {
+      const lab = await replayed(lines.slice(0, count).join('\n'));
+      const { frames } = lab.status();
+      for (const action of actions) {
+        lab.seek(frames, 0);
+        await lab.act(action);
+        const after = await lab.advance(far(10));
+        assert.deepEqual([after.frames, after.notices], [frames + 11, []], `${name}, line ${count}: ${action}`);
+      }
+    }
+  }
+});
+
+test('a cluster that nobody records starts VR as new nodes, which need no recovery', async (t) => {
+  const cluster = await startCluster({ protocol: 'vr', members: MEMBERS });
+  t.after(() => cluster.stop());
+  assert.equal((await cluster.cells('b')).role.text, 'backup');
+});

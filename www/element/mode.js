@@ -1,0 +1,40 @@
+/** Says whether the shown frame is simulated or real-time, and offers the way to the other. */
+
+import { isInteractive } from './scene.js';
+import { button, h, keep, setAttribute, show } from '../view/dom.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+
+const OFFERS = { start: 'Run in real time', present: 'Go to the present', stop: 'Stop' };
+
+/** @param {Scene} scene @returns {[words: string, offer?: keyof typeof OFFERS]} */
+function modeOf(scene) {
+  const { lab, model, shown } = scene;
+  const isRecorded = lab.follower?.isRecorded();
+  if (lab.realTime?.isRunning) {
+    if (!isRecorded) return ['Simulated branch of a real-time run', 'present'];
+    return model.isLive ? ['Real time: one worker for each node', 'stop'] : ['Real time, looking back', 'present'];
+  }
+  const isOffered = isInteractive(scene) && !shown.isGuided;
+  const offer = (isOffered || lab.realTime) && lab.follower ? 'start' : undefined;
+  if (isRecorded) return ['Recorded in real time', offer];
+  if (lab.follower?.recording) return ['Simulated after a real-time run', offer];
+  return [isOffered ? 'Simulated' : '', offer];
+}
+
+/** @param {Scene} scene */
+export function drawMode(scene) {
+  const { layout, send } = scene;
+  const [words, offer] = modeOf(scene);
+  show(layout.mode, words !== '');
+  setAttribute(layout.mode, 'data-offer', offer);
+  keep(
+    layout.mode,
+    offer ? [words, offer] : [words],
+    (part) => part,
+    (part) =>
+      part === offer
+        ? button(send, { do: 'real-time', what: offer }, { class: 'link', text: OFFERS[offer] })
+        : h('span', { text: words }),
+  );
+}

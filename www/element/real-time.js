@@ -1,0 +1,75 @@
+/** The element's part in a real-time run: it keeps the lab up to date, and starts and stops the cluster. */
+
+import { note } from './view-state.js';
+import { setUpOf } from '../run/real-time-script.js';
+
+/** @import { Needs } from './needs.js' */
+
+const TICK_MS = 100;
+
+/** @param {Needs<'host' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'playback' | 'player' | 'drawing' | 'showError'>} needs */
+export function createRealTime({ host, signal, lab, exclusive, shown, playback, player, drawing, showError }) {
+  const watch = lab.realTime;
+
+  async function tick() {
+    if (!watch?.isRunning || signal.aborted) return;
+    const { branch, branches } = lab.status();
+    const notices = await watch.tick(playback.isLive() && branch === 0);
+    if (signal.aborted) return;
+    if (notices.length > 0) note(shown, notices.join(' '));
+    if (!watch.isRunning && branch === 0) playback.pause('ended');
+    if (notices.length > 0 || lab.status().branches[0]?.frames !== branches[0]?.frames) drawing.request();
+    schedule();
+  }
+
+  function schedule() {
+    setTimeout(() => exclusive(tick).catch(showError), TICK_MS);
+  }
+
+  async function present() {
+    if (!watch?.isRunning) return;
+    await exclusive(() => watch.toPresent());
+    shown.branched = null;
+    playback.jumped();
+    player.play();
+  }
+
+  /** Opens a new real-time run with the shown set-up. */
+  function start() {
+    const script = ['title A real-time cluster', ...setUpOf(lab), ''].join('\n');
+    const detail = { scenario: null, script, tour: null, realTime: true };
+    // A page that keeps several runs cancels the event and opens the run itself.
+    if (host.dispatchEvent(new CustomEvent('lab-open', { detail, bubbles: true, composed: true, cancelable: true })))
+      Object.assign(host, {
+        tour: null,
+        frames: null,
+        frame: null,
+        startAt: null,
+        rules: null,
+        realTime: true,
+        script,
+      });
+  }
+
+  /** Keeps up with the cluster for as long as it runs. */
+  function keepUp() {
+    schedule();
+    // Playback pauses in a hidden tab, and the cluster does not.
+    let wasPresent = false;
+    const onVisibility = () => {
+      if (document.hidden) wasPresent = playback.isPlaying() && Boolean(watch?.isAtPresent());
+      else if (wasPresent) present().catch(showError);
+    };
+    document.addEventListener('visibilitychange', onVisibility, { signal });
+  }
+
+  return {
+    watch: keepUp,
+    present,
+    start,
+    async stop() {
+      playback.pause();
+      await exclusive(() => watch?.stop());
+    },
+  };
+}
