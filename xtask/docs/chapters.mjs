@@ -98,6 +98,8 @@ export async function renderChapter(chapter, markdown, all) {
         if (EXTERNAL.test(href)) return `<a href="${href}">${words}</a>`;
         if (runs.get(href))
           return `<a href="${addressOf('.', chapter.file) || '.'}/../page/${runs.get(href)}">${words}</a>`;
+        // The package has this example beside the handbook, as the checkout has it beside docs/.
+        if (href.endsWith('/examples/tabs/index.html')) return `<a href="${href}">${words}</a>`;
         const [target = '', anchor = ''] = href.split('#');
         const file = fileOf(target);
         // Files other than chapters and runs are not part of the built handbook, so the link becomes plain text.
