@@ -79,7 +79,7 @@ eachBrowser(
 
 eachBrowser('without durability, each of those three checks fails', async ({ open }) => {
   const { checked, missing, replayed } = await tortured(open, { seconds: 0, isDurable: false });
-  assert.match(checked, /not linearizable/);
+  assert.match(checked, /^0 linearizable, 1 not/m);
   assert.notDeepEqual(missing, []);
   assert.match(replayed, /The simulator differs from the recording/);
 });
