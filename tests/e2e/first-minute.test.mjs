@@ -107,7 +107,10 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   await follow(page, 'Restart Michel');
   assert.match((await row(page, 'Michel')).join(), /follower.*x=2/);
   await follow(page, 'What if two crash?');
-  assert.match((await row(page, 'Inès')).join(), /leader/);
+  await until(page, ({ shadowRoot }) => {
+    const pane = shadowRoot?.querySelector('.pane-over-time');
+    return pane?.checkVisibility() && pane.textContent.includes('Inès becomes leader');
+  });
   assert.equal(await ask(page, (element) => element.status?.branches.length), 2);
   assert.deepEqual((await guide(page)).buttons, ['Back', 'Play with this cluster', 'Contents', 'Next lesson']);
   // Moving the slider shows the text for that moment.

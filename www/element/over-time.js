@@ -57,7 +57,8 @@ export function drawOverTime(scene) {
     turn && tables.find((table) => table >= lastFrameOf(turn)),
     ...marks.filter((mark) => mark.isTurningPoint).map((mark) => mark.frame),
   ];
-  const hasPictures = shown.canPicture && model.frame.rows.length <= NODES_MAX;
+  // Below a guide's card, the pictures would push the captions out of sight.
+  const hasPictures = shown.canPicture && !shown.isGuided && model.frame.rows.length <= NODES_MAX;
   const columns = [...shown.columnChoice, lab.setup.columns.length, ...shown.named];
   // The columns are chosen again each time that the number of tables has doubled.
   const size = Math.clz32(tables.length);

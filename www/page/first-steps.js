@@ -33,22 +33,25 @@ const SPEED = { inFlight: 1, quiet: 4 };
 
 /**
  * `goal` is set while playing: a time, or the condition that ends the tour. `isStopping` means that it was reached and a
- * pause was requested. `columns`: those that the table was last asked for. `playsFrom`: the step whose button is playing.
+ * pause was requested. `columns` and `tab`: what the element was last asked to show. `playsFrom`: the step whose button
+ * is playing.
  * @typedef {{element: ConsensusLab, goal: number | string | null, isStopping: boolean, tour: Tour, page: Page,
- *   columns: string, playsFrom: number, answer: import('../element/question.js').Answer | null,
+ *   columns: string, tab: string, playsFrom: number, answer: import('../element/question.js').Answer | null,
  *   drawQuestion: ReturnType<typeof createQuestion>} & ReturnType<typeof storyOf> & ReturnType<typeof partsOf>} Guide
  */
 
 /**
- * The chapters' times are in milliseconds. The last one's button goes back to a time, and acts there.
+ * The chapters' times are in milliseconds. The last one's button goes back to a time, acts there, and names
+ * the view of the result.
  * @param {Chapter[]} chapters
  */
 function storyOf(chapters) {
-  const { tries: [seek = '', line = ''] = [], result = '', say = '' } = chapters.at(-1) ?? {};
+  const { tries: [seek = '', line = '', view = 'view state'] = [], result = '', say = '' } = chapters.at(-1) ?? {};
   return {
     steps: chapters.map((chapter) => ({ ...chapter, fromMs: Number.parseInt(chapter.at, 10) })),
     change: { atMs: Number.parseInt(seek.replace('seek ', ''), 10), line },
     ending: { title: result, text: say },
+    endingTab: /** @type {import('../view/dom.js').Tab} */ (view.replace('view ', '')),
   };
 }
 
@@ -71,7 +74,7 @@ function partsOf() {
 export function createFirstSteps(element, tour, page) {
   const parts = partsOf();
   const drawQuestion = createQuestion(element, parts, (choice) => pick(guide, choice));
-  const state = { goal: null, isStopping: false, columns: '', answer: null, playsFrom: 0 };
+  const state = { goal: null, isStopping: false, columns: '', tab: 'state', answer: null, playsFrom: 0 };
   /** @type {Guide} */
   const guide = { element, tour, page, drawQuestion, ...state, ...storyOf(tour.chapters), ...parts };
   guide.go.addEventListener('click', () => void next(guide));
@@ -129,6 +132,7 @@ function draw(guide, isStep = false) {
     const { columns = '' } = step ?? steps.at(-1) ?? {};
     if (element.hasAttribute('ready') && columns !== guide.columns) void showColumns(element, columns);
     if (element.hasAttribute('ready')) guide.columns = columns;
+    showTab(guide, end === OWN ? 'state' : guide.endingTab);
   }
   go.toggleAttribute('data-playing', isPlaying);
   go.setAttribute('aria-disabled', String(isPlaying));
@@ -138,6 +142,13 @@ function draw(guide, isStep = false) {
   // From its question on, the card needs more room.
   element.dataset['lesson'] = steps.slice(0, shown + 1).some(({ ask }) => ask !== '') ? 'brief' : '';
   guide.drawQuestion({ chapters: tour.chapters, at: shown, hasSeen: false, answer, isBusy: isPlaying });
+}
+
+/** Asks only for a change, so that the user can choose another view. @param {Guide} guide @param {Guide['endingTab']} tab */
+function showTab(guide, tab) {
+  if (tab === guide.tab || !guide.element.hasAttribute('ready')) return;
+  guide.tab = tab;
+  void sendCommand(guide.element, { do: 'tab', tab });
 }
 
 /** Shows the previous step. @param {Guide} guide */
