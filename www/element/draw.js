@@ -5,11 +5,9 @@
 import { drawBar } from './bar.js';
 import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
-import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
-import { drawMode } from './mode.js';
+import { loadedExplanation, loadedMode, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
-import { suggest } from './suggest.js';
 import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
@@ -30,8 +28,6 @@ import { renderViolation } from '../view/violation.js';
 
 /** A table with at most this many rows takes priority over its caption for space. */
 const FEW_ROWS = 7;
-/** A suggested write avoids the values written in this many of the latest marks. */
-const RECENT_MARKS = 500;
 
 /** @param {Scene} scene */
 export function drawScene(scene) {
@@ -49,7 +45,7 @@ export function drawScene(scene) {
   ({ state: drawTable, picture: drawPicture, ...loadedPanes() })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   drawBar(scene);
-  drawMode(scene);
+  loadedMode()?.(scene);
   drawColumnMenu(scene);
   if (shown.controls === 'full') loadedWorkbench()?.draw(scene);
 }
@@ -173,8 +169,7 @@ function suggestionsOf(scene, violation) {
   const isOver = !model.isToRun && status.frame === status.frames;
   const isReaders = shown.isFree || shown.isExplored || isOver;
   if (!isReaders || !isInteractive(scene)) return [];
-  const actions = model.marks.slice(-RECENT_MARKS).filter(({ kind }) => kind === 'action');
-  return suggest(model.frame, lab.setup.requests, [lab.setup.script, ...actions.map(({ words }) => words)]);
+  return loadedWorkbench()?.suggestActions(scene) ?? [];
 }
 
 /** On the bar there is only space for the menu button, which then names the shown view. @param {Scene} scene */

@@ -18,6 +18,7 @@ export async function loadPanes() {
     const loaded = await import('./panes.js');
     await loaded.loadPaneStyle();
     explanation = loaded.explanation;
+    mode = loaded.drawMode;
     return loaded.PANES;
   };
   panes ??= await withTimeout(load(), 'The lab could not be loaded.');
@@ -31,12 +32,23 @@ export function loadedExplanation() {
   return explanation;
 }
 
+/** @type {typeof import('./mode.js').drawMode | null} */
+let mode = null;
+
+/** What draws the label “Simulated” or “Real time”, or null before the views have loaded. */
+export function loadedMode() {
+  return mode;
+}
+
 /** @param {string} tab - or a value of the `view` attribute */
 export function needsPanes(tab) {
   return !panes && !['', 'state', 'table', 'picture'].includes(tab);
 }
 
-/** @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet} | null} */
+/**
+ * @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet,
+ *   suggestActions: typeof import('./workbench.js').suggestActions} | null}
+ */
 let workbench = null;
 
 /** The workbench, or null before it has loaded. */
@@ -46,8 +58,11 @@ export function loadedWorkbench() {
 
 export async function loadWorkbench() {
   const load = async () => {
-    const [{ drawWorkbench, loadWorkbenchStyle }] = await Promise.all([import('./workbench.js'), loadPanes()]);
-    return { draw: drawWorkbench, sheet: await loadWorkbenchStyle() };
+    const [{ drawWorkbench, loadWorkbenchStyle, suggestActions }] = await Promise.all([
+      import('./workbench.js'),
+      loadPanes(),
+    ]);
+    return { draw: drawWorkbench, suggestActions, sheet: await loadWorkbenchStyle() };
   };
   workbench ??= await withTimeout(load(), 'The lab could not be loaded.');
 }

@@ -32,6 +32,8 @@ const DIAGRAM_MESSAGES = 160;
 const SMALL_GRIDS = 5;
 const SMALL_GRID_NODES_MAX = 16;
 
+export { drawMode } from './mode.js';
+
 export const loadPaneStyle = () =>
   insertStyle(
     fetchCss(
@@ -43,6 +45,7 @@ export const loadPaneStyle = () =>
       'style/clients.css',
       'style/space-time.css',
       'style/compare.css',
+      'style/mode.css',
     ),
   );
 

@@ -1,11 +1,12 @@
 /**
  * Draws what only `controls="full"` shows: the run's description, the badge of disabled rules, the history, the tool
- * panel and the node menu.
+ * panel, the node menu and the suggested actions.
  */
 
 import { drawHistory } from './history.js';
 import { drawPanels } from './panels.js';
 import { hasTools } from './scene.js';
+import { suggest } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
 import { ofOriginal, rulesOf, rulesOff } from '../text/about.js';
 import { count } from '../text/format.js';
@@ -18,6 +19,9 @@ import { renderNodeMenu } from '../view/node-menu.js';
 
 export const loadWorkbenchStyle = lazySheet(() => fetchCss(import.meta.url, 'style/panels.css', 'style/history.css'));
 
+/** A suggested write avoids the values written in this many of the latest marks. */
+const RECENT_MARKS = 500;
+
 /** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */
 const ruleWords = new WeakMap();
 
@@ -28,6 +32,12 @@ export function drawWorkbench(scene) {
   drawHistory(scene);
   if (hasTools(scene.shown)) drawPanels(scene);
   drawNodeMenu(scene);
+}
+
+/** @param {Scene} scene */
+export function suggestActions({ lab, model }) {
+  const actions = model.marks.slice(-RECENT_MARKS).filter(({ kind }) => kind === 'action');
+  return suggest(model.frame, lab.setup.requests, [lab.setup.script, ...actions.map(({ words }) => words)]);
 }
 
 /** @param {Scene} scene */
