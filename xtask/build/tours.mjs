@@ -163,14 +163,15 @@ function headField(id, entry) {
   return { [word]: Number(value) };
 }
 
-/** All tours, ordered by protocol and then by number. */
+/** All tours: first the courses' lessons, each of which leads to the next. Otherwise by protocol, and then by number. */
 export function allTours() {
-  return protocolFolders().flatMap((folder) =>
+  const tours = protocolFolders().flatMap((folder) =>
     readdirSync(path.join(SCENARIOS, folder))
       .filter((file) => file.endsWith('.tour'))
       .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
       .map((file) => readTour(`${folder}/${path.parse(file).name}`, readText(path.join(SCENARIOS, folder, file)))),
   );
+  return [...tours.filter(({ course }) => course), ...tours.filter(({ course }) => !course)];
 }
 
 /** Writes the list, if it has changed. */
