@@ -25,6 +25,7 @@
 //! ```
 
 #![forbid(unsafe_code)]
+#![warn(clippy::unwrap_used)]
 #![cfg_attr(not(target_arch = "wasm32"), deny(missing_docs))]
 
 pub mod lab;

@@ -2,7 +2,7 @@
 //!
 //! Runs the fuzz targets on the corpus in `fuzz/corpus` and on random inputs. `CONSENSUS_LAB_SEED=7` picks other
 //! inputs, and `CONSENSUS_LAB_INPUTS=10000` more of them. `node xtask/main.mjs fuzz` extends the corpus.
-#![cfg(all(feature = "trace", not(target_arch = "wasm32")))]
+#![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../fuzz/src/lib.rs"]
 mod targets;

@@ -10,13 +10,13 @@
 //! **What “shortest” means.** From that frame, no schedule with fewer steps violates the property within the [`Scope`],
 //! which limits timers, crashes, restarts, requests, duplicates and cuts, but not deliveries. States are identified by
 //! 64-bit fingerprints: among a million states, the probability of a collision is 3 in a hundred million.
-
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{info, model, node, system_model};
 use consensus_lab_sim::{timeline, world};
 
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod corpus;
 mod deepening;
@@ -69,7 +69,7 @@ pub use space::enabled_actions;
 pub use tuning::{Reduction, Tuning, slice_size};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// The progress of an exhaustive search.

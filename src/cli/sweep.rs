@@ -209,7 +209,7 @@ impl Line {
             frames: recovery.events as usize,
             words: words.unwrap_or_else(|| "✅ holds".to_owned()),
             tested: if passed { Tested::of_recovery(&recovery, cx.takes_requests(module)) } else { Tested::default() },
-            script: Some(recovery.script).filter(|_| !passed),
+            script: (!passed).then_some(recovery.script),
         })
     }
 

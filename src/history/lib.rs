@@ -11,7 +11,7 @@
 //! - `recorded`: checking a whole history
 //! - `model`: sequential specifications of a register and a key-value store
 //! - `edn`, `jepsen`, `json`, `calls`, `verdict`: a history file, from its syntax to its verdict
-
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;

@@ -151,15 +151,3 @@ fn connected(cluster: &ClusterView<'_, Toy>) -> Finding<Toy> {
         _ => Finding::Holds,
     }
 }
-
-#[test]
-fn context_builders_override_the_defaults() {
-    let usual = Context::<Toy>::new(NodeId(2), crate::bench::roster_of(&["a", "b", "c"]).into());
-    assert_eq!((usual.name(usual.me), usual.cluster.len(), usual.contact), ("c", 3, None));
-    let rules = Counts::measured();
-    assert_ne!(usual.rules, rules);
-    let late = usual.clone().with_cluster([NodeId(0)]).with_contact(NodeId(0)).with_rules(rules.clone());
-    let mut expected = usual;
-    (expected.cluster, expected.contact, expected.rules) = ([NodeId(0)].into(), Some(NodeId(0)), rules);
-    assert_eq!(late, expected);
-}

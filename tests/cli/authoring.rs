@@ -43,6 +43,7 @@ fn errors_give_advice() {
 }
 
 #[test]
+#[ignore = "needs the wasm build of QuickJS, from `npm ci`"]
 fn both_engines_compute_the_same() {
     let body = "const digest = (all) => [...all.join()].reduce((sum, c) => (sum * 31 + c.charCodeAt(0)) | 0, 0);
         const inputs = Array.from({ length: 100 }, (_, n) => n / 101);

@@ -1,5 +1,5 @@
 //! Runs the command line as a subprocess and checks its output and exit status.
-#![cfg(feature = "cli")]
+#![cfg(not(target_arch = "wasm32"))]
 
 mod aliases;
 mod authoring;
@@ -265,7 +265,6 @@ fn help_version_and_rules_are_printed() {
 }
 
 /// The counterexample is a scenario that fails without the rule and holds with it.
-#[cfg(feature = "raft")]
 #[test]
 fn a_counterexample_is_a_scenario_that_the_rule_fixes() {
     let output = call(&["find", "--protocol", "raft", "--off", "vote_once", "--timers", "2"]);
@@ -287,7 +286,6 @@ fn a_counterexample_is_a_scenario_that_the_rule_fixes() {
     assert_eq!(line["bounds"]["properties"][0], "election_safety");
 }
 
-#[cfg(feature = "raft")]
 #[test]
 fn a_script_says_what_a_search_finds() {
     let script = |rules: &str, ask: &str| {
@@ -309,14 +307,13 @@ fn a_script_says_what_a_search_finds() {
 }
 
 /// An interrupted search reports what it has proved so far.
-#[cfg(all(feature = "raft", target_os = "linux"))]
+#[cfg(target_os = "linux")]
 #[test]
 fn an_interrupted_search_says_what_it_has_proved() {
     interrupt_a_search("-INT", 2);
     interrupt_a_search("-TERM", 15);
 }
 
-#[cfg(feature = "raft")]
 #[test]
 fn a_search_stops_at_its_time_limit() {
     let output = call(&["find", "--json", "--protocol", "raft", "--timers", "9", "--time-limit", "200ms"]);
@@ -325,7 +322,6 @@ fn a_search_stops_at_its_time_limit() {
     assert_eq!(errors(&output), "", "progress is shown only on a terminal");
 }
 
-#[cfg(feature = "raft")]
 #[test]
 fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
     let scenario = include_str!("../scenarios/raft/r-batching.txt");
@@ -344,7 +340,7 @@ fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
     assert!(table.contains("| [`vote_once`](raft/vote_once.txt) |"), "{table}");
 }
 
-#[cfg(all(feature = "raft", target_os = "linux"))]
+#[cfg(target_os = "linux")]
 fn interrupt_a_search(signal: &str, number: u32) {
     let args = ["find", "--protocol", "raft", "--timers", "9", "--crashes", "3", "--restarts", "3"];
     let child = Command::new(env!("CARGO_BIN_EXE_consensus-lab")).args(args).stdout(Stdio::piped()).spawn();
@@ -367,7 +363,6 @@ fn interrupt_a_search(signal: &str, number: u32) {
 }
 
 /// The shortest run that reaches a goal, given as an expectation.
-#[cfg(feature = "raft")]
 #[test]
 fn a_search_finds_a_run_that_reaches_a_goal() {
     let reach = ["--reach", "role c is leader", "--reach", "term c is 2"];
@@ -549,7 +544,6 @@ fn an_mdbook_is_returned_with_its_figures() {
 }
 
 /// Merged shards give the same report as the whole sweep, and an incomplete set is rejected.
-#[cfg(feature = "watercraft")]
 #[test]
 fn the_shards_of_a_sweep_merge_into_one_report() {
     let sweep = ["sweep", "--json", "--protocol", "watercraft", "--transport", "direct", "--faults", "loss"];

@@ -23,7 +23,7 @@ test('cargo install --git installs the program', async () => {
 });
 
 test('without default features the library has none of the program’s dependencies', async () => {
-  const tree = ['cargo', 'tree', '--locked', '--edges', 'normal', '--prefix', 'none'];
+  const tree = ['cargo', 'tree', '--package', 'consensus-lab', '--locked', '--edges', 'normal', '--prefix', 'none'];
   const ofProgram = /^(clap|pulldown-cmark|signal-hook|unicode-normalization) /m;
   assert.match(await succeed(tree, { cwd: ROOT }), ofProgram);
   const lean = await succeed([...tree, '--no-default-features', '--features', 'protocols'], { cwd: ROOT });

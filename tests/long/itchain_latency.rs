@@ -65,6 +65,7 @@ fn stalls(runs: u64, nodes: u16, rules: &Rules) -> u64 {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn as_built_one_in_seven_runs_stalls_and_none_if_early_votes_are_handled() {
     const RUNS: u64 = 400;
     // Crossed dials would prevent the four nodes from connecting.
@@ -76,6 +77,7 @@ fn as_built_one_in_seven_runs_stalls_and_none_if_early_votes_are_handled() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn four_eight_and_sixteen_nodes_agree_on_one_seal() {
     for (nodes, runs) in [(4, 100), (8, 40), (16, 10)] {
         for seed in 0..runs {

@@ -8,7 +8,6 @@ mod runs;
 #[path = "../native/shipped.rs"]
 mod shipped;
 
-#[cfg(feature = "check")]
 mod check;
 mod itchain_latency;
 mod over_sockets;

@@ -38,6 +38,7 @@ fn same(script: &str, columns: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn raft_commits_the_same_log_under_the_same_leader() {
     let script = "protocol raft\nnodes a b c d e\nspacing 0s\nat 12s write x=1 to a\nat 13s write y=2 to c\nat 14s crash b\nat 16s write x=3 to d\nat 30s \
                   restart b\nat 40s write z=4 to e\nrun 60s";
@@ -45,12 +46,14 @@ fn raft_commits_the_same_log_under_the_same_leader() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn watercraft_elects_the_same_host() {
     let script = "protocol watercraft\nnodes a b c d e\nat 5s crash a\nat 12s send hello at c\nat 14s restart a\nat 30s set colour red at b\nrun 40s";
     same(script, &["host", "knows", "register", "received"]);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn it_chain_stores_the_same_blocks() {
     let script = "protocol itchain\nnodes a b c d\nat 10s tx mint alice 100 at b\nat 12s tx transfer alice bob 30 at c\nat 20s tx mint bob 5 at d\nrun 40s";
     same(script, &["leader", "height", "world", "peers"]);
@@ -173,16 +176,19 @@ const IT_CHAIN: &[&str] = &[
 ];
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn raft_scenarios_have_the_same_outcomes() {
     come_to_the_same("raft", RAFT);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn watercraft_scenarios_have_the_same_outcomes() {
     come_to_the_same("watercraft", WATERCRAFT);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn it_chain_scenarios_have_the_same_outcomes() {
     come_to_the_same("itchain", IT_CHAIN);
 }

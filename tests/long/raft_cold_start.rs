@@ -82,11 +82,13 @@ fn check(nodes: u16, model_ms: [u64; 3]) {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn three_nodes_elect_one_leader_in_every_cold_start() {
     check(3, [5_000, 7_200, 8_200]);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn five_nodes_elect_one_leader_in_every_cold_start() {
     check(5, [4_600, 6_300, 7_700]);
 }

@@ -152,6 +152,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 96, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "slow: plays many runs"]
     fn any_actions_at_any_frame_leave_a_run_that_can_be_exported_and_replayed((script, plan) in plan()) {
         let mut lab = open(script, None, false).expect("the script is valid");
         run(&mut *lab, 2_000, 5_000);

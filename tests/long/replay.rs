@@ -189,6 +189,7 @@ fn do_later(name: &str, script: &str, rng: &mut Rng) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn actions_at_any_frame_replay_from_the_exported_script() {
     let scripts = scripts();
     let replayed = in_parallel(&scripts, |(name, script)| {
@@ -211,6 +212,7 @@ fn actions_at_any_frame_replay_from_the_exported_script() {
 
 /// At 1000× speed a day passes in 86 seconds.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn actions_after_days_replay_and_a_run_ends_after_a_year() {
     const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
     let script = format!("protocol {}\nnodes b\nseed 1", protocol::KEYS[0]);

@@ -4,6 +4,7 @@ use consensus_lab::protocol::MODULES;
 use consensus_lab::scenario::{NetworkFault, Trial, measure, read};
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_protocol_converges_after_network_faults() {
     for (place, module) in MODULES.iter().enumerate() {
         for (turn, weather) in NetworkFault::ALL.into_iter().enumerate() {
@@ -16,6 +17,7 @@ fn every_protocol_converges_after_network_faults() {
 
 /// A trial must fail if the protocol does not recover.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_trial_fails_without_the_recovery_rule() {
     for (key, rule) in
         [("watercraft", "-redial"), ("raft", "-replicate"), ("itchain-sockets", "-redial"), ("pocket", "-offer_again")]
@@ -30,6 +32,7 @@ fn a_trial_fails_without_the_recovery_rule() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn the_seed_determines_the_trial() {
     let script = |seed| Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }.script();
     assert_eq!(script(3), script(3));

@@ -36,6 +36,9 @@ export async function moduleKeys() {
 /** @param {string} name */
 const executable = (name) => (process.platform === 'win32' ? `${name}.exe` : name);
 
+/** Without this, cargo selects every crate of the product. */
+export const ROOT_PACKAGE = ['--package', 'consensus-lab'];
+
 /** Everything but Wasmtime, which takes minutes to build. */
 export const TEST_FEATURES = ['--no-default-features', '--features', 'cli,protocols'];
 

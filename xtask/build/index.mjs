@@ -5,7 +5,7 @@ import path from 'node:path';
 import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureRust, ensureTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, heading, must, say } from '../shell.mjs';
-import { targetFolder } from './cargo.mjs';
+import { ROOT_PACKAGE, targetFolder } from './cargo.mjs';
 import { SINGLE, buildElement } from './element.mjs';
 import { compress } from './extras.mjs';
 import { PKG, filesUnder, sizeOf } from './files.mjs';
@@ -64,7 +64,7 @@ export async function buildRelease({ profile = 'dist' } = {}) {
  */
 export async function buildProgram(profile = 'dist') {
   const flags = ['-C', `link-arg=-zstack-size=${PROGRAM_STACK_BYTES}`, '-C', 'strip=symbols'];
-  const target = ['--profile', profile, '--target', WASI_TARGET, '--bin', 'consensus-lab'];
+  const target = [...ROOT_PACKAGE, '--profile', profile, '--target', WASI_TARGET, '--bin', 'consensus-lab'];
   const args = ['rustc', '--quiet', ...target, ...(profile === 'page' ? UNOPTIMISED : []), '--', ...flags];
   const what = 'Compiling the command line to WebAssembly';
   await announced(what, () => must(what, 'cargo', args));

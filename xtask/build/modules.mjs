@@ -8,7 +8,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync,
 import path from 'node:path';
 import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, announced, must } from '../shell.mjs';
-import { toolProgram, workspace } from './cargo.mjs';
+import { ROOT_PACKAGE, toolProgram, workspace } from './cargo.mjs';
 import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listRuleResults } from './rule-results.mjs';
@@ -167,7 +167,7 @@ function removeStrays({ modules }) {
 async function compile(key, workspace, { profile, isBackground }) {
   const beganMs = Date.now();
   const args = ['rustc', '--quiet', '--profile', profile, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
-  args.push('--no-default-features', '--features', featuresOf(key, workspace).join());
+  args.push(...ROOT_PACKAGE, '--no-default-features', '--features', featuresOf(key, workspace).join());
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
     must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),

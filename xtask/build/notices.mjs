@@ -42,7 +42,7 @@ export async function thirdPartyNotices() {
   const ask = async (/** @type {string[]} */ ...args) =>
     (await must('Asking cargo for the dependencies', 'cargo', [...args, '--quiet'], { mode: 'quiet' })).output;
   // Only `cargo tree` knows what is linked: the graph of `cargo metadata` has the features that tests enable too.
-  const edges = ['--edges', 'normal,no-proc-macro', '--prefix', 'none'];
+  const edges = ['--package', 'consensus-lab', '--edges', 'normal,no-proc-macro', '--prefix', 'none'];
   const tree = await ask('tree', '--all-features', ...edges, ...targets.map((one) => `--target=${one}`));
   const linked = new Set(tree.match(/^\S+ v\S+/gm));
   const platforms = targets.map((one) => `--filter-platform=${one}`);

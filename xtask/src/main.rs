@@ -4,6 +4,9 @@
 //! one `Cargo.lock` and leaves nothing to install. The other tasks (serving, bundling, driving browsers) are the `.mjs`
 //! files in `xtask/`.
 
+#[cfg(false)]
+mod formatted;
+
 use std::env;
 use std::error::Error;
 use std::ffi::OsString;

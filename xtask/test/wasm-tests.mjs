@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { ROOT, Stop, must, print, say, seconds } from '../shell.mjs';
 import { WASM_TARGET } from '../setup.mjs';
-import { toolProgram } from '../build/index.mjs';
+import { ROOT_PACKAGE, toolProgram } from '../build/cargo.mjs';
 import { BROWSER_NAMES, launch } from './browsers.mjs';
 import { countLibtest, sum } from './results.mjs';
 
@@ -62,6 +62,7 @@ async function compile() {
   // The library's own tests and those of scenarios have run natively. Tests for browsers belong in tests/web*.rs.
   const args = [
     'test',
+    ...ROOT_PACKAGE,
     // These tests run for only a second, so compile time dominates.
     '--config',
     'profile.dev.opt-level=0',

@@ -7,7 +7,7 @@
 //! gets randomness by setting a timer with a [`Delay`] range, from which the simulator picks.
 
 mod buggify;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod context;
 mod driver;
@@ -44,7 +44,7 @@ pub use rules::{
 };
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// The bounds on all of a protocol's data types: they can be cloned, compared, hashed and serialized.

@@ -176,23 +176,27 @@ impl RuleSet for () {
 
 /// Defines a protocol's rule set, with one file per rule.
 ///
-/// `rule_set! { mod vote_once; mod log_check; }` in `rules/mod.rs` declares these modules, each of which must define
+/// `rule_set! { use vote_once; use log_check; }` in `rules/mod.rs` lists modules declared there, each of which defines
 /// `CARD: RuleInfo`. It generates `pub struct Rules` with one private switch per rule, named after the module. Only the
 /// files in that folder can read a switch, so each exposes its decision as a method:
 /// `impl Rules { pub fn may_vote_for(&self, ..) -> .. { !self.vote_once || .. } }`. Rust code sets rules by name:
 /// `Rules::from(Switches { vote_once: false, ..Switches::default() })`.
 ///
-/// `rule_set! { presets: PRESETS; groups: GROUPS; mod vote_once; … }` also declares presets and groups. Naming an
+/// `rule_set! { presets: PRESETS; groups: GROUPS; use vote_once; … }` also declares presets and groups. Naming an
 /// unknown rule in either is a compile error.
 ///
 /// A new field in `Switches` breaks code that names all of them. So a rule that is added after a release is written
-/// after the one that it follows, as `mod vote_once + new_rule;`. It has no field there; [`RuleSet::switch`] sets it.
+/// after the one that it follows, as `use vote_once + new_rule;`. It has no field there; [`RuleSet::switch`] sets it.
 /// See also [`RuleSet::is_added`].
+///
+/// With `mod` in place of `use`, the macro declares the modules itself, but `cargo fmt` then does not find them.
 #[macro_export]
 macro_rules! rule_set {
     ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(mod $rule:ident $(+ $added:ident)*;)+) => {
         $(mod $rule; $(mod $added;)*)+
-
+        $crate::rule_set! { $(presets: $presets;)? $(groups: $groups;)? $(use $rule $(+ $added)*;)+ }
+    };
+    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(use $rule:ident $(+ $added:ident)*;)+) => {
         /// The current rules. The switches are private; handlers call the decision methods that the rules define.
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
         pub struct Rules { $($rule: bool, $($added: bool,)*)+ }

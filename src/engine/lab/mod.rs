@@ -8,7 +8,7 @@ mod branch_progress;
 mod caption;
 pub mod checker;
 mod clients;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod difference;
 mod drawings;
@@ -70,7 +70,7 @@ pub use remote_calls::WorkerCommand;
 pub use session::{Limits, Progress};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// The version of the core. Frames of different versions are not compared.

@@ -48,7 +48,7 @@
 mod act;
 mod aliases;
 mod check_lines;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod completion;
 mod condition;
@@ -117,7 +117,7 @@ pub use watch::Watch;
 pub use write_script::write_script;
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// The maximum size of a script, in bytes.

@@ -100,7 +100,7 @@ impl<'s, P: Presentation> Run<'s, P> {
     fn next(&mut self) -> Result<Option<Next<P>>, Diagnostic> {
         let next = self.plan.next(self.scenario, &self.timeline)?;
         let is_within = next.at_ms().is_some_and(|at_ms| at_ms <= self.scenario.end_ms());
-        Ok(Some(next).filter(|_| is_within))
+        Ok(is_within.then_some(next))
     }
 
     /// The actions whose frame lies beyond the end of the run, each with its error.

@@ -9,7 +9,7 @@
 //! An event goes to `peers::gateway`, to `api` or to the component that owns the timer. `bus` then dispatches the
 //! published topics to the components in `peers`, `ledger` and `agreement` until its queue is empty. Switchable
 //! behaviour is in `rules`. `narration` turns each `note` into text, and `table` displays the state.
-
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};
@@ -19,7 +19,7 @@ mod api;
 mod appearance;
 mod bus;
 mod byzantine;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod diagrams;
 mod explain;
@@ -69,7 +69,7 @@ pub use rules::{Rules, Switches};
 pub use state::{Consensus, Link, Peers, Source, State, Sync};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 #[doc(hidden)]

@@ -7,7 +7,7 @@
 //! An incoming message passes through [`Socketed`] → [`net`] → [`socket`] → [`wire::chunk_reader`] and becomes a packet
 //! for the consensus layer, a broadcast or a pending request. [`wire`] defines the wire format. Switchable behaviour is
 //! in `rules`, `narration` turns notes into text, and `table` adds the sockets' columns to those of the protocol.
-
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};
@@ -16,7 +16,7 @@ mod adapter;
 mod appearance;
 mod bounded;
 mod broadcast;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod diagrams;
 #[doc(hidden)]
@@ -63,7 +63,7 @@ pub use request::Order;
 pub use rules::{Rules, Switches};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 #[doc(hidden)]

@@ -41,7 +41,7 @@
 //! assert_eq!(nodes.take_applied().iter().filter(|(node, _)| *node == NodeId(0)).count(), 2, "no-op and write");
 //! # Ok::<(), consensus_lab::node::RosterError>(())
 //! ```
-
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};
@@ -49,7 +49,7 @@ use consensus_lab_history as history;
 
 mod appearance;
 mod clients;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod elections;
 mod explain;
@@ -105,7 +105,7 @@ pub use storage::log::{Base, Log};
 pub use storage::store::{Client, Outcome, Part, Store};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 #[doc(hidden)]

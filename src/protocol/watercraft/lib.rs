@@ -15,14 +15,14 @@
 //! This module dispatches events to `peers::connect`, `dispatch`, `tick` and `users`. All changes to the peer table and
 //! the host go through `peers::members`. `addresses` redials lost nodes, and `hosts` ranks and replaces hosts. Handlers
 //! consult `rules` and record their decisions as notes, which `narration` renders as text. `table` displays the state.
-
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};
 
 mod addresses;
 mod appearance;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod dispatch;
 mod explain;
@@ -60,7 +60,7 @@ pub use rules::{Rules, Switches};
 pub use state::{Role, State};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 use addresses::address::Address;

@@ -4,7 +4,7 @@
 //! links, then asks which messages are due and whether each is delivered or lost.
 
 mod arrival;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod connections;
 mod envelope;
@@ -30,7 +30,7 @@ pub use rng::SimRng;
 pub use trap::{MessageKind, NodeFilter, TRAPS_MAX, Trap, Treatment};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// Maximum number of messages in flight. Further messages, including duplicates, are lost.

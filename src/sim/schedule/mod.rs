@@ -4,7 +4,7 @@ use crate::model::Model;
 use crate::world::{Action, World};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use crate::world::mending;
 pub use crate::world::{Chaos, Faults, Weights, next_repair};
 

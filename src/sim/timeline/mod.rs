@@ -6,7 +6,7 @@
 
 mod branch;
 mod compare;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod cursor;
 mod key;
@@ -34,7 +34,7 @@ pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineE
 pub use replay::{Read, ReplayWithout};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// Maximum number of cached waypoints.

@@ -5,7 +5,7 @@
 //! the node can run in a worker.
 
 mod action;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod deadline;
 mod disk;
@@ -50,7 +50,7 @@ pub use recording::{Record, RecordedInput, Recording};
 pub use repeat::{REPEATS_MAX, REPETITIONS_MAX, ReadRepeated, Repeat};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;
 
 /// Maximum duration of random fault injection: one year, the maximum length of a run.

@@ -358,3 +358,16 @@ fn full_network_loses_messages_and_reports_it() {
     let crash = act(&mut world, Action::Crash { node: A, cause: CrashCause::Ordered });
     assert_eq!(full(&crash), [Payload::Close]);
 }
+
+#[test]
+fn context_builders_override_the_defaults() {
+    let usual =
+        crate::node::Context::<Toy>::new(NodeId(2), consensus_lab_testing::bench::roster_of(&["a", "b", "c"]).into());
+    assert_eq!((usual.name(usual.me), usual.cluster.len(), usual.contact), ("c", 3, None));
+    let rules = consensus_lab_testing::toy::Counts::measured();
+    assert_ne!(usual.rules, rules);
+    let late = usual.clone().with_cluster([NodeId(0)]).with_contact(NodeId(0)).with_rules(rules.clone());
+    let mut expected = usual;
+    (expected.cluster, expected.contact, expected.rules) = ([NodeId(0)].into(), Some(NodeId(0)), rules);
+    assert_eq!(late, expected);
+}

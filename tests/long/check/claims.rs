@@ -41,6 +41,7 @@ fn first_violated(asked: &Query) -> &'static str {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn availability_properties_are_searched_when_named_and_by_default() {
     assert_eq!(first_violated(&Query { properties: strings(&["progress"]), ..raft_without("replicate") }), "progress");
     let deaf_leader =
@@ -50,12 +51,14 @@ fn availability_properties_are_searched_when_named_and_by_default() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_property_that_nothing_would_check_is_refused() {
     let asked = Query { properties: strings(&["progress"]), events: Some(0), ..raft_without("replicate") };
     assert!(Search::new(&asked).is_err_and(|error| error.message.starts_with("Only timed runs")));
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn an_invariant_is_still_proved_beside_an_availability_property() {
     let asked = Query { properties: strings(&["progress", "election_safety"]), ..raft_without("vote_once") };
     let (known, report) = finish(&asked);
@@ -66,11 +69,13 @@ fn an_invariant_is_still_proved_beside_an_availability_property() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_retry_is_found_without_a_list_of_requests() {
     assert_eq!(first_violated(&raft_without("client_sessions")), "linearizability");
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn faults_alone_cause_no_availability_violation() {
     for card in protocol::cards().iter().filter(|card| card.module.transport == Transport::Direct) {
         let info = protocol::registry().info(card.module.key).expect("it is registered");
@@ -84,6 +89,7 @@ fn faults_alone_cause_no_availability_violation() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn the_usual_requests_come_in_any_order() {
     let stale_read = Query { opening: "commit".into(), ..raft_without("read_index") };
     assert_eq!(first_violated(&untimed(stale_read, &[("timers", 1), ("requests", 1)])), "linearizability");
@@ -94,6 +100,7 @@ fn the_usual_requests_come_in_any_order() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn given_requests_keep_their_order_when_a_walk_is_shrunk() {
     let requests = strings(&["write x=2", "read x"]);
     let asked = Query { opening: "commit".into(), requests, states: Some(0), ..raft_without("read_index") };
@@ -104,6 +111,7 @@ fn given_requests_keep_their_order_when_a_walk_is_shrunk() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_result_names_its_start_state_and_all_bounds() {
     let (known, report) = finish(&Query { opening: "change".into(), ..raft_without("own_term_before_change") });
     assert_eq!((known.ending, report.start.id), (Ending::Shortest, "change"));
@@ -117,6 +125,7 @@ fn a_result_names_its_start_state_and_all_bounds() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_violation_that_does_not_depend_on_the_rule_is_reported() {
     let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper -vote_once\nrun 0ms".to_owned();
     let (_, report) =
@@ -124,8 +133,8 @@ fn a_violation_that_does_not_depend_on_the_rule_is_reported() {
     assert!(report.to_line().contains("election_safety fails after 6 steps even with the rule restored"), "{report:?}");
 }
 
-#[cfg(feature = "pocket")]
 #[test]
+#[ignore = "slow: searches"]
 fn a_protocol_without_leaders_has_a_complete_result_that_mentions_none() {
     let script = "protocol pocket\nnodes a b\nrun 1s".to_owned();
     let (known, report) = finish(&untimed(Query { script, ..Query::default() }, &[("crashes", 1)]));

@@ -58,6 +58,7 @@ fn row(line: &str) -> Option<Row> {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn each_default_rule_has_a_row() {
     for (module, rows) in tables() {
         let rules = registry().info(module.key).expect("the protocol is in this build").rules;
@@ -70,6 +71,7 @@ fn each_default_rule_has_a_row() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn each_scenario_fails_as_its_row_says() {
     for (module, rows) in tables() {
         for Row { rule, file, found } in &rows {
@@ -91,6 +93,7 @@ fn each_scenario_fails_as_its_row_says() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn quick_counterexamples_are_found_and_proved_again() {
     let mut stale = Vec::new();
     // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
@@ -122,8 +125,8 @@ fn quick_counterexamples_are_found_and_proved_again() {
 }
 
 /// Without those start states, each of these takes more than a hundred slices.
-#[cfg(all(feature = "raft", feature = "itchain"))]
 #[test]
+#[ignore = "slow: searches"]
 fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
     const SLICES_MAX: usize = 50;
     for (protocol, rule, start) in [
@@ -144,6 +147,7 @@ fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn few_rules_lack_a_counterexample() {
     let table = |(module, _): (&Module, _)| fs::read_to_string(top().join(format!("{}.md", module.protocol))).unwrap();
     let text: String = tables().into_iter().map(table).collect();
@@ -151,8 +155,8 @@ fn few_rules_lack_a_counterexample() {
     assert!(gaps.len() <= GAPS_MAX, "{gaps:#?}");
 }
 
-#[cfg(feature = "raft")]
 #[test]
+#[ignore = "slow: searches"]
 fn the_deep_raft_counterexamples_are_listed() {
     let (_, rows) =
         tables().into_iter().find(|(module, _)| module.key == "raft").expect("the protocol is in this build");

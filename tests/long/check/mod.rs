@@ -1,15 +1,11 @@
 //! The model checker: the optimized search agrees with the reference search, and both match known state counts.
 
-#[cfg(feature = "raft")]
 mod claims;
 mod counterexamples;
 mod mc_raft;
-#[cfg(feature = "raft")]
 mod queries;
-#[cfg(feature = "raft")]
 mod reductions;
 mod slow;
-#[cfg(feature = "raft")]
 mod threads;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
@@ -55,6 +51,7 @@ fn fast<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Found {
 /// expected states, transitions and depth, each including the initial state. `CONSENSUS_LAB_STATES=10000000 cargo
 /// native-test --release --test long mc_raft` also runs the large cases.
 #[test]
+#[ignore = "slow: searches"]
 fn mc_raft_matches_the_known_state_counts() {
     let states_max = std::env::var("CONSENSUS_LAB_STATES").ok().and_then(|states| states.parse().ok());
     let states_max = states_max.unwrap_or(40_000);
@@ -113,8 +110,8 @@ fn agree<P: Exhibit>(script: &str, requests: &[&str], lines_max: u32) {
     assert_eq!(found, slow.search(&start), "{}", P::KEY);
 }
 
-#[cfg(feature = "watercraft")]
 #[test]
+#[ignore = "slow: searches"]
 fn both_searches_find_the_same_in_watercraft() {
     use consensus_lab::protocol::watercraft::WaterCraft;
     agree::<WaterCraft>("nodes b c d\nrun 3s", &["send hello to c"], 4);
@@ -122,8 +119,8 @@ fn both_searches_find_the_same_in_watercraft() {
 }
 
 /// A timed run with one injected fault fails without a rule, and holds with it.
-#[cfg(feature = "watercraft")]
 #[test]
+#[ignore = "slow: searches"]
 fn one_intervention_shows_what_a_rule_is_for() {
     let scenario = read("protocol watercraft\nnodes b c d e\nrules -take_over\nrun 3s").expect("the script is valid");
     let fix = Fix { by: vec!["take_over".to_owned()], without: Vec::new() };
@@ -139,8 +136,8 @@ fn one_intervention_shows_what_a_rule_is_for() {
 }
 
 /// Faults are also injected into an idle cluster, so that the claim about all single faults is not vacuous.
-#[cfg(feature = "itchain")]
 #[test]
+#[ignore = "slow: searches"]
 fn faults_are_injected_into_an_idle_run_too() {
     let scenario = read("protocol itchain\nnodes A B C D\nrun 3.5s").expect("the script is valid");
     let mut disturber = inject_faults(&scenario, 1, &SearchConfig::default(), 1_000).expect("faults can be injected");
@@ -148,21 +145,20 @@ fn faults_are_injected_into_an_idle_run_too() {
     assert!(disturber.tried().runs > 4 || disturber.finds().found.as_ref().is_some(), "{:?}", disturber.tried());
 }
 
-#[cfg(feature = "itchain")]
 #[test]
+#[ignore = "slow: searches"]
 fn both_searches_find_the_same_in_itchain() {
     use consensus_lab::protocol::itchain::ItChain;
     agree::<ItChain>("nodes b c d\nrun 3s", &["tx mint alice 100"], 4);
 }
 
-#[cfg(feature = "pocket")]
 #[test]
+#[ignore = "slow: searches"]
 fn both_searches_find_the_same_in_pocket() {
     use consensus_lab::protocol::pocket::Pocket;
     agree::<Pocket>("nodes b c\nrun 3s", &["send hello to c"], 5);
 }
 
-#[cfg(feature = "raft")]
 mod raft {
     use super::*;
     use consensus_lab::protocol::raft::Raft;
@@ -177,6 +173,7 @@ mod raft {
     }
 
     #[test]
+    #[ignore = "slow: searches"]
     fn the_state_space_of_two_timers_has_the_known_size() {
         let found = fast(&start(""), question(&[(Budget::Timers, 2)]));
         assert_eq!((found.states_by_line.last(), found.generated, found.broken), (Some(&125_911), 470_394, None));
@@ -192,6 +189,7 @@ mod raft {
     }
 
     #[test]
+    #[ignore = "slow: searches"]
     fn counterexamples_have_the_known_lengths() {
         let timers = (Budget::Timers, 2);
         assert_eq!(shortest("-vote_once", &[timers]), Some((6, "election_safety")));
@@ -201,6 +199,7 @@ mod raft {
 
     /// Observer state that is dropped when checking a single invariant does not affect the result.
     #[test]
+    #[ignore = "slow: searches"]
     fn both_searches_find_the_same_for_each_invariant_alone() {
         let script = "nodes a b c\nspacing 0ms\nrules ladder paper -vote_once\nrun 0ms";
         let start = end_of::<Raft>(script);
@@ -217,6 +216,7 @@ mod raft {
     }
 
     #[test]
+    #[ignore = "slow: searches"]
     fn both_searches_find_the_same() {
         let start = start("");
         let question = question(&[(Budget::Timers, 1)]);

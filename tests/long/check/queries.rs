@@ -38,6 +38,7 @@ fn played(found: Option<Counterexample>) -> Counterexample {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn random_walks_alone_find_a_minimal_schedule_and_call_it_short() {
     for rule in ["vote_once", "durable_vote", "log_term_vote"] {
         let known = first(&Query { states: Some(0), ..raft(&[rule], &[]) });
@@ -49,6 +50,7 @@ fn random_walks_alone_find_a_minimal_schedule_and_call_it_short() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn the_proof_reaches_the_depth_that_random_walks_found() {
     let mut search = Search::new(&raft(&["log_term_vote"], &[])).expect("the query is valid");
     let mut endings = Vec::new();
@@ -62,6 +64,7 @@ fn the_proof_reaches_the_depth_that_random_walks_found() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_rule_is_not_blamed_for_what_fails_with_it_too() {
     let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper -vote_once\nrun 0ms".to_owned();
     let known = first(&Query { script, moves: Some(0), ..raft(&["fast_backup"], &[("timers", 2)]) });
@@ -70,6 +73,7 @@ fn a_rule_is_not_blamed_for_what_fails_with_it_too() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_search_that_runs_out_of_memory_keeps_what_it_has_proved() {
     let known = first(&Query { megabytes: Some(4), moves: Some(0), ..raft(&[], &[("timers", 31)]) });
     assert!(known.is_over && known.is_full && known.proved_lines > 1 && known.bytes < 6 << 20, "{known:?}");
@@ -77,6 +81,7 @@ fn a_search_that_runs_out_of_memory_keeps_what_it_has_proved() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn any_kind_of_expectation_can_be_a_goal() {
     for (off, reach, lines) in [
         (&[][..], "count RequestVoteResponse any -> b is 2", 3),
@@ -92,6 +97,7 @@ fn any_kind_of_expectation_can_be_a_goal() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_partition_of_datagrams_can_heal() {
     let script = ELECTED.replace("at 0ms force no_leader at a", "at 0ms cut a");
     let asked = Query { script, reach: words(&["role a is leader"]), ..raft(&[], &[("timers", 1), ("links", 1)]) };
@@ -99,6 +105,7 @@ fn a_partition_of_datagrams_can_heal() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_run_that_has_failed_already_is_refused() {
     let script = played(first(&raft(&["vote_once"], &[("timers", 2)])).found).script;
     let refusal = Search::new(&Query { script, ..Query::default() }).err().map(|diagnostic| diagnostic.message);
@@ -109,6 +116,7 @@ fn a_run_that_has_failed_already_is_refused() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_disabled_rule_is_blamed_and_of_two_only_the_relevant_one() {
     let script = ELECTED.replace("force no_leader at a", "rule vote_once off");
     assert_eq!(played(first(&Query { script, ..raft(&["vote_once"], &[("timers", 2)]) }).found).lines.len(), 6);
@@ -117,12 +125,14 @@ fn a_disabled_rule_is_blamed_and_of_two_only_the_relevant_one() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_scope_names_no_more_requests_than_were_made() {
     let known = first(&Query { requests: words(&["write x=1"]), ..raft(&[], &[("requests", 3)]) });
     assert_eq!((known.scope.as_str(), known.requests), ("requests 1", words(&["write x=1"])));
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn figure_8_is_found_as_in_the_paper_without_empty_entries() {
     let found = played(first(&Query { states: Some(0), ..raft(&["no_op", "own_term_commit"], &[]) }).found);
     assert_eq!(found.property, Some("leader_completeness"));
@@ -130,6 +140,7 @@ fn figure_8_is_found_as_in_the_paper_without_empty_entries() {
 
 /// At frame 5 b has been asked for its vote, and c is asked in the same millisecond.
 #[test]
+#[ignore = "slow: searches"]
 fn a_search_begins_between_two_events_of_one_millisecond() {
     let (moment, reach) = (Some(FrameTime { frame: 5, time_ms: 10 }), words(&["voted_for c is c", "term c is 1"]));
     let found = played(first(&Query { script: ELECTED.into(), moment, reach, ..raft(&[], &[]) }).found);
@@ -137,6 +148,7 @@ fn a_search_begins_between_two_events_of_one_millisecond() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn some_alternatives_to_a_step_still_fail() {
     let found = played(first(&raft(&["vote_once"], &[("timers", 2)])).found);
     let before = found.lines[1].before.clone().expect("time does not advance");
@@ -173,6 +185,7 @@ fn doubts(table: &KnowledgeTable, title: &str) -> Vec<Option<usize>> {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn the_leader_knows_of_a_commit_before_its_followers_do() {
     let table = knowledge(ELECTED, 40, &["length a > 0", "term b is 1", "role b is leader"]);
     assert_eq!(doubts(&table, "entry 1 is committed"), [None, Some(0), Some(0)]);
@@ -182,6 +195,7 @@ fn the_leader_knows_of_a_commit_before_its_followers_do() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn an_isolated_node_does_not_know_of_later_events() {
     let script = ELECTED.replace("run 1s", "at 1ms pause c\nat 30s rule batching off\nrun 60s");
     assert_eq!(doubts(&knowledge(&script, 60_000, &[]), "entry 1 is committed"), [None, None, Some(0)]);

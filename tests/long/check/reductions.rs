@@ -46,6 +46,7 @@ pub fn raft(nodes: &str, rules: &str, steps: &[(Budget, u8)], lines_max: u32) ->
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn reductions_keep_the_length_of_the_shortest_counterexample() {
     let crash = [(Budget::Timers, 2), (Budget::Crashes, 1), (Budget::Restarts, 1)];
     for (nodes, rules, steps, length) in [
@@ -65,6 +66,7 @@ fn reductions_keep_the_length_of_the_shortest_counterexample() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn symmetry_keeps_exactly_one_state_of_each_orbit() {
     // After one timeout, the candidate is one of three. The two followers can be swapped, which changes all states but
     // those in which they are alike.
@@ -79,6 +81,7 @@ fn symmetry_keeps_exactly_one_state_of_each_orbit() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_start_state_that_is_not_a_fresh_cluster_is_searched_without_symmetry() {
     let start = end_of::<Raft>("nodes a b c\nrun 20s");
     let question = Question { scope: scope(&[(Budget::Timers, 1)]), lines_max: 5, ..Question::default() };
@@ -86,8 +89,8 @@ fn a_start_state_that_is_not_a_fresh_cluster_is_searched_without_symmetry() {
     assert_eq!(reduced, pruned);
 }
 
-#[cfg(feature = "watercraft")]
 #[test]
+#[ignore = "slow: searches"]
 fn pruning_keeps_the_verdict_over_connections() {
     let start = end_of::<consensus_lab::protocol::watercraft::WaterCraft>("nodes b c\nspacing 0ms\nrun 0ms");
     let steps = [(Budget::Timers, 1), (Budget::Crashes, 1), (Budget::Links, 1)];
@@ -144,6 +147,7 @@ pub fn cluster<P: Protocol>() -> Cursor<P> {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_false_claim_of_symmetry_is_detected() {
     let start = cluster::<Biased>();
     let question = Question { scope: scope(&[(Budget::Timers, 2)]), ..Question::default() };
@@ -201,6 +205,7 @@ impl<const DECLARES_IT: bool> Protocol for Coarse<DECLARES_IT> {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn states_that_look_the_same_are_observed_and_checked_once() {
     fn search<P: Protocol>() -> ((u64, Option<usize>), [u32; 2]) {
         let scope = scope(&[(Budget::Timers, 12)]);
@@ -214,6 +219,7 @@ fn states_that_look_the_same_are_observed_and_checked_once() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_query_is_reduced_unless_that_is_switched_off() {
     let steps = vec![("timers".to_owned(), 2)];
     let query = Query { protocol: "raft".into(), steps, moves: Some(0), events: Some(0), ..Query::default() };

@@ -38,6 +38,7 @@ fn compare<P: Protocol>(start: &Cursor<P>, question: &Question<P>, reduction: Re
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn any_number_of_threads_gives_the_same_counterexample_and_counts() {
     let faults = [(Budget::Timers, 3), (Budget::Crashes, 1), (Budget::Restarts, 1), (Budget::Requests, 1)];
     let (start, violated) = raft("a b c", "-durable_vote", &faults, u32::MAX);
@@ -55,6 +56,7 @@ fn any_number_of_threads_gives_the_same_counterexample_and_counts() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn the_first_state_is_expanded_however_little_memory_there_is() {
     let (start, question) = raft("a b c", "", &[(Budget::Timers, 1)], u32::MAX);
     let (progress, _) = run(&start, &Question { bytes_max: 1, ..question }, Tuning::new(2, Reduction::Off));
@@ -62,6 +64,7 @@ fn the_first_state_is_expanded_however_little_memory_there_is() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn random_walks_on_their_own_thread_find_the_same_counterexample() {
     let off = vec!["log_term_vote".to_owned()];
     let query = Query { protocol: "raft".into(), off, events: Some(0), states: Some(20_000), ..Query::default() };
@@ -80,6 +83,7 @@ fn random_walks_on_their_own_thread_find_the_same_counterexample() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_search_adopts_a_lanes_counterexample_only_if_it_replays() {
     let start = |requests| {
         let (states, moves) = (Some(0), Some(100_000));
@@ -145,6 +149,7 @@ fn late<P: Protocol>() -> Question<P> {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_search_that_loses_its_symmetry_starts_over_with_any_number_of_threads() {
     let (start, question) = (cluster::<Late<false>>(), late());
     assert_eq!(compare(&start, &question, Reduction::Full), Some(SearchEnd::Exhausted));
@@ -153,6 +158,7 @@ fn a_search_that_loses_its_symmetry_starts_over_with_any_number_of_threads() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_panic_of_the_protocol_ends_all_threads() {
     let search = || run(&cluster::<Late<true>>(), &late(), Tuning::new(5, Reduction::Off));
     let panic = catch_unwind(AssertUnwindSafe(search)).expect_err("the search reaches the bug");

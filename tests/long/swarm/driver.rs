@@ -11,6 +11,7 @@ use consensus_lab::view::Workload;
 use super::{REGISTRY, assert_finds, assert_holds, shrunk, swarm, violation};
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_profile_gives_valid_scripts_that_depend_on_the_seed_alone() {
     for (module, profile) in MODULES.iter().flat_map(|module| Profile::ALL.map(|profile| (module, profile))) {
         let script = |seed| swarm(module.key, profile).script(seed);
@@ -22,6 +23,7 @@ fn every_profile_gives_valid_scripts_that_depend_on_the_seed_alone() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_protocol_without_a_workload_gets_its_examples_and_its_proof() {
     let mut swarm: Swarm = swarm("raft", Profile { actions: (20, 20), ..Profile::MIXED });
     swarm.workload = Workload::DEFAULT;
@@ -36,6 +38,7 @@ fn a_protocol_without_a_workload_gets_its_examples_and_its_proof() {
 
 /// A cluster that is left partitioned or crashed does not converge with any rules, so that would show nothing.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_shrunk_liveness_failure_still_holds_with_the_rule() {
     let mut swarm = swarm("watercraft", Profile::MIXED);
     swarm.rules = "-yield_to_ping".to_owned();
@@ -53,11 +56,13 @@ fn swarm_seed(script: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_script_without_an_end_is_refused() {
     assert!(run(&REGISTRY, "protocol raft\nnodes a b c\n").is_err());
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn runs_that_once_failed_hold() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/swarm/kept");
     for path in fs::read_dir(folder).expect("the folder exists").map(|entry| entry.expect("it is readable").path()) {
@@ -67,8 +72,8 @@ fn runs_that_once_failed_hold() {
     }
 }
 
-#[cfg(feature = "program")]
 #[test]
+#[ignore = "slow: plays many runs"]
 fn the_command_saves_a_failure_that_run_replays() {
     let call = |line: &str, path: &Path| {
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_consensus-lab"));

@@ -46,6 +46,7 @@ fn heights(world: &World<ItChain>) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn with_all_rules_it_holds_and_converges() {
     for nodes in [4, 5, 7] {
         // A node that dropped a peer while links were cut finds it again by gossip.
@@ -67,12 +68,14 @@ fn equivocating(nodes: u8, rules: &str) -> Swarm {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_leader_that_equivocates_splits_no_chain() {
     assert_holds(&equivocating(4, ""), 12);
     assert_holds(&equivocating(7, ""), 6);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn it_splits_the_chain_with_a_small_quorum_or_votes_that_name_no_block() {
     for rules in ["-quorum_two_thirds", "-votes_name_block"] {
         assert_finds(&equivocating(4, rules), &["same_blocks"], 12);

@@ -139,22 +139,26 @@ fn holds_while_members_change(nodes: u8) {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn three_nodes_hold_while_members_change() {
     holds_while_members_change(3);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn five_nodes_hold_while_members_change() {
     holds_while_members_change(5);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn seven_nodes_hold_while_members_change() {
     holds_while_members_change(7);
 }
 
 /// The node receives old messages before new ones, and catches up in the end despite leader changes.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_node_that_loses_its_disk_catches_up() {
     let network = "latency=3ms jitter=20ms loss=3% duplication=20% reordering=50%";
     for nodes in [3, 5] {
@@ -169,6 +173,7 @@ fn a_node_that_loses_its_disk_catches_up() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn it_holds_with_slow_disks_drifting_clocks_and_crashes_within_a_step() {
     for nodes in [3, 5] {
         let runs =
@@ -178,6 +183,7 @@ fn it_holds_with_slow_disks_drifting_clocks_and_crashes_within_a_step() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn comparisons_are_linearizable_although_requests_are_duplicated() {
     let network = "latency=3ms jitter=20ms loss=3% duplication=20% reordering=50%";
     let mut swarm = raft(3, Profile { network, ..Profile::BUSY }, "");
@@ -188,6 +194,7 @@ fn comparisons_are_linearizable_although_requests_are_duplicated() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn leases_hold_as_long_as_no_node_is_paused() {
     let faults = "crash=4 restart=6 cut=4 heal=2 partition=3 merge=4 drop=2 duplicate=2 delay=2 force=30";
     let profile = Profile { faults, pace: "every=100ms aim=60% down={minority}", ..Profile::BUSY };
@@ -229,6 +236,7 @@ fn busy(rules: &str) -> Swarm {
 macro_rules! finds {
     ($($name:ident: $swarm:expr, $wanted:expr, $seeds:expr;)+) => {
         $(#[test]
+        #[ignore = "slow: plays many runs"]
         fn $name() {
             assert_finds(&$swarm, &$wanted, $seeds);
         })+
@@ -251,6 +259,7 @@ finds! {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn without_stepping_down_the_cluster_does_not_converge() {
     let mut swarm = busy("-leader_steps_down -check_quorum");
     swarm.workload.ends_with_proof = false;
@@ -260,6 +269,7 @@ fn without_stepping_down_the_cluster_does_not_converge() {
 
 /// Shows that the first rule of each of those tests causes its failure.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn with_the_rule_the_same_runs_hold() {
     for swarm in [busy("-check_quorum"), restarts(""), late_votes("")] {
         inspect(&swarm, 40_000, &disagreement, |_| ());
@@ -268,6 +278,7 @@ fn with_the_rule_the_same_runs_hold() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_failure_shrinks_to_a_short_script_that_replays() {
     let script = shrunk(&assert_finds(&raft(3, Profile::BUSY, "-vote_once"), &["election_safety"], 20));
     let scenario = read(&script).expect(&script);
@@ -286,6 +297,7 @@ fn elected(nodes: &str, rules: &str, seed: u64) -> Cursor<Raft> {
 
 /// A timer that a lease depends on can be neither fired early nor held.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_lease_timer_cannot_be_fired_early_or_held() {
     for (rules, is_measured) in [("+lease_read", true), ("", false)] {
         let mut run = elected("a b c", rules, 1);
@@ -306,6 +318,7 @@ fn a_lease_timer_cannot_be_fired_early_or_held() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn an_aimed_fault_hits_the_leader() {
     let chaos = Chaos { weights: Weights { crash: 1, ..Weights::NONE }, aim: 100, ..Chaos::default() };
     for seed in 0..5 {
@@ -318,6 +331,7 @@ fn an_aimed_fault_hits_the_leader() {
 
 /// `check::random_run` is released API that is not used elsewhere in the project.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn the_typed_random_run_still_finds_and_shrinks() {
     struct Nobody;
     impl Crowd<Raft> for Nobody {

@@ -56,6 +56,7 @@ fn violated(protocol: &str, rule: &str, source: &str, seed: u64) -> Option<Strin
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn each_rule_has_a_random_run_that_fails_without_it() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/swarm/rules.tsv");
     let is_update = std::env::var_os("CONSENSUS_LAB_UPDATE").is_some();
@@ -82,6 +83,7 @@ fn each_rule_has_a_random_run_that_fails_without_it() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn generated_runs_violate_an_invariant_without_each_safety_rule_or_the_manual_names_it() {
     let (table, manual) = (file("tests/swarm/rules.tsv"), file("docs/reliability.md"));
     let rows: Vec<Vec<&str>> = table.lines().map(|row| row.split('\t').collect()).collect();

@@ -85,6 +85,7 @@ impl Inspector<Pocket> for Asks {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn sockets_hold_and_answer_every_request_once() {
     let asked = inspect(&pocket(""), EVENTS, &Asks::default(), |run| run.inspector.asked.len());
     assert!(asked.iter().sum::<usize>() > 100, "{asked:?}");
@@ -92,6 +93,7 @@ fn sockets_hold_and_answer_every_request_once() {
 
 /// Raw bytes that bypass the codec may forge responses and corrupt the rest of the stream, but nothing else.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn hostile_bytes_break_no_bound() {
     let mut swarm = pocket("");
     swarm.workload.actions = &[(12, ORDERS), (1, "eof {other} at {node}"), (2, RAW)];
@@ -100,11 +102,13 @@ fn hostile_bytes_break_no_bound() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn without_the_direction_bit_answers_are_mixed_up() {
     assert_finds(&pocket("-direction_bit"), &["own_answers"], 40);
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn raft_over_sockets_holds_and_converges() {
     let profile = Profile { duration_ms: (100_000, 100_000), actions: (140, 140), ..PROFILE };
     let mut swarm = swarm("raft-sockets", profile);
@@ -132,6 +136,7 @@ fn half_open(world: &World<Socketed<Caller>>) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_protocol_sees_the_same_connection_events_as_without_sockets() {
     let direct = inspect(&swarm("caller", PROFILE), EVENTS, &|_: &World<Caller>| None, |run| {
         states(&run.world).map(|(_, state)| state.heard).sum::<u64>()

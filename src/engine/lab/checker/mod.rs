@@ -5,7 +5,7 @@
 //! the same steps violate nothing with that rule on. A [`Report`] states everything that a result depends on.
 
 mod alternatives;
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 mod compat;
 mod config;
 mod effect;
@@ -41,5 +41,5 @@ pub use searcher::{Searcher, search};
 pub use status::{Ending, SearchStatus};
 
 #[doc(hidden)]
-#[cfg(not(without_aliases))]
+#[cfg(any(test, not(clippy)))]
 pub use compat::*;

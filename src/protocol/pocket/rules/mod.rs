@@ -1,6 +1,30 @@
 //! The rules of the socket layer: those of the specification, and fixes for bugs in the first implementation. Each rule
 //! has one file, and only these files can read its switch.
 
+mod authenticate;
+mod check_acks;
+mod check_at_writer;
+mod clean_up;
+mod deduplicate;
+mod dial_at_start;
+mod direction_bit;
+mod enforce_limits;
+mod flush_on_close;
+mod forget_timed_out;
+mod grow_opening;
+mod keep_first_error;
+mod keep_open;
+mod offer_again;
+mod probe_silence;
+mod rain_tree;
+mod redundancy;
+mod release_writer;
+mod resend_unacked;
+mod reuse_inbound;
+mod settle_crossed_sockets;
+mod split_payloads;
+mod unknown_nonce_to_sink;
+
 use crate::node::RuleGroup;
 use consensus_lab_api::rule_set;
 
@@ -22,27 +46,27 @@ pub use offer_again::OFFER_DOUBLINGS_MAX;
 
 rule_set! {
     groups: GROUPS;
-    mod authenticate;
-    mod grow_opening;
-    mod keep_open;
-    mod check_at_writer;
-    mod split_payloads;
-    mod direction_bit;
-    mod unknown_nonce_to_sink;
-    mod forget_timed_out;
-    mod keep_first_error;
-    mod flush_on_close;
-    mod release_writer;
-    mod dial_at_start;
-    mod reuse_inbound;
-    mod settle_crossed_sockets;
-    mod enforce_limits;
-    mod probe_silence;
-    mod rain_tree;
-    mod deduplicate;
-    mod check_acks;
-    mod resend_unacked;
-    mod redundancy;
-    mod clean_up;
-    mod offer_again;
+    use authenticate;
+    use grow_opening;
+    use keep_open;
+    use check_at_writer;
+    use split_payloads;
+    use direction_bit;
+    use unknown_nonce_to_sink;
+    use forget_timed_out;
+    use keep_first_error;
+    use flush_on_close;
+    use release_writer;
+    use dial_at_start;
+    use reuse_inbound;
+    use settle_crossed_sockets;
+    use enforce_limits;
+    use probe_silence;
+    use rain_tree;
+    use deduplicate;
+    use check_acks;
+    use resend_unacked;
+    use redundancy;
+    use clean_up;
+    use offer_again;
 }

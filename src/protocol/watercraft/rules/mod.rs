@@ -3,6 +3,36 @@
 
 mod decisions;
 
+mod announce_take_over;
+mod answer_pings;
+mod answer_with_list;
+mod await_first_ping;
+mod compare_lists;
+mod drop_unlisted;
+mod found_alone;
+mod greet_with_list;
+mod hear_pings;
+mod hear_strangers;
+mod host_learns;
+mod introduce_newcomers;
+mod keep_one_network;
+mod learn_lists;
+mod leave_silent_contact;
+mod leave_silent_host;
+mod merge_registers;
+mod notice_closed;
+mod ping_peers;
+mod redial;
+mod refresh_pings;
+mod remove_silent;
+mod repair_register;
+mod replace_unreached_host;
+mod settle_crossed_dials;
+mod spread_contacts;
+mod take_over;
+mod yield_to_newcomer;
+mod yield_to_ping;
+
 use crate::node::RuleGroup;
 use consensus_lab_api::rule_set;
 
@@ -15,30 +45,30 @@ const GROUPS: &[RuleGroup] = &[
 
 rule_set! {
     groups: GROUPS;
-    mod remove_silent;
-    mod ping_peers;
-    mod leave_silent_host;
-    mod hear_pings;
-    mod answer_pings;
-    mod answer_with_list;
-    mod learn_lists;
-    mod drop_unlisted;
-    mod take_over;
-    mod yield_to_newcomer;
-    mod greet_with_list;
-    mod keep_one_network;
-    mod announce_take_over;
-    mod yield_to_ping;
-    mod spread_contacts;
-    mod introduce_newcomers;
-    mod refresh_pings;
-    mod settle_crossed_dials;
-    mod host_learns;
-    mod redial;
-    mod hear_strangers;
-    mod found_alone;
-    mod compare_lists;
-    mod repair_register;
-    mod notice_closed;
-    mod replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers;
+    use remove_silent;
+    use ping_peers;
+    use leave_silent_host;
+    use hear_pings;
+    use answer_pings;
+    use answer_with_list;
+    use learn_lists;
+    use drop_unlisted;
+    use take_over;
+    use yield_to_newcomer;
+    use greet_with_list;
+    use keep_one_network;
+    use announce_take_over;
+    use yield_to_ping;
+    use spread_contacts;
+    use introduce_newcomers;
+    use refresh_pings;
+    use settle_crossed_dials;
+    use host_learns;
+    use redial;
+    use hear_strangers;
+    use found_alone;
+    use compare_lists;
+    use repair_register;
+    use notice_closed;
+    use replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers;
 }
