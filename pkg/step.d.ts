@@ -54,7 +54,7 @@ export interface StepNode {
   free(): void;
 }
 
-/** By the column's id. `text` is what the table shows and may be shortened; `values` are its items. */
+/** By the column's id. `text` is for people: it may have a symbol, or be shortened. Programs compare `values`. */
 export type Cells = Record<string, { text: string; values: string[] }>;
 
 /** The same at both ends. `attempt` counts the dialler's dials to that peer, modulo 65,536. */
