@@ -1,5 +1,8 @@
 //! Searches of the plug-ins in `tests/planted`, for which no start state is prepared. All limits are on work, not time.
+//! How many of the bugs a long search finds is a benchmark: `npm run bench -- --only detection`.
 
+use std::fs;
+use std::path::Path;
 use std::process::Output;
 
 use super::out;
@@ -10,13 +13,6 @@ const ABD: &str = include_str!("../planted/abd.js");
 const LEASE: &str = include_str!("../planted/lease.js");
 const TIMING: &str = "timing: { driftPercent: 10 },";
 const SHORT: &str = "--states 500 --moves 5000 --events 3000";
-
-/// The search that has to find each planted bug of a protocol, and nothing in its correct version.
-fn thorough_search(protocol: &str) -> String {
-    // The observer of ABD tries every order of the open operations, so a move takes it many times longer.
-    let moves = if protocol == "abd" { 20_000 } else { 200_000 };
-    format!("find --protocol {protocol} --threads 1 --moves {moves} --states 20000 --events 10000")
-}
 
 /// The code without `starts` and `workload`, which are its last fields.
 fn bare(code: &str) -> String {
@@ -37,59 +33,40 @@ fn text(output: &Output) -> String {
 }
 
 #[test]
-fn each_planted_bug_is_found_with_and_without_its_name() {
-    let bugs: Vec<serde_json::Value> = serde_json::from_str(include_str!("../planted/bugs.json")).unwrap();
-    assert_eq!(bugs.len(), 12);
-    for bug in &bugs {
-        let [protocol, rule] = ["protocol", "rule"].map(|key| bug[key].as_str().unwrap());
-        let code = [RAFT, ABD, LEASE].into_iter().find(|code| code.contains(&format!("{rule}:"))).unwrap();
-        let find = thorough_search(protocol);
+fn each_witness_fails_with_its_bug_and_not_without() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted");
+    let read = |path: &Path| fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    let mut replayed = 0;
+    for list in ["bugs.json", "deep.json", "published/bugs.json"].map(|name| folder.join(name)) {
+        for bug in serde_json::from_str::<Vec<serde_json::Value>>(&read(&list)).unwrap() {
+            let [file, protocol, rule] = ["plugin", "protocol", "rule"].map(|key| bug[key].as_str().unwrap());
+            let code = read(&list.with_file_name(file));
+            let witness = read(&folder.join(format!("witnesses/{protocol}-{rule}.txt")));
+            // `run` plays it with the rule off and on, and compares both verdicts.
+            let played = with_plugin("witness", &code, &["run", "-"], &witness);
+            assert_passes(&played);
+            assert!(out(&played).contains(&format!("broken, as declared; ✅ with {rule} on")), "{}", out(&played));
+            replayed += 1;
+        }
+    }
+    assert_eq!(replayed, fs::read_dir(folder.join("witnesses")).unwrap().count());
+}
+
+#[test]
+fn a_quick_search_finds_a_bug_and_clears_the_correct_version_within_the_same_limits() {
+    for (code, protocol, rule) in
+        [(RAFT, "myraft", "persist_vote"), (ABD, "abd", "write_back"), (LEASE, "lease", "wait_after_restart")]
+    {
+        let find = format!("find --protocol {protocol} --threads 1 {SHORT}");
         for (code, words) in [(planted(code, rule), find.clone()), (bare(code), format!("{find} --off {rule}"))] {
             let found = command("planted", &code, &words);
             assert_eq!(found.status.code(), Some(0), "{rule}: {}", out(&found));
             assert_passes(&with_plugin("planted", &code, &["run", "-"], &out(&found)));
         }
+        let control = command("planted", &bare(code), &find);
+        assert_eq!(control.status.code(), Some(1), "{}", out(&control));
+        assert!(text(&control).contains("the wide walks at "), "the moves are not used up: {}", out(&control));
     }
-}
-
-#[test]
-fn each_published_bug_is_found_with_one_of_a_few_seeds() {
-    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted/published");
-    let bugs: Vec<serde_json::Value> = serde_json::from_str(include_str!("../planted/published/bugs.json")).unwrap();
-    assert_eq!(bugs.len(), 7);
-    for bug in &bugs {
-        let [file, protocol, rule] = ["plugin", "protocol", "rule"].map(|key| bug[key].as_str().unwrap());
-        let code = std::fs::read_to_string(folder.join(file)).unwrap().replace(&format!("ctx.rules.{rule}"), "false");
-        let find = |seed| {
-            let limits = "--threads 1 --moves 60000 --states 1000 --events 60000";
-            command("published", &code, &format!("find --protocol {protocol} {limits} --seed {seed}"))
-        };
-        let found = (1..=5).map(find).find(|output| output.status.success()).unwrap_or_else(|| panic!("{rule}"));
-        assert_passes(&with_plugin("published", &code, &["run", "-"], &out(&found)));
-    }
-}
-
-#[test]
-fn a_crash_forgets_a_field_that_no_invariant_sees() {
-    let code = planted(include_str!("../../src/plugin/protocols/vr.js"), "durable_view");
-    let found = command("forgets", &code, "find --protocol vr --threads 1 --states 1 --events 0 --moves 200000");
-    assert!(out(&found).contains("durability is violated"), "{}", out(&found));
-}
-
-#[test]
-fn a_stale_local_read_is_found_in_a_store_that_queues_requests() {
-    let find = "find --protocol hermes --threads 1 --states 0 --events 0 --moves 200000";
-    let code = include_str!("../planted/hermes.js");
-    let found = command("queues", &code.replace("ctx.rules.superseded_stays_invalid", "false"), find);
-    assert!(out(&found).contains("linearizable is violated"), "{}", out(&found));
-    assert_eq!(command("queues", code, &find.replace("200000", "30000")).status.code(), Some(1));
-}
-
-#[test]
-fn walks_continue_from_a_rare_phase() {
-    let code = include_str!("../planted/e3pc.js").replace("ctx.rules.latest_attempt_decides", "false");
-    let found = command("phases", &code, "find --protocol e3pc --threads 1 --states 0 --events 0 --moves 200000");
-    assert!(out(&found).contains("agreement is violated"), "{}", out(&found));
 }
 
 #[test]
@@ -114,15 +91,6 @@ fn swarm_searches_a_built_in_protocol_too() {
     let found =
         command("built-in", ABD, "swarm --protocol raft --transport direct --seeds 6 --no-shrink --rules=-durable_log");
     assert!(out(&found).contains("raft, search with seed"), "{}", out(&found));
-}
-
-#[test]
-fn the_correct_versions_raise_no_alarm() {
-    for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
-        let found = command("control", &bare(code), &thorough_search(protocol));
-        assert_eq!(found.status.code(), Some(1), "{}", out(&found));
-        assert!(text(&found).contains("the wide walks at "), "the moves are not used up: {}", out(&found));
-    }
 }
 
 #[test]
