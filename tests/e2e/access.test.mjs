@@ -6,6 +6,7 @@ import { LIVE, assertAccessible, eachBrowser } from './harness.mjs';
 import {
   ask,
   choose,
+  early,
   drawn,
   focused,
   pageOverflow,
@@ -19,6 +20,7 @@ import {
   until,
   view,
 } from './lab.mjs';
+import { countTimers, untilIdle } from './timers.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -186,23 +188,19 @@ eachBrowser('keys pressed outside the element are ignored', async ({ open }) => 
 });
 
 eachBrowser('a frame change is announced once, with its caption and the number of changes', async ({ open }) => {
-  const page = await open('/tests/fixture/embed.html', { height: 500 });
+  const page = await open('/tests/fixture/embed.html', { height: 500, before: early(countTimers) });
+  await ask(page, () => undefined);
+  // The initial frame is announced first.
+  await untilIdle(page);
   await ask(page, async (element) => {
-    const spoken = /** @type {HTMLElement} */ (element.shadowRoot?.querySelector('[aria-live]'));
-    /** @type {any} */ (window).said = [];
-    let last = performance.now();
-    const hear = () => {
-      last = performance.now();
-      /** @type {any} */ (window).said.push(spoken.textContent);
-    };
+    const spoken = element.shadowRoot.querySelector('[aria-live]');
+    window.said = [];
+    const hear = () => window.said.push(spoken.textContent);
     new MutationObserver(hear).observe(spoken, { childList: true, characterData: true, subtree: true });
-    // Discard the announcements of the initial frame.
-    while (performance.now() - last < 400) await new Promise((done) => setTimeout(done, 50));
-    /** @type {any} */ (window).said.length = 0;
     await element.step(1);
   });
-  await page.waitForFunction(() => /** @type {any} */ (window).said.length > 0);
-  await new Promise((done) => setTimeout(done, 400));
+  await page.waitForFunction(() => window.said.length > 0);
+  await untilIdle(page);
   const said = /** @type {string[]} */ (await page.evaluate(() => /** @type {any} */ (window).said));
   assert.equal(said.length, 1, JSON.stringify(said));
   assert.ok(said[0]?.startsWith(await textOf(page, '.story .sentence')));

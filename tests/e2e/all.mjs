@@ -8,9 +8,12 @@ import { isFull } from '../../xtask/test/tier.mjs';
 const AT_ONCE = isFull() ? 2 : 4;
 
 const here = new URL('./', import.meta.url);
+const files = readdirSync(here).filter((name) => name.endsWith('.test.mjs'));
+/** A release job runs a share of the files. */
+const [shard, shards] = (process.env['CONSENSUS_LAB_SHARD'] ?? '1/1').split('/').map(Number);
 
 describe('the lab in both browsers', { concurrency: AT_ONCE }, async () => {
-  for (const name of readdirSync(here).sort()) {
-    if (name.endsWith('.test.mjs')) await import(new URL(name, here).href);
+  for (const [index, name] of files.sort().entries()) {
+    if (index % shards === shard - 1) await import(new URL(name, here).href);
   }
 });

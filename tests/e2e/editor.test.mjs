@@ -4,6 +4,9 @@ import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { choose, early, pauseLed, reload, until, untilHead, write } from './lab.mjs';
 
+/** The modifier of the editor's standard keys. */
+const MOD = process.platform === 'darwin' ? 'Meta' : 'Control';
+
 /** @typedef {import('puppeteer-core').Page} Page */
 
 const FIVE = `title Five mistakes
@@ -86,7 +89,7 @@ eachBrowser('completions are offered while typing, and every edit can be undone'
   await openEditor(page);
   await write(page, 'protocol raft\nnodes Jean Michel\n');
   await page.locator('#code >>> .cm-content').click();
-  await chord(page, 'Control', 'End');
+  await chord(page, MOD, 'End');
   await page.keyboard.type('at 4s cras');
   await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li', { visible: true });
   await page.keyboard.press('ArrowDown');
@@ -96,7 +99,7 @@ eachBrowser('completions are offered while typing, and every edit can be undone'
   await page.locator('#recorded').click();
   await page.waitForFunction(() => !(/** @type {any} */ (document.querySelector('#script')).value.endsWith('crash')));
   await page.locator('#code >>> .cm-content').click();
-  await chord(page, 'Control', 'z');
+  await chord(page, MOD, 'z');
   assert.equal(await scriptOf(page), 'protocol raft\nnodes Jean Michel\nat 4s crash');
 });
 

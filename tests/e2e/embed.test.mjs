@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
 import { ask, early, refuseWorkers, textOf, until } from './lab.mjs';
+import { countTimers, untilIdle } from './timers.mjs';
 
 const EMBED = '/tests/fixture/embed.html';
 
@@ -19,19 +20,18 @@ eachBrowser('a hidden element loads only its shell', async ({ open }) => {
 });
 
 eachBrowser('an off-screen element requests only its shell', async ({ open }) => {
+  const requested = [];
   const page = await open(EMBED, {
     height: 400,
-    before: early(() => {
-      addEventListener('DOMContentLoaded', () => document.querySelector('#one')?.remove());
-    }),
+    async before(page) {
+      // This reports a request when it starts, however long the answer takes.
+      page.on('request', (request) => requested.push(new URL(request.url()).pathname));
+      await early(countTimers)(page);
+      await early(() => addEventListener('DOMContentLoaded', () => document.querySelector('#one')?.remove()))(page);
+    },
   });
-  await new Promise((done) => setTimeout(done, 300));
-  const files = await page.evaluate(() =>
-    performance
-      .getEntriesByType('resource')
-      .map((entry) => new URL(entry.name).pathname)
-      .filter((name) => name.startsWith('/www/') || name.startsWith('/pkg/')),
-  );
+  await untilIdle(page);
+  const files = requested.filter((name) => name.startsWith('/www/') || name.startsWith('/pkg/'));
   // The bundle has these in one file, which contains no other part of the lab.
   const shell = [
     'element.js',
@@ -45,37 +45,6 @@ eachBrowser('an off-screen element requests only its shell', async ({ open }) =>
   ];
   assert.deepEqual(files.sort(), shell.map((name) => `/www/${name}`).sort());
 });
-
-/**
- * Runs in the page: counts pending timeouts, intervals and animation frame requests.
- */
-function countTimers() {
-  const pending = new Set();
-  Object.assign(window, { pendingTimers: () => pending.size });
-  const once = /** @type {const} */ ([
-    ['setTimeout', 'clearTimeout'],
-    ['requestAnimationFrame', 'cancelAnimationFrame'],
-  ]);
-  const page = /** @type {any} */ (window);
-  for (const [set, clear] of [...once, /** @type {const} */ (['setInterval', 'clearInterval'])]) {
-    const [original, cancel] = [page[set].bind(window), page[clear].bind(window)];
-    page[set] = (/** @type {(...args: unknown[]) => void} */ callback, /** @type {unknown[]} */ ...rest) => {
-      const id = original(
-        (/** @type {unknown[]} */ ...args) => {
-          if (set !== 'setInterval') pending.delete(`${set} ${id}`);
-          callback(...args);
-        },
-        ...rest,
-      );
-      pending.add(`${set} ${id}`);
-      return id;
-    };
-    page[clear] = (/** @type {unknown} */ id) => {
-      pending.delete(`${set} ${id}`);
-      cancel(id);
-    };
-  }
-}
 
 eachBrowser('removing the element ends its workers and timers, and moving it does not', async ({ open }) => {
   const page = await open(EMBED, { height: 400, before: early(countTimers) });

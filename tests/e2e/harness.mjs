@@ -71,7 +71,7 @@ after(async () => {
 });
 
 /**
- * A test that `npm run test:long` runs in Chromium, and `npm run test:all` in both browsers at the same time.
+ * A test that `npm run test:long` runs in Chromium, and `npm run test:release` in both browsers at the same time.
  * @param {string} name  a statement
  * @param {(scene: Scene) => Promise<void>} body
  * @param {Options} [options]
@@ -97,7 +97,7 @@ function registerUsual(name, body, { browsers: names = BROWSER_NAMES, ...options
   register(name, body, { ...options, browsers: chosen });
 }
 
-/** A test that only `npm run test:all` runs. @type {typeof register} */
+/** A test that only `npm run test:release` runs. @type {typeof register} */
 eachBrowser.slow = (name, body, options) => {
   if (isFull()) register(name, body, options);
 };

@@ -356,39 +356,25 @@ export async function untilStoredRun(page, isWanted) {
 }
 
 /**
- * Plays at top speed and measures the page's typical and tail response times, and the virtual time covered. Times are
- * relative to a fixed workload run in the same period, so they do not depend on the machine's speed or load. `npm run
- * bench` prints milliseconds.
+ * Plays at top speed, and watches from a timer, which runs only when playback yields. The benchmark `responses` measures
+ * how long that takes.
  * @param {Page} page
+ * @returns {Promise<boolean>} whether the timer saw the run advance twenty times, and by a second, while it played
  */
-export async function playAtTop(page) {
+export async function yieldsAtTop(page) {
   return ask(page, async (element) => {
-    const speed = /** @type {HTMLSelectElement} */ (element.shadowRoot?.querySelector('.speed select'));
+    const speed = element.shadowRoot.querySelector('.speed select');
     speed.value = 'Infinity';
     speed.dispatchEvent(new Event('change'));
     await element.play();
-    const began = element.status?.timeMs ?? 0;
-    const answersMs = [];
-    for (let at = 0; at < 61; at += 1) {
-      const before = performance.now();
+    const began = element.status.timeMs;
+    const seen = new Set();
+    const isEnough = () => seen.size > 20 && element.status.timeMs - began > 1000;
+    do {
       await new Promise((done) => setTimeout(done, 0));
-      answersMs.push(performance.now() - before);
-    }
-    // Calibrate for the machine's current speed by repeating the same workload between responses.
-    const workMs = [];
-    for (let at = 0; at < 15; at += 1) {
-      const before = performance.now();
-      let sum = 0;
-      for (let step = 0; step < 5e6; step += 1) sum = (sum * 31 + step) | 0;
-      workMs.push(performance.now() - before + (sum === 1 ? 1 : 0));
-      await new Promise((done) => setTimeout(done, 0));
-    }
-    // Allow a slow machine more time.
-    while ((element.status?.timeMs ?? 0) - began <= 1000 && !element.paused)
-      await new Promise((done) => setTimeout(done, 10));
+      seen.add(element.status.timeMs);
+    } while (!isEnough() && !element.paused);
     await element.pause();
-    for (const all of [answersMs, workMs]) all.sort((one, other) => one - other);
-    const [usualMs = 0, seldomMs = 0, unitMs = 1] = [answersMs[30], answersMs[55], workMs[7]];
-    return { usual: usualMs / unitMs, seldom: seldomMs / unitMs, unitMs, ranMs: (element.status?.timeMs ?? 0) - began };
+    return isEnough();
   });
 }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, pauseLed, playAtTop, playbackOption, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, pauseLed, yieldsAtTop, playbackOption, runOn, settle, textOf, textsOf, until, view } from './lab.mjs';
 
 eachBrowser('a hidden tab pauses', async ({ open }) => {
   const page = await open();
@@ -17,9 +17,7 @@ eachBrowser('a hidden tab pauses', async ({ open }) => {
 eachBrowser('the page stays responsive at top speed', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
-  const { usual, seldom, unitMs, ranMs } = await playAtTop(page);
-  assert.ok(usual < 10 && seldom < 40, `responses took ${usual} times ${unitMs} ms, and some ${seldom} times`);
-  assert.ok(ranMs > 1000, `it ran ${ranMs} ms`);
+  assert.ok(await yieldsAtTop(page));
 });
 
 eachBrowser('heading, table, caption, cursor and clock show the same moment at every speed', async ({ open }) => {

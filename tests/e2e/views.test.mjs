@@ -8,7 +8,7 @@ import {
   drawn,
   pageOverflow,
   pauseLed,
-  playAtTop,
+  yieldsAtTop,
   press,
   resize,
   runOn,
@@ -238,8 +238,7 @@ eachBrowser.short('the logs list every step of each node in order, and link to i
   assert.deepEqual(there, { frame: first?.frame, sentence: first?.sentence });
   // At full speed the page stays responsive, and the last lines appear in the end.
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
-  const { usual, seldom, unitMs } = await playAtTop(page);
-  assert.ok(usual < 20 && seldom < 60, `responses took ${usual} times ${unitMs} ms, and some ${seldom} times`);
+  assert.ok(await yieldsAtTop(page));
   assert.equal(await textOf(page, '.more-tabs'), 'Event log', 'changing the speed keeps the view');
   await until(
     page,

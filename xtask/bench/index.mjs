@@ -32,12 +32,14 @@ import { serve } from '../serve.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
 import { checkerInPage } from './checker.mjs';
+import { detectionRows } from './detection.mjs';
+import { historyRows, responseRows } from './responses.mjs';
 import { goRows } from './go.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
 import { sizeRows } from './sizes.mjs';
 import { RESPONSIVENESS } from './feel.mjs';
-import { firstTable, inWasm, memoryOf, scrubbing, turnsAtTop } from './page.mjs';
+import { firstTable, inWasm, memoryOf, scrubbing } from './page.mjs';
 import { pluginRows } from './plugins.mjs';
 import { inPageRows, memoryRows, withPages, workerRows } from './speed.mjs';
 
@@ -117,7 +119,15 @@ const GROUPS = {
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
-  bugs: { about: 'searches for planted bugs', rows: bugRows, isNative: true, isExtra: true },
+  responses: { about: 'the event loop at top speed, against a fixed workload', rows: responseRows },
+  histories: { about: 'the linearizability checker', rows: historyRows, isNative: true },
+  detection: {
+    about: 'which planted bugs are found, with controls',
+    rows: detectionRows,
+    isNative: true,
+    isExtra: true,
+  },
+  bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },
   feel: { about: 'dragging, views, large clusters, first paint', rows: responsiveness, isExtra: true },
@@ -301,8 +311,6 @@ function pageRows() {
     const first_ms = loads_ms.sort((one, other) => one - other)[Math.floor(LOADS / 2)] ?? 0;
     say('scrubbing …');
     const scrub = await onPage(scrubbing, SCRUB_FRAMES);
-    say('playing at top speed …');
-    const turns = await onPage(turnsAtTop, undefined);
     say('memory of a long history …');
     const memory = await onPage(memoryOf, MEMORY_FRAMES);
     return [
@@ -317,10 +325,6 @@ function pageRows() {
         `${scrub.p95_ms.toFixed(1)} ms (median ${scrub.median_ms.toFixed(1)} ms)`,
         `${SCRUB_MAX_MS} ms`,
         scrub.p95_ms < SCRUB_MAX_MS && scrub.frames >= SCRUB_FRAMES,
-      ),
-      row(
-        'event loop delay at top speed',
-        `${turns.median_ms.toFixed(0)} ms (longest ${turns.longest_ms.toFixed(0)} ms)`,
       ),
       row(
         `memory of ${count(memory.frames)} frames, 5 nodes`,

@@ -84,9 +84,8 @@ function totalOf(files, kind) {
 
 /** @returns {Promise<{size: number, entryCount: number}>} */
 async function tarball() {
-  const args = ['pack', '--dry-run', '--json', '--silent', '--ignore-scripts', PKG];
-  const [program, ...before] = process.platform === 'win32' ? ['cmd', '/c', 'npm'] : ['npm'];
-  const { output } = await must('npm pack', program, [...before, ...args], { mode: 'quiet' });
+  const args = ['pack', '--dry-run', '--json', '--silent', '--ignore-scripts', './pkg'];
+  const { output } = await must('npm pack', 'npm', args, { mode: 'quiet' });
   return JSON.parse(output)[0];
 }
 

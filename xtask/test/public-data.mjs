@@ -19,7 +19,7 @@ import { ROOT, Stop, heading, say, seconds } from '../shell.mjs';
  *
  * @typedef {object} Context
  * @property {(file: string) => string} read  reads a file of the data folder
- * @property {(subcommand: string, input: string) => {status: number | null, output: string, elapsed_ms: number}} cli
+ * @property {(subcommand: string, input: string) => {status: number | null, output: string}} cli
  * @property {(trace: string, use: (core: any) => void) => void} withCore  opens a trace in the wasm module
  */
 
@@ -75,11 +75,10 @@ function runAll(checks) {
 function cliOf(program) {
   if (!existsSync(program)) throw new Stop(`There is no program ${program}.`);
   return (subcommand, input) => {
-    const began = Date.now();
     const options = { input, timeout: TIMEOUT_MS, maxBuffer: OUTPUT_BYTES_MAX };
     const { status, stdout, stderr, error } = spawnSync(program, [subcommand, '-'], options);
     if (error) throw error;
-    return { status, output: `${stdout}${stderr}`, elapsed_ms: Date.now() - began };
+    return { status, output: `${stdout}${stderr}` };
   };
 }
 
